@@ -13,7 +13,7 @@ interface ConsumerChannelOptions {
 }
 
 const slowMs = 10_000;
-const gatherAcksMs = 5;
+const gatherAcksMs = 25;
 
 /**
  * Consumes a queue on one channel. Messages can be settled only on the channel that delivered them; once it is closed, settling does nothing.
@@ -30,6 +30,7 @@ export class ConsumerChannel {
   /** Delivery tags, oldest first. */
   private readonly unsettled = new Set<number>();
   private readonly handled: ConsumeMessage[] = [];
+  private gathering: NodeJS.Timeout | undefined;
   private slow: NodeJS.Timeout | undefined;
 
   private constructor(
@@ -66,14 +67,17 @@ export class ConsumerChannel {
     return this.options.session.model;
   }
 
-  /** RabbitMQ writes each acknowledgement to disk. So those of 5 ms are sent together. */
+  /** RabbitMQ writes each acknowledgement to disk. So those of 25 ms are sent together, but at most a quarter of the prefetch. */
   ack(message: ConsumeMessage): void {
     this.unsettled.delete(message.fields.deliveryTag);
-    if (this.handled.push(message) === 1) setTimeout(() => this.sendAcks(), gatherAcksMs).unref();
+    if (this.handled.push(message) >= this.options.prefetch / 4) this.sendAcks();
+    else this.gathering ??= setTimeout(() => this.sendAcks(), gatherAcksMs).unref();
   }
 
   /** One acknowledgement covers all messages before the oldest unsettled one. */
   sendAcks(): void {
+    clearTimeout(this.gathering);
+    this.gathering = undefined;
     const [oldest = Infinity] = this.unsettled;
     const handled = this.handled.splice(0).sort((a, b) => a.fields.deliveryTag - b.fields.deliveryTag);
     const last = handled.findLast(({ fields }) => fields.deliveryTag < oldest);
