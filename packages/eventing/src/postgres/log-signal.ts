@@ -6,7 +6,7 @@ const idle = { first: 50, longest: 500 };
 const expecting = { first: 1, longest: idle.first };
 // While a commit is expected, the pause doubles with every second read: 1, 1, 2, 2, 4, 5, 8 ms, and so on.
 const reads = { perDoubling: 2, afterAnother: 4, expecting: 12 };
-const longestGapMs = 20;
+const longestGapMs = 50;
 
 /**
  * Tells a reader when to read the log again. Other processes cannot notify it, so it polls. Without events, the pause doubles from 50 ms to
@@ -29,14 +29,14 @@ export class LogSignal extends Signal {
   }
 
   /**
-   * Resolves when it is time to read again. Waits 1 ms for each entry that the last read has `found`, and at most 20 ms. So under load, entries
-   * are read many at a time.
+   * Resolves when it is time to read again. Waits 1 ms for the first entry that the last read has `found`, 2 ms for each other, and at most
+   * 50 ms. So under load, entries are read many at a time.
    */
   async waitForMore(found: number): Promise<void> {
     if (found > 0) {
       this.expected = Math.max(0, this.expected - found);
       this.emptyReads = this.expected === 0 ? 0 : Math.min(this.emptyReads, reads.afterAnother);
-      await sleep(Math.min(found, longestGapMs));
+      await sleep(Math.min(2 * found - 1, longestGapMs));
     }
     // The transaction has rolled back, or takes long.
     if (this.expected > 0 && this.emptyReads >= reads.expecting) this.expected = this.emptyReads = 0;
