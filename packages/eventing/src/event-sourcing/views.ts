@@ -127,12 +127,18 @@ export const upsertRows = (
        on conflict (${keys.join(', ')}) do update set ${updates.join(', ')}`;
 };
 
-/** Converts entities to rows of their table. Their columns are in the order of jsonb, so that PostgreSQL need not sort them. */
+/**
+ * Converts entities to rows of their table. Their columns are in the order of jsonb, so that PostgreSQL need not sort them. Columns without a
+ * value are left out, and `upsertRows` sets them to null.
+ */
 export const toRecords = ({ columns }: EntityMetadata, rows: readonly object[]): readonly object[] => {
   const sorted = columns.toSorted(({ databaseName: a }, { databaseName: b }) => a.length - b.length || (a < b ? -1 : 1));
   return rows.map((row) => {
     const record: Record<string, unknown> = {}; // Object.fromEntries takes four times as long
-    for (const column of sorted) record[column.databaseName] = column.getEntityValue(row) ?? null;
+    for (const column of sorted) {
+      const value: unknown = column.getEntityValue(row) ?? null;
+      if (value !== null) record[column.databaseName] = value;
+    }
     return record;
   });
 };
