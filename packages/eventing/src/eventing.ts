@@ -354,10 +354,11 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /** Where the client does not report the end of a transaction, notifies at once. */
-  private notifyAfter(tx: Tx, written: Written): void {
+  private notifyAfter(tx: Tx, { events, nextTimer }: Written): void {
     const end = this.database.endOf?.(tx);
+    const written = { events, nextTimer, isOpen: end === undefined };
     const notify = (): void => {
-      for (const listener of this.listeners) listener({ ...written, isOpen: end === undefined });
+      for (const listener of this.listeners) listener(written);
     };
     if (end) end.then(notify, notify);
     else notify();

@@ -158,6 +158,7 @@ export const onceInSpans: (inbox: Inbox, ...args: Parameters<Inbox['once']>) => 
 };
 
 export const startHandlingSpan = (service: string, event: CloudEvent): RunningSpan | undefined => {
+  if (!findTracer()) return undefined;
   const { type, traceparent: parent } = event;
   const attributes = { ...attributesOf(event), 'ordermill.service': service };
   if (event.source === timerSource) return startSpan(`timer ${type}`, { kind: 'INTERNAL', parent, attributes });

@@ -63,7 +63,7 @@ export const orderStreams: Projected<OrderState, OrderEvent, OrderRow> = {
   initial: undefined,
   evolve,
   view: orderView,
-  toRow: (order) => order && Object.assign(toViewRow(order), searchColumnsOf(order)),
+  toRow: (order) => order && Object.assign(searchColumnsOf(order), toViewRow(order)),
 };
 
 const fromRow = (row: OrderRow): Order => ({

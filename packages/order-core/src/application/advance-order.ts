@@ -40,7 +40,7 @@ export class AdvanceOrder {
     const at = this.clock.now().toISOString();
     return this.orders.change(orderId, (order) => {
       if (order && requestedBy !== undefined) expectPossible(step, order);
-      return decide({ ...step, actor: requestedBy ?? 'order', at }, order);
+      return decide({ actor: requestedBy ?? 'order', at, ...step }, order);
     });
   }
 }

@@ -68,11 +68,11 @@ const requestPayment = (charge: Charge, terms: PaymentTerms, metadata: EventMeta
   const requested: PaymentEvent = {
     type: 'payment.requested',
     ...metadata,
-    data: { ...charge, paymentMode: 'auto', expiresAt: null },
+    data: { paymentMode: 'auto', expiresAt: null, ...charge },
   };
   const { approved, ...decision } = terms.verdict;
   const decided: PaymentEvent = approved
-    ? { type: 'payment.confirmed', ...metadata, data: { ...charge, decision, attemptId: null, reference: null } }
+    ? { type: 'payment.confirmed', ...metadata, data: { decision, attemptId: null, reference: null, ...charge } }
     : { type: 'payment.declined', ...metadata, data: { ...charge, decision } };
   return [requested, decided];
 };

@@ -154,7 +154,7 @@ export const evolve = (voucher: VoucherState, event: VoucherEvent, id: string): 
       updatedAt: time,
       version: voucher === 'unlocked' ? 2 : 1,
     };
-    return { ...event.data, orderId: id, status: 'issued', ...fresh };
+    return { status: 'issued', ...event.data, orderId: id, ...fresh };
   }
   if (!voucher && type === 'voucher.unlocked') return 'unlocked';
   if (typeof voucher !== 'object') return voucher;
