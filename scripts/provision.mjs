@@ -41,11 +41,14 @@ const onPath = (name) => (process.env.PATH ?? '').split(delimiter).map((director
 
 const canUseApt = () => process.getuid?.() === 0 && existsSync('/etc/debian_version') && existsSync('/usr/bin/apt-get');
 
+/** @type {Promise<unknown> | undefined} */
+let updating;
+
 /** Installs a system package. Prints an error if that fails. */
 const installWithApt = async (name) => {
   console.log(`ordermill: installing ${name} with apt`);
-  const updated = await apt('update');
-  if (updated !== 0) console.error(`ordermill: apt-get update failed (${updated}); using the existing package lists`);
+  const updated = await (updating ??= apt('update'));
+  if (updated !== 0) console.error(`ordermill: apt-get update failed (${String(updated)}); using the existing package lists`);
   const installed = await withoutStartingServices(() => apt('install', '--yes', '--no-install-recommends', name));
   if (installed !== 0) console.error(`ordermill: apt-get install ${name} failed (${installed})`);
 };

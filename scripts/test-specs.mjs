@@ -106,13 +106,17 @@ const secondsPerByte = { unit: 0.1, int: 1, e2e: 3, long: 3, versions: 1 };
 
 /** Jobs that take minutes, however small their specs are. */
 const slowJobs = new Set([
+  'long bench',
   'long chaos',
   'long chaos/matrix',
   'long chaos/releases',
+  'long payment-core',
   'long standalone/fuzz',
+  'long standalone/webhooks',
   'long testbed/containers',
   'long testbed/examples',
   'long testbed/installed',
+  'long testbed/packed',
 ]);
 
 /** The jobs of a level. `weight` estimates their duration. */

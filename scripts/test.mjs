@@ -6,8 +6,8 @@ import { bootstrap, fail, root } from './bootstrap.mjs';
 import { isInterrupted, onInterrupt, run } from './processes.mjs';
 import { findSpecs } from './test-selection.mjs';
 
-/** One worker more than CPUs, because specs spend much of their time waiting. Long tests get one worker fewer, because they have deadlines for recovery. */
-const workersFor = (names) => (names.includes('long') ? availableParallelism() : availableParallelism() + 1);
+/** One worker more than CPUs, because specs spend much of their time waiting. */
+const workers = availableParallelism() + 1;
 
 const tool = (name, path, ...args) => ({
   name,
@@ -73,7 +73,7 @@ const perform = async (job, worker, alone) => {
 };
 
 /** Runs jobs in parallel. Each worker runs one job at a time. */
-const performAll = async (jobs, workers) => {
+const performAll = async (jobs) => {
   const waiting = [...jobs];
   const results = [];
   const work = async (worker) => {
@@ -133,9 +133,8 @@ const main = async () => {
   for (const name of names) jobs.push(...(await steps[name](selection)));
   // Slowest first, so that all workers end at about the same time.
   jobs.sort((a, b) => (b.weight ?? 0) - (a.weight ?? 0));
-  const workers = workersFor(names);
   console.log(`\nRunning ${jobs.length} jobs, ${workers} at a time; their output is in .artifacts/tests\n`);
-  const results = await performAll(jobs, workers);
+  const results = await performAll(jobs);
   await stopTestPostgres();
   if (isNarrowed && results.every(({ ok, passed, skipped }) => ok && !passed && !skipped))
     fail('no test matches. Tests with @long in their title run only with npm run test:long, and all others only with npm test');
