@@ -27,7 +27,7 @@ describe('A message that crashes the process', () => {
   });
 
   const start = (env: Readonly<Record<string, string>>): ChildProcess =>
-    spawn(process.execPath, ['--enable-source-maps', program], {
+    spawn(process.execPath, [program], {
       env: { ...process.env, ...env, DATABASE_NAME: service.name },
       stdio: ['ignore', 'inherit', 'inherit'],
     });

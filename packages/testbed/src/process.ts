@@ -33,7 +33,7 @@ export const mainOf = (name: string): string => fileURLToPath(new URL(`../../../
 
 /** Runs a Node.js program with this environment only, and without a rate limit. */
 export const startProgram = (file: string, env: Environment, args: readonly string[] = []): Program => {
-  const child = spawn(process.execPath, ['--enable-source-maps', file, ...args], {
+  const child = spawn(process.execPath, [file, ...args], {
     env: { PATH: process.env['PATH'] ?? '', RATE_LIMIT_PER_MINUTE: '0', ...env },
     stdio: ['ignore', 'pipe', 'pipe'],
   });

@@ -1,4 +1,4 @@
-import axe, { type AxeResults } from 'axe-core';
+import axe from 'axe-core';
 import { expect } from 'chai';
 import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
@@ -23,7 +23,10 @@ export const judge = async (page: Page, name: string, { screen, scheme }: Look, 
   await page.evaluate(axe.source);
   // While a list loads, its old rows are pale.
   await page.locator('[aria-busy=true]').first().waitFor({ state: 'detached' });
-  const { violations }: AxeResults = await page.evaluate((values) => window.axe.run({ runOnly: { type: 'tag', values } }), rules);
+  const violations = await page.evaluate(
+    async (values) => (await window.axe.run({ runOnly: { type: 'tag', values }, resultTypes: ['violations'] })).violations,
+    rules,
+  );
   const found = violations.flatMap(({ id, nodes }) =>
     nodes.map(({ html, failureSummary }) => `${id}: ${html}\n${failureSummary}`),
   );

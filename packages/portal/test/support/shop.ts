@@ -11,7 +11,7 @@ const ready = /^ordermill ready on (http:\/\/localhost:\d+)$/m;
 type Environment = Readonly<Record<string, string>>;
 
 const run = async (env: Environment) => {
-  const child = spawn(process.execPath, ['--enable-source-maps', program], { env, stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(process.execPath, [program], { env, stdio: ['ignore', 'pipe', 'inherit'] });
   const exited = once(child, 'exit');
   let output = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => {

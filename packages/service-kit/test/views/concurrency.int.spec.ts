@@ -113,7 +113,7 @@ describe('A rebuild during other work', () => {
     await fillLog(service, 5_000, 1);
     await requestRebuild(service);
     const env = { ...process.env, DATABASE_NAME: service.name, KILL_AFTER: '2500' };
-    child = spawn(process.execPath, ['--enable-source-maps', program], { env, stdio: 'inherit' });
+    child = spawn(process.execPath, [program], { env, stdio: 'inherit' });
     expect(await once(child, 'exit')).to.deep.equal([null, 'SIGKILL']);
     const left = await progressOf(service);
     expect(left?.status).to.equal('building');

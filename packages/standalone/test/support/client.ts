@@ -27,13 +27,11 @@ export const clientOf = (url: string, token = 'thisisajwttoken') => {
       return JSON.parse(await answer.text()) as OrderResponse;
     },
     /** Waits until the order has one of these statuses. Default: delivered or cancelled. */
-    reaching: async (id: string, statuses: ReadonlySet<string> = settled): Promise<OrderResponse> => {
-      for (;;) {
-        const current = await order(id);
-        if (statuses.has(current.status)) return current;
-        await sleep(10);
-      }
-    },
+    reaching: (id: string, statuses: ReadonlySet<string> = settled): Promise<OrderResponse> =>
+      eventually(
+        () => order(id),
+        ({ status }) => statuses.has(status),
+      ),
     vouchersOf: async (id: string): Promise<readonly VoucherResponse[]> => {
       const { data } = await get<Page<VoucherResponse>>('/api/vouchers?limit=100');
       return data.filter(({ orderId }) => orderId === id);
@@ -43,11 +41,11 @@ export const clientOf = (url: string, token = 'thisisajwttoken') => {
 
 export type Client = ReturnType<typeof clientOf>;
 
-/** Calls `ask` until its result is `wanted`. */
+/** Calls `ask` until its result is `wanted`. The pause grows, so that a long wait leaves the CPU to the system. */
 export const eventually = async <T>(ask: () => Promise<T>, wanted: (answer: T) => boolean): Promise<T> => {
-  for (;;) {
+  for (let pauseMs = 10; ; pauseMs = Math.min(pauseMs * 1.1, 100)) {
     const answer = await ask();
     if (wanted(answer)) return answer;
-    await sleep(10);
+    await sleep(pauseMs);
   }
 };
