@@ -29,8 +29,8 @@ export class LogSignal extends Signal {
   }
 
   /**
-   * Resolves when it is time to read again. Waits 1 ms for the first entry that the last read has `found`, 2 ms for each other, and at most
-   * 50 ms. So under load, entries are read many at a time.
+   * Resolves when it is time to read again. First pauses for 1 ms for the first entry that the last read has `found` and 2 ms for each other,
+   * at most 50 ms. A notification does not end that pause, so under load entries are read many at a time.
    */
   async waitForMore(found: number): Promise<void> {
     if (found > 0) {

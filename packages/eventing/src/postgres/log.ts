@@ -119,7 +119,7 @@ const toEntry = (row: Row, position: string): LogEntry => ({
 
 /**
  * How many entries come after a checkpoint, up to 5,000, with the age of the oldest and the position of the first. `others` returns SQL for
- * more positions to count. Internal entries count only at that limit, where they may hide others.
+ * more positions to count. Internal entries count only when that limit is reached, because events may follow them.
  */
 export const countUnread = async (
   database: Queryable,
