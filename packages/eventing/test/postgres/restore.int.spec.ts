@@ -48,6 +48,7 @@ describe('A database on another PostgreSQL server @long', () => {
   };
 
   before(async function () {
+    // Without the programs of PostgreSQL, no cluster can be created or dumped. With CI=true the test fails instead.
     if (!postgresPrograms && process.env['CI'] !== 'true') this.skip();
     [first, second] = [await create(), await create()];
     for (const cluster of clusters) await adminOf(await cluster.start()).sql('create role shop login createdb');

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { EntitySchema } from 'typeorm';
-import { Database } from '../../src/event-sourcing/index.js';
+import { projectionOf } from '../../src/event-sourcing/index.js';
 import { toRecords, upsertRows } from '../../src/event-sourcing/views.js';
-import { createEmptyDatabase, testServerUrl } from '../../src/testing/test-database.js';
+import { openTestDatabase } from '../../src/testing/test-database.js';
 
 const notes = new EntitySchema<{ id: string; text?: string | null; count?: number | null; tags?: object | null }>({
   name: 'note',
@@ -17,8 +17,8 @@ const notes = new EntitySchema<{ id: string; text?: string | null; count?: numbe
 
 describe('A row of a view', () => {
   it('loses the values that its entity no longer has, and keeps empty ones', async () => {
-    const name = new URL(await createEmptyDatabase()).pathname.slice(1);
-    const database = await Database.open({ url: testServerUrl(), name, service: 'test', entities: [notes], migrations: [] });
+    const projection = projectionOf({ category: 'note', initial: 0, evolve: () => 0, view: notes, toRow: () => undefined });
+    const { database } = await openTestDatabase({ catalog: {}, projections: [projection], migrations: [] });
     const view = database.dataSource.getMetadata(notes);
     const write = (...rows: object[]) =>
       database.query({ text: upsertRows(view, '$1::jsonb'), values: [JSON.stringify(toRecords(view, rows))] });

@@ -31,9 +31,9 @@ export const orderRoutes = (get: Resolve) => {
         requireAnyRole(ctx, 'storefront', 'admin');
       if (!body.customer && hasRole(ctx, 'storefront')) throw invalidField('customer', 'is required from the storefront');
       await pace.takeTurn(body.customer?.id ?? user.userId, 'place', [body]);
-      const caller = { customer: body.customer ?? asCustomer(user), userId: user.userId };
+      const customer = body.customer ?? asCustomer(user);
       // No spread: in Node.js 20, a copy that gets more properties takes 2 µs longer.
-      const order = await placeOrder.execute(Object.assign({}, body, caller));
+      const order = await placeOrder.execute(Object.assign({}, body, { customer, userId: user.userId }));
       ctx.set('Location', `/api/orders/${order.id}`);
       return withETag(ctx, order);
     },
