@@ -41,7 +41,7 @@ export { subscribersOf, webhookQueue } from './config/webhook.js';
 export { type Readiness, runChecks } from './health.js';
 export { apiRoutes, type AppMiddleware, createApp, hostedRoutes } from './http/app.js';
 export { discardRest, readBody, readBytes } from './http/body.js';
-export { preventDnsRebinding } from './http/dns-rebinding.js';
+export { preventDnsRebinding, preventDnsRebindingBehindGateway } from './http/dns-rebinding.js';
 export { HttpProblem, methodNotAllowed, sendProblem } from './http/errors.js';
 export { idempotentId } from './http/idempotency.js';
 export { parseInput, parseRequestBody } from './http/input.js';

@@ -11,7 +11,7 @@ import {
   createLogger,
   dayMs,
   type Environment,
-  preventDnsRebinding,
+  preventDnsRebindingBehindGateway,
   readEnvironment,
   readShopSettings,
   retentionSettings,
@@ -45,7 +45,7 @@ export const runService = async (env: Environment, stopping: AbortSignal): Promi
     ...operationsOptions(env),
   });
   await serve({ host, port, log, stopping, steps: [['operations', () => operations.close()]] }, (answerWith) => {
-    const middleware = [...preventDnsRebinding(env), operations.middleware];
+    const middleware = [...preventDnsRebindingBehindGateway(env), operations.middleware];
     answerWith(createApp({ service: 'operations', log, ready: () => operations.ready(), middleware }));
     return Promise.resolve();
   });

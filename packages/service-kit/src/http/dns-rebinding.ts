@@ -23,3 +23,10 @@ export const preventDnsRebinding = (env: Environment): readonly AppMiddleware[] 
   };
   return [checkHost];
 };
+
+/**
+ * As `preventDnsRebinding`, for a service behind the gateway. PUBLIC_URL names the gateway, which calls the service by another name. So this
+ * checks `Host` only when HOST is a loopback address.
+ */
+export const preventDnsRebindingBehindGateway = (env: Environment): readonly AppMiddleware[] =>
+  isLoopback(readEnvironment(env, settings).HOST) ? preventDnsRebinding(env) : [];

@@ -22,7 +22,7 @@ import { authSettings, createAuthenticator } from '../auth/settings.js';
 import { dayMs, idempotencySettings, retentionSettings } from '../config/settings.js';
 import { type Readiness, runChecks } from '../health.js';
 import { apiRoutes, type AppMiddleware, createApp } from '../http/app.js';
-import { preventDnsRebinding } from '../http/dns-rebinding.js';
+import { preventDnsRebindingBehindGateway } from '../http/dns-rebinding.js';
 import { addPoolMetrics } from '../metrics.js';
 
 export interface ServiceOptions {
@@ -106,7 +106,7 @@ export const createService = async <Settings>(module: ServiceModule<Settings>, o
       service: name,
       log,
       ready,
-      middleware: [...(options.authenticate ? [] : preventDnsRebinding(env)), ...routes],
+      middleware: [...(options.authenticate ? [] : preventDnsRebindingBehindGateway(env)), ...routes],
     }),
     routes,
     ready,
