@@ -17,9 +17,14 @@ const limits = {
     ['Body of a received message', 'eventing/core/codec maximumBytes', 'MiB', 'A dead letter'],
     ['Received `type`', 'eventing/core/attributes maxBytes.type', 'bytes', 'A dead letter'],
     ['Received `id`, `source` and `subject`', 'eventing/core/attributes maxBytes.attribute', 'bytes', 'A dead letter'],
-    ["The sender's headers in a retry or dead letter", 'eventing/rabbitmq/messages maxBytes.sender', 'KiB', 'Left out'],
-    ['Error in the headers of a dead letter', 'eventing/rabbitmq/messages maxBytes.error', 'KiB', 'Cut'],
-    ['Stack in the headers of a dead letter', 'eventing/rabbitmq/messages maxBytes.stack', 'KiB', 'Cut'],
+    [
+      "The sender's headers in a retry or dead letter",
+      'eventing/transports/rabbitmq/messages maxBytes.sender',
+      'KiB',
+      'Left out',
+    ],
+    ['Error in the headers of a dead letter', 'eventing/transports/rabbitmq/messages maxBytes.error', 'KiB', 'Cut'],
+    ['Stack in the headers of a dead letter', 'eventing/transports/rabbitmq/messages maxBytes.stack', 'KiB', 'Cut'],
   ],
   requests: [
     ['Items of an order', 'contracts/api/orders mostItems', '', 'Status 400'],

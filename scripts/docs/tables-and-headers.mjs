@@ -8,7 +8,7 @@ export const updateTablesAndHeaders = (page) => {
     ['postgres/schema.ts', 'event-sourcing/migrations.ts'],
     /(?<=create table (if not exists )?)eventing\.\w+/g,
   );
-  const headers = namesIn(['rabbitmq/messages.ts'], /x-ordermill-[a-z-]+/g);
+  const headers = namesIn(['transports/rabbitmq/messages.ts'], /x-ordermill-[a-z-]+/g);
   return withRows(withRows(page, /^eventing\./, tables), /^x-ordermill-/, headers);
 };
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 import { parseArgs } from 'node:util';
 import type { DatabaseClient } from './core/database-client.js';
-import { discardRefusedEvent, listRefusedEvents } from './postgres/refused-events.js';
-import { republish, servicesIn } from './postgres/republish.js';
+import { discardRefusedEvent, listRefusedEvents } from './outbox/refused-events.js';
+import { republish, servicesIn } from './outbox/republish.js';
 import {
   checkSchema,
   explainMissingSchema,

@@ -57,7 +57,7 @@ export {
   type Handlers,
   /** @deprecated Use `ProcessorOptions` of `@ordermill/eventing/event-sourcing`. */
   type ProcessorOptions,
-} from './core/processor.js';
+} from './handling/processor.js';
 export {
   /** @deprecated Use `defaultRetryPolicy` of `@ordermill/eventing/event-sourcing`. */
   defaultRetryPolicy,
@@ -67,11 +67,11 @@ export {
   longestRetryMs,
   /** @deprecated Internal. */
   type RetryPolicy,
-} from './core/retries.js';
+} from './handling/retries.js';
 export {
   /** @deprecated Use `InProcessEventBus` of `@ordermill/eventing/event-sourcing`. */
   InProcessEventBus,
-} from './in-process/bus.js';
+} from './transports/in-process/bus.js';
 export {
   /** @deprecated Use `PostgresDeadLetterStore` of `@ordermill/eventing/event-sourcing`. */
   PostgresDeadLetterStore as PostgresParking,
@@ -83,21 +83,21 @@ export {
   type LogCursor,
   /** @deprecated Use `parseCursor` of `@ordermill/eventing/event-sourcing`. */
   parseCursor,
-} from './postgres/log-cursor.js';
+} from './outbox/log-cursor.js';
 export {
   /** @deprecated Use `LogTail` of `@ordermill/eventing/event-sourcing`. */
   LogTail,
-} from './postgres/log-tail.js';
+} from './outbox/log-tail.js';
 export {
   /** @deprecated Use `Relay` of `@ordermill/eventing/event-sourcing`. */
   Relay,
   /** @deprecated Use `RelayStatus` of `@ordermill/eventing/event-sourcing`. */
   type RelayStatus,
-} from './postgres/relay.js';
+} from './outbox/relay.js';
 export {
   /** @deprecated Use `Retention` of `@ordermill/eventing/event-sourcing`. */
   Retention,
-} from './postgres/retention.js';
+} from './outbox/retention.js';
 export {
   /** @deprecated Use `FiredTimer` of `@ordermill/eventing/event-sourcing`. */
   type FiredTimer,
@@ -111,7 +111,7 @@ export {
   RabbitMqEventBus,
   /** @deprecated Internal. */
   type RabbitMqOptions,
-} from './rabbitmq/bus.js';
+} from './transports/rabbitmq/bus.js';
 export {
   /** @deprecated Use `namesOf` of `@ordermill/eventing/event-sourcing`. */
   namesOf,
@@ -119,4 +119,4 @@ export {
   servicesOf,
   /** @deprecated Use `Topology` of `@ordermill/eventing/event-sourcing`. */
   type Topology,
-} from './rabbitmq/topology.js';
+} from './transports/rabbitmq/topology.js';

@@ -15,9 +15,9 @@ import { type CloudEvent, newId } from './core/event.js';
 import type { EventBus, Problem } from './core/ports.js';
 import { currentTrace } from './core/tracing.js';
 import { checkEvent, checkText, type InputOf, InvalidValue, type Schema } from './core/validation.js';
-import { ConsumerHandlers, type HandlerService } from './handlers/consumer-handlers.js';
-import { Handling } from './handlers/handling.js';
-import { LocalBus } from './in-process/local-bus.js';
+import { ConsumerHandlers, type HandlerService } from './handling/handlers.js';
+import { Handling } from './handling/handling.js';
+import { LocalBus } from './transports/in-process/local-bus.js';
 import {
   brokerUrlsOf,
   checkConsumer,
@@ -29,14 +29,14 @@ import {
 } from './options.js';
 import { checkNoneHeld } from './postgres/held-subjects.js';
 import { PostgresDeadLetterStore, TransactionInbox } from './postgres/inbox.js';
-import type { ServiceLog, Written } from './postgres/log.js';
-import { appendToOutbox } from './postgres/outbox.js';
-import { publishedEvents } from './postgres/retention.js';
+import type { ServiceLog, Written } from './outbox/log.js';
+import { appendToOutbox } from './outbox/outbox.js';
+import { publishedEvents } from './outbox/retention.js';
 import { checkSchema, explainMissingSchema, migrateDatabase, readSchemaVersion, schemaVersions } from './postgres/schema.js';
 import { causationOf, deleteTimer, setTimer } from './postgres/timers.js';
 import { Transactions } from './postgres/transactions.js';
-import { RabbitMqEventBus } from './rabbitmq/bus.js';
-import { Runtime } from './runtime.js';
+import { RabbitMqEventBus } from './transports/rabbitmq/bus.js';
+import { Runtime } from './runtime/runtime.js';
 import { Reports } from './runtime/reports.js';
 import { readStoredStatus } from './runtime/status.js';
 

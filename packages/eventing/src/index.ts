@@ -1,7 +1,7 @@
-export { type DatabaseClient, type Statement, TransactionRequiredError } from './core/database-client.js';
+export { type DatabaseClient, type Loan, type Statement, TransactionRequiredError } from './core/database-client.js';
 export type { CloudEvent } from './core/event.js';
 export { createEventing, Eventing, type EventingStatus, type NewEvent, type NewTimer } from './eventing.js';
-export { PermanentError } from './core/retries.js';
+export { PermanentError } from './handling/retries.js';
 export type { MessageProperties, Problem } from './core/ports.js';
 export type {
   BatchContext,
@@ -17,6 +17,6 @@ export type {
   RetryOptions,
 } from './consumer.js';
 export type { EventingOptions, Subscribers } from './options.js';
-export type { EncodedMessage } from './rabbitmq/encode.js';
+export type { EncodedMessage } from './transports/rabbitmq/encode.js';
 export { InvalidValue, type Schema } from './core/validation.js';
 export * from './deprecated.js';

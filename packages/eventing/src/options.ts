@@ -2,11 +2,11 @@ import type { ConnectionOptions as TlsOptions } from 'node:tls';
 import type { ConsumerOptions, EventSchemas, HandlingOptions } from './consumer.js';
 import type { DatabaseClient } from './core/database-client.js';
 import type { CloudEvent } from './core/event.js';
-import { defaultRetryPolicy, type RetryPolicy } from './core/retries.js';
+import { defaultRetryPolicy, type RetryPolicy } from './handling/retries.js';
 import { checkService, checkText, InvalidValue } from './core/validation.js';
-import type { EncodedMessage } from './rabbitmq/encode.js';
-import type { Topology } from './rabbitmq/topology.js';
-import { parseBrokerUrls } from './rabbitmq/urls.js';
+import type { EncodedMessage } from './transports/rabbitmq/encode.js';
+import type { Topology } from './transports/rabbitmq/topology.js';
+import { parseBrokerUrls } from './transports/rabbitmq/urls.js';
 
 export interface EventingOptions<Tx, Events extends EventSchemas | undefined> extends HandlingOptions {
   /** Names the queue `NAMESPACE.SERVICE` and the source `/SERVICE`. All instances of a service register the same handlers. */

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 import { InProcessEventBus, type Processor } from '../src/event-sourcing/index.js';
 import { matchesTopic } from '../src/core/topics.js';
-import { InProcessQueue } from '../src/in-process/queue.js';
+import { InProcessQueue } from '../src/transports/in-process/queue.js';
 import { DeadLetterStore } from '../src/core/ports.js';
 import { testEvent } from '../src/testing/conformance/fixtures.js';
 import {

@@ -13,7 +13,7 @@ import {
   type ProcessorOptions,
 } from '../src/event-sourcing/index.js';
 import type { Outcome } from '../src/core/ports.js';
-import { delayAfter } from '../src/core/retries.js';
+import { delayAfter } from '../src/handling/retries.js';
 import { testCatalog, testEvent } from '../src/testing/conformance/fixtures.js';
 import { InMemoryInbox } from '../src/testing/index.js';
 

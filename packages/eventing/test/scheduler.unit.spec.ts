@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import type { CloudEvent } from '../src/core/event.js';
-import { crashed, crashesBeforeParking, defaultRetryPolicy, done } from '../src/core/retries.js';
-import { Scheduler } from '../src/core/scheduler.js';
+import { crashed, crashesBeforeParking, defaultRetryPolicy, done } from '../src/handling/retries.js';
+import { Scheduler } from '../src/handling/scheduler.js';
 
 describe('Scheduler', () => {
   it('counts the crashes of events apart, although their bodies are equal', async () => {

@@ -12,6 +12,12 @@ export interface DatabaseClient<Tx = unknown> extends Queryable {
   queryIn<Row extends object>(tx: Tx, statement: Statement): Promise<Row[]>;
 
   /**
+   * Returns what a handler gets in place of `tx`. Eventing closes it when the handler has returned, thrown or timed out, and then goes on with
+   * `tx` itself. Without this member, a handler gets `tx`.
+   */
+  lend?(tx: Tx): Loan<Tx>;
+
+  /**
    * Called before `work` of `transaction` rejects while a handler may still use `tx`, and when its connection is silent. From then on no
    * statement through `tx` may take effect. `ended` resolves when `transaction` has settled. A client that refuses statements from the start
    * of its rollback needs none.
@@ -23,6 +29,13 @@ export interface DatabaseClient<Tx = unknown> extends Queryable {
    * cannot tell. Eventing then polls for them.
    */
   endOf?(tx: Tx): Promise<void> | undefined;
+}
+
+/** A transaction in the hands of a handler. */
+export interface Loan<Tx> {
+  readonly tx: Tx;
+  /** From now on, every use of `tx` rejects and has no effect. A statement that has begun stays within the transaction. */
+  close(): void;
 }
 
 /** Runs statements, each in a transaction of its own. */
@@ -102,6 +115,7 @@ export const detectOutages = <Tx>(client: DatabaseClient<Tx>): DatabaseClient<Tx
   transaction: (work) => client.transaction(work),
   queryIn: (tx, statement) => client.queryIn(tx, statement),
   query: (statement) => client.query<never>(statement).catch(throwOutage),
+  lend: (tx) => client.lend?.(tx) ?? { tx, close: () => undefined },
   abandon: (tx, ended) => client.abandon?.(tx, ended),
   endOf: (tx) => client.endOf?.(tx),
 });

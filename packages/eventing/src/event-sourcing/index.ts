@@ -9,7 +9,7 @@ export {
   newId,
   ownerOf,
 } from '../core/event.js';
-export { InProcessEventBus } from '../in-process/bus.js';
+export { InProcessEventBus } from '../transports/in-process/bus.js';
 export { type Consumer, EventBus, type Failure, Inbox, type Message, type Processor } from '../core/ports.js';
 export { PostgresDeadLetterStore } from '../postgres/inbox.js';
 export {
@@ -22,15 +22,15 @@ export {
   type LogCursor,
   type LogPlace,
   parseCursor,
-} from '../postgres/log-cursor.js';
-export { LogTail } from '../postgres/log-tail.js';
-export { Relay, type RelayStatus } from '../postgres/relay.js';
-export { Retention } from '../postgres/retention.js';
+} from '../outbox/log-cursor.js';
+export { LogTail } from '../outbox/log-tail.js';
+export { Relay, type RelayStatus } from '../outbox/relay.js';
+export { Retention } from '../outbox/retention.js';
 export { type FiredTimer, Timers, type TimersStatus } from '../postgres/timers.js';
-export { byType, createProcessor, type Handlers, type ProcessorOptions } from '../core/processor.js';
-export { defaultRetryPolicy, longestRetryMs } from '../core/retries.js';
-export { RabbitMqEventBus } from '../rabbitmq/bus.js';
-export { formerServicesOf, namesOf, servicesOf, type Topology } from '../rabbitmq/topology.js';
+export { byType, createProcessor, type Handlers, type ProcessorOptions } from '../handling/processor.js';
+export { defaultRetryPolicy, longestRetryMs } from '../handling/retries.js';
+export { RabbitMqEventBus } from '../transports/rabbitmq/bus.js';
+export { formerServicesOf, namesOf, servicesOf, type Topology } from '../transports/rabbitmq/topology.js';
 export { currentTrace, inTrace } from '../core/tracing.js';
 export { Database } from './database.js';
 export { EventSourcedRepository, type Projected, type Projection, projectionOf } from './event-sourced-repository.js';

@@ -1,7 +1,7 @@
 import { DomainError } from '@ordermill/kernel';
 import { type Catalog, type CloudEvent, dataSchemaOf, type DomainEvent, upcast } from '../core/event.js';
 import { groupBy } from '../core/ports.js';
-import { eventColumns, type EventRow, toPublishedEvent } from '../postgres/outbox.js';
+import { eventColumns, type EventRow, toPublishedEvent } from '../outbox/outbox.js';
 import type { Database, DatabaseStatement } from './database.js';
 import type { Stream } from './transaction.js';
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import type { Attempt } from '../core/attempt.js';
+import type { Attempt } from '../handling/attempt.js';
 import { identityOf } from '../core/codec.js';
-import type { CrashCounts } from '../core/crashes.js';
+import type { CrashCounts } from '../handling/crashes.js';
 import { type Queryable, readCommitted, type Statement, withoutNul } from '../core/database-client.js';
 import { type CloudEvent, timerSource } from '../core/event.js';
 import { gathered } from '../core/gathered.js';

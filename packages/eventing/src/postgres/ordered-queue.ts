@@ -4,8 +4,8 @@ import { keepRunning, pauseBefore, pausedFor, Signal } from '../core/background.
 import type { Queryable } from '../core/database-client.js';
 import { gathered } from '../core/gathered.js';
 import type { Failure, Message, Outcome, Processor } from '../core/ports.js';
-import { afterError, defaultRetryPolicy, done, release } from '../core/retries.js';
-import type { Work } from '../core/scheduler.js';
+import { afterError, defaultRetryPolicy, done, release } from '../handling/retries.js';
+import type { Work } from '../handling/scheduler.js';
 import {
   type Arrival,
   type Claimed,

@@ -1,5 +1,5 @@
 import { keepRunning, pausedFor } from '../core/background.js';
-import type { ServiceLog } from './log.js';
+import type { ServiceLog } from '../outbox/log.js';
 
 const periodMs = 15_000;
 

@@ -3,10 +3,10 @@ import { decodeEnvelope, encodeEvent } from '../core/codec.js';
 import { type DatabaseClient, isOpen, type Queryable, withoutNul, writeIn } from '../core/database-client.js';
 import { type CloudEvent, dataSchemaOf, timerSource } from '../core/event.js';
 import type { Failure, Inbox, Message, Outcome, Processor } from '../core/ports.js';
-import { createProcessor } from '../core/processor.js';
-import type { RetryPolicy } from '../core/retries.js';
-import type { ServiceLog } from './log.js';
-import type { EventMetadata } from './outbox.js';
+import { createProcessor } from '../handling/processor.js';
+import type { RetryPolicy } from '../handling/retries.js';
+import type { ServiceLog } from '../outbox/log.js';
+import type { EventMetadata } from '../outbox/outbox.js';
 import { endSilentStatements } from './silent-statements.js';
 
 /** What a handler receives when a timer is due. */

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { Attempt } from '../core/attempt.js';
+import type { Attempt } from '../handling/attempt.js';
 import {
   type DatabaseClient,
   isConnectionError,
@@ -13,6 +13,7 @@ import {
 
 /** The steps of a transaction in which a handler runs. */
 export interface Steps<Tx> {
+  readonly tx: Tx;
   /** Runs a statement of eventing. A column `xid` of its result must be the id of the transaction. */
   readonly query: <Row extends object>(statement: Statement) => Promise<Row[]>;
   /** Runs the handler. */
@@ -91,7 +92,11 @@ class WatchedTransaction<Tx> {
       const running = this.client.transaction(async (tx) => {
         if (this.silence) throw this.silence;
         this.open = { tx };
-        const result = await work({ query: (statement) => this.query(tx, statement), call: (handler) => this.call(tx, handler) });
+        const result = await work({
+          tx,
+          query: (statement) => this.query(tx, statement),
+          call: (handler) => this.call(tx, handler),
+        });
         this.isCommitting = true;
         return result;
       });
@@ -126,9 +131,12 @@ class WatchedTransaction<Tx> {
     const { attempt } = this;
     attempt?.check();
     clearTimeout(this.deadline);
+    const loan = this.client.lend?.(tx);
     try {
-      return await (attempt ? attempt.unlessAbandoned(handler(tx)) : handler(tx));
+      const handling = handler(loan?.tx ?? tx);
+      return await (attempt ? attempt.unlessAbandoned(handling) : handling);
     } finally {
+      loan?.close();
       this.watch();
       if (attempt?.reason) await this.giveUp();
     }

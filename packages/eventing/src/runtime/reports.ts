@@ -1,6 +1,6 @@
 import type { CloudEvent } from '../core/event.js';
 import type { Failure } from '../core/ports.js';
-import type { Failed } from '../core/retries.js';
+import type { Failed } from '../handling/retries.js';
 
 // oxlint-disable-next-line no-console -- without `onError`, errors must still be visible
 const printError = (error: unknown): void => console.error(error);

@@ -1,9 +1,9 @@
 import { withDeadline } from '../core/background.js';
 import type { Problem } from '../core/ports.js';
-import type { RetryPolicy } from '../core/retries.js';
+import type { RetryPolicy } from '../handling/retries.js';
 import { readHeldProblems } from '../postgres/held-subjects.js';
-import type { ServiceLog } from '../postgres/log.js';
-import { readRelayProblems, readRelayStatus } from '../postgres/relay-status.js';
+import type { ServiceLog } from '../outbox/log.js';
+import { readRelayProblems, readRelayStatus } from '../outbox/relay-status.js';
 import { explainMissingSchema } from '../postgres/schema.js';
 import { readTimersStatus, type TimersStatus } from '../postgres/timers.js';
 

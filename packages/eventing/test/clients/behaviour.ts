@@ -7,7 +7,7 @@ import { expect } from 'chai';
 import pg from 'pg';
 import { type DatabaseClient, TransactionRequiredError } from '../../src/core/database-client.js';
 import { createEventing } from '../../src/index.js';
-import { appendToOutbox } from '../../src/postgres/outbox.js';
+import { appendToOutbox } from '../../src/outbox/outbox.js';
 import { migrateDatabase } from '../../src/postgres/schema.js';
 import { setTimer } from '../../src/postgres/timers.js';
 import { Arrivals } from '../../src/testing/in-memory.js';

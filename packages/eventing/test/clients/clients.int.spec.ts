@@ -3,7 +3,7 @@ import { CompiledQuery, type DatabaseConnection, PostgresDriver } from 'kysely';
 import pg from 'pg';
 import sinon from 'sinon';
 import { fromPg } from '../../src/clients/pg.js';
-import { LogSignal } from '../../src/postgres/log-signal.js';
+import { LogSignal } from '../../src/outbox/log-signal.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
 import * as services from '../support/client-services.js';
 import { Services, writeEffect } from '../support/services.js';

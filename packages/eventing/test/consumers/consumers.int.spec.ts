@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import { PermanentError, type ReceivedMessage } from '../../src/index.js';
-import { republish } from '../../src/postgres/republish.js';
+import { republish } from '../../src/outbox/republish.js';
 import { Arrivals, withChannel } from '../../src/testing/index.js';
 import { gate, Services, subjects, textOf, transports, writeEffect } from '../support/services.js';
 

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { PermanentError } from '../../src/index.js';
 import { discardHeldEvent, retryHeldEvent } from '../../src/postgres/held-events.js';
 import { countHeld, listHeldSubjects } from '../../src/postgres/held-subjects.js';
-import { redriveHeaders } from '../../src/rabbitmq/messages.js';
+import { redriveHeaders } from '../../src/transports/rabbitmq/messages.js';
 import { TcpProxy, urlThrough, withChannel } from '../../src/testing/index.js';
 import { peek } from '../support/rabbitmq.js';
 import { Services, textOf, transports, writeEffect } from '../support/services.js';

@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import pg from 'pg';
 import { Relay } from '../../src/event-sourcing/index.js';
 import { fromPg } from '../../src/clients/pg.js';
-import { appendToOutbox } from '../../src/postgres/outbox.js';
+import { appendToOutbox } from '../../src/outbox/outbox.js';
 import { openAccounts } from '../../src/testing/accounts.js';
 import { RecordingBus } from '../support/recording-bus.js';
 

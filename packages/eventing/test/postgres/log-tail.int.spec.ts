@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { isRead, type LogCursor, LogTail } from '../../src/event-sourcing/index.js';
-import type { LogEntry } from '../../src/postgres/log.js';
+import type { LogEntry } from '../../src/outbox/log.js';
 import { type Accounts, credit, openAccounts } from '../../src/testing/accounts.js';
 
 describe('LogTail', () => {

@@ -1,9 +1,9 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 import type pg from 'pg';
-import type { LogMark } from '../../src/postgres/log-mark.js';
-import { readRelayStatus } from '../../src/postgres/relay-status.js';
-import { republish } from '../../src/postgres/republish.js';
+import type { LogMark } from '../../src/outbox/log-mark.js';
+import { readRelayStatus } from '../../src/outbox/relay-status.js';
+import { republish } from '../../src/outbox/republish.js';
 import { RecordingBus } from '../support/recording-bus.js';
 import { idsOf, TestLog } from '../support/test-log.js';
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { RefusedEvent } from '../../src/core/ports.js';
-import { discardRefusedEvent, listRefusedEvents } from '../../src/postgres/refused-events.js';
-import { readRelayProblems, readRelayStatus } from '../../src/postgres/relay-status.js';
+import { discardRefusedEvent, listRefusedEvents } from '../../src/outbox/refused-events.js';
+import { readRelayProblems, readRelayStatus } from '../../src/outbox/relay-status.js';
 import { RecordingBus } from '../support/recording-bus.js';
 import { idsOf, TestLog, until } from '../support/test-log.js';
 

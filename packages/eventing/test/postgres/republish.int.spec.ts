@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { Relay } from '../../src/event-sourcing/index.js';
-import { republish } from '../../src/postgres/republish.js';
+import { republish } from '../../src/outbox/republish.js';
 import { type Accounts, credit, openAccounts } from '../../src/testing/accounts.js';
 import { RecordingBus } from '../support/recording-bus.js';
 

@@ -2,8 +2,8 @@ import { EventEmitter } from 'node:events';
 import type { ConsumeMessage } from 'amqplib';
 import { expect } from 'chai';
 import { type SinonFakeTimers, useFakeTimers } from 'sinon';
-import type { Session } from '../../src/rabbitmq/connection.js';
-import { ConsumerChannel } from '../../src/rabbitmq/consumer-channel.js';
+import type { Session } from '../../src/transports/rabbitmq/connection.js';
+import { ConsumerChannel } from '../../src/transports/rabbitmq/consumer-channel.js';
 
 const messageOf = (deliveryTag: number) => ({ fields: { deliveryTag } }) as ConsumeMessage;
 

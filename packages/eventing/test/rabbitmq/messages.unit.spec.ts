@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import type { ConsumeMessage } from 'amqplib';
 import { expect } from 'chai';
 import fc from 'fast-check';
-import { deadLetterHeaders, historyOf, redriveHeaders, retryHeaders } from '../../src/rabbitmq/messages.js';
+import { deadLetterHeaders, historyOf, redriveHeaders, retryHeaders } from '../../src/transports/rabbitmq/messages.js';
 
 const now = new Date('2030-01-02T03:04:05.678Z');
 const fields = { exchange: 'ordermill.events', routingKey: 'order.created' };

@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import type { ChannelModel, ConfirmChannel } from 'amqplib';
 import { expect } from 'chai';
 import { useFakeTimers } from 'sinon';
-import { type Publication, Publisher, type PublisherOptions, Unroutable } from '../../src/rabbitmq/publisher.js';
+import { type Publication, Publisher, type PublisherOptions, Unroutable } from '../../src/transports/rabbitmq/publisher.js';
 
 interface Sent {
   readonly routingKey: string;

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
-import { RabbitMqEventBus } from '../../src/rabbitmq/bus.js';
-import type { Topology } from '../../src/rabbitmq/topology.js';
+import { RabbitMqEventBus } from '../../src/transports/rabbitmq/bus.js';
+import type { Topology } from '../../src/transports/rabbitmq/topology.js';
 import { publishSurely, serve, testEvents } from '../../src/testing/conformance/fixtures.js';
 import { Arrivals, TcpProxy, urlThrough, withChannel } from '../../src/testing/index.js';
 import { privateRabbitmq, type RabbitmqNode } from '../support/rabbitmq.js';

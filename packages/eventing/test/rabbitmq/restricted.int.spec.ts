@@ -13,8 +13,8 @@ import {
   startRabbitmq,
 } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { RabbitMqEventBus, type RabbitMqOptions } from '../../src/rabbitmq/bus.js';
-import { connectToBroker } from '../../src/rabbitmq/connect.js';
+import { RabbitMqEventBus, type RabbitMqOptions } from '../../src/transports/rabbitmq/bus.js';
+import { connectToBroker } from '../../src/transports/rabbitmq/connect.js';
 import { serve, testEvent, testEvents } from '../../src/testing/conformance/fixtures.js';
 import { Arrivals } from '../../src/testing/index.js';
 import { outcomesOf } from '../support/rabbitmq.js';

@@ -1,8 +1,8 @@
 import { connect } from 'amqplib';
 import { expect } from 'chai';
 import type { CloudEvent } from '../../src/index.js';
-import type { EncodedMessage } from '../../src/rabbitmq/encode.js';
-import { Declaration } from '../../src/rabbitmq/declaration.js';
+import type { EncodedMessage } from '../../src/transports/rabbitmq/encode.js';
+import { Declaration } from '../../src/transports/rabbitmq/declaration.js';
 import { testEvent, testEvents } from '../../src/testing/conformance/fixtures.js';
 import { withChannel } from '../../src/testing/index.js';
 import { outcomesOf, peek, rabbitmqBuses } from '../support/rabbitmq.js';

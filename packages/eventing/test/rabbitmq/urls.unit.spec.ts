@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 import { InvalidValue } from '../../src/index.js';
-import { addressOf, parseBrokerUrls } from '../../src/rabbitmq/urls.js';
+import { addressOf, parseBrokerUrls } from '../../src/transports/rabbitmq/urls.js';
 
 describe('AMQP URLs', () => {
   const defaults = { protocol: 'amqp', hostname: 'localhost', port: 5672, username: 'guest', password: 'guest', vhost: '/' };

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Channel } from 'amqplib';
 import { mayDoWithoutRabbitmq, type PrivateRabbitmq, startRabbitmq } from '@ordermill/testbed';
 import { type CloudEvent, namesOf, RabbitMqEventBus } from '../../src/event-sourcing/index.js';
-import type { RabbitMqOptions } from '../../src/rabbitmq/bus.js';
+import type { RabbitMqOptions } from '../../src/transports/rabbitmq/bus.js';
 import { Arrivals, TcpProxy, urlThrough } from '../../src/testing/index.js';
 
 export type RabbitmqNode = PrivateRabbitmq;

@@ -5,10 +5,10 @@ import { fromPg } from '../../src/clients/pg.js';
 import type { DatabaseClient } from '../../src/core/database-client.js';
 import type { CloudEvent } from '../../src/core/event.js';
 import type { EventBus } from '../../src/core/ports.js';
-import type { ServiceLog } from '../../src/postgres/log.js';
-import { appendToOutbox } from '../../src/postgres/outbox.js';
-import { Relay } from '../../src/postgres/relay.js';
-import { publishedEvents } from '../../src/postgres/retention.js';
+import type { ServiceLog } from '../../src/outbox/log.js';
+import { appendToOutbox } from '../../src/outbox/outbox.js';
+import { Relay } from '../../src/outbox/relay.js';
+import { publishedEvents } from '../../src/outbox/retention.js';
 import { migrateDatabase, schemaVersions } from '../../src/postgres/schema.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
 

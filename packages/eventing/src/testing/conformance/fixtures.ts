@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Catalog, type CloudEvent, dataSchemaOf } from '../../core/event.js';
 import type { Consumer, EventBus, Outcome, Processor } from '../../core/ports.js';
-import { createProcessor } from '../../core/processor.js';
-import type { RetryPolicy } from '../../core/retries.js';
+import { createProcessor } from '../../handling/processor.js';
+import type { RetryPolicy } from '../../handling/retries.js';
 import type { Schema } from '../../core/validation.js';
 import { Arrivals, type DeadLetter, InMemoryInbox } from '../in-memory.js';
 

@@ -1,0 +1,122 @@
+import { inspect } from 'node:util';
+import { pauseBefore, pausedFor } from '../core/background.js';
+import { UnreadableMessage } from '../core/codec.js';
+import { codeOf, isLocked, isOutage } from '../core/database-client.js';
+import type { Delay, Failure, Message, Outcome } from '../core/ports.js';
+
+/** Thrown by a handler when another attempt cannot help: the message becomes a dead letter at once. */
+export class PermanentError extends Error {
+  override readonly name = 'PermanentError';
+  readonly permanent = true;
+}
+
+/** A failing message is retried at once, and after each delay. Then it becomes a dead letter. */
+export interface RetryPolicy {
+  /** Tries within one delivery, including the first. */
+  readonly immediateTries: number;
+  /** Milliseconds. Each delay has a retry queue. */
+  readonly delays: readonly number[];
+  /** Random variation of a delay as a fraction of it, 0 to 1. */
+  readonly jitter: number;
+}
+
+export const defaultRetryPolicy: RetryPolicy = { immediateTries: 3, delays: [1_000, 10_000, 60_000], jitter: 0.2 };
+
+/** The longest time in milliseconds from the first to the last try of a message. */
+export const longestRetryMs = ({ delays, jitter }: RetryPolicy): number =>
+  delays.reduce((total, delay) => total + delay * (1 + jitter), 0);
+
+export type Failed = Extract<Outcome, { failure: Failure }>;
+
+export const done: Outcome = { type: 'done' };
+export const release: Outcome = { type: 'release' };
+export const pauses = { first: 100, longest: 10_000 };
+
+/** When one call of a processor must end. */
+export interface Deadline {
+  readonly signal: AbortSignal;
+  /** By the clock of `performance.now()`. */
+  readonly endsAt: number;
+}
+
+/** By default after 8 minutes: RabbitMQ closes a channel whose messages are not acknowledged within 30 minutes. */
+export const deadlineOf = (signal: AbortSignal, ms = 480_000): Deadline => ({ signal, endsAt: performance.now() + ms });
+
+export const isLate = ({ endsAt }: Deadline): boolean => performance.now() >= endsAt;
+export const isOver = (deadline: Deadline): boolean => deadline.signal.aborted || isLate(deadline);
+
+// During a rolling update a newer replica may know a type or version that this one does not. The message waits for that replica in the longest
+// retry queue, and the delivery does not count as a try.
+const unknownTypeWaitMs = 600_000;
+
+/** What happens to a message after the last of `tries` attempts in one delivery. */
+export const afterError = (policy: RetryPolicy, error: unknown, tries: number, message: Message): Failed => {
+  const { failedDeliveries, firstFailedAt = new Date() } = message;
+  const reason = permanentReason(error) ?? 'exhausted';
+  const failure = { reason, ...describeError(error), tries: failedDeliveries * policy.immediateTries + tries };
+  const uncounted = reason === 'unknown_type' && Date.now() - firstFailedAt.getTime() < unknownTypeWaitMs;
+  const failed = uncounted ? policy.delays.length : failedDeliveries + 1;
+  const delay = uncounted || reason === 'exhausted' ? delayAfter(policy, failed, Math.random()) : undefined;
+  return delay ? { type: 'retry', delay, failure, uncounted } : { type: 'park', failure };
+};
+
+/** Another transaction holds a lock. The event is tried again later, without counting a try, so that others are handled meanwhile. */
+export const afterLock = (policy: RetryPolicy, error: unknown): Outcome => {
+  const delay = delayAfter(policy, 1, Math.random());
+  if (!delay) return release;
+  return { type: 'retry', delay, failure: { reason: 'exhausted', ...describeError(error), tries: 0 }, uncounted: true };
+};
+
+// The first crash is not counted, because only redelivered messages are.
+export const crashesBeforeParking = 4;
+export const crashed: Failed = {
+  type: 'park',
+  failure: {
+    reason: 'crashed',
+    error: `the process has crashed at least ${crashesBeforeParking} times while it handled this message`,
+    stack: '',
+    tries: crashesBeforeParking,
+  },
+};
+
+/** Repeats `work` while the database is unavailable: an outage does not count as a try. Resolves with undefined when the delivery ends first. */
+export const repeatDuringOutage = async <Result>(
+  work: () => Promise<Result>,
+  deadline: Deadline,
+): Promise<Result | undefined> => {
+  for (let attempt = 0; !isOver(deadline); attempt += 1) {
+    try {
+      return await work();
+    } catch (error) {
+      if (!isOutage(error) || isLocked(error)) throw error;
+      await pausedFor(pauseBefore(attempt, 1, pauses), deadline.signal);
+    }
+  }
+  return undefined;
+};
+
+export const unlessOutage = (error: unknown): undefined => {
+  if (!isOutage(error)) throw error;
+};
+
+export const permanentReason = (error: unknown): Failure['reason'] | undefined => {
+  if (error instanceof UnreadableMessage) return error.reason;
+  // This version of the service cannot read data that a newer one has written.
+  if (codeOf(error) === 'newer_version') return 'unknown_type';
+  return isPermanent(error) ? 'rejected' : undefined;
+};
+
+const describeError = (error: unknown): Pick<Failure, 'error' | 'stack'> => {
+  if (!(error instanceof Error)) return { error: typeof error === 'string' ? error : inspect(error), stack: '' };
+  const cause = error.cause instanceof Error ? `\ncaused by ${error.cause.stack ?? error.cause.message}` : '';
+  return { error: `${error.name}: ${error.message}`, stack: `${error.stack ?? ''}${cause}` };
+};
+
+/** The delay before the next delivery, or undefined after the last delay. `random` is in [0, 1). */
+export const delayAfter = (policy: RetryPolicy, failedDeliveries: number, random: number): Delay | undefined => {
+  const tier = policy.delays[failedDeliveries - 1];
+  return tier === undefined ? undefined : { tier, ms: Math.round(tier * (1 + policy.jitter * (2 * random - 1))) };
+};
+
+/** Whether an error is a PermanentError, or one of another class with `permanent: true`. */
+const isPermanent = (error: unknown): boolean => error instanceof Error && 'permanent' in error && error.permanent === true;

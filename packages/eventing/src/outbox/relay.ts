@@ -1,0 +1,113 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { keepRunning, pausedFor } from '../core/background.js';
+import type { EventBus } from '../core/ports.js';
+import { readMark } from './log-mark.js';
+import { LogSignal } from './log-signal.js';
+import { countUnread, type ServiceLog } from './log.js';
+import { readStoredRelay } from './relay-checkpoint.js';
+import { Lease, LeaseLost, leaseMs, newLeaderName } from './relay-lease.js';
+import { type Backlog, readRelayStatus } from './relay-status.js';
+import { Term } from './relay-term.js';
+import { explainMissingSchema } from '../postgres/schema.js';
+
+export interface RelayOptions {
+  readonly log: ServiceLog;
+  readonly bus: EventBus;
+  /** Called with every failure. The relay continues. */
+  readonly onError?: (error: unknown) => void;
+}
+
+export interface RelayStatus extends Backlog {
+  /** Whether this process publishes. */
+  readonly isLeader: boolean;
+}
+
+const milliseconds = { leadRetry: 1_000, poll: 50, drain: leaseMs + 250 };
+
+/**
+ * Publishes the log of one service in order. One process leads: it holds a lease, which another process takes over when it runs out. Only a
+ * process that reaches the broker leads. A leader that lost its lease without noticing can only repeat events that its successor publishes too.
+ */
+export class Relay {
+  private readonly signal = new LogSignal();
+  private readonly id = newLeaderName();
+  private running: Promise<void> | undefined;
+  private readonly stopping = new AbortController();
+  private deadline = Infinity;
+  private isLeader = false;
+  /** Whether a term has ended after the relay was asked to stop. */
+  private hasFinished = false;
+
+  constructor(private readonly options: RelayOptions) {
+    options.log.onCommit((written) => {
+      if (this.isLeader && written.events.some(({ internal }) => !internal)) this.signal.notifyOf(written);
+    });
+  }
+
+  start(): void {
+    const { onError } = this;
+    this.running ??= keepRunning(() => this.serve().catch(explainMissingSchema), { signal: this.stopping.signal, onError })
+      .then(() => this.finish())
+      .catch(onError);
+  }
+
+  /**
+   * Stops when the events that are committed now have left, through this process or the one that leads. Gives up after about 5 seconds, or when
+   * the broker cannot be reached. Writes the checkpoint and releases the lease.
+   */
+  async drain(): Promise<void> {
+    this.deadline = Math.min(this.deadline, performance.now() + milliseconds.drain);
+    this.stopping.abort();
+    this.signal.notify();
+    await this.running;
+  }
+
+  async status(): Promise<RelayStatus> {
+    const { database, service } = this.options.log;
+    return { ...(await readRelayStatus(database, service)), isLeader: this.isLeader };
+  }
+
+  private async serve(): Promise<void> {
+    const { signal } = this.stopping;
+    while (!signal.aborted) {
+      if (!this.options.bus.connected) await pausedFor(milliseconds.poll, signal);
+      else if (await this.lead()) return;
+      else await pausedFor(milliseconds.leadRetry, signal);
+    }
+  }
+
+  /** The leader may stop before it has read the events of this process. So this one waits for them, and leads when it can. */
+  private async finish(): Promise<void> {
+    const { database, service } = this.options.log;
+    let newest: bigint | undefined;
+    while (!this.hasFinished && this.options.bus.connected && this.timeLeft() > 0) {
+      newest ??= BigInt((await readMark(database)).newest);
+      const { checkpoint } = await readStoredRelay(database, service);
+      const { first } = await countUnread(database, service, checkpoint);
+      if (first === undefined || first > newest) return;
+      if (!(await this.lead())) await sleep(milliseconds.poll);
+    }
+  }
+
+  /** Publishes for one term. Resolves with false when another process leads. */
+  private async lead(): Promise<boolean> {
+    const { log, bus } = this.options;
+    const lease = await Lease.take(log, this.id);
+    if (!lease) return false;
+    this.isLeader = true;
+    let isLost = false;
+    try {
+      await new Term({ lease, bus, signal: this.signal, timeLeft: this.timeLeft, onError: this.onError }).run();
+    } catch (error) {
+      isLost = error instanceof LeaseLost;
+      if (!isLost) throw error;
+    } finally {
+      this.isLeader = false;
+      this.hasFinished = this.stopping.signal.aborted && !isLost;
+    }
+    return true;
+  }
+
+  private readonly timeLeft = (): number => this.deadline - performance.now();
+  private readonly onError = (error: unknown): void => this.options.onError?.(error);
+}

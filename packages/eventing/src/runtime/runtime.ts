@@ -1,0 +1,218 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { withDeadline } from '../core/background.js';
+import { withDeadlines } from '../core/database-client.js';
+import type { CloudEvent } from '../core/event.js';
+import { type EventBus, groupBy, type Problem } from '../core/ports.js';
+import type { Failed, RetryPolicy } from '../handling/retries.js';
+import { LocalBus } from '../transports/in-process/local-bus.js';
+import { countHeld } from '../postgres/held-subjects.js';
+import type { ServiceLog } from '../outbox/log.js';
+import { listRefusedEvents } from '../outbox/refused-events.js';
+import { Relay } from '../outbox/relay.js';
+import { expiriesOfService, type Expiry, Retention } from '../outbox/retention.js';
+import { type Sample, Sampler } from '../postgres/samples.js';
+import { hasDueTimers, Timers, type TimersOptions } from '../postgres/timers.js';
+import { type ConsumerDefinition, RunningConsumer } from './running-consumer.js';
+import { addGauges, counterOf, exportMetrics, type GaugeName, type Labels, type Reading } from './metrics.js';
+import { readStoredStatus } from './status.js';
+
+export interface RuntimeOptions {
+  readonly log: ServiceLog;
+  readonly namespace: string;
+  /** The caller closes it after `drain`. */
+  readonly bus: EventBus;
+  readonly consumers: readonly ConsumerDefinition[];
+  /** Timers on the batched store. On the service's own client, a consumer has `fire`. */
+  readonly timers?: Pick<TimersOptions, 'inbox' | 'begin' | 'handle' | 'isSlow'> | undefined;
+  /** The retries of timers. */
+  readonly policy: RetryPolicy;
+  readonly inboxMs: number;
+  /** More rows to delete. */
+  readonly expiries: readonly Expiry[];
+  /** How long `drain` waits for the relay. Events without a confirm are published after the next start. */
+  readonly longestConfirmMs: number;
+  readonly onFailure: (outcome: Failed, event: CloudEvent | undefined, consumer: string) => void;
+  readonly onTimerFailure: NonNullable<TimersOptions['onFailure']>;
+  /** Called with every other error. The part continues. */
+  readonly onError: (error: unknown, part: 'relay' | 'consumer' | 'timers' | 'retention' | 'samples') => void;
+}
+
+/** Running services of this process without a broker. */
+const local = new Set<Runtime>();
+
+/** Assembles the background work of a service, for `createEventing` and for the shop. Call `attach` and `register`, then `start`. */
+export class Runtime {
+  readonly relay: Relay;
+  private readonly log: ServiceLog;
+  private readonly consumers: readonly RunningConsumer[];
+  private readonly timers: Timers | undefined;
+  private readonly retention: Retention;
+  private readonly sampler: Sampler;
+  private readonly unrouted: Reading;
+  private commits = 0;
+  private removeGauges: (() => void) | undefined;
+
+  constructor(private readonly options: RuntimeOptions) {
+    const { bus, policy, inboxMs } = options;
+    const { service, database } = options.log;
+    const log: ServiceLog = {
+      service,
+      database: withDeadlines(database),
+      onCommit: (listener) => options.log.onCommit(listener),
+    };
+    const errorsOf = (part: Parameters<RuntimeOptions['onError']>[1]) => (error: unknown) => options.onError(error, part);
+    this.log = log;
+    log.onCommit(() => (this.commits += 1));
+    this.relay = new Relay({ log, bus, onError: errorsOf('relay') });
+    this.consumers = options.consumers.map((definition) => {
+      const onFailure = (outcome: Failed, event: CloudEvent | undefined): void => {
+        this.sampler.count(definition.name, 'failed');
+        if (outcome.type === 'park') this.sampler.count(definition.name, 'parked');
+        options.onFailure(outcome, event, definition.name);
+      };
+      return new RunningConsumer(definition, { log, bus, onFailure, onError: errorsOf('consumer') });
+    });
+    const places = this.consumers.find(({ timers }) => timers)?.timers;
+    const firing = places ? { ...places, isSlow: () => true, parksRejected: true } : options.timers;
+    this.timers =
+      firing && new Timers({ ...firing, log, policy, onFailure: options.onTimerFailure, onError: errorsOf('timers') });
+    const others = [...options.expiries, ...expiriesOfService(service, inboxMs)];
+    this.retention = new Retention({ log, inboxMs, others, onError: errorsOf('retention') });
+    this.sampler = new Sampler({ log, read: () => this.readSamples(), onError: errorsOf('samples') });
+    this.unrouted = counterOf('ordermill_unrouted_events_total', { service });
+  }
+
+  /** Whether events can arrive. */
+  get attached(): boolean {
+    return this.consumers.length > 0 ? this.consumers.every(({ attached }) => attached) : this.options.bus.connected;
+  }
+
+  /** Why a consumer cannot attach until an operator acts. */
+  get refusal(): Error | undefined {
+    return this.consumers.find(({ refusal }) => refusal)?.refusal;
+  }
+
+  /** Stores the consumers for operators. */
+  async register(): Promise<void> {
+    const { database, service } = this.log;
+    const rows = this.options.consumers.map(({ name, patterns, policy: { delays }, ordered = false, exchange }) => {
+      return { consumer: name, patterns, delays, ordered, exchange };
+    });
+    await database.query({
+      text: `insert into eventing.consumers (service, namespace, consumer, patterns, delays, ordered, exchange)
+             select $1::text, $2::text, known.* from json_to_recordset($3::text::json)
+               as known (consumer text, patterns jsonb, delays jsonb, ordered boolean, exchange text) order by consumer
+             on conflict (consumer) do update set namespace = excluded.namespace, patterns = excluded.patterns, delays = excluded.delays,
+               ordered = excluded.ordered, exchange = excluded.exchange, started_at = now()`,
+      values: [service, this.options.namespace, JSON.stringify(rows)],
+    });
+  }
+
+  /** Starts to receive messages. */
+  async attach(): Promise<void> {
+    exportMetrics();
+    this.removeGauges ??= addGauges(() => this.readGauges());
+    await Promise.all(this.consumers.map((consumer) => consumer.attach()));
+  }
+
+  /** Starts timers and publishing. */
+  start(): void {
+    for (const part of [this.relay, this.retention, this.sampler, this.timers, ...this.consumers]) part?.start();
+    if (this.options.bus instanceof LocalBus) local.add(this);
+  }
+
+  /** Finishes the messages and timers in progress, and publishes what their handlers have committed. */
+  async drain(): Promise<void> {
+    local.delete(this);
+    this.removeGauges?.();
+    await Promise.all([this.timers?.drain(), this.retention.drain(), ...this.consumers.map((consumer) => consumer.drain())]);
+    await withDeadline(this.relay.drain(), this.options.longestConfirmMs, () => undefined);
+    await this.sampler.drain();
+  }
+
+  /** Stops what a handler that hangs keeps `drain` from stopping. */
+  abandon(): void {
+    for (const consumer of this.consumers) consumer.abandon();
+    for (const part of [this.relay, this.sampler]) void part.drain();
+  }
+
+  countUnrouted(): void {
+    this.unrouted.value += 1;
+    this.sampler.count(this.log.service, 'unrouted');
+  }
+
+  /** The problems that only this process knows. `readStoredStatus` has the others. */
+  problems(): readonly Problem[] {
+    return [...(this.options.bus.problems?.() ?? []), ...this.consumers.flatMap((consumer) => consumer.problems())];
+  }
+
+  /** Resolves when no service of this process without a broker has work left. Work moves between them, so it needs two quiet rounds. */
+  async idle(): Promise<void> {
+    for (let quietAt: number | undefined; ;) {
+      if (!local.has(this))
+        throw new Error('idle() needs a service that runs without a broker: call start() first, and leave out `broker`');
+      // Another test may have closed the client of a service that it did not stop.
+      const states = await Promise.all(
+        [...local].map((other) => (other === this ? this.isIdle() : other.isIdle().catch(() => true))),
+      );
+      const revision = [...local].reduce((sum, runtime) => sum + runtime.revision, 0);
+      if (states.every(Boolean) && quietAt === revision) return;
+      quietAt = states.every(Boolean) ? revision : undefined;
+      if (quietAt === undefined) await sleep(10);
+    }
+  }
+
+  private get revision(): number {
+    return this.consumers.reduce((sum, { revision }) => sum + revision, this.commits);
+  }
+
+  private async isIdle(): Promise<boolean> {
+    if ((await this.relay.status()).pending > 0) {
+      const [refused] = await listRefusedEvents(this.log.database, this.log.service, 1);
+      if (refused) throw new Error(`${refused.type} ${refused.id} cannot be published: ${refused.error}`);
+      return false;
+    }
+    if (this.timers && (await hasDueTimers(this.log, this.options.policy))) return false;
+    return (await Promise.all(this.consumers.map((consumer) => consumer.isIdle()))).every(Boolean);
+  }
+
+  private async readSamples(): Promise<readonly Sample[]> {
+    exportMetrics();
+    const { service } = this.log;
+    const counts = this.consumers.map(async (consumer) => [consumer.definition.name, await consumer.waiting()] as const);
+    const waiting = new Map([[service, null], ...(await Promise.all(counts))]);
+    const { pending, lagSeconds } = await this.relay.status();
+    return [...waiting].map(([consumer, count]) => ({
+      consumer,
+      waiting: count,
+      ...(consumer === service ? { pending, lagSeconds } : { pending: 0, lagSeconds: 0 }),
+    }));
+  }
+
+  /** A service without its database or broker has no values. Alerts look for the missing series. */
+  private async readGauges(): Promise<readonly Reading[]> {
+    const { database, service } = this.log;
+    const readings: Reading[] = [];
+    const add = (name: GaugeName, value: number | boolean | null | undefined, labels: Labels = { service }): void => {
+      if (value !== null && value !== undefined) readings.push({ name, labels, value: Number(value) });
+    };
+    const { relay, timers, problems } = await readStoredStatus(this.log, this.options.policy);
+    add('ordermill_relay_lag_seconds', relay?.lagSeconds);
+    add('ordermill_relay_pending_events', relay?.pending);
+    add('ordermill_relay_leading', relay && (await this.relay.status().catch(() => undefined))?.isLeader);
+    add('ordermill_timers_late_seconds', timers?.lateSeconds);
+    add('ordermill_timers_failing', timers?.failing);
+    for (const [code, { length }] of groupBy([...problems, ...this.problems()], (problem) => problem.code))
+      add('ordermill_problems', length, { service, code });
+    const addConsumer = async (consumer: RunningConsumer): Promise<void> => {
+      const { labels, attached, definition } = consumer;
+      const held = relay && definition.ordered ? await countHeld(database, definition.name).catch(() => undefined) : undefined;
+      add('ordermill_consumer_attached', attached, labels);
+      add('ordermill_queue_messages', await consumer.waiting(), labels);
+      add('ordermill_held_subjects', held?.subjects, labels);
+      add('ordermill_held_events', held?.events, labels);
+    };
+    await Promise.all(this.consumers.map(addConsumer));
+    return readings;
+  }
+}

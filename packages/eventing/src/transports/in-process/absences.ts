@@ -1,0 +1,58 @@
+import { matchesTopic } from '../../core/topics.js';
+
+/** A service of this process that uses no broker. */
+export interface LocalService {
+  /** With its namespace. */
+  readonly name: string;
+  readonly bindings: () => readonly { readonly exchange: string; readonly patterns: readonly string[] }[];
+}
+
+interface Absence {
+  /** Buses that were created later do not wait. */
+  readonly before: number;
+  readonly timeout: NodeJS.Timeout;
+}
+
+const longestMs = 30_000;
+
+/** Services that are starting or stopping. Publishing waits for them. Otherwise an event would be lost for them. */
+const absent = new Map<LocalService, Absence>();
+
+/** All waiting events share one promise: thousands of listeners would block the process. */
+let change: Promise<void> | undefined;
+let resolveChange = (): void => undefined;
+
+/** Resolves when waiting events should look again. */
+export const nextChange = (): Promise<void> => (change ??= new Promise((resolve) => (resolveChange = resolve)));
+
+export const announceChange = (): void => {
+  change = undefined;
+  resolveChange();
+};
+
+/** Buses that were created `before` wait for the service for 30 seconds, or until it is back. */
+export const awaitService = (service: LocalService, before: number): void => {
+  stopAwaiting((other) => other === service);
+  const timeout = setTimeout(() => stopAwaiting((other) => other === service), longestMs).unref();
+  absent.set(service, { before, timeout });
+};
+
+export const stopAwaiting = (isBack: (service: LocalService) => boolean): void => {
+  for (const [service, { timeout }] of absent) {
+    if (!isBack(service)) continue;
+    clearTimeout(timeout);
+    absent.delete(service);
+  }
+  announceChange();
+};
+
+export const isAwaited = (exchange: string, routingKey: string, since: number): boolean =>
+  [...absent].some(
+    ([service, { before }]) =>
+      since < before &&
+      service
+        .bindings()
+        .some(
+          (binding) => binding.exchange === exchange && binding.patterns.some((pattern) => matchesTopic(pattern, routingKey)),
+        ),
+  );

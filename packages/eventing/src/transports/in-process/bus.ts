@@ -1,0 +1,191 @@
+import { setMaxListeners } from 'node:events';
+import { pauseBefore, pausedFor } from '../../core/background.js';
+import { encodeEvent } from '../../core/codec.js';
+import type { CloudEvent } from '../../core/event.js';
+import {
+  type Consumer,
+  type EarlierFailures,
+  EventBus,
+  type Failure,
+  type Message,
+  type Outcome,
+  type DeadLetterStore,
+  type Subscription,
+} from '../../core/ports.js';
+import { type Delivery, InProcessQueue, type QueueConsumer, type QueueLengths } from './queue.js';
+
+interface InProcessOptions {
+  /** Called when a message cannot be parked yet, and when a processor rejects. */
+  readonly onError?: (error: unknown) => void;
+}
+
+/**
+ * The bus within one process. An event is confirmed when every matching service has handled or parked it. Until then it is only in memory, and after a
+ * crash the relay publishes it again from the log. Services must subscribe before the first event is published.
+ */
+export class InProcessEventBus extends EventBus {
+  protected queues = new Map<string, InProcessQueue>();
+  private readonly consumers = new Set<InProcessConsumer>();
+
+  constructor(
+    private readonly deadLetters: DeadLetterStore,
+    private readonly options: InProcessOptions = {},
+  ) {
+    super();
+  }
+
+  /** Rejects when a matching service has no consumer left to handle the event. */
+  override async publish(event: CloudEvent, again = false): Promise<void> {
+    const body = encodeEvent(event);
+    const matching = [...this.queues.values()].filter((queue) => queue.matches(event.type));
+    await Promise.all(matching.map((queue) => queue.put(body, again)));
+  }
+
+  override async send(service: string, event: CloudEvent, again = false): Promise<void> {
+    await this.queueOf(service).put(encodeEvent(event), again);
+  }
+
+  override async waiting(service: string): Promise<number> {
+    return this.queueOf(service).length;
+  }
+
+  /** Delivers a message to one service only. Rejects when the service has never subscribed. */
+  async deliver(service: string, body: Uint8Array, earlier?: EarlierFailures): Promise<void> {
+    await this.queueOf(service).put(body, false, earlier);
+  }
+
+  /** Counts the messages that wait for a service or for their next try. */
+  lengthsOf(service: string): QueueLengths {
+    return this.find(service)?.lengths ?? { waiting: 0, delayed: 0, consumers: 0 };
+  }
+
+  override subscribe(subscription: Subscription): Promise<Consumer> {
+    const { service, patterns, exchange } = subscription;
+    const queue = this.queues.get(service) ?? new InProcessQueue(service);
+    this.queues.set(service, queue);
+    queue.bind(patterns, exchange);
+    const consumer = new InProcessConsumer(subscription, { queue, deadLetters: this.deadLetters, ...this.options });
+    this.consumers.add(consumer);
+    return Promise.resolve(consumer);
+  }
+
+  /** Removes the queue of a service that has no consumer left. */
+  forget(service: string): void {
+    if (this.lengthsOf(service).consumers === 0) this.queues.delete(service);
+  }
+
+  /** Rejects publications that were not handled. Their relay publishes them again after its next start. */
+  override async close(): Promise<void> {
+    await Promise.all([...this.consumers].map((consumer) => consumer.drain()));
+  }
+
+  protected find(service: string): InProcessQueue | undefined {
+    return this.queues.get(service);
+  }
+
+  private queueOf(service: string): InProcessQueue {
+    const queue = this.find(service);
+    if (!queue) throw new RangeError(`no service "${service}" has subscribed`);
+    return queue;
+  }
+}
+
+interface ConsumerOptions {
+  readonly queue: InProcessQueue;
+  readonly deadLetters: DeadLetterStore;
+  readonly onError?: (error: unknown) => void;
+}
+
+/** Handles waiting messages in batches, or one by one. */
+class InProcessConsumer implements Consumer, QueueConsumer {
+  private readonly draining = new AbortController();
+  private readonly working = new Set<Promise<void>>();
+  private isGathering = false;
+
+  constructor(
+    private readonly subscription: Subscription,
+    private readonly options: ConsumerOptions,
+  ) {
+    setMaxListeners(0, this.draining.signal);
+    options.queue.attach(this);
+  }
+
+  get attached(): boolean {
+    return !this.draining.signal.aborted;
+  }
+
+  /** Waits one turn of the event loop, so that events that are published together are handled together. */
+  notify(): void {
+    if (this.isGathering || this.options.queue.length === 0) return;
+    this.isGathering = true;
+    setImmediate(() => this.take());
+  }
+
+  async drain(): Promise<void> {
+    this.draining.abort();
+    await Promise.all(this.working);
+    this.options.queue.detach(this);
+  }
+
+  park({ body, earlier, firstFailedAt = new Date() }: Message, failure: Failure): Promise<void> {
+    const { queue, deadLetters } = this.options;
+    const tries = (earlier?.tries ?? 0) + failure.tries;
+    return deadLetters.park(queue.service, body, { ...failure, tries }, earlier?.firstFailedAt ?? firstFailedAt);
+  }
+
+  private take(): void {
+    const { queue } = this.options;
+    const { prefetch, batchSize, ordered } = this.subscription;
+    this.isGathering = false;
+    if (!this.attached || (ordered && !queue.isFirst(this))) return;
+    while (queue.length > 0 && this.working.size < (prefetch ?? 1)) {
+      const working: Promise<void> = this.handle(queue.take(prefetch === undefined ? batchSize : 1)).then(() => {
+        this.working.delete(working);
+        this.notify();
+      });
+      this.working.add(working);
+    }
+  }
+
+  private async handle(deliveries: readonly Delivery[]): Promise<void> {
+    const outcomes = await this.process(deliveries);
+    await Promise.all(deliveries.map((delivery, index) => this.settle(delivery, outcomes[index])));
+    this.options.queue.requeue(
+      deliveries.filter((_delivery, index) => isReleased(outcomes[index])),
+      this,
+    );
+  }
+
+  private async process(deliveries: readonly Delivery[]): Promise<readonly Outcome[]> {
+    try {
+      return await this.subscription.process(deliveries, this.draining.signal);
+    } catch (error) {
+      this.options.onError?.(error);
+      return [];
+    }
+  }
+
+  private async settle(delivery: Delivery, outcome: Outcome | undefined): Promise<void> {
+    if (outcome?.type === 'done') delivery.resolve();
+    if (outcome?.type === 'retry') this.options.queue.retry(delivery, outcome.delay.ms, outcome.uncounted);
+    if (outcome?.type === 'park') await this.parkOrRequeue(delivery, outcome.failure);
+  }
+
+  /** Repeats until the message is parked or the consumer is drained. */
+  private async parkOrRequeue(delivery: Delivery, failure: Failure): Promise<void> {
+    const { queue, onError } = this.options;
+    const { signal } = this.draining;
+    for (let attempt = 0; ; attempt += 1) {
+      try {
+        await this.park(delivery, failure);
+        return delivery.resolve();
+      } catch (error) {
+        onError?.(error);
+        if (signal.aborted) return queue.requeue([delivery], this);
+        await pausedFor(pauseBefore(attempt, 1), signal);
+      }
+    }
+  }
+}
+
+const isReleased = (outcome: Outcome | undefined): boolean => outcome === undefined || outcome.type === 'release';

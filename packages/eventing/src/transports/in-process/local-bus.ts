@@ -1,0 +1,127 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { encodeEvent } from '../../core/codec.js';
+import type { CloudEvent } from '../../core/event.js';
+import { type Consumer, type DeadLetterStore, type Envelope, RefusedEvent, type Subscription } from '../../core/ports.js';
+import type { RabbitMqOptions } from '../rabbitmq/bus.js';
+import { encodeWith } from '../rabbitmq/encode.js';
+import { propertiesOf } from '../rabbitmq/messages.js';
+import { announceChange, awaitService, isAwaited, type LocalService, nextChange, stopAwaiting } from './absences.js';
+import { InProcessEventBus } from './bus.js';
+import type { InProcessQueue } from './queue.js';
+
+interface LocalOptions extends Pick<RabbitMqOptions, 'encode' | 'onUnrouted' | 'onError'> {
+  readonly namespace: string;
+  /** The service of `createEventing`. Undefined for a shop, whose services share a bus. */
+  readonly service?: LocalService;
+}
+
+const restartMs = 2_000;
+
+/** The queues of `createEventing`, by namespace. Instances of a service share them. */
+const namespaces = new Map<string, Map<string, InProcessQueue>>();
+/** The queues of each shop. Two shops in one process have the same names, and must not hear each other. */
+const shops = new Set<Map<string, InProcessQueue>>();
+
+/** A connection to the bus of the process. It routes as RabbitMQ does, by exchange and routing key. */
+export class LocalBus extends InProcessEventBus {
+  private readonly createdAt = performance.now();
+  private readonly exchange: string;
+  private readonly subscribed = new Set<string>();
+  private isClosing = false;
+  /** The last event of each subject that has not been published yet. */
+  private readonly turns = new Map<string, Promise<unknown>>();
+  /** Ends 2 s after a restart. Newer events wait too, so that the events of a subject keep their order. */
+  private restarted: Promise<unknown> | undefined;
+
+  constructor(
+    deadLetters: DeadLetterStore,
+    private readonly local: LocalOptions,
+  ) {
+    super(deadLetters, local);
+    const { namespace, service } = local;
+    this.exchange = `${namespace}.events`;
+    if (!service) return;
+    this.queues = namespaces.get(namespace) ?? this.queues;
+    namespaces.set(namespace, this.queues);
+    awaitService(service, Infinity);
+  }
+
+  /** Events of one subject wait for each other, which keeps their order. When one is refused, those that wait for it are too. */
+  override async publish(event: CloudEvent, again = false): Promise<void> {
+    const { subject } = event;
+    const take = async () => {
+      const message = this.messageOf(event);
+      await this.untilPresent(event, message.envelope, again);
+      return message;
+    };
+    const turn = this.turns.get(subject)?.then(take) ?? take();
+    this.turns.set(subject, turn);
+    let message: Awaited<typeof turn>;
+    try {
+      message = await turn;
+    } finally {
+      if (this.turns.get(subject) === turn) this.turns.delete(subject);
+    }
+    const { body, envelope } = message;
+    const heard = [...namespaces.values(), ...(this.local.service ? shops : [this.queues])].flatMap((queues) => [
+      ...queues.values(),
+    ]);
+    const matching = heard.filter((queue) => queue.matches(envelope.routingKey, envelope.exchange));
+    if (matching.length === 0) this.local.onUnrouted?.(event);
+    await Promise.all(matching.map((queue) => queue.put(body, again, undefined, envelope)));
+  }
+
+  /** All consumers of a service must subscribe in one turn, because the first ends the wait for it. */
+  override subscribe(subscription: Subscription): Promise<Consumer> {
+    const { service } = this.local;
+    this.subscribed.add(subscription.service);
+    if (service) stopAwaiting(({ name }) => name === service.name);
+    else shops.add(this.queues);
+    return super.subscribe({ exchange: this.exchange, ...subscription });
+  }
+
+  override async close(): Promise<void> {
+    const { service } = this.local;
+    this.isClosing = true;
+    if (service) awaitService(service, performance.now());
+    announceChange();
+    await super.close();
+    if (!service) return void shops.delete(this.queues);
+    for (const name of this.subscribed) this.forget(name);
+    // Another instance of the service handles its events.
+    if ([...this.subscribed].every((name) => this.queues.has(name))) stopAwaiting((other) => other === service);
+  }
+
+  /** Through the bus of a shop, operators also reach the other services of its namespace. */
+  protected override find(service: string): InProcessQueue | undefined {
+    return super.find(service) ?? namespaces.get(this.local.namespace)?.get(service);
+  }
+
+  private messageOf(event: CloudEvent): { readonly body: Uint8Array; readonly envelope: Envelope } {
+    try {
+      const encoded = encodeWith(this.local.encode, event);
+      const properties = propertiesOf(event);
+      if (encoded) delete properties.contentType;
+      return {
+        body: encoded?.body ?? encodeEvent(event),
+        envelope: {
+          exchange: encoded?.exchange ?? this.exchange,
+          routingKey: encoded?.routingKey ?? event.type,
+          properties: Object.assign(properties, encoded?.properties),
+        },
+      };
+    } catch (error) {
+      throw new RefusedEvent(`encode has failed: ${String(error)}`, { cause: error });
+    }
+  }
+
+  /** Waits for services that handle the event and are starting or stopping. */
+  private async untilPresent(event: CloudEvent, { exchange, routingKey }: Envelope, again: boolean): Promise<void> {
+    // After a restart, waits up to 2 seconds before it publishes old events, so that services that are created a little later receive them too.
+    const isOld = again && Date.parse(event.time) < performance.timeOrigin + this.createdAt;
+    if (isOld) this.restarted ??= sleep(Math.max(0, this.createdAt + restartMs - performance.now()));
+    await this.restarted;
+    while (!this.isClosing && isAwaited(exchange, routingKey, this.createdAt)) await nextChange();
+    if (this.isClosing) throw new Error('the bus is closed');
+  }
+}

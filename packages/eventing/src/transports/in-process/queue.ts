@@ -1,0 +1,116 @@
+import type { EarlierFailures, Envelope, Message } from '../../core/ports.js';
+import { matchesTopic } from '../../core/topics.js';
+
+/** A message in memory. It is settled when it is handled or parked, or when no consumer is left. */
+export interface Delivery extends Message {
+  /** Its place in the queue. */
+  readonly number: number;
+  readonly resolve: () => void;
+  readonly reject: (error: Error) => void;
+}
+
+export interface QueueLengths {
+  readonly waiting: number;
+  readonly delayed: number;
+  readonly consumers: number;
+}
+
+/** A consumer that is notified of new messages. */
+export interface QueueConsumer {
+  notify(): void;
+}
+
+/** The queue of one service, shared by its consumers. When the last consumer leaves, the remaining messages are rejected. Their publisher still has them. */
+export class InProcessQueue {
+  private count = 0;
+  private exchange: string | undefined;
+  private readonly patterns = new Set<string>();
+  private readonly consumers = new Set<QueueConsumer>();
+  private readonly delayed = new Map<NodeJS.Timeout, Delivery>();
+  private readonly waiting: Delivery[] = [];
+
+  constructor(readonly service: string) {}
+
+  get length(): number {
+    return this.waiting.length;
+  }
+
+  get lengths(): QueueLengths {
+    return { waiting: this.waiting.length, delayed: this.delayed.size, consumers: this.consumers.size };
+  }
+
+  bind(patterns: readonly string[], exchange?: string): void {
+    this.exchange = exchange;
+    for (const pattern of patterns) this.patterns.add(pattern);
+  }
+
+  matches(routingKey: string, exchange = this.exchange): boolean {
+    return exchange === this.exchange && [...this.patterns].some((pattern) => matchesTopic(pattern, routingKey));
+  }
+
+  /** Only the first consumer takes the messages of an ordered queue. */
+  isFirst(consumer: QueueConsumer): boolean {
+    return this.consumers.values().next().value === consumer;
+  }
+
+  attach(consumer: QueueConsumer): void {
+    this.consumers.add(consumer);
+  }
+
+  detach(consumer: QueueConsumer): void {
+    this.consumers.delete(consumer);
+    if (this.consumers.size > 0) return this.notify();
+    for (const timeout of this.delayed.keys()) clearTimeout(timeout);
+    const left = [...this.waiting.splice(0), ...this.delayed.values()];
+    this.delayed.clear();
+    for (const { reject } of left) reject(this.noConsumer());
+  }
+
+  /** Resolves when the message is handled or parked. Rejects when it is returned and no other consumer is left. */
+  put(body: Uint8Array, redelivered = false, earlier?: EarlierFailures, envelope?: Envelope): Promise<void> {
+    return new Promise((resolve, reject) =>
+      this.add({ number: (this.count += 1), body, failedDeliveries: 0, redelivered, earlier, envelope, resolve, reject }),
+    );
+  }
+
+  /** Takes up to `size` messages, the oldest first. */
+  take(size: number): readonly Delivery[] {
+    return this.waiting.splice(0, size);
+  }
+
+  /** Returns messages that `consumer` did not handle to the front of the queue. Rejects them when there is no other consumer. */
+  requeue(deliveries: readonly Delivery[], consumer: QueueConsumer): void {
+    const others = [...this.consumers].filter((other) => other !== consumer);
+    if (others.length === 0) for (const { reject } of deliveries) reject(this.noConsumer());
+    else if (deliveries.length > 0) {
+      this.waiting.unshift(...deliveries);
+      this.waiting.sort((a, b) => a.number - b.number);
+    }
+    for (const other of others) other.notify();
+  }
+
+  /** Delivers a failed message again after `ms` milliseconds. */
+  retry(delivery: Delivery, ms: number, uncounted = false): void {
+    if (this.consumers.size === 0) return delivery.reject(this.noConsumer());
+    const { firstFailedAt = new Date() } = delivery;
+    const timeout = setTimeout(() => {
+      this.delayed.delete(timeout);
+      this.add({ ...delivery, failedDeliveries: delivery.failedDeliveries + (uncounted ? 0 : 1), firstFailedAt });
+    }, ms);
+    this.delayed.set(timeout, delivery);
+  }
+
+  private add(delivery: Delivery): void {
+    if (this.consumers.size === 0) return delivery.reject(this.noConsumer());
+    this.waiting.push(delivery);
+    this.notify();
+  }
+
+  private notify(): void {
+    for (const consumer of this.consumers) consumer.notify();
+  }
+
+  private noConsumer(): Error {
+    return new Error(`${this.service} stopped before it handled the message`);
+  }
+}

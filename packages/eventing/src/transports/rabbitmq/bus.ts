@@ -1,0 +1,216 @@
+import { setImmediate } from 'node:timers/promises';
+import type { ConnectionOptions as TlsOptions } from 'node:tls';
+import type { ChannelModel } from 'amqplib';
+import { pausedFor } from '../../core/background.js';
+import { encodeEvent } from '../../core/codec.js';
+import type { CloudEvent } from '../../core/event.js';
+import { type Consumer, EventBus, type Problem, RefusedEvent, type Subscription } from '../../core/ports.js';
+import { inPublishSpan } from '../../core/tracing.js';
+import { messageOf } from './connect.js';
+import { Connection, RenewableChannel, type Session, withRenewable } from './connection.js';
+import { RabbitMqConsumer } from './consumer.js';
+import { Declaration, untilRouted } from './declaration.js';
+import { type EncodedMessage, encodeWith } from './encode.js';
+import { propertiesOf } from './messages.js';
+import { type Publication, Publisher } from './publisher.js';
+import { recoveryMs } from './recovery.js';
+import { hasReplyCode, replyCodes, type Topology } from './topology.js';
+
+export interface RabbitMqOptions {
+  /** `amqp://` or `amqps://`, one for each node of a cluster. */
+  readonly urls: readonly string[];
+  readonly topology: Topology;
+  /** Shown in the broker's list of connections, default `ordermill`. */
+  readonly name?: string;
+  /** The maximum number of unconfirmed publications, default 1,000. */
+  readonly window?: number;
+  /** Node's TLS options, for `amqps://`. */
+  readonly tls?: TlsOptions | undefined;
+  /** Returns the message for an event that is published, or undefined for a CloudEvent. */
+  readonly encode?: ((event: CloudEvent) => EncodedMessage | undefined) | undefined;
+  /** Called when a published event has reached no queue. `publish` resolves. Must not throw. */
+  readonly onUnrouted?: ((event: CloudEvent) => void) | undefined;
+  /** Called with every error. The bus recovers. */
+  readonly onError?: (error: unknown) => void;
+}
+
+/** How long a missing write right stays a problem. The relay tries again within this time. */
+const forbiddenMs = 15_000;
+
+/**
+ * The bus on RabbitMQ. It reconnects in the background until it is closed. An outage of the broker delays events but loses none. Publishing and
+ * consuming use separate connections, because a broker that is short of memory stops reading from connections that publish.
+ */
+export class RabbitMqEventBus extends EventBus {
+  private readonly declaration: Declaration;
+  private readonly publishing: Connection;
+  private readonly publisher: Publisher;
+  private readonly consumers = new Set<RabbitMqConsumer>();
+  private consuming: Connection | undefined;
+  private readonly closing = new AbortController();
+  /** Counts waiting messages. */
+  private counting: RenewableChannel | undefined;
+  /** Why the last check could not restore the topology. */
+  private undeclared: readonly string[] = [];
+  /** When RabbitMQ last refused the account the right to write to the exchange. */
+  private forbiddenAt = -Infinity;
+
+  /** Throws TypeError when a URL is not valid. */
+  constructor(private readonly options: RabbitMqOptions) {
+    super();
+    this.declaration = new Declaration(options.topology, this.onError);
+    this.publishing = this.connect('publisher', (model) => this.declaration.declare(model));
+    this.publisher = new Publisher({
+      connection: this.publishing,
+      window: this.window,
+      isPaused: () => this.declaration.recovery.problem !== undefined,
+      concernsAll: (error) => this.concernsExchange(error),
+      onError: (error) => {
+        const { recovery, exchange } = this.declaration;
+        if (hasReplyCode(error, replyCodes.notFound)) recovery.missed(exchange);
+        if (hasReplyCode(error, replyCodes.accessRefused)) this.forbiddenAt = performance.now();
+        this.onError(error);
+      },
+    });
+    void this.keepDeclared();
+  }
+
+  override get connected(): boolean {
+    return this.publishing.current !== undefined;
+  }
+
+  override get window(): number {
+    return this.options.window ?? 1_000;
+  }
+
+  override problems(): readonly Problem[] {
+    const failure = this.publishing.failure ?? this.consuming?.failure;
+    const blocked = 'RabbitMQ is short of memory or disk space, and accepts no events until that ends';
+    const forbidden = `No event can leave: give the account the write right for the exchange "${this.declaration.exchange}"`;
+    return [
+      failure === undefined ? [] : { code: 'broker_disconnected', message: failure },
+      this.publishing.blocked ? { code: 'broker_blocked', message: blocked } : [],
+      performance.now() - this.forbiddenAt < forbiddenMs ? { code: 'exchange_forbidden', message: forbidden } : [],
+      this.declaration.recovery.problem ?? [],
+      this.undeclared.map((message) => ({ code: 'topology_incomplete', message })),
+    ].flat();
+  }
+
+  /**
+   * Waits for a connection and for room in the window. Rejects with RefusedEvent when the broker or `encode` refuses the event, or an earlier one of
+   * its subject that is still here. Rejects with another error when the confirm is lost.
+   */
+  override async publish(event: CloudEvent): Promise<void> {
+    const publication = this.publicationOf(event);
+    await inPublishSpan(event, publication, () => this.publisher.publish(publication));
+  }
+
+  override async send(service: string, event: CloudEvent): Promise<void> {
+    const { queue } = this.declaration.namesOf(service);
+    const options = { ...propertiesOf(event), mandatory: true };
+    await this.publisher.publish({ exchange: '', routingKey: queue, body: encodeEvent(event), options, subject: event.subject });
+  }
+
+  /** Counts messages that are ready for delivery. Waits for a connection. */
+  override async waiting(service: string): Promise<number> {
+    const { queue } = this.declaration.namesOf(service);
+    // While RabbitMQ is short of memory, it does not read from connections that publish.
+    const { model } = await (this.consuming ?? this.publishing).open(this.closing.signal);
+    if (this.counting?.model !== model) this.counting = new RenewableChannel(model);
+    return (await this.counting.run((channel) => channel.checkQueue(queue))).messageCount;
+  }
+
+  override async subscribe(subscription: Subscription): Promise<Consumer> {
+    if (this.closing.signal.aborted) throw new Error('the bus is closed');
+    const { service } = subscription;
+    this.declaration.addSubscription(subscription);
+    const { publishing, declaration, publisher, onError } = this;
+    const session = publishing.current;
+    if (session) {
+      await declaration.declareService(session.model, service).catch(onError);
+      await untilRouted(session.model);
+    }
+    const connection = (this.consuming ??= this.connect('consumer', openChannel));
+    const consumer = new RabbitMqConsumer(subscription, { connection, publisher, declaration, onError });
+    this.consumers.add(consumer);
+    return consumer;
+  }
+
+  override async close(): Promise<void> {
+    this.closing.abort();
+    await Promise.all([...this.consumers].map((consumer) => consumer.drain()));
+    await this.publisher.close();
+    await Promise.all([this.publishing.close(), this.consuming?.close()]);
+  }
+
+  private readonly onError = (error: unknown): void => this.options.onError?.(error);
+
+  private publicationOf(event: CloudEvent): Publication {
+    const { exchange } = this.declaration;
+    const { encode, onUnrouted: report } = this.options;
+    const { type: routingKey, subject } = event;
+    const onUnrouted = report && (() => report(event));
+    const options = propertiesOf(event);
+    options.mandatory = report !== undefined;
+    try {
+      const encoded = encodeWith(encode, event);
+      if (encoded === undefined) return { exchange, routingKey, body: encodeEvent(event), options, subject, onUnrouted };
+      delete options.contentType;
+      return {
+        exchange: encoded.exchange ?? exchange,
+        routingKey: encoded.routingKey ?? routingKey,
+        body: encoded.body,
+        options: { ...options, ...encoded.properties, mandatory: options.mandatory },
+        subject,
+        onUnrouted,
+      };
+    } catch (error) {
+      const fault = new RefusedEvent(`encode has failed: ${String(error)}`, { cause: error });
+      return { exchange, routingKey, body: Buffer.alloc(0), options, subject, fault };
+    }
+  }
+
+  /** Whether the exchange of the namespace is missing, or the account may not write to it at all. */
+  private concernsExchange({ message }: Error): boolean {
+    return ['no', 'access to'].some((words) => message.includes(`${words} exchange '${this.declaration.exchange}'`));
+  }
+
+  /** Checks the exchange and the bindings until the bus is closed. Never rejects. */
+  private async keepDeclared(): Promise<void> {
+    const { signal } = this.closing;
+    const { recovery } = this.declaration;
+    let known: { readonly session: Session; readonly since: number } | undefined;
+    for (;;) {
+      const pause = recovery.problem ? recoveryMs.checkWhileWaiting : recoveryMs.check;
+      await pausedFor(pause, signal);
+      if (signal.aborted) return;
+      const session = this.unblockedSession;
+      if (!session) continue;
+      if (known?.session !== session) known = { session, since: performance.now() };
+      await this.restore(session, performance.now() - known.since > recoveryMs.spread);
+    }
+  }
+
+  /** While RabbitMQ is short of memory, it does not read from connections that publish. */
+  private get unblockedSession(): Session | undefined {
+    return this.consuming?.current ?? this.publishing.current;
+  }
+
+  private async restore(session: Session, isSettled: boolean): Promise<void> {
+    const errors = await this.declaration.restore(session.model, { isSettled }).catch((error: unknown) => [error]);
+    this.publisher.pump();
+    // A lost connection is reported by itself.
+    await setImmediate();
+    if (session !== this.unblockedSession || this.closing.signal.aborted) return;
+    for (const error of errors) if (!this.undeclared.includes(messageOf(error))) this.onError(error);
+    this.undeclared = errors.map(messageOf);
+  }
+
+  private connect(role: string, prepare: (model: ChannelModel) => Promise<void>): Connection {
+    const { urls, tls, name = 'ordermill' } = this.options;
+    return new Connection({ urls, tls, name: `${name} ${role}`, prepare, onError: this.onError });
+  }
+}
+
+const openChannel = (model: ChannelModel): Promise<void> =>
+  withRenewable(model, (channel) => channel.run(() => Promise.resolve()));

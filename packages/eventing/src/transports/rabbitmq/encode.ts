@@ -1,0 +1,33 @@
+import type { Options } from 'amqplib';
+import type { CloudEvent } from '../../core/event.js';
+
+/** An event in a message format of your own. */
+export interface EncodedMessage {
+  /** Text is sent as UTF-8. */
+  readonly body: Uint8Array | string;
+  /** An exchange that exists. Default: the exchange of the namespace. */
+  readonly exchange?: string | undefined;
+  /** Default: the type of the event. */
+  readonly routingKey?: string | undefined;
+  /** AMQP properties. By default a message is persistent, and has `messageId`, `type`, `correlationId` and `timestamp`. */
+  readonly properties?: Options.Publish | undefined;
+}
+
+/** Calls a team's `encode`, and throws when the result is no message. So a test without a broker fails where RabbitMQ would. */
+export const encodeWith = (
+  encode: ((event: CloudEvent) => EncodedMessage | undefined) | undefined,
+  event: CloudEvent,
+): (EncodedMessage & { readonly body: Buffer }) | undefined => {
+  const encoded: unknown = encode?.(event);
+  if (encoded === undefined) return undefined;
+  // The rejection of an async function must not end the process.
+  if (encoded instanceof Promise) encoded.catch(() => undefined);
+  const message = (encoded ?? {}) as EncodedMessage;
+  const { body, exchange, routingKey } = message;
+  if (typeof body !== 'string' && !ArrayBuffer.isView(body))
+    throw new TypeError('it must return undefined, or { body } with text or bytes, and must not be async');
+  for (const [name, value] of Object.entries<unknown>({ exchange: exchange ?? '', routingKey: routingKey ?? '' }))
+    if (typeof value !== 'string' || Buffer.byteLength(value) > 255)
+      throw new TypeError(`${name}: must be text of at most 255 bytes`);
+  return { ...message, body: Buffer.from(body) };
+};

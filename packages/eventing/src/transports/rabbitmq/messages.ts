@@ -1,0 +1,199 @@
+import type { ConsumeMessage, Options } from 'amqplib';
+import { type CloudEvent, newId } from '../../core/event.js';
+import type { EarlierFailures, Failure, Message, MessageProperties } from '../../core/ports.js';
+
+const cloudEvents = 'application/cloudevents+json';
+
+/** AMQP short strings have at most 255 bytes. The body has the full value. */
+const shortString = 255;
+const maxBytesPerUnit = 3;
+
+const fits = (value: unknown): value is string =>
+  typeof value === 'string' && (value.length * maxBytesPerUnit <= shortString || Buffer.byteLength(value) <= shortString);
+
+const isSeconds = (value: unknown): value is number => typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
+
+export const propertiesOf = ({ id, type, correlationid, time }: CloudEvent): Options.Publish =>
+  propertiesOfCopy({ messageId: id, type, correlationId: correlationid, timestamp: Math.floor(Date.parse(time) / 1000) });
+
+type Copied = Readonly<Partial<Record<keyof MessageProperties, unknown>>>;
+
+const textProperties = ['contentType', 'contentEncoding', 'messageId', 'type', 'correlationId', 'replyTo', 'appId'] as const;
+
+/** The AMQP properties of a copy. Any publisher may have sent the original. */
+export const propertiesOfCopy = (original: Copied): Options.Publish => {
+  const properties: Options.Publish = { persistent: true, contentType: cloudEvents };
+  for (const name of textProperties) {
+    const value = original[name];
+    if (fits(value)) properties[name] = value;
+  }
+  if (isSeconds(original.timestamp)) properties.timestamp = original.timestamp;
+  if (typeof original.priority === 'number') properties.priority = original.priority;
+  return properties;
+};
+
+// CC and BCC would send a copy to more queues. With `x-death`, RabbitMQ would take a retry for a cycle and drop it.
+const ownHeaders = /^(B?CC$|x-ordermill-|x-(first-|last-)?death|x-(delivery|acquired)-count$)/;
+
+/** The headers that the sender has set, up to 32 KiB. Leaves out those that amqplib can read, but not write. */
+export const senderHeaders = ({ headers = {} }: MessageProperties): Headers => {
+  let room = maxBytes.sender;
+  return Object.fromEntries(
+    Object.entries(headers).filter(([name, value]) => {
+      const size = ownHeaders.test(name) ? Infinity : sizeOf({ [name]: value }, 0);
+      if (size > room) return false;
+      room -= size;
+      return true;
+    }),
+  );
+};
+
+/** An upper limit for the bytes of an AMQP field. Infinity when amqplib cannot write it. */
+const sizeOf = (value: unknown, depth: number): number => {
+  if (typeof value === 'string' || Buffer.isBuffer(value)) return 5 + Buffer.byteLength(value);
+  if (typeof value === 'number') return Math.abs(value) < 2 ** (Number.isInteger(value) ? 63 : 50) ? 9 : Infinity;
+  if (typeof value !== 'object' || value === null) return 2;
+  // amqplib marks timestamps and decimals with "!".
+  if ('!' in value) return value['!'] === 'timestamp' && 'value' in value && isSeconds(value.value) ? 9 : Infinity;
+  if (depth > 16 || !Object.keys(value).every(fits)) return Infinity;
+  return Object.entries(value).reduce((sum, [name, field]) => sum + sizeOf(name, 0) + sizeOf(field, depth + 1), 5);
+};
+
+/** The failures of a message as its headers state them. Any publisher may have written the headers. */
+export interface History {
+  readonly failedDeliveries: number;
+  /** Tries before an operator redrove the message. */
+  readonly earlierTries: number;
+  readonly firstFailedAt: Date;
+  /** The first failure before an operator redrove the message. */
+  readonly earlierFailedAt?: Date;
+  /** The exchange and routing key under which it was first published. */
+  readonly exchange: string;
+  readonly routingKey: string;
+}
+
+type Headers = Readonly<Record<string, unknown>>;
+
+const highestCount = 1_000;
+// Far below a frame's 128 KiB and the 64 KiB that amqplib can encode.
+const maxBytes = { error: 2_048, stack: 8_192, name: shortString, sender: 32_768 };
+
+const truncate = (text: string, bytes: number): string => {
+  const buffer = Buffer.from(text);
+  return buffer.length <= bytes
+    ? text
+    : buffer
+        .subarray(0, bytes)
+        .toString()
+        .replace(/\uFFFD$/, '');
+};
+
+const textOf = (value: unknown, otherwise: string): string =>
+  truncate(typeof value === 'string' ? value : otherwise, maxBytes.name);
+
+const countOf = (value: unknown): number =>
+  typeof value === 'number' && Number.isInteger(value) && value > 0 ? Math.min(value, highestCount) : 0;
+
+/** Returns `now` for a time that is invalid or in the future. */
+const pastTimeOf = (value: unknown, now: Date): Date => {
+  const time = typeof value === 'string' ? Date.parse(value) : NaN;
+  return time < now.getTime() ? new Date(time) : now;
+};
+
+export const historyOf = ({ fields, properties }: ConsumeMessage, now: Date): History => {
+  const headers: Headers = properties.headers ?? {};
+  const earlier = headers['x-ordermill-earlier-failed-at'];
+  return {
+    failedDeliveries: countOf(headers['x-ordermill-rounds']),
+    earlierTries: countOf(headers['x-ordermill-earlier-tries']),
+    firstFailedAt: pastTimeOf(headers['x-ordermill-first-failed-at'], now),
+    ...(earlier === undefined ? {} : { earlierFailedAt: pastTimeOf(earlier, now) }),
+    exchange: textOf(headers['x-ordermill-exchange'], fields.exchange),
+    routingKey: textOf(headers['x-ordermill-routing-key'], fields.routingKey),
+  };
+};
+
+/** By default, RabbitMQ closes a channel whose message is not acknowledged within 30 minutes. */
+const longestInHandMs = 20 * 60_000;
+const uuidPattern = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
+
+export const toMessage = (message: ConsumeMessage): Message => {
+  const { content: body, fields, properties } = message;
+  const {
+    failedDeliveries,
+    firstFailedAt,
+    earlierTries: tries,
+    earlierFailedAt,
+    exchange,
+    routingKey,
+  } = historyOf(message, new Date());
+  // A dead letter that a shovel has moved back has its own id.
+  const letterId: unknown = properties.headers?.['x-ordermill-redriven'] ?? properties.headers?.['x-ordermill-letter-id'];
+  const letter = typeof letterId === 'string' && uuidPattern.test(letterId) ? { letterId } : undefined;
+  const earlier = (earlierFailedAt ?? letter) && { tries, firstFailedAt: earlierFailedAt ?? firstFailedAt, ...letter };
+  const envelope = { exchange, routingKey, properties };
+  return {
+    body,
+    failedDeliveries,
+    firstFailedAt,
+    redelivered: fields.redelivered,
+    releaseAt: performance.now() + longestInHandMs,
+    envelope,
+    earlier,
+  };
+};
+
+/** The reverse of `toMessage`. */
+export const toHistory = ({ failedDeliveries, firstFailedAt = new Date(), earlier, envelope }: Message): History => ({
+  failedDeliveries,
+  firstFailedAt,
+  earlierTries: earlier?.tries ?? 0,
+  ...(earlier && { earlierFailedAt: earlier.firstFailedAt }),
+  exchange: envelope?.exchange ?? '',
+  routingKey: envelope?.routingKey ?? '',
+});
+
+/** Headers of a message that waits for its next try. */
+export const retryHeaders = (
+  { failedDeliveries, earlierTries, firstFailedAt, earlierFailedAt, exchange, routingKey }: History,
+  { error }: Failure,
+  uncounted = false,
+): Headers => ({
+  'x-ordermill-rounds': uncounted ? failedDeliveries : failedDeliveries + 1,
+  'x-ordermill-earlier-tries': earlierTries,
+  'x-ordermill-error': truncate(error, maxBytes.error),
+  'x-ordermill-first-failed-at': firstFailedAt.toISOString(),
+  ...(earlierFailedAt === undefined ? {} : { 'x-ordermill-earlier-failed-at': earlierFailedAt.toISOString() }),
+  'x-ordermill-exchange': exchange,
+  'x-ordermill-routing-key': routingKey,
+});
+
+/** Headers of a dead letter. `origin` is the queue to which a redrive returns it. */
+export const deadLetterHeaders = (history: History, failure: Failure, origin: string, now: Date): Headers => ({
+  ...retryHeaders(history, failure),
+  'x-ordermill-first-failed-at': (history.earlierFailedAt ?? history.firstFailedAt).toISOString(),
+  'x-ordermill-letter-id': failure.letterId ?? newId(),
+  ...(failure.event && {
+    'x-ordermill-event-id': truncate(failure.event.id, maxBytes.error),
+    'x-ordermill-event-type': truncate(failure.event.type, maxBytes.name),
+    'x-ordermill-subject': truncate(failure.event.subject, maxBytes.error),
+  }),
+  'x-ordermill-reason': failure.reason,
+  'x-ordermill-stack': truncate(failure.stack, maxBytes.stack),
+  'x-ordermill-tries': history.earlierTries + failure.tries,
+  'x-ordermill-origin': origin,
+  'x-ordermill-failed-at': now.toISOString(),
+});
+
+/** Headers of a redriven message: the retry policy starts over, but the earlier tries, the first failure and the sender's headers are kept. */
+export const redriveHeaders = (message: ConsumeMessage, { tries, firstFailedAt, letterId }: EarlierFailures): Headers => {
+  const { exchange, routingKey } = historyOf(message, new Date());
+  return {
+    ...senderHeaders(message.properties),
+    ...(letterId !== undefined && { 'x-ordermill-redriven': letterId }),
+    'x-ordermill-earlier-tries': tries,
+    'x-ordermill-earlier-failed-at': firstFailedAt.toISOString(),
+    'x-ordermill-exchange': exchange,
+    'x-ordermill-routing-key': routingKey,
+  };
+};
