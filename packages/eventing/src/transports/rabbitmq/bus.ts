@@ -113,11 +113,17 @@ export class RabbitMqEventBus extends EventBus {
 
   /** Counts messages that are ready for delivery. Waits for a connection. */
   override async waiting(service: string): Promise<number> {
+    return (await this.consumersOf(service)).waiting;
+  }
+
+  /** Counts the ready messages and the consumers of a service's queue. Waits for a connection. Rejects when there is no queue. */
+  async consumersOf(service: string): Promise<{ readonly waiting: number; readonly consumers: number }> {
     const { queue } = this.declaration.namesOf(service);
     // While RabbitMQ is short of memory, it does not read from connections that publish.
     const { model } = await (this.consuming ?? this.publishing).open(this.closing.signal);
     if (this.counting?.model !== model) this.counting = new RenewableChannel(model);
-    return (await this.counting.run((channel) => channel.checkQueue(queue))).messageCount;
+    const { messageCount, consumerCount } = await this.counting.run((channel) => channel.checkQueue(queue));
+    return { waiting: messageCount, consumers: consumerCount };
   }
 
   override async subscribe(subscription: Subscription): Promise<Consumer> {
