@@ -18,7 +18,9 @@ const nodeOptions = ['--enable-source-maps', '--unhandled-rejections=strict'];
 
 const isOfLevel = (level, file) => {
   if (level === 'versions') return runsOnOtherVersions(file);
-  return level === 'long' ? /@long|\.tag\b/.test(readFileSync(file, 'utf8')) : file.endsWith(`.${level}.spec.ts`);
+  return level === 'long'
+    ? /@long|\.tag\b|longUnlessNewest/.test(readFileSync(file, 'utf8'))
+    : file.endsWith(`.${level}.spec.ts`);
 };
 
 /**

@@ -4,11 +4,11 @@ import { pathToFileURL } from 'node:url';
 import type * as Library from '@ordermill/eventing';
 import type * as Pg from '@ordermill/eventing/pg';
 import { untilWaiting, withChannel } from '@ordermill/eventing/testing';
-import { archiveName, mainOf, releasesWith, startProgram, unpackRelease } from '@ordermill/testbed';
+import { archiveName, longUnlessNewest, mainOf, releasesWith, startProgram, unpackRelease } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import { eventually } from '../support/eventually.js';
-import { redrive, useServers } from './support.js';
+import { redrive, rollingReleases, useServers } from './support.js';
 
 const current = 'this version';
 
@@ -70,7 +70,7 @@ describe('createEventing after an update', () => {
 
     // c1d40ef had no createEventing.
     for (const release of releasesWith(archiveName).filter((name) => name !== 'c1d40ef'))
-      it(`finishes the events, timers, retries and dead letters of ${release}`, async () => {
+      it(`finishes the events, timers, retries and dead letters of ${release}${longUnlessNewest(release)}`, async () => {
         const old = await start(release, { hasBugs: true });
         for (const subject of ['handled', 'parked']) await old.publish(subject);
         await untilHandled('handled');
@@ -88,57 +88,59 @@ describe('createEventing after an update', () => {
         await eventually(async () => expect(await eventing.status()).to.include({ attached: true, pending: 0 }));
       });
 
-    it('works beside 7b4b303, whichever of them publishes', async () => {
-      const subjects: string[] = [];
-      let earlier = await start('7b4b303');
-      for (const version of [current, '7b4b303', current]) {
-        const later = await start(version);
-        const work = async (): Promise<void> => {
-          for (let round = 0; round < 10; round += 1)
-            for (const write of [earlier.publish, later.publish, earlier.schedule, later.schedule]) {
-              const subject = String(subjects.length);
-              subjects.push(subject);
-              await write(subject);
-            }
-        };
-        await work();
-        await untilHandled(...subjects);
-        await Promise.all([work(), earlier.eventing.stop()]);
-        await untilHandled(...subjects);
-        expect([...earlier.errors, ...later.errors]).to.deep.equal([]);
-        earlier = later;
-      }
-      expect(await valuesOf('select distinct version from effects')).to.have.members(['7b4b303', current]);
-    });
+    for (const release of rollingReleases)
+      it(`works beside ${release}, whichever of them publishes${longUnlessNewest(release)}`, async () => {
+        const subjects: string[] = [];
+        let earlier = await start(release);
+        for (const version of [current, release, current]) {
+          const later = await start(version);
+          const work = async (): Promise<void> => {
+            for (let round = 0; round < 10; round += 1)
+              for (const write of [earlier.publish, later.publish, earlier.schedule, later.schedule]) {
+                const subject = String(subjects.length);
+                subjects.push(subject);
+                await write(subject);
+              }
+          };
+          await work();
+          await untilHandled(...subjects);
+          await Promise.all([work(), earlier.eventing.stop()]);
+          await untilHandled(...subjects);
+          expect([...earlier.errors, ...later.errors]).to.deep.equal([]);
+          earlier = later;
+        }
+        expect(await valuesOf('select distinct version from effects')).to.have.members([release, current]);
+      });
 
-    it('keeps refused and held events while 7b4b303 publishes and deletes old events', () =>
-      withChannel(servers.brokerUrl, async (channel) => {
-        const first = await start(current);
-        const limits = { 'x-max-length': 1, 'x-overflow': 'reject-publish' };
-        const { queue } = await channel.assertQueue('', { exclusive: true, arguments: limits });
-        await channel.bindQueue(queue, 'ordermill.events', 'letter.written');
-        channel.sendToQueue(queue, Buffer.from('fills the queue'));
-        await channel.waitForConfirms();
-        await first.publish('held', 'letter.written');
-        await first.publish('held');
-        await first.publish('other');
-        await untilHandled('other');
-        await first.eventing.stop();
+    for (const release of rollingReleases)
+      it(`keeps refused and held events while ${release} publishes and deletes old events${longUnlessNewest(release)}`, () =>
+        withChannel(servers.brokerUrl, async (channel) => {
+          const first = await start(current);
+          const limits = { 'x-max-length': 1, 'x-overflow': 'reject-publish' };
+          const { queue } = await channel.assertQueue('', { exclusive: true, arguments: limits });
+          await channel.bindQueue(queue, 'ordermill.events', 'letter.written');
+          channel.sendToQueue(queue, Buffer.from('fills the queue'));
+          await channel.waitForConfirms();
+          await first.publish('held', 'letter.written');
+          await first.publish('held');
+          await first.publish('other');
+          await untilHandled('other');
+          await first.eventing.stop();
 
-        await pool.query(`update eventing.event_log set appended_at = now() - interval '8 days'`);
-        const old = await start('7b4b303');
-        await old.publish('later');
-        await untilHandled('other', 'later');
-        // Retention runs at each start.
-        await old.eventing.stop();
-        await old.eventing.start();
-        await eventually(async () => expect(await valuesOf('select subject from eventing.event_log')).to.not.include('other'));
-        await old.eventing.stop();
+          await pool.query(`update eventing.event_log set appended_at = now() - interval '8 days'`);
+          const old = await start(release);
+          await old.publish('later');
+          await untilHandled('other', 'later');
+          // Retention runs at each start.
+          await old.eventing.stop();
+          await old.eventing.start();
+          await eventually(async () => expect(await valuesOf('select subject from eventing.event_log')).to.not.include('other'));
+          await old.eventing.stop();
 
-        await channel.purgeQueue(queue);
-        await start(current);
-        await untilHandled('other', 'later', 'held');
-        expect(await channel.get(queue)).to.nested.include({ 'fields.routingKey': 'letter.written' });
-      }));
+          await channel.purgeQueue(queue);
+          await start(current);
+          await untilHandled('other', 'later', 'held');
+          expect(await channel.get(queue)).to.nested.include({ 'fields.routingKey': 'letter.written' });
+        }));
   });
 });

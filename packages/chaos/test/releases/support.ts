@@ -5,6 +5,7 @@ import { defaultRetryPolicy, namesOf } from '@ordermill/eventing/event-sourcing'
 import { withChannel } from '@ordermill/eventing/testing';
 import {
   type Environment,
+  releasesWith,
   type Servers,
   skipWithoutRabbitmq,
   startProgram,
@@ -14,6 +15,9 @@ import {
 } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
+
+/** The releases whose instances may run beside this version. */
+export const rollingReleases = releasesWith('usage.txt').filter((name) => name !== 'c1d40ef');
 
 /** Gives a suite private servers, which are empty before each test. */
 export const useServers = (): { readonly databaseUrl: string; readonly brokerUrl: string } => {

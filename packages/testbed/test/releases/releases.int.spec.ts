@@ -6,7 +6,14 @@ import '@ordermill/eventing/event-sourcing';
 import { expect } from 'chai';
 import { archiveOf, entriesOf } from '../../src/releases/checkout.js';
 import { exportBreaks } from '../../src/releases/exports.js';
-import { recordsDirectory, releasesWith, repository, unpack, unpackRelease } from '../../src/releases/records.js';
+import {
+  longUnlessNewest,
+  recordsDirectory,
+  releasesWith,
+  repository,
+  unpack,
+  unpackRelease,
+} from '../../src/releases/records.js';
 import { usageOf } from '../../src/releases/usage.js';
 
 describe('This version', () => {
@@ -27,7 +34,7 @@ describe('This version', () => {
       expect(lostSince(release)).to.deep.equal([]);
     });
 
-    it(`exports the names of ${release}, with compatible types`, () => {
+    it(`exports the names of ${release}, with compatible types${longUnlessNewest(release)}`, () => {
       expect(breaksSince(release)).to.deep.equal({ removed: [], changed: [] });
     });
   }
