@@ -1,6 +1,24 @@
 import { sql } from 'drizzle-orm';
-import { type DatabaseClient, type Statement, TransactionRequiredError } from '../core/database-client.js';
-import { closeConnection } from './close-connection.js';
+import type { Pool } from 'pg';
+import {
+  type DatabaseClient,
+  type Loan,
+  longestStatementMs,
+  type Statement,
+  TransactionRequiredError,
+} from '../core/database-client.js';
+import {
+  ended,
+  endSession,
+  ignore,
+  isReadOnly,
+  lastStatement,
+  refuse,
+  spoilsOpenConnection,
+  throwUncommitted,
+} from './failures.js';
+import { PgLoan } from './pg-loan.js';
+import { closeConnection, listenForErrors, PgSession } from './pg-session.js';
 
 interface Executor {
   // oxlint-disable-next-line typescript/no-explicit-any -- Drizzle has other types for CommonJS than for ES modules
@@ -18,70 +36,234 @@ interface Database<Tx> extends Executor {
  * Drizzle does not know whether a transaction has ended, and its connection may serve another one by then. So this
  * replaces `db.transaction` with one that remembers which transactions are open.
  *
- * On node-postgres, Drizzle does not listen for errors of a connection that it uses, so a lost one ends the process. To
- * prevent that: `pool.on('connect', (client) => client.on('error', log))`, and for idle connections
- * `pool.on('error', log)`.
+ * On node-postgres, Drizzle does not listen for errors of a connection that it uses, so a connection that is lost in one of
+ * your own transactions ends the process. To prevent that: `pool.on('connect', (client) => client.on('error', log))`.
  */
 export const fromDrizzle = <Tx extends Database<Tx>>(db: Database<Tx>): DatabaseClient<Tx> => {
   if (db.$client && 'connection' in db.$client)
     throw new TypeError('Drizzle must use a pool: with a single connection, transactions at the same time would mix');
-  const watch = (parent: Database<Tx>) => {
-    if (watched.has(parent)) return;
-    watched.add(parent);
-    const begin: Database<Tx>['transaction'] = parent.transaction.bind(parent);
-    parent.transaction = (work, ...options) =>
-      begin(
-        async (tx) => {
-          open.set(tx, parent);
-          watch(tx);
-          try {
-            return await work(tx);
-          } finally {
-            // postgres.js would end a savepoint on a connection that serves another transaction by now.
-            if (!open.delete(tx) && parent !== db) await new Promise(() => undefined);
-          }
-        },
-        ...options,
-      );
-  };
   watch(db);
-
   return {
-    query: (statement) => run(db, statement),
-    transaction: (work) =>
-      db.transaction(async (tx) => {
-        const result = await work(tx);
-        // Rejects if a statement had failed: Drizzle does not notice that COMMIT then rolls back.
-        await tx.execute(sql`select 1`);
-        return result;
-      }),
+    ...(db.$client && 'totalCount' in db.$client ? onPool(db, db.$client as Pool) : onPostgresJs(db)),
     queryIn: async (tx, statement) => {
-      if (!open.has(tx)) {
+      const own = transactions.get(tx);
+      const lost = own?.session?.lost ?? own?.lost;
+      if (lost) throw lost;
+      if (!open.has(tx) || own?.session?.status === 'I') {
         throw new TransactionRequiredError('the transaction that the callback of db.transaction() receives');
       }
-      return run(tx, statement);
+      try {
+        return await run(tx, statement);
+      } catch (error) {
+        own?.session?.throwFailure(error);
+        if (own && spoilsOpenConnection(error)) own.isSpoiled = true;
+        throw own?.lost ?? error;
+      }
     },
-    abandon,
+    lend,
+    abandon: (tx) => {
+      forget(tx);
+      const { client } = sessionOf(tx);
+      // postgres.js has a function for each transaction, and hides its connection.
+      if (typeof client !== 'function') closeConnection(client);
+    },
   };
 };
 
-const abandon = (tx: Executor): void => {
-  open.delete(tx);
-  for (const [nested, parent] of open) if (parent === tx) abandon(nested);
-  const { client } = (tx as unknown as { readonly session: { readonly client: object } }).session;
-  // postgres.js has a function for each transaction, and hides its connection.
-  if (typeof client === 'function') Object.assign(client, { unsafe: refuse, savepoint: refuse });
-  else closeConnection(client);
+type Connecting<Tx> = Pick<DatabaseClient<Tx>, 'query' | 'transaction'>;
+
+interface Transaction {
+  /** Only on node-postgres. */
+  readonly session?: PgSession;
+  lost?: unknown;
+  isSpoiled?: boolean;
+}
+
+/** The transactions of eventing. */
+const transactions = new WeakMap<Executor, Transaction>();
+
+/** Takes the connection itself, because Drizzle never releases one whose BEGIN has failed. */
+const onPool = <Tx extends Database<Tx>>(db: Database<Tx>, pool: Pool): Connecting<Tx> => {
+  listenForErrors(pool);
+  const withSession = async <Result>(use: (single: Database<Tx>, session: PgSession) => Promise<Result>): Promise<Result> => {
+    const client = await pool.connect();
+    const session = PgSession.take(client);
+    try {
+      return await use(copy(sessionOf(db), { client }) as Session & Database<Tx>, session);
+    } finally {
+      client.release(!session.isUsable);
+    }
+  };
+  return {
+    query: (statement) => withSession((single, session) => session.run(statement.timeoutMs, () => run(single, statement))),
+    transaction: (work) =>
+      withSession(async (single, session) => {
+        let failure: { readonly error: unknown } | undefined;
+        const inTransaction = async (tx: Tx) => {
+          session.answered();
+          transactions.set(tx, { session });
+          try {
+            const result = await whileOpen(tx, db, work);
+            session.checkNotRolledBack();
+            // A handler's own COMMIT has committed the record of its event too.
+            if (session.status !== 'I')
+              await run(tx, { text: lastStatement }).catch(session.throwFailure).catch(throwUncommitted);
+            return result;
+          } catch (error) {
+            // Drizzle would reject with the error of its ROLLBACK, if that fails.
+            failure = { error };
+            throw error;
+          } finally {
+            transactions.delete(tx);
+          }
+        };
+        try {
+          session.expectAnswer(longestStatementMs);
+          return await single.transaction(inTransaction);
+        } catch (error) {
+          await session.recover(failure ? failure.error : error);
+          throw failure ? failure.error : error;
+        }
+      }),
+  };
 };
 
-const refuse = (): never => {
-  throw new TransactionRequiredError('a transaction that is still open');
+const onPostgresJs = <Tx extends Database<Tx>>(db: Database<Tx>): Connecting<Tx> => {
+  const transaction = async <Result>(work: (tx: Tx) => Promise<Result>, isSpoiled = false): Promise<Result> => {
+    const own: Transaction = { isSpoiled };
+    let working: Promise<Result> | undefined;
+    const inTransaction = async (tx: Tx): Promise<Result> => {
+      transactions.set(tx, own);
+      try {
+        const result = await (working = work(tx));
+        if (!own.lost) await run(tx, { text: lastStatement }).catch(throwUncommitted);
+        return result;
+      } catch (error) {
+        if (!own.lost && (own.isSpoiled || isReadOnly(error))) await endSession((text) => run(tx, { text }));
+        // A lost connection rejects its statement some microtasks before its transaction.
+        await new Promise((resolve) => process.nextTick(resolve));
+        throw error;
+      } finally {
+        transactions.delete(tx);
+        forget(tx);
+        // postgres.js 3 would send COMMIT or ROLLBACK on the closed socket, which ends the process, or on the next one.
+        if (own.lost) await never();
+      }
+    };
+    try {
+      return await db.transaction(inTransaction);
+    } catch (error) {
+      // When the connection is lost, postgres.js rejects without waiting for the work.
+      own.lost = error;
+      await working;
+      throw error;
+    }
+  };
+  return {
+    transaction: (work) => transaction(work),
+    query: (statement) =>
+      run<never>(db, statement).catch(async (error: unknown) => {
+        // postgres.js does not say which connection it was. This replaces the next free one, and so that one in the end.
+        if (spoilsOpenConnection(error)) await transaction(() => refuse(error), true).catch(ignore);
+        throw error;
+      }),
+  };
 };
 
 /** Open transactions, each with the database or transaction that has begun it. */
 const open = new Map<Executor, Executor>();
 /** Databases and transactions whose `transaction` was replaced. */
 const watched = new WeakSet<Executor>();
+
+const watch = <Tx extends Database<Tx>>(parent: Database<Tx>): void => {
+  if (watched.has(parent)) return;
+  watched.add(parent);
+  const begin: Database<Tx>['transaction'] = parent.transaction.bind(parent);
+  parent.transaction = (work, ...options) => begin((tx) => whileOpen(tx, parent, work), ...options);
+};
+
+const whileOpen = async <Tx extends Database<Tx>, Result>(tx: Tx, parent: Executor, work: (tx: Tx) => Promise<Result>) => {
+  open.set(tx, parent);
+  watch(tx);
+  try {
+    return await work(tx);
+  } finally {
+    open.delete(tx);
+  }
+};
+
+const forget = (tx: Executor): void => {
+  open.delete(tx);
+  for (const [nested, parent] of open) if (parent === tx) forget(nested);
+};
+
+/** Every statement of a database or transaction goes to the client of its session. */
+interface Session {
+  readonly client: object;
+}
+
+const sessionOf = (db: Executor): Session => (db as unknown as { readonly session: Session }).session;
+
+const copy = <Original extends object>(original: Original, changes: object): Original =>
+  Object.assign(Object.create(Object.getPrototypeOf(original) as object) as Original, original, changes);
+
+/** Returns a copy of the transaction whose session has a lent client. */
+const lend = <Tx extends Database<Tx>>(tx: Tx): Loan<Tx> => {
+  const own = transactions.get(tx);
+  const { client } = sessionOf(tx);
+  const loan = own?.session ? new PgLoan(own.session) : typeof client === 'function' && lendPostgresJs(client, own);
+  if (!loan) return { tx, close: ignore };
+  const session = copy(sessionOf(tx), { client: loan.tx });
+  const { _: meta, query: tables } = tx as unknown as { readonly _: object; readonly query: Record<string, object> };
+  const query = Object.fromEntries(Object.entries(tables).map(([name, table]) => [name, copy(table, { session })]));
+  const lent = copy(tx, { session, query, _: { ...meta, session } });
+  Reflect.deleteProperty(lent, 'transaction');
+  open.set(lent, tx);
+  watch(lent);
+  return {
+    tx: lent,
+    close: () => {
+      loan.close();
+      forget(lent);
+    },
+  };
+};
+
+/** The methods of postgres.js that Drizzle calls in a transaction. */
+interface PostgresJs {
+  unsafe(...args: unknown[]): unknown;
+  savepoint(work: (nested: PostgresJs) => Promise<unknown>): Promise<unknown>;
+}
+
+const lendPostgresJs = (client: object, own: Transaction | undefined): Loan<object> => {
+  let isClosed = false;
+  const hasEnded = (): boolean => isClosed || own?.lost !== undefined;
+  const guard = (scope: PostgresJs): PostgresJs => {
+    const replaced: PostgresJs = {
+      unsafe: (...args) => {
+        // Drizzle calls this in an async function, which rejects then.
+        if (hasEnded()) throw own?.lost && !isClosed ? own.lost : ended();
+        return scope.unsafe(...args);
+      },
+      savepoint: (work) => {
+        if (hasEnded()) return refuse();
+        return new Promise((resolve, reject) => {
+          // postgres.js 3 would end the savepoint on a connection that serves another transaction by now.
+          const stayIfEnded = async (): Promise<void> => {
+            if (!hasEnded()) return;
+            reject(ended());
+            await never();
+          };
+          scope.savepoint((nested) => work(guard(nested)).finally(stayIfEnded)).then(resolve, reject);
+        });
+      },
+    };
+    return new Proxy(scope, { get: (_, key): unknown => Reflect.get(Object.hasOwn(replaced, key) ? replaced : scope, key) });
+  };
+  return { tx: guard(client as PostgresJs), close: () => void (isClosed = true) };
+};
+
+const never = (): Promise<never> => new Promise(ignore);
 
 const run = async <Row extends object>(db: Executor, { text, values = [] }: Statement): Promise<Row[]> => {
   const parts = text

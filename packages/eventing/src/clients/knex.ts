@@ -1,41 +1,142 @@
 import type { Knex } from 'knex';
-import { type DatabaseClient, type Statement, TransactionRequiredError } from '../core/database-client.js';
+import {
+  type DatabaseClient,
+  type Loan,
+  longestStatementMs,
+  type Statement,
+  TransactionRequiredError,
+} from '../core/database-client.js';
+import { ended, endedByHandler, ignore, lastStatement, refuse, throwUncommitted } from './failures.js';
+import { PgLoan } from './pg-loan.js';
+import { PgSession } from './pg-session.js';
+
+/** The parts of `knex.client` that this file uses. Each transaction has a client of its own. */
+interface Client {
+  acquireConnection(): Promise<object>;
+  releaseConnection(connection: object): Promise<void>;
+  query(connection: object, ...args: unknown[]): unknown;
+  stream(connection: object, ...args: unknown[]): unknown;
+}
+
+interface Transaction {
+  readonly session: PgSession;
+  /** Set when the handler has called `rollback`. */
+  rejection?: Error;
+}
+
+/** The open transactions of eventing. */
+const transactions = new WeakMap<object, Transaction>();
 
 /** Uses a Knex instance. A transaction is what `knex.transaction()` passes. */
 export const fromKnex = (knex: Knex): DatabaseClient<Knex.Transaction> => ({
-  query: (statement) => run(knex, statement),
-  transaction: (work) =>
-    knex.transaction(
-      async (tx) => {
-        const result = await work(tx);
-        // Rejects if a statement had failed: Knex does not notice that COMMIT then rolls back.
-        await tx.raw('select 1');
-        return result;
-      },
-      // Otherwise it resolves after `tx.rollback()`.
-      { doNotRejectOnRollback: false },
-    ),
+  query: (statement) => withSession(knex, (session) => session.run(statement.timeoutMs, () => run(knex, statement, session))),
+  transaction: (work) => withSession(knex, (session) => transact(knex, session, work)),
   queryIn: async (tx: Partial<Knex.Transaction> | undefined, statement) => {
     const expected = 'the transaction that the callback of knex.transaction() receives';
-    if (!tx?.isTransaction || tx.isCompleted?.() !== false) {
+    const session = tx && transactions.get(tx)?.session;
+    if (session?.lost) throw session.lost;
+    if (!tx?.isTransaction || tx.isCompleted?.() !== false || session?.status === 'I') {
       throw new TransactionRequiredError(expected);
     }
     try {
-      return await run(tx as Knex.Transaction, statement);
+      return await run(tx as Knex.Transaction, statement, session);
     } catch (error) {
       const hasEnded = error instanceof Error && error.message.startsWith('Transaction query already complete');
-      throw hasEnded ? new TransactionRequiredError(expected, { cause: error }) : error;
+      if (hasEnded) throw new TransactionRequiredError(expected, { cause: error });
+      if (session) session.throwFailure(error);
+      throw error;
     }
   },
+  lend,
+  abandon: (tx) => transactions.get(tx)?.session.close(),
 });
 
+const withSession = async <Result>(knex: Knex, use: (session: PgSession) => Promise<Result>): Promise<Result> => {
+  const client = knex.client as Client;
+  const connection = await client.acquireConnection();
+  const session = PgSession.take(connection);
+  try {
+    return await use(session);
+  } finally {
+    // The pool of Knex replaces a connection that has this property.
+    if (!session.isUsable) Object.assign(connection, { __knex__disposed: session.lost ?? 'closed after a failure' });
+    await client.releaseConnection(connection);
+  }
+};
+
+const transact = async <Result>(knex: Knex, session: PgSession, work: (tx: Knex.Transaction) => Promise<Result>) => {
+  const transaction: Transaction = { session };
+  const inTransaction = async (tx: Knex.Transaction): Promise<Result> => {
+    // Knex calls this also when BEGIN has failed.
+    if (tx.isCompleted()) throw ended();
+    session.answered();
+    transactions.set(tx, transaction);
+    try {
+      const result = await work(tx);
+      if (transaction.rejection) throw transaction.rejection;
+      session.checkNotRolledBack();
+      // A handler's own COMMIT has committed the record of its event too.
+      if (session.status !== 'I')
+        await run(tx, { text: lastStatement }, session).catch(session.throwFailure).catch(throwUncommitted);
+      return result;
+    } catch (error) {
+      // Knex would reject with the error of its ROLLBACK, if that fails.
+      failure = { error };
+      throw error;
+    } finally {
+      transactions.delete(tx);
+    }
+  };
+  let failure: { readonly error: unknown } | undefined;
+  try {
+    session.expectAnswer(longestStatementMs);
+    // Without the second option, it resolves after `tx.rollback()`.
+    return await knex.transaction(inTransaction, { connection: session.client, doNotRejectOnRollback: false });
+  } catch (error) {
+    await session.recover(failure ? failure.error : error);
+    throw failure ? failure.error : error;
+  }
+};
+
+/** Builders and nested transactions ask the client of `tx` for their connection, and get the lent one. COMMIT and ROLLBACK do not ask. */
+const lend = (tx: Knex.Transaction): Loan<Knex.Transaction> => {
+  const transaction = transactions.get(tx);
+  if (!transaction) return { tx, close: ignore };
+  const loan = new PgLoan(transaction.session);
+  const client = tx.client as Client;
+  client.acquireConnection = () => Promise.resolve(loan.tx);
+  for (const name of ['query', 'stream'] as const) {
+    // The client's own method accepts only the original connection.
+    const [own, inherited] = [client[name], (Object.getPrototypeOf(client) as Client)[name]];
+    client[name] = (connection, ...args) => (connection === loan.tx ? inherited : own).call(client, connection, ...args);
+  }
+  let isClosed = false;
+  const close = (): void => {
+    isClosed = true;
+    loan.close();
+  };
+  const replaced: Record<string | symbol, unknown> = {
+    isCompleted: () => isClosed || tx.isCompleted(),
+    // The transaction commits when the handler has returned.
+    commit: () => (isClosed ? refuse() : Promise.resolve()),
+    rollback: (cause: unknown) => {
+      if (isClosed) return refuse();
+      transaction.rejection = cause instanceof Error ? cause : endedByHandler();
+      return Promise.resolve(close());
+    },
+  };
+  const get = (_: unknown, key: string | symbol): unknown => Reflect.get(Object.hasOwn(replaced, key) ? replaced : tx, key);
+  return { tx: new Proxy<Knex.Transaction>(tx, { get }), close };
+};
+
 /** Knex writes `?` for a parameter and `\?` for a question mark. */
-const run = async <Row extends object>(knex: Knex, { text, values = [] }: Statement): Promise<Row[]> => {
+const run = async <Row extends object>(knex: Knex, { text, values = [] }: Statement, session?: PgSession): Promise<Row[]> => {
   const bindings: (string | number | null)[] = [];
   const sql = text.replace(/\?|\$(\d+)/g, (_, position?: string) => {
     if (position === undefined) return '\\?';
     bindings.push(values[Number(position) - 1] ?? null);
     return '?';
   });
-  return (await knex.raw<{ rows: Row[] }>(sql, bindings)).rows;
+  const raw = knex.raw<{ rows: Row[] }>(sql, bindings);
+  return (await (session ? raw.connection(session.client) : raw)).rows;
 };

@@ -1,5 +1,6 @@
 import { CompiledQuery } from 'kysely';
-import { type DatabaseClient, type Statement, TransactionRequiredError } from '../core/database-client.js';
+import { type DatabaseClient, type Loan, type Statement, TransactionRequiredError } from '../core/database-client.js';
+import { ended, ignore, isReadOnly, lastStatement, refuse, spoilsConnection, throwUncommitted } from './failures.js';
 
 interface Executor {
   readonly isTransaction: boolean;
@@ -20,14 +21,14 @@ interface Database<Tx> extends Executor {
  * `pool.on('error', log)`.
  */
 export const fromKysely = <Tx extends Executor>(db: Database<Tx>): DatabaseClient<Tx> => ({
-  query: (statement) => run(db, statement),
-  transaction: (work) =>
-    db.transaction().execute(async (tx) => {
-      const result = await work(tx);
-      // Rejects if a statement had failed: Kysely before 0.29.8 does not notice that COMMIT then rolls back.
-      await run(tx, { text: 'select 1' });
-      return result;
-    }),
+  query: (statement) =>
+    withConnection(db, (single) =>
+      run<never>(single, statement).catch(async (error: unknown) => {
+        if (spoilsConnection(error)) await discard(single);
+        throw error;
+      }),
+    ),
+  transaction: (work) => withConnection(db, (single) => transact(single, work)),
   queryIn: async (tx: Tx | undefined, statement) => {
     const expected = 'the transaction that the callback of db.transaction().execute() receives';
     if (!tx?.isTransaction) throw new TransactionRequiredError(expected);
@@ -36,27 +37,134 @@ export const fromKysely = <Tx extends Executor>(db: Database<Tx>): DatabaseClien
     } catch (error) {
       // Kysely offers no other way to see that a transaction has ended.
       const hasEnded = error instanceof Error && /^Transaction is already (committed|rolled back)/.test(error.message);
-      throw hasEnded ? new TransactionRequiredError(expected, { cause: error }) : error;
+      if (hasEnded) throw new TransactionRequiredError(expected, { cause: error });
+      if (spoilsConnection(error)) spoiled.add(tx);
+      throw error;
     }
   },
-  // Kysely accepts statements until its ROLLBACK is answered. They would run after it. So this occupies the connection until then.
-  abandon: (tx, ended) => {
-    const executor = (tx as unknown as { getExecutor(): QueryExecutor }).getExecutor();
-    executor.executeQuery = () => Promise.reject(new Error('Transaction is already rolled back'));
-    return new Promise((resolve, reject) => {
-      const occupy = (): Promise<void> => {
-        resolve();
-        return ended;
-      };
-      executor.provideConnection(occupy).catch(reject);
-    });
-  },
+  lend,
+  abandon: (tx) => void ending.add(tx),
 });
 
-interface QueryExecutor {
-  executeQuery: () => Promise<unknown>;
-  provideConnection(use: () => Promise<void>): Promise<void>;
+interface Connection {
+  executeQuery(...args: unknown[]): Promise<unknown>;
+  streamQuery(...args: unknown[]): AsyncGenerator;
 }
+
+interface ConnectionProvider {
+  provideConnection(use: (connection: Connection) => Promise<unknown>, options?: unknown): Promise<unknown>;
+}
+
+interface QueryExecutor extends ConnectionProvider {
+  withConnectionProvider(provider: ConnectionProvider): QueryExecutor;
+  withoutPlugins?: () => QueryExecutor;
+}
+
+/** Transactions whose connection is to be replaced. */
+const spoiled = new WeakSet<Executor>();
+/** Transactions that send no more statements of their handler. Kysely itself would send those that wait after its ROLLBACK. */
+const ending = new WeakSet<Executor>();
+
+const executorOf = (db: Executor): QueryExecutor => (db as unknown as { getExecutor(): QueryExecutor }).getExecutor();
+
+const withConnection = <Tx, Result>(db: Database<Tx>, use: (single: Database<Tx>) => Promise<Result>): Promise<Result> =>
+  (db as unknown as { connection(): { execute(work: typeof use): Promise<Result> } }).connection().execute(use);
+
+const transact = async <Tx extends Executor, Result>(single: Database<Tx>, work: (tx: Tx) => Promise<Result>) => {
+  let begun: Tx | undefined;
+  let failure: { readonly error: unknown } | undefined;
+  const inTransaction = async (tx: Tx): Promise<Result> => {
+    begun = tx;
+    try {
+      const result = await work(tx);
+      const finish = (connection: Connection): Promise<unknown> => {
+        ending.add(tx);
+        return connection.executeQuery(CompiledQuery.raw(lastStatement));
+      };
+      await executorOf(tx).provideConnection(finish).catch(throwUncommitted);
+      return result;
+    } catch (error) {
+      ending.add(tx);
+      // Kysely would reject with the error of its ROLLBACK, if that fails.
+      failure = { error };
+      throw error;
+    }
+  };
+  try {
+    return await single.transaction().execute(inTransaction);
+  } catch (error) {
+    const hasRollbackFailed = failure !== undefined && failure.error !== error;
+    if (!begun || spoiled.has(begun) || hasRollbackFailed || isReadOnly(error)) await discard(single);
+    throw failure ? failure.error : error;
+  }
+};
+
+/** Returns a transaction with an executor of its own, which everything that is derived from it inherits. */
+const lend = <Tx extends Executor>(tx: Tx): Loan<Tx> => {
+  let isClosed = false;
+  let endStream: (() => void) | undefined;
+
+  // An open stream occupies the connection until it is read to its end.
+  async function* stream(chunks: AsyncGenerator, free: () => void): AsyncGenerator {
+    if (isClosed) throw ended();
+    endStream = () => void chunks.return(undefined).then(free, free);
+    for await (const chunk of chunks) {
+      yield chunk;
+      if (isClosed) break;
+    }
+    if (isClosed) throw ended();
+  }
+
+  const guard = (connection: Connection, free: () => void): Connection =>
+    new Proxy(connection, {
+      get: (_, key) => {
+        if (key === 'streamQuery') return (...args: unknown[]) => stream(connection.streamQuery(...args), free);
+        const member: unknown = Reflect.get(connection, key);
+        if (typeof member !== 'function') return member;
+        return (...args: unknown[]): unknown => (ending.has(tx) ? refuse() : member.apply(connection, args));
+      },
+    });
+
+  const executor = executorOf(tx);
+  const guarded = executor.withConnectionProvider({
+    provideConnection: (use, options) => {
+      if (isClosed) return refuse();
+      const hold = (connection: Connection) =>
+        new Promise((resolve, reject) => use(guard(connection, () => resolve(undefined))).then(resolve, reject));
+      return executor.provideConnection(hold, options);
+    },
+  });
+  // Kysely makes a transaction for another executor only in such methods.
+  executor.withoutPlugins = () => guarded;
+  const lent = tx.withoutPlugins() as Tx;
+  delete executor.withoutPlugins;
+  return {
+    tx: lent,
+    close: () => {
+      isClosed = true;
+      endStream?.();
+    },
+  };
+};
+
+/**
+ * Makes the pool replace a connection. Kysely hides its client, but `pg` shows the connection to a statement that has a method `submit`. After an
+ * error event there, the client counts as broken.
+ */
+const discard = (single: Executor): Promise<void> =>
+  new Promise((resolve) => {
+    const submit = (connection: NodeJS.EventEmitter): void => {
+      try {
+        connection.emit('error', new Error('Eventing replaces this connection after a failure'));
+      } catch {
+        // The client throws the error when it has no listener.
+        resolve();
+      }
+    };
+    // A string, for Kysely's log.
+    const text = Object.assign(new String('-- replace the connection'), { submit, handleError: () => resolve() });
+    run(single, { text: text as unknown as string }).then(ignore, () => resolve());
+  });
 
 /** Without the service's plugins, because they could rename columns. */
 const run = async <Row extends object>(db: Executor, { text, values = [] }: Statement): Promise<Row[]> =>

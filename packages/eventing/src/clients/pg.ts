@@ -1,33 +1,79 @@
-import type { Client, Pool, PoolClient } from 'pg';
-import {
-  type DatabaseClient,
-  isReadOnly,
-  longestStatementMs,
-  type Statement,
-  TransactionRequiredError,
-} from '../core/database-client.js';
-import { closeConnection } from './close-connection.js';
+import type { Client, Pool, PoolClient, QueryResult } from 'pg';
+import { type DatabaseClient, longestStatementMs, type Statement, TransactionRequiredError } from '../core/database-client.js';
+import { ignore, rolledBack } from './failures.js';
+import { PgLoan } from './pg-loan.js';
+import { closeConnection, listenForErrors, PgSession } from './pg-session.js';
 
 /** Uses a pool of `pg`. A transaction is a client of the pool between BEGIN and COMMIT. */
-export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => ({
-  query: (statement) => withClient(pool, 'select 1', (client) => closeAfter(statement.timeoutMs, client, run(client, statement))),
-  transaction: (work) =>
-    withClient(pool, 'rollback', async (client) => {
-      await closeAfter(longestStatementMs, client, client.query('begin'));
-      const result = await work(client);
-      const { command } = await client.query('commit');
-      if (command === 'ROLLBACK') throw new Error('The transaction was rolled back because a statement in it had failed');
-      return result;
-    }),
-  queryIn: async (tx, statement) => {
-    if (!(await isInTransaction(tx))) {
-      throw new TransactionRequiredError('the client that has run BEGIN');
-    }
-    return run(tx, statement);
-  },
-  abandon: closeConnection,
-  endOf,
-});
+export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
+  listenForErrors(pool);
+  return {
+    // `pool.query` would close the connection after any error.
+    query: async (statement) => {
+      const client = await pool.connect();
+      const session = PgSession.take(client);
+      try {
+        return rowsOf(await session.run(statement.timeoutMs, () => send(client, statement)));
+      } finally {
+        client.release(!session.isUsable);
+      }
+    },
+    transaction: async (work) => {
+      const client = await pool.connect();
+      const session = PgSession.take(client);
+      try {
+        session.expectAnswer(longestStatementMs);
+        await client.query('begin');
+        session.answered();
+        const result = await work(client);
+        if (session.lost) throw session.lost;
+        const { command } = await client.query('commit');
+        if (command === 'ROLLBACK') throw rolledBack();
+        session.checkNotRolledBack();
+        return result;
+      } catch (error) {
+        await session.recover(error);
+        throw error;
+      } finally {
+        client.release(!session.isUsable);
+      }
+    },
+    queryIn: (tx, statement) => {
+      const session = PgSession.of(tx);
+      if (session?.lost) return Promise.reject(session.lost);
+      if (session?.status === 'T') return send(tx, statement).then(rowsOf, session.throwFailure);
+      return checkAndSend(tx, statement).then(rowsOf, session?.throwFailure);
+    },
+    lend: (tx) => {
+      const session = PgSession.of(tx);
+      return session ? new PgLoan<PoolClient>(session) : { tx, close: ignore };
+    },
+    abandon: closeConnection,
+    endOf,
+  };
+};
+
+/** `pg` only reads the values. */
+const send = (client: PoolClient, { text, values }: Statement): Promise<QueryResult> => client.query(text, values as unknown[]);
+
+const rowsOf = ({ rows }: QueryResult): never[] => rows as never[];
+
+const checkAndSend = async (client: PoolClient, statement: Statement): Promise<QueryResult> => {
+  if (!(await isInTransaction(client))) throw new TransactionRequiredError('the client that has run BEGIN');
+  return send(client, statement);
+};
+
+/** `pg` before version 8.21 does not know. There, this takes a lock that blocks nothing: PostgreSQL rejects it outside a transaction. */
+const isInTransaction = async (client: Partial<PoolClient> | undefined): Promise<boolean> => {
+  if (client?.getTransactionStatus) return client.getTransactionStatus() !== 'I';
+  try {
+    await client?.query?.('lock table pg_catalog.pg_class in access share mode');
+    return client?.query !== undefined;
+  } catch (error) {
+    if ((error as { code?: string }).code === '25P01') return false;
+    throw error;
+  }
+};
 
 const ends = new WeakMap<object, Promise<void>>();
 
@@ -51,47 +97,4 @@ const endOf = (client: Partial<PoolClient & Pick<Client, 'connection'>> | undefi
     });
   ends.set(connection, end);
   return end;
-};
-
-/** Closes a connection that does not answer in time, so that the pool can open another. */
-const closeAfter = <Result>(ms: number | undefined, client: PoolClient, answer: Promise<Result>): Promise<Result> => {
-  const timeout = ms === undefined ? undefined : setTimeout(() => closeConnection(client), ms);
-  return answer.finally(() => clearTimeout(timeout));
-};
-
-const run = async <Row extends object>(client: PoolClient, { text, values = [] }: Statement): Promise<Row[]> =>
-  (await client.query<Row>(text, [...values])).rows;
-
-/**
- * `pool.query` closes the connection after any error. Here the client returns to the pool if `recovery` succeeds after
- * the error.
- */
-const withClient = async <Result>(pool: Pool, recovery: string, use: (client: PoolClient) => Promise<Result>) => {
-  const client = await pool.connect();
-  // A lost connection rejects the next statement. Without a listener its event would end the process.
-  const ignore = () => undefined;
-  client.on('error', ignore);
-  let isBroken = false;
-  try {
-    return await use(client);
-  } catch (error) {
-    isBroken = isReadOnly(error);
-    await client.query(recovery).catch(() => (isBroken = true));
-    throw error;
-  } finally {
-    client.off('error', ignore);
-    client.release(isBroken);
-  }
-};
-
-/** `pg` before version 8.21 does not know. There, this takes a lock that blocks nothing: PostgreSQL rejects it outside a transaction. */
-const isInTransaction = async (client: Partial<PoolClient> | undefined): Promise<boolean> => {
-  if (client?.getTransactionStatus) return client.getTransactionStatus() !== 'I';
-  try {
-    await client?.query?.('lock table pg_catalog.pg_class in access share mode');
-    return client?.query !== undefined;
-  } catch (error) {
-    if ((error as { code?: string }).code === '25P01') return false;
-    throw error;
-  }
 };

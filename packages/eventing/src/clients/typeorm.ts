@@ -1,23 +1,142 @@
-import type { DataSource, EntityManager } from 'typeorm';
-import { type DatabaseClient, TransactionRequiredError } from '../core/database-client.js';
-import { closeConnection } from './close-connection.js';
+import { AsyncLocalStorage } from 'node:async_hooks';
+import type { DataSource, EntityManager, QueryRunner } from 'typeorm';
+import { type DatabaseClient, type Loan, longestStatementMs, TransactionRequiredError } from '../core/database-client.js';
+import { endedByHandler, ignore, lastStatement, refuse, throwUncommitted } from './failures.js';
+import { PgLoan } from './pg-loan.js';
+import { closeConnection, PgSession } from './pg-session.js';
 
 /** Uses a TypeORM data source. A transaction is the entity manager that `dataSource.transaction()` passes. */
-export const fromTypeOrm = (dataSource: DataSource): DatabaseClient<EntityManager> => ({
-  query: ({ text, values = [] }) => dataSource.query(text, [...values]),
-  transaction: (work) =>
-    dataSource.transaction(async (tx) => {
-      const result = await work(tx);
-      // Rejects if a statement had failed: TypeORM does not notice that COMMIT then rolls back.
-      await tx.query('select 1');
-      return result;
-    }),
-  queryIn: async (tx: EntityManager | undefined, { text, values = [] }) => {
-    if (!tx?.queryRunner?.isTransactionActive) {
-      throw new TransactionRequiredError('the entity manager that the callback of dataSource.transaction() receives');
+export const fromTypeOrm = (dataSource: DataSource): DatabaseClient<EntityManager> => {
+  const withRunner = async <Result>(use: (runner: Runner, session: PgSession) => Promise<Result>): Promise<Result> => {
+    const runner = dataSource.createQueryRunner() as Runner;
+    const release = runner.release.bind(runner);
+    try {
+      return await use(runner, PgSession.take((await runner.connect()) as object));
+    } finally {
+      await release();
     }
-    return tx.query(text, [...values]);
-  },
-  // TypeORM accepts statements until its ROLLBACK is answered. They would run after it.
-  abandon: async (tx) => closeConnection(await tx.queryRunner?.connect()),
-});
+  };
+  return {
+    query: ({ text, values = [], timeoutMs }) =>
+      withRunner((runner, session) => session.run(timeoutMs, () => runner.query(text, [...values]))),
+    transaction: (work) => withRunner((runner, session) => new Transaction(dataSource, runner, session).run(work)),
+    queryIn: async (tx: EntityManager | undefined, { text, values = [] }) => {
+      const own = tx && transactions.get(tx);
+      if (own) return own.query(text, [...values]);
+      if (!tx?.queryRunner?.isTransactionActive) {
+        throw new TransactionRequiredError('the entity manager that the callback of dataSource.transaction() receives');
+      }
+      return tx.query(text, [...values]);
+    },
+    lend: (tx) => transactions.get(tx)?.lend() ?? { tx, close: ignore },
+    abandon: async (tx) => {
+      const own = transactions.get(tx);
+      if (own) own.session.close();
+      else closeConnection(await tx.queryRunner?.connect());
+    },
+  };
+};
+
+type Runner = QueryRunner & { transactionDepth: number };
+
+/** The open transactions of eventing. */
+const transactions = new WeakMap<EntityManager, Transaction>();
+
+/** Set during the steps of eventing, and so in the subscribers that they call. */
+const owner = new AsyncLocalStorage<Transaction>();
+
+/**
+ * A handler and the subscribers share one query runner, because they may use it as a key or keep data in it. A subscriber may still use it at the
+ * commit, when the handler may not. So the runner asks who calls it.
+ */
+class Transaction {
+  private loan: PgLoan | undefined;
+  private isClosed = false;
+  private isRejected = false;
+
+  constructor(
+    private readonly dataSource: DataSource,
+    private readonly runner: Runner,
+    readonly session: PgSession,
+  ) {}
+
+  async run<Result>(work: (tx: EntityManager) => Promise<Result>): Promise<Result> {
+    const { runner, session } = this;
+    const { manager } = runner;
+    transactions.set(manager, this);
+    try {
+      session.expectAnswer(longestStatementMs);
+      await runner.startTransaction();
+      session.answered();
+      const result = await work(manager);
+      if (this.isRejected) throw endedByHandler();
+      session.checkNotRolledBack();
+      // A handler's own COMMIT has committed the record of its event too.
+      if (session.status !== 'I') await this.query(lastStatement).catch(throwUncommitted);
+      await this.end(() => runner.commitTransaction());
+      session.checkCommitted();
+      return result;
+    } catch (error) {
+      await this.end(() => runner.rollbackTransaction()).catch(ignore);
+      await session.recover(error);
+      throw error;
+    } finally {
+      transactions.delete(manager);
+      Object.assign(runner, { isTransactionActive: false });
+    }
+  }
+
+  query(text: string, values?: unknown[]): Promise<never[]> {
+    const { runner, session } = this;
+    if (session.lost) return Promise.reject(session.lost);
+    if (session.status === 'I') return refuse();
+    return this.asOwner(() => runner.query(text, values) as Promise<never[]>).catch(session.throwFailure);
+  }
+
+  lend(): Loan<EntityManager> {
+    const { runner, session } = this;
+    const loan = new PgLoan(session);
+    this.loan = loan;
+    const isOwner = (): boolean => owner.getStore() === this;
+    const guard =
+      <Args extends unknown[]>(method: (...args: Args) => Promise<unknown>, atTop?: () => void) =>
+      (...args: Args): Promise<unknown> => {
+        if (isOwner()) return method.apply(runner, args);
+        if (this.isClosed) return refuse();
+        return atTop && runner.transactionDepth <= 1 ? Promise.resolve(atTop()) : method.apply(runner, args);
+      };
+    const reject = (): void => void (this.isRejected = this.isClosed = true);
+    /* oxlint-disable typescript/unbound-method -- `guard` binds them */
+    Object.assign(runner, {
+      connect: () => Promise.resolve(isOwner() ? session.client : loan.tx),
+      release: () => Promise.resolve(),
+      query: guard(runner.query),
+      stream: guard(runner.stream),
+      startTransaction: guard(runner.startTransaction),
+      // The transaction commits when the handler has returned.
+      commitTransaction: guard(runner.commitTransaction, ignore),
+      rollbackTransaction: guard(runner.rollbackTransaction, reject),
+    });
+    /* oxlint-enable typescript/unbound-method */
+    return {
+      // This becomes the manager of the runner, which subscribers get.
+      tx: this.dataSource.createEntityManager(runner),
+      close: () => {
+        this.isClosed = true;
+        // A statement that has begun needs some microtasks to reach the connection.
+        process.nextTick(() => loan.close());
+      },
+    };
+  }
+
+  private end(step: () => Promise<void>): Promise<void> {
+    this.loan?.close();
+    // With a nested transaction still open, TypeORM would only end its savepoint.
+    this.runner.transactionDepth = 1;
+    return this.asOwner(step);
+  }
+
+  private asOwner<Result>(step: () => Promise<Result>): Promise<Result> {
+    return this.loan ? owner.run(this, step) : step();
+  }
+}

@@ -12,6 +12,7 @@ import { migrateDatabase } from '../../src/postgres/schema.js';
 import { setTimer } from '../../src/postgres/timers.js';
 import { Arrivals } from '../../src/testing/in-memory.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
+import { lendsTransactions } from './loans.js';
 
 /** A service with its own database client, which has at most two connections. */
 export interface Service<Tx> {
@@ -22,6 +23,10 @@ export interface Service<Tx> {
   readonly nest: (tx: Tx, work: (tx: Tx) => Promise<void>) => Promise<unknown>;
   /** Inserts a note with the client's own API. */
   readonly insert: (tx: Tx, id: number) => PromiseLike<unknown>;
+  /** Returns a function that inserts a note. It uses a builder or repository that is made now. */
+  readonly prepare: (tx: Tx, id: number) => () => PromiseLike<unknown>;
+  /** Runs SQL with the client's own API. */
+  readonly run: (tx: Tx, text: string) => PromiseLike<unknown>;
   /** Values that are not open transactions, by name. */
   readonly others: Readonly<Record<string, unknown>>;
   /** False when the client passes a connection as the transaction. It may then belong to another transaction. */
@@ -292,6 +297,8 @@ export const behavesAsDatabaseClient = <Tx>(
       await service.begin(async () => void (await service.begin(refuseAll)));
       expect(await notes()).to.deep.equal([]);
     });
+
+    lendsTransactions(() => ({ service, server, notes }));
 
     if (!source) return;
     const open = (onError: (error: unknown) => void) =>

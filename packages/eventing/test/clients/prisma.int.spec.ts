@@ -36,6 +36,11 @@ const files = {
         begin: (work: (tx: Prisma.TransactionClient) => Promise<void>) => prisma.$transaction(work),
         nest: (tx: Tx, work: (tx: Prisma.TransactionClient) => Promise<void>) => tx.$transaction(work),
         insert: (tx: Tx, id: number) => tx.note.create({ data: { id } }),
+        prepare: (tx: Tx, id: number) => {
+          const operation = tx.note.create({ data: { id } });
+          return () => operation;
+        },
+        run: (tx: Tx, text: string) => tx.$executeRawUnsafe(text),
         others: { prisma },
         close: () => prisma.$disconnect(),
       };

@@ -1,3 +1,4 @@
+import { promisify } from 'node:util';
 import { drizzle as drizzleOnPg } from 'drizzle-orm/node-postgres';
 import { integer, pgTable, text } from 'drizzle-orm/pg-core';
 import { drizzle as drizzleOnPostgresJs } from 'drizzle-orm/postgres-js';
@@ -18,8 +19,9 @@ interface Note {
   text: string | null;
 }
 
-/** Kysely and Drizzle do not listen for errors: without this listener, the loss of a connection ends the process. */
-const withErrorListeners = (pool: pg.Pool) => pool.on('connect', (client) => client.on('error', () => undefined));
+/** Kysely does not listen for errors: without this listener, the loss of a connection ends the process. */
+const withErrorListeners = (pool: pg.Pool) =>
+  pool.on('error', () => undefined).on('connect', (client) => client.on('error', () => undefined));
 
 /** A nested transaction for clients that have none. */
 const savepoint =
@@ -60,6 +62,11 @@ const openPg = (url: string) => {
     },
     nest: savepoint((tx: pg.PoolClient, statement) => tx.query(statement)),
     insert: (tx: pg.PoolClient, id: number) => tx.query('insert into note (id) values ($1)', [id]),
+    prepare: (tx: pg.PoolClient, id: number) => {
+      const query = promisify(tx.query.bind(tx) as (text: string, callback: (error: Error) => void) => void);
+      return () => query(`insert into note (id) values (${id})`);
+    },
+    run: (tx: pg.PoolClient, statement: string) => tx.query(statement),
     others: { pool, idle },
     knowsItsOwner: false,
     connect: () => idle.connect(),
@@ -79,18 +86,28 @@ export const onTypeOrm = async (url: string) => {
     begin: (work) => dataSource.transaction(work),
     nest: (tx, work) => tx.transaction(work),
     insert: (tx, id) => tx.insert(Notes, { id }),
+    prepare: (tx, id) => {
+      const repository = tx.getRepository(Notes);
+      return () => repository.save({ id });
+    },
+    run: (tx, statement) => tx.query(statement),
     others: { dataSource, manager: dataSource.manager, runner: dataSource.createQueryRunner().manager },
     close: () => dataSource.destroy(),
   });
 };
 
 export const onKnex = (url: string) => {
-  const knex = createKnex({ client: 'pg', connection: url, pool: { min: 0, max: 2 } });
+  const knex = createKnex({ client: 'pg', connection: url, pool: { min: 0, max: 2 }, log: { warn: () => undefined } });
   return serviceOf({
     database: fromKnex(knex),
     begin: (work) => knex.transaction(work),
     nest: (tx, work) => tx.transaction(work),
     insert: (tx, id) => tx<Note>('note').insert({ id }),
+    prepare: (tx, id) => {
+      const builder = knex<Note>('note').transacting(tx).insert({ id });
+      return () => builder;
+    },
+    run: (tx, statement) => tx.raw(statement),
     others: { knex },
     close: () => knex.destroy(),
   });
@@ -104,6 +121,11 @@ export const onKysely = (url: string) => {
     begin: (work) => db.transaction().execute(work),
     nest: savepoint((tx, statement) => sql.raw(statement).execute(tx)),
     insert: (tx, id) => tx.insertInto('note').values({ id, text: null }).execute(),
+    prepare: (tx, id) => {
+      const builder = tx.withSchema('public').insertInto('note').values({ id, text: null });
+      return () => builder.execute();
+    },
+    run: (tx, statement) => sql.raw(statement).execute(tx),
     others: { db },
     close: () => db.destroy(),
   });
@@ -112,24 +134,34 @@ export const onKysely = (url: string) => {
 const note = pgTable('note', { id: integer().primaryKey(), text: text() });
 
 export const onDrizzle = (url: string) => {
-  const db = drizzleOnPg(withErrorListeners(new pg.Pool({ connectionString: url, max: 2 })), { schema: { note } });
+  const db = drizzleOnPg(new pg.Pool({ connectionString: url, max: 2 }), { schema: { note } });
   return serviceOf({
     database: fromDrizzle(db),
     begin: (work) => db.transaction(work),
     nest: (tx, work) => tx.transaction(work),
     insert: (tx, id) => tx.insert(note).values({ id }),
+    prepare: (tx, id) => {
+      const prepared = tx.insert(note).values({ id }).prepare(`note_${id}`);
+      return () => prepared.execute();
+    },
+    run: (tx, statement) => tx.execute(statement),
     others: { db },
     close: () => db.$client.end(),
   });
 };
 
 export const onDrizzleWithPostgresJs = (url: string) => {
-  const db = drizzleOnPostgresJs(postgres(url, { max: 2 }), { schema: { note } });
+  const db = drizzleOnPostgresJs(postgres(url, { max: 2, onnotice: () => undefined, backoff: () => 0.02 }), { schema: { note } });
   return serviceOf({
     database: fromDrizzle(db),
     begin: (work) => db.transaction(work),
     nest: (tx, work) => tx.transaction(work),
     insert: (tx, id) => tx.insert(note).values({ id }),
+    prepare: (tx, id) => {
+      const prepared = tx.insert(note).values({ id }).prepare(`note_${id}`);
+      return () => prepared.execute();
+    },
+    run: (tx, statement) => tx.execute(statement),
     others: { db },
     close: () => db.$client.end(),
   });

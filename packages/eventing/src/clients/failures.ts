@@ -1,0 +1,64 @@
+import { codeOf, TransactionRequiredError } from '../core/database-client.js';
+
+/** The SQLSTATE of an error, through the wrappers of all clients. Empty when the error is not from PostgreSQL. */
+const sqlStateOf = (error: unknown): string => {
+  if (!(error instanceof Error)) return '';
+  const state = /^(?:\d|P0|XX)\w+$/.exec(codeOf(error))?.[0] ?? /(?:Code: `|code: ")(\w{5})["`]/.exec(error.message)?.[1];
+  return state ?? (error.cause === error ? '' : sqlStateOf(error.cause));
+};
+
+/** Whether the server accepts no changes, as after a failover. A new connection may reach another server. */
+export const isReadOnly = (error: unknown): boolean => sqlStateOf(error) === '25006';
+
+export const ignore = (): void => undefined;
+
+/** The error of a transaction that is used after its end. */
+export const ended = (): TransactionRequiredError => new TransactionRequiredError('a transaction that is still open');
+
+/** Rejects. A late statement that is not awaited does not end the process. */
+export const refuse = (error: unknown = ended()): Promise<never> => {
+  const refusal = Promise.reject(error);
+  refusal.catch(ignore);
+  return refusal;
+};
+
+export const endedByHandler = (options?: ErrorOptions): Error =>
+  new Error('The handler has ended its transaction. Return to commit it, and throw to roll it back.', options);
+
+export const rolledBack = (): Error => new Error('The transaction was rolled back because a statement in it had failed');
+
+/**
+ * The last statement before COMMIT. It fails when COMMIT would roll back or do nothing, which most clients do not notice: after a statement has
+ * failed, and outside a transaction.
+ */
+export const lastStatement = 'savepoint eventing_commit';
+
+/** Explains why `lastStatement` has failed. */
+export const throwUncommitted = (error: unknown): never => {
+  const state = sqlStateOf(error);
+  if (state === '25P02') throw rolledBack();
+  throw state === '25P01' ? endedByHandler() : error;
+};
+
+/**
+ * Whether to replace the connection on which a statement of eventing has failed. It stays only if the data or another transaction is the cause.
+ * Any other cause may be the session: its server is read-only after a failover, or a handler has left a role or a setting behind.
+ */
+export const spoilsConnection = (error: unknown): boolean =>
+  !(error instanceof TransactionRequiredError) && !/^(22|23|25P0[12]|40|55P03|P0)/.test(sqlStateOf(error));
+
+/** Whether the server has refused a statement for a cause that spoils the connection, and has left the connection open. */
+export const spoilsOpenConnection = (error: unknown): boolean =>
+  spoilsConnection(error) && !/^(08|57P|$)/.test(sqlStateOf(error));
+
+/** Lets the server end the session of a transaction, for clients that cannot close one connection. Never rejects. */
+export const endSession = async (run: (text: string) => PromiseLike<unknown>): Promise<void> => {
+  const steps = async (): Promise<void> => {
+    // `and chain` keeps the session behind a pooler. Only the role that has logged in may end it.
+    await run('rollback and chain');
+    await run('set local session authorization default');
+    await run('set local role none');
+    await run('select pg_terminate_backend(pg_backend_pid())');
+  };
+  await steps().catch(ignore);
+};

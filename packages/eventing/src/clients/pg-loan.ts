@@ -1,0 +1,95 @@
+import type { Client } from 'pg';
+import type { Loan } from '../core/database-client.js';
+import { ended, endedByHandler, ignore, refuse } from './failures.js';
+import type { PgSession } from './pg-session.js';
+
+type Callback = (error: Error) => void;
+
+/** A statement that talks to the connection itself: a cursor, a stream, or a `Query`. */
+interface Submittable {
+  submit(connection: unknown): unknown;
+  handleError(error: Error, connection: unknown): void;
+  callback?: Callback | undefined;
+  readonly connection?: unknown;
+  readonly cursor?: Submittable;
+  on?(event: 'error', listener: () => void): unknown;
+  read?(rows: number, callback?: Callback): unknown;
+  close?(callback: () => void): void;
+  destroy?(error: Error): unknown;
+}
+
+const isReplaced = (key: string | symbol): key is 'query' | 'release' | 'end' =>
+  key === 'query' || key === 'release' || key === 'end';
+
+/**
+ * Lends a connection of `pg`, as a proxy of it. `pg` sends statements in the order of their calls, so those before `close` precede COMMIT and
+ * ROLLBACK. Only eventing releases or ends the connection.
+ */
+export class PgLoan<Tx extends object = Client> implements Loan<Tx>, ProxyHandler<Client> {
+  readonly tx: Tx;
+  readonly release = ignore;
+  readonly end = refuseEnd;
+  private isClosed = false;
+  private submitted: Submittable[] | undefined;
+
+  constructor(private readonly session: PgSession) {
+    session.lend();
+    this.tx = new Proxy(session.client, this) as Tx;
+  }
+
+  readonly query = (...args: unknown[]): unknown => {
+    const { client, isRolledBack } = this.session;
+    // After a handler's own ROLLBACK, each statement would commit by itself.
+    if (this.isClosed || isRolledBack) return refuseQuery(args, client);
+    if (isSubmittable(args[0])) (this.submitted ??= []).push(args[0]);
+    return client.query(...(args as [string]));
+  };
+
+  close(): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    this.submitted?.forEach(interrupt);
+  }
+
+  get(client: Client, key: string | symbol): unknown {
+    return isReplaced(key) ? this[key] : client[key as keyof Client];
+  }
+
+  /** A handler may wrap `query`. Its wrapper must not stay on the connection. */
+  defineProperty(client: Client, key: string | symbol, property: PropertyDescriptor): boolean {
+    return Reflect.defineProperty(isReplaced(key) ? this : client, key, property);
+  }
+}
+
+const isSubmittable = (config: unknown): config is Submittable =>
+  typeof config === 'object' && typeof (config as Partial<Submittable> | null)?.submit === 'function';
+
+/** Fails in the style of the call. */
+const answer = (error: Error, callback: unknown): Promise<never> | undefined => {
+  if (typeof callback !== 'function') return refuse(error);
+  process.nextTick(callback, error);
+  return undefined;
+};
+
+const refuseEnd = (callback?: unknown): unknown => answer(endedByHandler(), callback);
+
+const refuseQuery = ([config, ...rest]: unknown[], client: Client): unknown => {
+  const callback = rest.find((argument): argument is Callback => typeof argument === 'function');
+  if (!isSubmittable(config)) return answer(ended(), callback ?? (config as Partial<Submittable> | undefined)?.callback);
+  if (callback) config.callback ??= callback;
+  config.on?.('error', ignore);
+  process.nextTick(() => config.handleError(ended(), client.connection));
+  return config;
+};
+
+/** An open cursor or stream occupies its connection, so that COMMIT or ROLLBACK would never be sent. */
+const interrupt = (statement: Submittable): void => {
+  const cursor = statement.cursor ?? statement;
+  if (!cursor.close && !statement.destroy) return;
+  statement.on?.('error', ignore);
+  // `pg` skips a waiting statement whose `submit` returns an error.
+  statement.submit = ended;
+  if (!cursor.close) return void statement.destroy?.(ended());
+  cursor.read = (_, callback) => answer(ended(), callback);
+  cursor.close(ignore);
+};

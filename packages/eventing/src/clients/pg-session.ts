@@ -1,0 +1,132 @@
+import type { Client, Pool } from 'pg';
+import { longestStatementMs } from '../core/database-client.js';
+import { endedByHandler, ignore, isReadOnly, rolledBack, spoilsConnection } from './failures.js';
+
+const sessions = new WeakMap<object, PgSession>();
+
+/** What eventing knows about a connection of the npm package `pg`, which TypeORM, Knex and Drizzle use too. It listens for as long as that lives. */
+export class PgSession {
+  /** Idle, in a transaction, or in a failed one. Undefined for the native client, which does not tell. */
+  status: string | undefined;
+  /** Why the connection was lost. Later statements fail without this reason. */
+  lost: Error | undefined;
+  /** Whether a transaction has ended without a commit since the last `lend`. */
+  isRolledBack = false;
+  private isLent = false;
+  private isSpoiled = false;
+  private hasCommitted = false;
+  private isWaiting = false;
+  private deadline: NodeJS.Timeout | undefined;
+  private deadlineMs = 0;
+
+  private constructor(readonly client: Client) {
+    // Without a listener, a lost connection would end the process.
+    client.on('error', (error) => (this.lost ??= error));
+    const { connection } = client as Partial<Client>;
+    if (!connection) return;
+    this.status = 'I';
+    connection.prependListener('commandComplete', ({ text }: { readonly text: string }) => {
+      if (text === 'COMMIT') this.hasCommitted = true;
+    });
+    connection.prependListener('readyForQuery', ({ status }: { readonly status: string }) => {
+      if (status === 'I' && this.status !== 'I' && !this.hasCommitted) this.isRolledBack = true;
+      this.status = status;
+      this.hasCommitted = false;
+    });
+  }
+
+  /** Call this with a connection that was just taken from its pool. */
+  static take(client: object): PgSession {
+    let session = sessions.get(client);
+    if (!session) sessions.set(client, (session = new PgSession(client as Client)));
+    session.isLent = false;
+    return session;
+  }
+
+  static of(client: unknown): PgSession | undefined {
+    return sessions.get(client as object);
+  }
+
+  get isUsable(): boolean {
+    return !this.isSpoiled && !this.lost;
+  }
+
+  /** Closes the connection unless `answered` is called in time, so that the pool can open another. */
+  expectAnswer(ms: number | undefined): void {
+    if (ms === undefined) return;
+    this.isWaiting = true;
+    // To restart a timer costs less than to make one for each transaction.
+    if (ms === this.deadlineMs) return void this.deadline?.refresh();
+    clearTimeout(this.deadline);
+    this.deadlineMs = ms;
+    this.deadline = setTimeout(() => this.isWaiting && this.close(), ms).unref();
+  }
+
+  answered(): void {
+    this.isWaiting = false;
+  }
+
+  /** Runs a statement of eventing outside a transaction. */
+  async run<Result>(ms: number | undefined, statement: () => PromiseLike<Result>): Promise<Result> {
+    this.expectAnswer(ms);
+    try {
+      return await statement();
+    } catch (error) {
+      return this.throwFailure(error);
+    } finally {
+      this.answered();
+    }
+  }
+
+  /** Call this when a statement of eventing has failed. */
+  readonly throwFailure = (error: unknown): never => {
+    if (spoilsConnection(error)) this.close();
+    throw this.lost ?? error;
+  };
+
+  lend(): void {
+    this.isLent = true;
+    this.isRolledBack = false;
+  }
+
+  /** Throws if the transaction that a handler had is rolled back. COMMIT succeeds then, and does nothing. */
+  checkNotRolledBack(): void {
+    if (this.isLent && this.isRolledBack) throw endedByHandler();
+  }
+
+  /** Throws if the COMMIT of another client than `pg` has rolled back, because a statement had failed just before it. */
+  checkCommitted(): void {
+    if (this.isLent && this.isRolledBack) throw rolledBack();
+  }
+
+  /** Call this when a transaction has failed. Afterwards the connection is outside a transaction, or closed. Never rejects. */
+  async recover(error: unknown): Promise<void> {
+    // It still waits if BEGIN has failed.
+    if (this.isWaiting || isReadOnly(error)) this.close();
+    if (!this.isUsable || this.status === 'I') return;
+    this.expectAnswer(longestStatementMs);
+    await this.client.query('rollback').catch(() => this.close());
+    this.answered();
+  }
+
+  close(): void {
+    this.answered();
+    this.isSpoiled = true;
+    closeConnection(this.client);
+  }
+}
+
+/** Closes a connection at once. Its statements reject, PostgreSQL rolls back, and the pool replaces it when it is released. */
+export const closeConnection = (client: unknown): void => {
+  const closing = client as Partial<Client> | undefined;
+  // Without a listener, an error of the socket would end the process.
+  closing?.on?.('error', ignore);
+  closing?.end?.(ignore);
+  // `end` goes on reading. The pool would emit a last error of the server as its own, and so end a process that has no listener.
+  closing?.connection?.stream?.destroy();
+};
+
+/** A pool replaces an idle connection that is lost, and then emits the error. Without a listener, that would end the process. */
+export const listenForErrors = (pool: Partial<Pool>): void => {
+  if (pool.listeners?.('error').includes(ignore) === false) pool.on?.('error', ignore);
+};
