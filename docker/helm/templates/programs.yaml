@@ -17,6 +17,10 @@
 {{- $_ := set $defaults (printf "%s_URL" (. | replace "-" "_" | upper)) (printf "http://%s-%s:8000" $root.Release.Name .) }}
 {{- end }}
 {{- end }}
+{{- if and $root.Values.trial (eq $program "payment") }}
+{{- /* The address of `kubectl port-forward`. Without it, links to payment pages would name the host inside the cluster. */}}
+{{- $_ := set $defaults "PUBLIC_URL" "http://localhost:8000" }}
+{{- end }}
 {{- with $root.Values.ingress }}
 {{- if and .host (has $program (list "gateway" "payment")) }}
 {{- $_ := set $defaults "PUBLIC_URL" (printf "https://%s" .host) }}

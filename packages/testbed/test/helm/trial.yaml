@@ -414,6 +414,8 @@ spec:
               value: "thisisajwttoken=demo,thisisanadmintoken=admin:admin"
             - name: DATABASE_URL
               value: "postgres://postgres:$(DATABASE_PASSWORD)@ordermill-postgresql:5432/postgres"
+            - name: PUBLIC_URL
+              value: "http://localhost:8000"
           ports:
             - name: http
               containerPort: 8000
