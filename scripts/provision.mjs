@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { canStartRabbitmq, findRabbitmqServer, fromCondaForge, hasMicromamba } from '@ordermill/testbed';
+import { canStartRabbitmq, findHelm, findRabbitmqServer, fromCondaForge, hasMicromamba } from '@ordermill/testbed';
 import { run } from './processes.mjs';
 
 /**
@@ -44,13 +44,13 @@ const canUseApt = () => process.getuid?.() === 0 && existsSync('/etc/debian_vers
 /** @type {Promise<unknown> | undefined} */
 let updating;
 
-/** Installs a system package. Prints an error if that fails. */
-const installWithApt = async (name) => {
-  console.log(`ordermill: installing ${name} with apt`);
+/** Installs system packages. Prints an error if that fails. */
+const installWithApt = async (/** @type {string[]} */ ...names) => {
+  console.log(`ordermill: installing ${names.join(', ')} with apt`);
   const updated = await (updating ??= apt('update'));
   if (updated !== 0) console.error(`ordermill: apt-get update failed (${String(updated)}); using the existing package lists`);
-  const installed = await withoutStartingServices(() => apt('install', '--yes', '--no-install-recommends', name));
-  if (installed !== 0) console.error(`ordermill: apt-get install ${name} failed (${installed})`);
+  const installed = await withoutStartingServices(() => apt('install', '--yes', '--no-install-recommends', ...names));
+  if (installed !== 0) console.error(`ordermill: apt-get install ${names.join(' ')} failed (${installed})`);
 };
 
 const apt = (...args) =>
@@ -97,4 +97,28 @@ const installPostgresWithMicromamba = async () => {
 /** Installs promtool, which tests the alerts. Where apt cannot, that spec is skipped or, with CI=true, fails. */
 export const provisionPromtool = async () => {
   if (spawnSync('promtool', ['--version']).error && canUseApt()) await installWithApt('prometheus');
+};
+
+/** Installs helm before the specs run, because two of them would install it into the same folder. They report if it is missing. */
+export const provisionHelm = () => findHelm().catch(() => undefined);
+
+/** @type {(command: string, ...args: string[]) => boolean} */
+const works = (command, ...args) => spawnSync(command, args, { stdio: 'ignore', timeout: 60_000 }).status === 0;
+
+const hasCompose = () => works('docker', 'compose', 'version') || works('docker-compose', '--version');
+
+/** Installs what the tests of containers need. Rejects if there is no Docker Compose afterwards. */
+export const provisionDocker = async () => {
+  if (canUseApt()) {
+    const missing = [
+      ...(works('dockerd', '--version') || works('docker', 'info') ? [] : ['docker.io']),
+      ...(hasCompose() ? [] : ['docker-compose']),
+      // Makes the base images where no registry answers.
+      ...(works('debootstrap', '--version') ? [] : ['debootstrap']),
+    ];
+    if (missing.length > 0) await installWithApt(...missing);
+    // From Debian 13 on, docker.io has only the engine.
+    if (!works('docker', '--version')) await installWithApt('docker-cli');
+  }
+  if (!hasCompose()) throw new Error('Docker Compose is not installed, and apt cannot install it');
 };

@@ -1,9 +1,16 @@
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
-import { hasMicromamba, startTestPostgres } from '@ordermill/testbed';
+import { hasMicromamba, startDockerEngine, startTestPostgres } from '@ordermill/testbed';
 import { root } from './bootstrap.mjs';
 import { environment } from './environment.mjs';
-import { provisionBrowser, provisionPostgres, provisionPromtool, provisionRabbitmq } from './provision.mjs';
+import {
+  provisionBrowser,
+  provisionDocker,
+  provisionHelm,
+  provisionPostgres,
+  provisionPromtool,
+  provisionRabbitmq,
+} from './provision.mjs';
 import { run } from './processes.mjs';
 import { titleOptions } from './test-selection.mjs';
 import { otherVersions, provisionOtherVersions, runsOnOtherVersions } from './test-versions.mjs';
@@ -33,6 +40,7 @@ const groupOf = (level, [name, , ...rest]) => (level === 'unit' ? 'unit' : [name
 const provision = async (level) => {
   const provided = [await provisionRabbitmq(), await provisionBrowser()];
   await provisionPromtool();
+  await provisionHelm();
   await provisionPostgres(level);
   return provided;
 };
@@ -71,8 +79,7 @@ const setupFor = async (level, worker) => {
   return { node: process.execPath, env };
 };
 
-const runSpecs = async (level, { files, grep }, worker, stdio) => {
-  const { node, env } = await setupFor(level, worker);
+const runSpecs = async (level, { files, grep }, { node, env }, stdio) => {
   const selection = titleOptions(level === 'long', grep);
   const only = process.env.CI === 'true' ? ['--forbid-only'] : [];
   const compiledOf = (file) =>
@@ -101,6 +108,32 @@ const runSpecs = async (level, { files, grep }, worker, stdio) => {
   if (!seen) return { ok: false, detail: `mocha ended without a result (${outcome})` };
   const { passed, failed, skipped } = seen;
   return { ...seen, ok: outcome === 0, detail: `${passed} passed, ${failed} failed, ${skipped} skipped` };
+};
+
+/** @type {Promise<import('@ordermill/testbed').DockerEngine> | undefined} */
+let startingEngine;
+
+/** Stops the Docker engine that the tests have started. */
+export const stopDockerEngine = async () => {
+  const engine = await startingEngine?.catch(() => undefined);
+  await engine?.stop();
+  startingEngine = undefined;
+};
+
+/** As `runSpecs`, with a Docker engine. Where none can start, the job is skipped with the reason, also with CI=true. */
+const runContainerSpecs = async (level, selection, { node, env }, stdio) => {
+  let engine;
+  try {
+    await provisionDocker();
+    engine = await (startingEngine = startDockerEngine());
+  } catch (error) {
+    return { ok: true, skipped: 1, detail: `skipped: ${error.message}` };
+  }
+  try {
+    return await runSpecs(level, selection, { node, env: { ...env, ...engine.env } }, stdio);
+  } finally {
+    await stopDockerEngine();
+  }
 };
 
 /** Rough estimates, to start the slowest jobs first. */
@@ -142,6 +175,9 @@ export const specJobs = (level, { specs, grep }) => {
   return [...groups].map(([name, files]) => ({
     name: name === level ? name : `${level} ${name}`,
     weight: slowJobs.has(`${level} ${name}`) ? Number.MAX_SAFE_INTEGER : weight(files) * secondsPerByte[level],
-    run: (worker, stdio) => runSpecs(level, { files, grep }, worker, stdio),
+    run: async (worker, stdio) => {
+      const runJob = level === 'long' && name === 'testbed/containers' ? runContainerSpecs : runSpecs;
+      return runJob(level, { files, grep }, await setupFor(level, worker), stdio);
+    },
   }));
 };

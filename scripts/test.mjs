@@ -51,7 +51,8 @@ Usage: npm test [-- STEP ... FILE ... --grep TITLE]
 Jobs run side by side. The output of a job is shown when it fails, or when it runs alone.
 int and e2e start a PostgreSQL of their own. They use the RabbitMQ at AMQP_URL, or start a private one: from a rabbitmq-server
 binary, which apt installs when root on Debian or Ubuntu, or from Docker. e2e also needs a Chromium: CHROMIUM_PATH, or one that is
-installed or that apt installs. With CI=true a missing server or browser is a failure.`;
+installed or that apt installs. With CI=true a missing server or browser is a failure. The tests of containers use the Docker engine
+that answers, or start a private one when root; apt installs it. Where none can start, they are skipped with the reason.`;
 
 const logs = join(root, '.artifacts/tests');
 const seconds = (ms) => `${(ms / 1_000).toFixed(1)} s`;
@@ -125,8 +126,9 @@ const main = async () => {
   const ignoreInterrupts = onInterrupt(130);
   await bootstrap();
   const { stopTestPostgres } = await import('@ordermill/testbed');
+  const { stopDockerEngine } = await import('./test-specs.mjs');
   ignoreInterrupts();
-  onInterrupt(130, { cleanUp: stopTestPostgres });
+  onInterrupt(130, { cleanUp: async () => void (await Promise.all([stopTestPostgres(), stopDockerEngine()])) });
   const began = performance.now();
   mkdirSync(logs, { recursive: true });
   const jobs = [];

@@ -1,4 +1,6 @@
 export { fromCondaForge, hasMicromamba } from './conda-forge.js';
+export { type DockerEngine, startDockerEngine } from './docker-engine.js';
+export { findHelm } from './find-helm.js';
 export { freePort, freePorts, isTaken } from './free-ports.js';
 export { planProcesses, readinessUrl } from './plan.js';
 export { type Environment, type Exit, mainOf, type Program, startProgram, stopPrograms } from './process.js';

@@ -1,106 +1,126 @@
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { serviceNames } from '@ordermill/contracts';
 import { expect } from 'chai';
-import { Docker } from '../../src/docker.js';
+import { repository } from '../../src/index.js';
+import { type Compose, docker, prepareCompose } from './compose.js';
 
-const root = fileURLToPath(new URL('../../../../../', import.meta.url));
-const headers = { Authorization: 'Bearer thisisajwttoken', 'Content-Type': 'application/json' };
+const headers = { Authorization: 'Bearer thisisanadmintoken', 'Content-Type': 'application/json' };
+const WAIT_MS = 300_000;
 
 interface Order {
   readonly id: string;
   readonly status: string;
 }
 
-describe('Docker Compose @long', function () {
-  this.timeout(1_800_000); // building the images may take long on the first run
-  let docker: Docker;
-  let url: string;
-  let cleanUp = (): Promise<void> => Promise.resolve();
+interface List<Item> {
+  readonly data: readonly Item[];
+}
 
-  before(async function () {
-    const found = await Docker.find({ PORT: '0', DISPATCH_DELAY_MS: '0', DELIVERY_DELAY_MS: '0' });
-    // No Docker engine runs or can be started: there is nothing to test with.
-    if (!found) return this.skip();
-    docker = found;
-    cleanUp = async () => {
-      await compose('down', '--volumes');
-      await docker.close();
-    };
-    await docker.provideImages();
-    await compose('build', '--quiet');
-    await compose('up', '--detach');
-    url = `http://localhost:${(await compose('port', 'gateway', '8000')).trim().split(':')[1]}`;
-    while (!(await isReady())) await sleep(500);
+describe('Docker Compose @long', function () {
+  this.timeout(2_400_000); // building the images may take long on the first run
+  this.bail(true);
+  let compose: Compose;
+  let isPrepared = false;
+  let url: string;
+
+  before(async () => {
+    compose = await prepareCompose();
+    isPrepared = true;
+    await down(); // a run that was killed leaves its containers and volumes
+    await compose.run('build', '--quiet');
+    await compose.run('up', '--detach');
+    url = `http://127.0.0.1:${(await compose.run('port', 'gateway', '8000')).trim().split(':')[1]}`;
+    await until('the gateway is ready', isReady);
   });
 
-  after(() => cleanUp());
+  afterEach(async function () {
+    if (this.currentTest?.isFailed()) process.stdout.write(await logs());
+  });
 
-  const compose = (...args: readonly string[]): Promise<string> =>
-    docker.compose('--project-name', 'ordermill-test', '--file', `${root}docker/compose.yaml`, ...args);
+  after(() => (isPrepared ? down() : undefined));
+
+  const down = (): Promise<string> => compose.run('down', '--volumes', '--remove-orphans', '--timeout', '0');
+  const logs = (): Promise<string> => compose.run('logs', '--no-color', '--tail', '30');
+
+  /** Rejects at the first error, and when a program has ended by itself. */
+  const until = async (goal: string, isReached: () => Promise<boolean>): Promise<void> => {
+    const deadline = Date.now() + WAIT_MS;
+    while (!(await isReached())) {
+      const crashed = await docker(
+        'ps',
+        '--filter',
+        'name=ordermill-test',
+        '--filter',
+        'status=restarting',
+        '--format',
+        '{{.Names}}',
+      );
+      if (crashed) throw new Error(`A container has ended: ${crashed}${await logs()}`);
+      if (Date.now() > deadline) throw new Error(`Waited in vain until ${goal}:\n${await logs()}`);
+      await sleep(500);
+    }
+  };
   // Docker accepts connections before the gateway does, and leaves them without an answer.
   const isReady = (): Promise<boolean> =>
     fetch(`${url}/health/ready`, { signal: AbortSignal.timeout(2_000) }).then(
       ({ ok }) => ok,
       () => false,
     );
-  const get = async <Body>(path: string): Promise<Body> => (await (await fetch(url + path, { headers })).json()) as Body;
-  const place = async (): Promise<string | undefined> => {
-    const body = JSON.stringify({ amount: '207.00', description: 'test' });
-    const answer = await fetch(`${url}/api/orders`, { method: 'POST', headers, body }).catch(() => undefined);
-    return answer?.status === 201 ? ((await answer.json()) as Order).id : undefined;
+  const bodyOf = async <Body>(answer: Response, status: number): Promise<Body> => {
+    const text = await answer.text();
+    expect(answer.status, `${answer.url}: ${text}`).to.equal(status);
+    return JSON.parse(text) as Body;
   };
-  const delivered = async (id: string): Promise<void> => {
-    while ((await get<Order>(`/api/orders/${id}`)).status !== 'delivered') await sleep(100);
-  };
+  const get = async <Body>(path: string): Promise<Body> => bodyOf<Body>(await fetch(url + path, { headers }), 200);
+  const place = (): Promise<Response> =>
+    fetch(`${url}/api/orders`, { method: 'POST', headers, body: JSON.stringify({ amount: '207.00', description: 'test' }) });
+  const untilDelivered = (id: string): Promise<void> =>
+    until(`${id} is delivered`, async () => (await get<Order>(`/api/orders/${id}`)).status === 'delivered');
 
   it('runs a shop that delivers an order with its voucher', async () => {
-    const id = await place();
-    if (id === undefined) throw new Error(`The order was refused:\n${await compose('logs', '--tail', '100')}`);
-    await delivered(id);
-    const { data } = await get<{ readonly data: readonly object[] }>('/api/vouchers');
-    expect(data[0]).to.include({ orderId: id, amount: '5.00' });
+    const { id } = await bodyOf<Order>(await place(), 201);
+    await untilDelivered(id);
+    await until('there is a voucher', async () => (await get<List<object>>('/api/vouchers')).data.length > 0);
+    expect((await get<List<object>>('/api/vouchers')).data[0]).to.include({ orderId: id, amount: '5.00' });
   });
 
   it('shows operators the queues of all services', async () => {
-    const answer = await fetch(`${url}/api/ops/queues`, { headers: { Authorization: 'Bearer thisisanadmintoken' } });
-    const { data } = (await answer.json()) as { readonly data: readonly { readonly service: string }[] };
+    const { data } = await get<List<{ readonly service: string }>>('/api/ops/queues');
     expect(new Set(data.map(({ service }) => service))).to.have.keys(...serviceNames);
   });
 
   it('loses no accepted order when a service is killed under load', async () => {
     const accepted: string[] = [];
-    const loading = new AbortController();
+    const ending = new AbortController();
+    let wasKilled = false;
     const load = async (): Promise<void> => {
-      while (!loading.signal.aborted) {
-        const id = await place();
-        if (id === undefined) await sleep(100);
-        else accepted.push(id);
+      while (!ending.signal.aborted) {
+        const answer = await place();
+        if (wasKilled && [503, 504].includes(answer.status)) await answer.body?.cancel();
+        else accepted.push((await bodyOf<Order>(answer, 201)).id);
+        await sleep(50);
       }
     };
-    const clients = [load(), load(), load()];
-    while (accepted.length < 20) await sleep(50);
-    await compose('kill', 'order');
-    await compose('up', '--detach');
-    const before = accepted.length;
-    while (accepted.length < before + 20) await sleep(50);
-    loading.abort();
-    await Promise.all(clients);
-    for (const id of accepted) await delivered(id);
+    const untilAccepted = (count: number): Promise<void> =>
+      until(`${count} orders are accepted`, () => Promise.resolve(ending.signal.aborted || accepted.length >= count));
+    const kill = async (): Promise<void> => {
+      await untilAccepted(20);
+      wasKilled = true;
+      await compose.run('kill', 'order');
+      await compose.run('start', 'order');
+      await untilAccepted(accepted.length + 20);
+    };
+    // The first that ends or fails ends the others.
+    const tasks = [kill, load, load, load].map((task) => task().finally(() => ending.abort()));
+    await Promise.allSettled(tasks);
+    await Promise.all(tasks);
+    for (const id of accepted) await untilDelivered(id);
   });
 
   it('runs the command line', async () => {
-    await docker.run(
-      'docker',
-      'build',
-      '--file',
-      `${root}docker/Dockerfile`,
-      '--build-arg',
-      'SERVICE=cli',
-      '--tag',
-      'ordermill/cli',
-      root,
-    );
-    expect(await docker.run('docker', 'run', '--rm', '--read-only', 'ordermill/cli', '--help')).to.include('dead-letters');
+    const settings = ['SERVICE=cli', `BASE=${compose.base}`].flatMap((setting) => ['--build-arg', setting]);
+    await docker('build', '--file', join(repository, 'docker/Dockerfile'), ...settings, '--tag', 'ordermill/cli', repository);
+    expect(await docker('run', '--rm', '--read-only', 'ordermill/cli', '--help')).to.include('dead-letters');
   });
 });
