@@ -21,6 +21,8 @@ COPY . .
 RUN yarn tsc -b packages/*-service packages/webhook packages/operations packages/gateway packages/cli && yarn workspace @ordermill/portal vite build --logLevel warn
 
 FROM installed AS production
+# Most dependencies of a program are those of service-kit. All images share this step, so the next one has little to do.
+RUN yarn workspaces focus --production @ordermill/service-kit
 ARG SERVICE
 RUN yarn workspaces focus --production "@ordermill/${SERVICE}"
 COPY --from=built /app/packages /built
