@@ -30,6 +30,8 @@ export interface HandlingOptions {
   readonly retry?: RetryOptions | undefined;
   /** Aborts `signal`, rolls back, and counts as a failed attempt. Default 60,000; none for the default consumer. */
   readonly timeoutMs?: number | undefined;
+  /** Events that one instance takes ahead: 1 to 20,000. Default: twice what its places hold, and more while events are fast. */
+  readonly prefetch?: number | undefined;
 }
 
 export interface ConsumerOptions extends HandlingOptions {
@@ -66,7 +68,7 @@ export interface DecodedEvent {
 }
 
 export interface BatchContext {
-  /** Aborted after `timeoutMs`. Pass it to calls of other systems. */
+  /** Aborted after `timeoutMs`, and when `stop` has waited in vain. Pass it to calls of other systems. */
   readonly signal: AbortSignal;
 }
 

@@ -30,7 +30,7 @@ export {
 } from './core/event.js';
 export {
   /** @deprecated Use `Consumer` of `@ordermill/eventing/event-sourcing`. */
-  type Consumer,
+  type Receiver as Consumer,
   /** @deprecated Internal. */
   DeadLetterStore as Parking,
   /** @deprecated Internal. */

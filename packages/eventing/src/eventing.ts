@@ -10,12 +10,12 @@ import type {
   Schemas,
 } from './consumer.js';
 import { withDeadline } from './core/background.js';
-import { type DatabaseClient, detectOutages, withDeadlines } from './core/database-client.js';
+import { closable, type DatabaseClient, type Queryable, withDeadlines } from './core/database-client.js';
 import { type CloudEvent, newId } from './core/event.js';
 import type { EventBus, Problem } from './core/ports.js';
 import { currentTrace } from './core/tracing.js';
 import { checkEvent, checkText, type InputOf, InvalidValue, type Schema } from './core/validation.js';
-import { ConsumerHandlers, type HandlerService } from './handling/handlers.js';
+import { HandlerList, type HandlerService } from './handling/handlers.js';
 import { Handling } from './handling/handling.js';
 import { LocalBus } from './transports/in-process/local-bus.js';
 import {
@@ -25,18 +25,23 @@ import {
   defaults,
   type EventingOptions,
   policyOf,
+  type StopOptions,
+  stopTimeoutOf,
   withSubscribers,
 } from './options.js';
 import { checkNoneHeld } from './postgres/held-subjects.js';
-import { PostgresDeadLetterStore, TransactionInbox } from './postgres/inbox.js';
+import { crashCounts, PostgresDeadLetterStore, TransactionInbox } from './postgres/inbox.js';
 import type { ServiceLog, Written } from './outbox/log.js';
 import { appendToOutbox } from './outbox/outbox.js';
 import { publishedEvents } from './outbox/retention.js';
 import { checkSchema, explainMissingSchema, migrateDatabase, readSchemaVersion, schemaVersions } from './postgres/schema.js';
-import { causationOf, deleteTimer, setTimer } from './postgres/timers.js';
+import { causationOf, deleteTimer, setTimer } from './postgres/timer-rows.js';
 import { Transactions } from './postgres/transactions.js';
 import { RabbitMqEventBus } from './transports/rabbitmq/bus.js';
 import { Runtime } from './runtime/runtime.js';
+import { unlessTimersAreFake } from './runtime/fake-timers.js';
+import { MissingConsumers } from './runtime/missing-consumers.js';
+import type { ConsumerDefinition } from './runtime/running-consumer.js';
 import { Reports } from './runtime/reports.js';
 import { readStoredStatus } from './runtime/status.js';
 
@@ -62,6 +67,8 @@ export interface NewTimer<Type extends string = string, Data = object> extends N
 }
 
 export interface EventingStatus {
+  /** This instance has started, is not stopping, and reaches its database and its broker. For readiness probes. */
+  readonly ready: boolean;
   /** Whether events can arrive. */
   readonly attached: boolean;
   /** Events that are committed and not yet published, counted up to 5,000. */
@@ -78,7 +85,17 @@ type EventToPublish<Events extends Schemas, Type extends string> = Events extend
   ? NewEvent<Type> & (Type extends string ? NewEvent<Type, DataToPublish<SchemaOf<Events, Type>>> : never)
   : NewEvent<Type>;
 
-const milliseconds = { attach: 10_000, poll: 20, confirm: 6_000, confirmInProcess: 2_000, stop: 10_000 };
+const milliseconds = {
+  attach: 10_000,
+  poll: 20,
+  confirm: 6_000,
+  confirmInProcess: 2_000,
+  cleanUp: 3_000,
+  close: 15_000,
+  look: 3_000,
+};
+/** The retries of the default consumer end after about a minute. So it slows down when all events fail, and does not park its whole queue. */
+const throttleAfter = 100;
 const [firstTime, lastTime] = [0, Date.parse('9999-12-31T00:00:00Z')];
 
 /** What `createEventing` returns. The class is exported as a token for dependency injection. */
@@ -88,7 +105,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   private readonly handling: Handling<Tx>;
   private readonly shared: HandlerService<Tx>;
   /** The first one is the default consumer. */
-  private readonly consumers: [ConsumerHandlers<Tx>, ...ConsumerHandlers<Tx>[]];
+  private readonly consumers: [HandlerList<Tx>, ...HandlerList<Tx>[]];
   private readonly listeners: ((written: Written) => void)[] = [];
   private readonly log: ServiceLog;
   private readonly reports: Reports;
@@ -96,15 +113,18 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   private local: LocalBus | undefined;
   private runtime: Runtime | undefined;
   private running: Promise<Running> | undefined;
+  private stopped: Promise<void> | undefined;
+  /** For the library's own statements while it runs. */
+  private statements: Queryable;
 
   constructor(private readonly options: EventingOptions<Tx, Events>) {
     const unknownOptions = checkOptions(options);
-    const { service, database, broker, namespace = defaults.namespace, concurrency, retry, timeoutMs } = options;
+    const { service, database, broker, namespace = defaults.namespace, concurrency, retry, timeoutMs, prefetch } = options;
     this.namespace = namespace;
     this.reports = new Reports(service, options.onError);
     const { onError } = this.reports;
     for (const error of unknownOptions) onError(error);
-    this.database = detectOutages(database);
+    this.database = this.statements = database;
     this.log = { service, database: this.database, onCommit: (listener) => void this.listeners.push(listener) };
     this.handling = new Handling(this.database, service);
     this.shared = {
@@ -115,7 +135,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       checkStopped: this.checkStopped,
       onError,
     };
-    this.consumers = [new ConsumerHandlers(service, { concurrency, retry, timeoutMs }, this.shared)];
+    this.consumers = [new HandlerList(service, { concurrency, retry, timeoutMs, prefetch }, this.shared)];
     if (!broker) this.local = this.joinProcess();
   }
 
@@ -181,7 +201,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     const fullName = `${this.options.service}.${name}`;
     if (this.consumers.some((other) => other.name === fullName))
       throw new InvalidValue(`name: the consumer "${name}" exists already; add handlers to what the first call has returned`);
-    const consumer = new ConsumerHandlers(fullName, { ...options }, this.shared);
+    const consumer = new HandlerList(fullName, { ...options }, this.shared);
     this.consumers.push(consumer);
     return consumer;
   }
@@ -191,6 +211,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * event. When the broker is not available, resolves after 10 seconds and keeps trying to connect.
    */
   async start(): Promise<EventingStatus> {
+    if (this.stopped) await this.stopped;
     const running = (this.running ??= this.run());
     try {
       await running;
@@ -201,27 +222,40 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     return this.status();
   }
 
-  /** Finishes the events that are being handled, within 10 seconds, and closes what `start` opened. The service's own client stays open. */
-  async stop(): Promise<void> {
+  /**
+   * Finishes the events that are being handled, and closes what `start` opened. The service's own client stays open. Handlers that still run
+   * after `timeoutMs` are aborted. Their events come again, and that costs no attempt. Calls during a stop resolve with the first.
+   */
+  stop(options?: StopOptions): Promise<void>;
+  /** An argument that is no object is ignored, so `stop` can be a listener. */
+  stop(ignored: string | number | boolean | Error | Event | null | undefined): Promise<void>;
+  async stop(options?: unknown): Promise<void> {
+    const timeoutMs = stopTimeoutOf(options);
     this.isStopping = true;
-    const running = await this.running?.catch(() => undefined);
-    this.running = undefined;
-    if (!running) return;
-    await withDeadline(finish(running), milliseconds.stop, () => {
-      this.reports.onError(new Error('stop() waited 10 seconds for handlers that have not finished'));
-      running.runtime.abandon();
-    });
+    const stop = async (): Promise<void> => {
+      const running = await this.running?.catch(() => undefined);
+      this.running = undefined;
+      if (running) await this.finish(running, timeoutMs);
+    };
+    await (this.stopped ??= stop().finally(() => (this.stopped = undefined)));
   }
 
   /** Works without `start`, and never rejects: a missing schema or a closed client is a problem. */
   async status(): Promise<EventingStatus> {
-    const { runtime } = (await this.running?.catch(() => undefined)) ?? {};
-    const { relay, problems } = await readStoredStatus(
-      { ...this.log, database: withDeadlines(this.database) },
-      policyOf(this.options),
-    );
+    const { runtime, bus } = (await this.running?.catch(() => undefined)) ?? {};
+    const log = { ...this.log, database: withDeadlines(this.database) };
+    const missing = (): Promise<readonly Problem[]> =>
+      withDeadline(new MissingConsumers(log, this.namespace).problems(), milliseconds.look, () => []).catch(() => []);
+    const [{ relay, problems }, own] = await Promise.all([
+      readStoredStatus(log, policyOf(this.options)),
+      runtime?.problems() ?? missing(),
+    ]);
     const { pending = 0, lagSeconds = 0 } = relay ?? {};
-    return { attached: runtime?.attached ?? false, pending, lagSeconds, problems: [...(runtime?.problems() ?? []), ...problems] };
+    const all = [...own, ...problems];
+    const isConnected =
+      relay !== undefined && !all.some(({ code }) => code === 'database_unavailable' || code === 'broker_disconnected');
+    const ready = bus !== undefined && !this.isStopping && isConnected;
+    return { ready, attached: runtime?.attached ?? false, pending, lagSeconds, problems: all };
   }
 
   /**
@@ -231,7 +265,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   async idle(): Promise<void> {
     const running = await this.running;
     if (!running) throw new Error('Call start() before idle()');
-    await running.runtime.idle();
+    await unlessTimersAreFake(running.runtime.idle());
   }
 
   private async run(): Promise<Running> {
@@ -244,8 +278,10 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     await this.prepareSchema();
     for (const { name, options } of this.consumers.slice(1))
       if (!options.ordered) await checkNoneHeld(withDeadlines(this.database), name);
+    const statements = (this.statements = closable(this.database));
     const bus = this.openBus();
     const runtime = (this.runtime = this.assemble(bus));
+    const running = { bus, runtime, statements };
     try {
       await runtime.attach();
       const late = performance.now() + milliseconds.attach;
@@ -254,28 +290,50 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       while (!(runtime.attached && bus.connected) && !runtime.refusal && !isOver()) await sleep(milliseconds.poll);
       if (runtime.refusal) throw runtime.refusal;
     } catch (error) {
-      await withDeadline(finish({ bus, runtime }), milliseconds.stop, () => runtime.abandon());
+      await this.finish(running, defaults.stopMs);
       throw error;
     }
     // Only operators need it, so the service starts without it too.
     await runtime.register().catch(this.reports.onError);
     runtime.start();
-    return { bus, runtime };
+    return running;
+  }
+
+  /** Each deadline removes one cause of a wait: first handlers, then a database that does not answer. */
+  private async finish({ runtime, bus, statements }: Running, timeoutMs: number): Promise<void> {
+    const { onError } = this.reports;
+    const finish = async (): Promise<void> => {
+      await runtime.drain().catch(onError);
+      await bus.close();
+      await runtime.relay.drain();
+    };
+    const finished = finish();
+    await withDeadline(finished, timeoutMs, () => {
+      const aborted = runtime.abandon();
+      if (aborted > 0)
+        onError(new Error(`stop() has waited ${timeoutMs} ms, and aborts handlers: ${aborted}. Their events come again.`));
+    });
+    await withDeadline(finished, milliseconds.cleanUp, () => undefined);
+    statements.close();
+    await withDeadline(finished, milliseconds.close, () =>
+      onError(new Error('stop() could not close the connections to the broker')),
+    );
   }
 
   private assemble(bus: EventBus): Runtime {
-    const { log, namespace, options, reports } = this;
+    const { namespace, options, reports } = this;
+    const log = { ...this.log, database: this.statements };
     const { eventsMs = defaults.eventsMs, inboxMs = defaults.inboxMs } = options.retention ?? {};
     const consumers = this.consumers.filter(({ patterns }) => patterns.length > 0);
     const places = consumers.map(({ options: { transaction = true, concurrency = 0 } }) => (transaction ? concurrency : 0));
     const limit = options.maxTransactions ?? Math.max(defaults.concurrency, ...places);
-    const transactions = new Transactions(this.database, limit, reports.onError);
-    const database = withDeadlines(this.database);
+    const database = withDeadlines(this.statements);
+    const transactions = new Transactions(this.database, database, limit, reports.onError);
     return new Runtime({
       log,
       namespace,
       bus,
-      consumers: consumers.map((consumer) => consumer.definition(new TransactionInbox(database, transactions, consumer.name))),
+      consumers: consumers.map((consumer) => this.definitionOf(consumer, database, transactions)),
       policy: policyOf(options),
       inboxMs,
       expiries: [publishedEvents(log.service, eventsMs)],
@@ -285,6 +343,26 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       // While services of this process stop, they refuse events. These are published after the next start.
       onError: (error, part) => void ((part === 'relay' && this.isStopping) || reports.onError(error)),
     });
+  }
+
+  private definitionOf(handlers: HandlerList<Tx>, database: Queryable, transactions: Transactions<Tx>): ConsumerDefinition {
+    const { name, patterns, options, batchSize } = handlers;
+    const { concurrency = defaults.concurrency, ordered = false, exchange, prefetch } = options;
+    const inbox = new TransactionInbox(database, transactions, name);
+    const isDefault = name === this.options.service;
+    return {
+      name,
+      patterns,
+      policy: policyOf(options),
+      inbox: crashCounts(database, name),
+      events: handlers.events(inbox),
+      timers: isDefault ? handlers.timers(inbox) : undefined,
+      places: { concurrency, batchSize, prefetch },
+      ordered,
+      exchange,
+      timeoutMs: options.timeoutMs ?? (isDefault ? undefined : defaults.timeoutMs),
+      throttleAfter: isDefault && !options.retry ? throttleAfter : Infinity,
+    };
   }
 
   private async prepareSchema(): Promise<void> {
@@ -317,7 +395,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     const bindings = () =>
       consumers.map(({ patterns, options: { exchange = `${namespace}.events` } }) => ({ exchange, patterns }));
     const service = { name: `${namespace}.${this.options.service}`, bindings };
-    return new LocalBus(new PostgresDeadLetterStore(() => withDeadlines(this.database)), {
+    return new LocalBus(new PostgresDeadLetterStore(() => withDeadlines(this.statements)), {
       namespace,
       service,
       ...this.busOptions(),
@@ -368,10 +446,5 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
 interface Running {
   readonly bus: EventBus;
   readonly runtime: Runtime;
+  readonly statements: { close(): void };
 }
-
-const finish = async ({ runtime, bus }: Running): Promise<void> => {
-  await runtime.drain();
-  await bus.close();
-  await runtime.relay.drain();
-};

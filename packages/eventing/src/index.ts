@@ -16,7 +16,7 @@ export type {
   ReceivedMessage,
   RetryOptions,
 } from './consumer.js';
-export type { EventingOptions, Subscribers } from './options.js';
+export type { EventingOptions, StopOptions, Subscribers } from './options.js';
 export type { EncodedMessage } from './transports/rabbitmq/encode.js';
 export { InvalidValue, type Schema } from './core/validation.js';
 export * from './deprecated.js';

@@ -49,6 +49,7 @@ export const defaults = {
   namespace: 'ordermill',
   concurrency: 6,
   timeoutMs: 60_000,
+  stopMs: 10_000,
   batchSize: 100,
   eventsMs: 7 * dayMs,
   inboxMs: 30 * dayMs,
@@ -69,6 +70,18 @@ export const checkOptions = <Tx>(options: EventingOptions<Tx, EventSchemas | und
 export const checkConsumer = (name: string, options: ConsumerOptions): void => {
   consumerName('name', name);
   only(consumerChecks)('', options);
+};
+
+export interface StopOptions {
+  /** How long to wait for running handlers. Then they are aborted, and their events come again. Default 10,000. */
+  readonly timeoutMs?: number | undefined;
+}
+
+/** `stop` is also used as a listener, and then gets the name of a signal or the like. Throws InvalidValue for a bad `timeoutMs`. */
+export const stopTimeoutOf = (options: unknown): number => {
+  const { timeoutMs = defaults.stopMs }: StopOptions = typeof options === 'object' && options !== null ? options : {};
+  whole(0, 14 * dayMs)('timeoutMs', timeoutMs);
+  return timeoutMs;
 };
 
 /** Undefined when events travel within the process. */
@@ -189,6 +202,7 @@ const handlingChecks: Checks<HandlingOptions> = {
   concurrency: whole(1, 10_000),
   retry: only({ attempts: whole(1, 100), delays: listOf(100, whole(0, 14 * dayMs)) }),
   timeoutMs: whole(1, 14 * dayMs),
+  prefetch: whole(1, 20_000),
 };
 
 const consumerChecks: Checks<ConsumerOptions> = {

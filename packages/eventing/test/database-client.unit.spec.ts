@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { type DatabaseClient, isConnectionError, isOutage } from '../src/core/database-client.js';
-import { TransactionInbox } from '../src/postgres/inbox.js';
+import { Attempt } from '../src/handling/attempt.js';
 import { Transactions } from '../src/postgres/transactions.js';
 import { testEvent } from '../src/testing/conformance/fixtures.js';
 
@@ -30,9 +30,10 @@ describe('A failed connection to the database', () => {
       queryIn: () => Promise.resolve([]),
       query: () => Promise.resolve([]),
     };
-    const inbox = new TransactionInbox(busy, new Transactions(busy, 1, () => undefined), 'billing');
-    const error: unknown = await inbox
-      .once([testEvent('day.ended', 'a', 1)], () => Promise.resolve())
+    const deadline = { signal: new AbortController().signal, endsAt: Infinity };
+    const attempt = new Attempt([testEvent('day.ended', 'a', 1)], () => 1, deadline, { name: 'billing' });
+    const error: unknown = await new Transactions(busy, busy, 1, () => undefined)
+      .run(attempt, () => Promise.resolve())
       .catch((reason: unknown) => reason);
     expect(isOutage(error)).to.equal(true);
   });

@@ -72,7 +72,8 @@ describe('A message that crashes the process', () => {
     const parked = () =>
       service.database.query<{ body: Buffer; reason: string }>({ text: 'select body, reason from eventing.dead_letters' });
     const crashes = await runUntil(async () => (await parked()).length === 2 && (await allCopied()));
-    expect(crashes).to.equal(8);
+    // One crash in their common batch, and three of each alone.
+    expect(crashes).to.equal(7);
     expect(await copies()).to.deep.equal(copiesOf('account.credited', others));
     for (const { body, reason } of await parked()) {
       expect(reason).to.equal('crashed');

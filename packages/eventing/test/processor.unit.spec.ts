@@ -13,6 +13,7 @@ import {
   type ProcessorOptions,
 } from '../src/event-sourcing/index.js';
 import type { Outcome } from '../src/core/ports.js';
+import { crashKeysOf } from '../src/handling/crashes.js';
 import { delayAfter } from '../src/handling/retries.js';
 import { testCatalog, testEvent } from '../src/testing/conformance/fixtures.js';
 import { InMemoryInbox } from '../src/testing/index.js';
@@ -93,7 +94,7 @@ describe('createProcessor', () => {
     const { process } = build({ inbox });
     const outcomes = await process(batchOf(8), never);
     expect(typesOf(outcomes)).to.deep.equal(Array(8).fill('done'));
-    expect(inbox.calls).to.deep.equal([8, 4, 2, 2, 4, 1, 1]);
+    expect(inbox.calls).to.deep.equal([8, 4, 2, 1, 1, 2, 4]);
   });
 
   it('counts the tries of all deliveries, and parks after the last delay', async () => {
@@ -243,7 +244,7 @@ describe('createProcessor', () => {
     'a newer version': encodeEvent({ ...testEvent('stock.moved', 'one', 1), dataschema: dataSchemaOf('stock.moved', 2) }),
     'an event about a subject that a newer version has changed': encodeEvent(testEvent('stock.moved', 'changed', 1)),
   }))
-    it(`retries ${what} without counting a try, and parks it after ten minutes`, async () => {
+    it(`retries ${what} soon and without counting an attempt, and parks it after ten minutes`, async () => {
       const { process } = build({ policy: { ...policy, delays: [1_000, 60_000] } }, ({ subject }) => {
         if (subject === 'changed') throw new DomainError('unavailable', 'newer_version', 'a newer replica can read it');
       });
@@ -254,30 +255,48 @@ describe('createProcessor', () => {
         firstFailedAt: new Date(Date.now() - minutes * 60_000),
       });
       const [first, last, parked] = await process(
-        [{ body, failedDeliveries: 0, redelivered: false }, seen(9.9), seen(10)],
+        [{ body, failedDeliveries: 0, redelivered: false }, seen(10), seen(10.1)],
         never,
       );
       for (const outcome of [first, last])
-        expect(outcome).to.deep.include({ type: 'retry', delay: { tier: 60_000, ms: 60_000 }, uncounted: true });
+        expect(outcome).to.deep.include({ type: 'retry', delay: { tier: 1_000, ms: 1_000 }, uncounted: true });
       expect(parked).to.include({ type: 'park' }).and.to.have.nested.property('failure.reason', 'unknown_type');
     });
 
-  describe('with redelivered messages', () => {
-    const first = redelivered(testEvent('stock.moved', 'first', 1));
+  it('lets an unknown type wait for ten minutes beyond the delays of earlier failures, but a timer for the longest delay', async () => {
+    const { process } = build({ policy: { ...policy, delays: [3_600_000] } });
+    const event = testEvent('shop.opened', 'one', 1);
+    const [late] = await process([{ ...message(event, 1), firstFailedAt: new Date(Date.now() - 3_600_000) }], never);
+    expect(late).to.deep.include({ type: 'retry', delay: { tier: 5_000, ms: 5_000 }, uncounted: true });
+    const timers = build({ policy: { ...policy, delays: [3_600_000] }, decode: () => ({ ...event, source: '/timers' }) });
+    const [timer] = await timers.process([message(event)], never);
+    expect(timer).to.deep.include({ type: 'retry', delay: { tier: 3_600_000, ms: 3_600_000 }, uncounted: true });
+  });
 
-    it('handles each message alone, in order', async () => {
+  it('ends a batch at 8 MiB', async () => {
+    const { process, inbox } = build();
+    const large = numbered(10).map((event) => message({ ...event, data: { n: 1, text: 'x'.repeat(1_000_000) } }));
+    expect(typesOf(await process(large, never))).to.deep.equal(Array(10).fill('done'));
+    expect(inbox.calls).to.deep.equal([8, 2]);
+  });
+
+  describe('with redelivered messages', () => {
+    const firstEvent = testEvent('stock.moved', 'first', 1);
+    const first = redelivered(firstEvent);
+    const [key, aloneKey] = crashKeysOf(firstEvent.id, first.body);
+
+    it('handles them together, but one by one after another crash', async () => {
       const { process, inbox } = build();
-      const outcomes = await process(
-        [message(testEvent('stock.moved', 'zeroth', 0)), first, redelivered(testEvent('stock.moved', 'second', 2))],
-        never,
-      );
-      expect(typesOf(outcomes)).to.deep.equal(['done', 'done', 'done']);
-      expect(inbox.calls).to.deep.equal([1, 1, 1]);
+      const all = [message(testEvent('stock.moved', 'zeroth', 0)), first, redelivered(testEvent('stock.moved', 'second', 2))];
+      expect(typesOf(await process(all, never))).to.deep.equal(['done', 'done', 'done']);
+      await inbox.countTry(key);
+      expect(typesOf(await process(all, never))).to.deep.equal(['done', 'done', 'done']);
+      expect(inbox.calls).to.deep.equal([3, 1, 1, 1]);
     });
 
-    it('parks a message without reading it after several crashes', async () => {
+    it('parks a message without handling it after several crashes', async () => {
       const { process, inbox } = build();
-      for (let crash = 1; crash < 5; crash += 1) await inbox.countTry(first.body);
+      for (const crash of [key, aloneKey, aloneKey, aloneKey]) await inbox.countTry(crash);
       const [outcome] = await process([first], never);
       expect(outcome).to.deep.include({ type: 'park' }).and.to.have.nested.property('failure.reason', 'crashed');
       expect(inbox.calls).to.deep.equal([]);
@@ -285,17 +304,17 @@ describe('createProcessor', () => {
 
     it('counts a try before the handler runs, and deletes the count after it', async () => {
       const during: number[] = [];
-      const { process, inbox } = build({}, async () => void during.push(await inbox.countTry(first.body)));
+      const { process, inbox } = build({}, async () => void during.push(await inbox.countTry(key)));
       await process([first], never);
       expect(during).to.deep.equal([2]);
-      expect(await inbox.countTry(first.body)).to.equal(1);
+      expect(await inbox.countTry(key)).to.equal(1);
     });
 
     it('does not count an outage as a crash', async () => {
       const inbox = new FailingInbox([outage, outage]);
       const { process } = build({ inbox });
       expect(typesOf(await process([first], never))).to.deep.equal(['done']);
-      expect(await inbox.countTry(first.body)).to.equal(1);
+      expect(await inbox.countTry(key)).to.equal(1);
     });
   });
 

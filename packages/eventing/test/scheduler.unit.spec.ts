@@ -1,23 +1,19 @@
 import { expect } from 'chai';
 import type { CloudEvent } from '../src/core/event.js';
+import { processorOfBatches } from '../src/handling/processor.js';
 import { crashed, crashesBeforeParking, defaultRetryPolicy, done } from '../src/handling/retries.js';
 import { Scheduler } from '../src/handling/scheduler.js';
+import { InMemoryInbox } from '../src/testing/index.js';
 
 describe('Scheduler', () => {
   it('counts the crashes of events apart, although their bodies are equal', async () => {
-    const counts = new Map<string, number>();
-    const count = (kind: string) => (key: Uint8Array) => {
-      const name = `${kind} ${Buffer.from(key).toString()}`;
-      counts.set(name, (counts.get(name) ?? 0) + 1);
-      return Promise.resolve(counts.get(name) ?? 0);
-    };
+    const counts = new InMemoryInbox();
     // A process that crashes never deletes its counts.
-    const crashes = { countTry: count('together'), countTryAlone: count('alone'), forgetTries: () => Promise.resolve() };
-    const scheduling = { concurrency: 1, batchSize: 1, timeoutMs: undefined, throttleAfter: Infinity };
-    const scheduler = new Scheduler({ ...scheduling, name: 'shop', policy: defaultRetryPolicy, crashes });
+    const inbox = { countTry: (key: Uint8Array) => counts.countTry(key), forgetTries: () => Promise.resolve() };
+    const scheduler = new Scheduler({ name: 'shop', policy: defaultRetryPolicy, inbox, throttleAfter: Infinity });
     const redeliver = async (id: string) => {
       const event = { id, type: 'order.changed', subject: '1' } as CloudEvent;
-      const process = scheduler.processorOf({ decode: () => event, run: () => Promise.resolve() });
+      const process = processorOfBatches(scheduler, { decode: () => event, run: () => Promise.resolve(undefined) });
       const message = { body: Buffer.from('{"orderId":"1"}'), redelivered: true, failedDeliveries: 0 };
       return (await process([message], new AbortController().signal))[0];
     };

@@ -9,7 +9,7 @@ import type {
   RedriveOneBody,
 } from '@ordermill/contracts';
 import { UnreadableMessage } from '@ordermill/eventing/event-sourcing';
-import { crashKeyOf, discardHeldEvent, forgetTries, retryHeldEvent } from '@ordermill/eventing/internal';
+import { crashKeysOf, discardHeldEvent, forgetTries, retryHeldEvent } from '@ordermill/eventing/internal';
 import { DomainError, invalidField } from '@ordermill/kernel';
 import { validate as isUuid } from 'uuid';
 import { anyApplication, type Application } from './application.js';
@@ -277,7 +277,7 @@ const prepare = async (
   } else {
     for (const { body, eventId } of letters.filter(({ reason }) => reason === 'crashed'))
       // The shop and earlier releases count the body alone.
-      for (const key of [body, crashKeyOf(eventId ?? '', body)]) await forgetTries(database, consumer, key);
+      for (const key of [body, ...crashKeysOf(eventId ?? '', body)]) await forgetTries(database, consumer, key);
   }
 };
 

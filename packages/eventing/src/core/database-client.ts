@@ -1,5 +1,3 @@
-import { withDeadline } from './background.js';
-
 /** The service's own database client. */
 export interface DatabaseClient<Tx = unknown> extends Queryable {
   /** Runs `work` in a new transaction: commits when it resolves, rolls back when it rejects. */
@@ -110,16 +108,6 @@ export const nameOf = (prefix: string, text: string): string => {
 /** PostgreSQL cannot store NUL in text. */
 export const withoutNul = (text: string): string => text.replaceAll('\0', '\uFFFD');
 
-/** Reports failed connections as DatabaseUnavailable, so that attempts that fail with it do not count. */
-export const detectOutages = <Tx>(client: DatabaseClient<Tx>): DatabaseClient<Tx> => ({
-  transaction: (work) => client.transaction(work),
-  queryIn: (tx, statement) => client.queryIn(tx, statement),
-  query: (statement) => client.query<never>(statement).catch(throwOutage),
-  lend: (tx) => client.lend?.(tx) ?? { tx, close: () => undefined },
-  abandon: (tx, ended) => client.abandon?.(tx, ended),
-  endOf: (tx) => client.endOf?.(tx),
-});
-
 /** How long eventing waits for one of its own statements. */
 export const longestStatementMs = 20_000;
 
@@ -128,23 +116,86 @@ export const noAnswer = (): DatabaseUnavailable =>
     `the database has not answered within ${longestStatementMs / 1_000} seconds: a connection is silent, a row is locked, or the pool has no free connection`,
   );
 
-/** Rejects with DatabaseUnavailable when a statement gets no answer in time. The statement may still take effect. */
+/**
+ * For the library's own statements. Rejects with DatabaseUnavailable when one gets no answer in time, or its connection fails. The statement may
+ * still take effect.
+ */
 export const withDeadlines = (database: Queryable): Queryable => ({
   query: (statement) =>
-    withDeadline(database.query<never>({ timeoutMs: longestStatementMs, ...statement }), longestStatementMs, () => {
-      throw noAnswer();
+    new Promise((resolve, reject) => {
+      const answer = database.query<never>({ timeoutMs: longestStatementMs, ...statement });
+      const timeout = setTimeout(() => reject(noAnswer()), longestStatementMs);
+      answer
+        .then(resolve, (error: Error) => reject(isConnectionError(error) ? asOutage(error) : error))
+        .finally(() => clearTimeout(timeout));
     }),
 });
 
-/** Throws DatabaseUnavailable for a failed connection, and other errors unchanged. */
-export const throwOutage = (error: unknown): never => {
-  throw isConnectionError(error) ? new DatabaseUnavailable('the database cannot be reached', { cause: error }) : error;
+/** After `close`, statements that wait for their answer reject, and so do new ones. So a silent database does not hold up a stop. */
+export const closable = (database: Queryable): Queryable & { close(): void } => {
+  let waiting: Set<(error: Error) => void> | undefined = new Set();
+  const stopped = (): Error => new DatabaseUnavailable('the service has stopped');
+  return {
+    query: (statement) =>
+      new Promise((resolve, reject) => {
+        if (!waiting) throw stopped();
+        waiting.add(reject);
+        database
+          .query<never>(statement)
+          .then(resolve, reject)
+          .finally(() => waiting?.delete(reject));
+      }),
+    close: () => {
+      for (const reject of waiting ?? []) reject(stopped());
+      waiting = undefined;
+    },
+  };
 };
+
+/** For a step of the library that has failed. Whatever the cause, it is not the handler's. */
+export const asOutage = (error: unknown): Error =>
+  isOutage(error)
+    ? (error as Error)
+    : new DatabaseUnavailable(`the database cannot be used: ${messageOf(error)}`, { cause: error });
+
+export const throwOutage = (error: unknown): never => {
+  throw asOutage(error);
+};
+
+/** An error and those that it wraps, outermost first. Each client wraps the error of its driver in its own way. */
+const chainOf = (error: unknown, depth = 0): readonly Readonly<Record<string, unknown>>[] => {
+  if (typeof error !== 'object' || error === null || depth > 6) return [];
+  const fields = error as Readonly<Record<string, unknown>>;
+  const inner = fields['driverError'] ?? fields['driverAdapterError'] ?? fields['cause'] ?? fields['meta'];
+  return [fields, ...chainOf(inner, depth + 1)];
+};
+
+/** The message of the driver or the server. Some clients put only the SQL into their own. */
+export const messageOf = (error: unknown): string => {
+  const messages = chainOf(error).flatMap(({ message, code }) => [message, code].find(isText) ?? []);
+  return messages.at(-1) ?? String(error);
+};
+
+/** The codes of an error and of those that it wraps. */
+export const codesOf = (error: unknown): readonly string[] =>
+  chainOf(error).flatMap(({ code, originalCode }) => [code, originalCode].filter(isText));
+
+const isText = (value: unknown): value is string => typeof value === 'string' && value !== '';
 
 /** The work is tried again until the database can be reached. */
 export class DatabaseUnavailable extends Error {
   override readonly name = 'DatabaseUnavailable';
   readonly code = 'store_unavailable';
+}
+
+/** The connection of a transaction was found dead after its handler had begun. */
+export class ConnectionLost extends DatabaseUnavailable {
+  constructor(
+    readonly handlerMs: number,
+    cause: unknown,
+  ) {
+    super(`the connection was lost under a handler that ran for ${Math.round(handlerMs)} ms: ${messageOf(cause)}`, { cause });
+  }
 }
 
 /** Whether the database is unavailable. Compares the code, because errors of other classes have it too. */

@@ -56,7 +56,7 @@ export interface Delay {
   readonly ms: number;
 }
 
-/** What the bus does with a delivered message. `release` returns it to the queue without counting a try. */
+/** What the bus does with a delivered message. `release` returns it to the queue without counting an attempt. */
 export type Outcome =
   | { readonly type: 'done' }
   | { readonly type: 'release' }
@@ -104,13 +104,18 @@ export interface Subscription {
   readonly exchange?: string;
 }
 
-export interface Consumer {
+/** Receives the messages of a subscription. */
+export interface Receiver {
   /** Whether messages can arrive now: false while a connection is being restored. */
   readonly attached: boolean;
   /** Why the consumer cannot attach until an operator acts. */
   readonly refusal?: Error | undefined;
   /** Stores a dead letter for a message that was acknowledged before. Rejects when it is not stored. */
   park?(message: Message, failure: Failure, signal: AbortSignal): Promise<void>;
+  /** Changes the most messages that it takes ahead. With 0 it leaves the queue to other instances. */
+  limit?(prefetch: number): void;
+  /** What keeps it from settling messages. */
+  problems?(): readonly Problem[];
   /** Takes no more messages, finishes those that it has begun, and returns the rest. */
   drain(): Promise<void>;
 }
@@ -139,8 +144,10 @@ export abstract class EventBus {
   abstract send(service: string, event: CloudEvent, again?: boolean): Promise<void>;
   /** Counts the messages that wait for a service. Rejects when the service has no queue. */
   abstract waiting(service: string): Promise<number>;
+  /** As `waiting`, with the number of consumers in all processes. */
+  consumersOf?(service: string): Promise<{ readonly waiting: number; readonly consumers: number }>;
   /** Resolves when the service gets every event that is published from now on. */
-  abstract subscribe(subscription: Subscription): Promise<Consumer>;
+  abstract subscribe(subscription: Subscription): Promise<Receiver>;
   /** Drains the consumers, waits for pending confirms, then closes. */
   abstract close(): Promise<void>;
 }

@@ -1,5 +1,6 @@
 /** Whether an AMQP topic pattern matches a type. `*` stands for one word, `#` for any number of words. */
-export const matchesTopic = (pattern: string, type: string): boolean => matchesWords(pattern.split('.'), type.split('.'));
+export const matchesTopic = (pattern: string, type: string): boolean =>
+  pattern === type || matchesWords(pattern.split('.'), type.split('.'));
 
 const matchesWords = (pattern: readonly string[], words: readonly string[]): boolean => {
   const [first, ...rest] = pattern;

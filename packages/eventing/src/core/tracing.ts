@@ -4,7 +4,6 @@ import type * as OpenTelemetry from '@opentelemetry/api';
 import { type CloudEvent, randomBytes, timerSource } from './event.js';
 // oxlint-disable-next-line import/default -- the rule does not know `export =`
 import loadOpenTelemetry from './opentelemetry.cjs';
-import type { Inbox } from './ports.js';
 
 /** The API of OpenTelemetry, if the service has installed it. It does nothing until the service starts an SDK. */
 const api = loadOpenTelemetry() as typeof OpenTelemetry | undefined;
@@ -125,49 +124,18 @@ export const inPublishSpan = async (
   }
 };
 
-/** As `inbox.once`. Each event that is handled has a span, from the start of its handler until its changes are committed. */
-export const onceInSpans: (inbox: Inbox, ...args: Parameters<Inbox['once']>) => ReturnType<Inbox['once']> = async (
-  inbox,
-  events,
-  handle,
-  triesOf,
-) => {
-  if (!findTracer()) return inbox.once(events, handle, triesOf);
-  const spans = new Map<CloudEvent, RunningSpan>();
-  const errors = new Map<CloudEvent, unknown>();
-  const handleInSpan = async (event: CloudEvent): Promise<unknown> => {
-    const span = spans.get(event) ?? startHandlingSpan(inbox.service, event);
-    if (!span) return handle(event);
-    spans.set(event, span);
-    errors.delete(event);
-    try {
-      return await span.run(() => handle(event));
-    } catch (error) {
-      errors.set(event, error);
-      throw error;
-    }
-  };
-  try {
-    return await inbox.once(events, handleInSpan, triesOf);
-  } catch (error) {
-    for (const event of spans.keys()) errors.set(event, errors.get(event) ?? error);
-    throw error;
-  } finally {
-    for (const [event, span] of spans) span.end({ error: errors.get(event) });
-  }
-};
-
-export const startHandlingSpan = (service: string, event: CloudEvent): RunningSpan | undefined => {
+/** `consumer` is `SERVICE` or `SERVICE.NAME`. */
+export const startHandlingSpan = (consumer: string, event: CloudEvent): RunningSpan | undefined => {
   if (!findTracer()) return undefined;
   const { type, traceparent: parent } = event;
-  const attributes = { ...attributesOf(event), 'ordermill.service': service };
+  const attributes = { ...attributesOf(event), 'ordermill.service': consumer.split('.', 1)[0] ?? consumer };
   if (event.source === timerSource) return startSpan(`timer ${type}`, { kind: 'INTERNAL', parent, attributes });
   const operation = {
     'messaging.system': 'ordermill',
     'messaging.operation.name': 'process',
     'messaging.operation.type': 'process',
     'messaging.destination.name': type,
-    'messaging.consumer.group.name': service,
+    'messaging.consumer.group.name': consumer,
   };
   return startSpan(`process ${type}`, { kind: 'CONSUMER', parent, attributes: { ...attributes, ...operation } });
 };

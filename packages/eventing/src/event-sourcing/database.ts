@@ -109,7 +109,7 @@ export class Database {
     } catch (error) {
       // pool.query() would close the connection after any error, a unique violation among them.
       isBroken = !(error instanceof pg.DatabaseError && error.severity === 'ERROR') || isReadOnly(error);
-      throw translateError(error);
+      throw client ? translateError(error) : unreachable(error);
     } finally {
       client?.off('error', ignore).release(isBroken);
     }
@@ -223,7 +223,8 @@ export const translateError = (error: unknown): unknown => {
     return new DomainError('unavailable', 'store_unavailable', 'another transaction holds a lock', { cause: error });
   if (unstorable.test(code) || isBrokenJson(error))
     return new DomainError('invalid', 'unstorable_text', 'text with characters that cannot be stored', { cause: error });
-  return isConnectionError(error)
-    ? new DomainError('unavailable', 'store_unavailable', 'the database cannot be reached', { cause: error })
-    : error;
+  return isConnectionError(error) ? unreachable(error) : error;
 };
+
+const unreachable = (cause: unknown): DomainError =>
+  new DomainError('unavailable', 'store_unavailable', 'the database cannot be reached', { cause });

@@ -10,7 +10,7 @@ export {
   ownerOf,
 } from '../core/event.js';
 export { InProcessEventBus } from '../transports/in-process/bus.js';
-export { type Consumer, EventBus, type Failure, Inbox, type Message, type Processor } from '../core/ports.js';
+export { EventBus, type Failure, Inbox, type Message, type Processor, type Receiver as Consumer } from '../core/ports.js';
 export { PostgresDeadLetterStore } from '../postgres/inbox.js';
 export {
   beginning,
@@ -26,7 +26,8 @@ export {
 export { LogTail } from '../outbox/log-tail.js';
 export { Relay, type RelayStatus } from '../outbox/relay.js';
 export { Retention } from '../outbox/retention.js';
-export { type FiredTimer, Timers, type TimersStatus } from '../postgres/timers.js';
+export type { TimersStatus } from '../postgres/timer-rows.js';
+export { type FiredTimer, Timers } from '../postgres/timers.js';
 export { byType, createProcessor, type Handlers, type ProcessorOptions } from '../handling/processor.js';
 export { defaultRetryPolicy, longestRetryMs } from '../handling/retries.js';
 export { RabbitMqEventBus } from '../transports/rabbitmq/bus.js';

@@ -13,8 +13,8 @@ import {
   versionOf,
 } from '../core/event.js';
 import { groupBy, Inbox } from '../core/ports.js';
-import { countTry, forgetTries } from '../postgres/inbox.js';
-import { causationOf, type TimerId } from '../postgres/timers.js';
+import { crashCounts } from '../postgres/inbox.js';
+import { causationOf, type TimerId } from '../postgres/timer-rows.js';
 import { currentTrace } from '../core/tracing.js';
 import { ConcurrencyConflict, type Database } from './database.js';
 import { RecentStreams, StreamReader } from './streams.js';
@@ -46,6 +46,7 @@ export class PostgresUnitOfWork extends Inbox {
   private readonly ambient = new AsyncLocalStorage<Ambient>();
   private readonly reader: StreamReader;
   private readonly committer: Committer;
+  private readonly crashes: ReturnType<typeof crashCounts>;
   private recent = new RecentStreams();
   private readonly listeners: ((transaction: Transaction) => void)[] = [];
 
@@ -57,6 +58,7 @@ export class PostgresUnitOfWork extends Inbox {
     this.service = database.service;
     this.reader = new StreamReader(database, catalog);
     this.committer = new Committer(database);
+    this.crashes = crashCounts(database, this.service);
     // After a failover, the new server may have lost the last changes.
     database.pool.on('remove', () => (this.recent = new RecentStreams()));
   }
@@ -140,11 +142,11 @@ export class PostgresUnitOfWork extends Inbox {
   }
 
   override countTry(body: Uint8Array): Promise<number> {
-    return countTry(this.database, this.service, body);
+    return this.crashes.countTry(body);
   }
 
   override forgetTries(body: Uint8Array): Promise<void> {
-    return forgetTries(this.database, this.service, body);
+    return this.crashes.forgetTries(body);
   }
 
   /**

@@ -1,5 +1,8 @@
 import { DatabaseUnavailable } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
+import { type RunningSpan, startHandlingSpan } from '../core/tracing.js';
+import { type Deadline, isLate } from './retries.js';
+import type { Watchdog } from './watchdog.js';
 
 /** A handler has run for longer than `timeoutMs`. */
 export class HandlerTimeout extends Error {
@@ -8,25 +11,38 @@ export class HandlerTimeout extends Error {
 
 export const stoppingError = (): Error => new DatabaseUnavailable('the service is stopping');
 
-/** One call of the handlers of an event, or of a batch. Its time runs from the start of the handler, not while it waits for a transaction. */
+export interface AttemptOptions {
+  /** `SERVICE` or `SERVICE.NAME`. */
+  readonly name: string;
+  readonly timeoutMs?: number | undefined;
+  /** Without it, work is repeated during an outage until its delivery ends. */
+  readonly watchdog?: Watchdog | undefined;
+}
+
+/** One try to handle an event, or a batch. Its time runs only while a handler does, not during the steps of the library. */
 export class Attempt {
-  /** When the handler began, by the clock of `performance.now()`. */
+  /** When the first handler began, by the clock of `performance.now()`. */
   begunAt: number | undefined;
   /** Why the handler was abandoned. */
   reason: Error | undefined;
   /** The events are recorded as handled, although the handler may still run. */
   isCommitted = false;
+  /** The connection has answered after the handler had failed, so the failure is no outage. */
+  hasFailedByItself = false;
+  private calls = 0;
   private controller: AbortController | undefined;
   private readonly listeners: ((reason: Error) => void)[] = [];
   private timeout: NodeJS.Timeout | undefined;
+  private endsAt = Infinity;
+  private pausedAt: number | undefined;
+  private spans: Map<CloudEvent, { readonly span: RunningSpan; error?: unknown }> | undefined;
 
   constructor(
     readonly events: readonly CloudEvent[],
     /** Counts from 1 over all deliveries of an event. */
     readonly numberOf: (event: CloudEvent) => number,
-    /** Once it is aborted, the handler does not begin. */
-    readonly stopping: AbortSignal,
-    private readonly timeoutMs: number | undefined,
+    private readonly deadline: Deadline,
+    readonly options: AttemptOptions,
   ) {}
 
   /** Created at its first use, because that is slow and most handlers need none. */
@@ -36,42 +52,111 @@ export class Attempt {
     return this.controller.signal;
   }
 
+  /** Whether a handler runs, and does not wait for the library. */
+  get isRunning(): boolean {
+    return this.calls > 0 && this.pausedAt === undefined;
+  }
+
+  /** Whether the broker needs the messages back. */
+  get isLate(): boolean {
+    return isLate(this.deadline);
+  }
+
   /** Throws when no more work of this attempt may begin. */
   check(): void {
     if (this.reason) throw this.reason;
-    if (this.begunAt === undefined && this.stopping.aborted) throw stoppingError();
+    if (this.begunAt === undefined && this.deadline.signal.aborted) throw stoppingError();
   }
 
-  /** Runs a handler against the clock. */
-  async timed<Result>(handler: () => Promise<Result>): Promise<Result> {
-    const { timeoutMs } = this;
-    this.check();
-    this.begunAt = performance.now();
-    if (timeoutMs !== undefined)
-      this.timeout = setTimeout(
-        () => this.abandon(new HandlerTimeout(`the handler timed out after ${timeoutMs} ms (timeoutMs)`)),
-        timeoutMs,
-      );
-    try {
-      return await handler();
-    } finally {
-      clearTimeout(this.timeout);
-    }
-  }
-
-  /** Settles as `work` does, but rejects at once when the attempt is abandoned. */
-  unlessAbandoned<Result>(work: Promise<Result>): Promise<Result> {
+  /**
+   * Every handler is called here: of events and timers, of `createEventing` and of the shop. It runs in the span of `event` and against the clock.
+   * Rejects at once when the attempt is abandoned.
+   */
+  call<Result>(event: CloudEvent, handler: () => Result | PromiseLike<Result>): Promise<Result> {
     return new Promise((resolve, reject) => {
-      if (this.reason) reject(this.reason);
+      this.check();
+      const now = performance.now();
+      if (this.events.length > 1 && this.isLate) throw new Error('the delivery takes too long');
+      this.begunAt ??= now;
+      this.calls += 1;
+      this.startClock(now + (this.options.timeoutMs ?? Infinity), now);
+      const fail = (error: unknown): void => {
+        this.endCall(event, error);
+        // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- a handler can throw anything
+        reject(error);
+      };
+      const succeed = (result: Result): void => {
+        this.endCall(event, undefined);
+        resolve(result);
+      };
       this.listeners.push(reject);
-      work.then(resolve, reject);
+      try {
+        Promise.resolve(this.inSpan(event, handler)).then(succeed, fail);
+      } catch (error) {
+        fail(error);
+      }
     });
   }
 
+  /** Spans of `work` belong to that of `event`, which lasts until `end`. */
+  inSpan<Result>(event: CloudEvent, work: () => Result): Result {
+    const span = this.spans?.get(event)?.span ?? startHandlingSpan(this.options.name, event);
+    if (!span) return work();
+    (this.spans ??= new Map()).set(event, { span });
+    return span.run(work);
+  }
+
+  /** Stops the clock while a handler waits for the library. */
+  pause(): void {
+    this.pausedAt ??= performance.now();
+  }
+
+  /** Returns whether the clock stood. */
+  resume(): boolean {
+    if (this.pausedAt === undefined) return false;
+    const now = performance.now();
+    this.endsAt += now - this.pausedAt;
+    this.pausedAt = undefined;
+    if (!this.timeout && this.calls > 0) this.startClock(this.endsAt, now);
+    return true;
+  }
+
+  /** Listeners are called before `signal` aborts, so a handler finds its transaction closed by then. */
+  onAbandon(listener: (reason: Error) => void): void {
+    this.listeners.push(listener);
+  }
+
   abandon(reason: Error): void {
-    this.reason ??= reason;
+    if (this.reason) return;
+    this.reason = reason;
     clearTimeout(this.timeout);
     for (const listener of this.listeners) listener(reason);
     this.controller?.abort(reason);
+  }
+
+  /** Ends the spans, with the error of each event's own handler or else with that of the attempt. */
+  end(error?: unknown): void {
+    if (this.spans) for (const { span, error: own } of this.spans.values()) span.end({ error: own ?? error });
+  }
+
+  private startClock(endsAt: number, now: number): void {
+    this.endsAt = endsAt;
+    if (endsAt === Infinity || this.reason) return;
+    this.timeout = setTimeout(() => this.checkClock(), Math.ceil(endsAt - now));
+  }
+
+  private checkClock(): void {
+    const now = performance.now();
+    this.timeout = undefined;
+    if (this.pausedAt !== undefined) return;
+    if (now < this.endsAt) return this.startClock(this.endsAt, now);
+    this.abandon(new HandlerTimeout(`the handler timed out after ${this.options.timeoutMs} ms (timeoutMs)`));
+  }
+
+  private endCall(event: CloudEvent, error: unknown): void {
+    this.calls -= 1;
+    clearTimeout(this.timeout);
+    const traced = this.spans?.get(event);
+    if (traced) traced.error = error;
   }
 }

@@ -1,18 +1,16 @@
-import type { ConsumerOptions, HandlerContext } from '../consumer.js';
-import type { Attempt } from './attempt.js';
+import type { ConsumerOptions } from '../consumer.js';
 import { decodeEnvelope, roundedNumbersIn, UnreadableMessage } from '../core/codec.js';
 import type { CloudEvent } from '../core/event.js';
 import type { Message } from '../core/ports.js';
 import { matchesTopic } from '../core/topics.js';
-import { startHandlingSpan } from '../core/tracing.js';
 import { checkText, InvalidValue, reservedFor, type Schema, validate } from '../core/validation.js';
-import { checkFunction, defaults, policyOf } from '../options.js';
+import { checkFunction, defaults } from '../options.js';
 import type { TransactionInbox } from '../postgres/inbox.js';
-import type { Steps } from '../postgres/transactions.js';
-import type { ScheduledConsumer } from '../runtime/running-consumer.js';
+import type { Attempt } from './attempt.js';
 import { decodeWith } from './decode.js';
-import type { Handling } from './handling.js';
-import { handleWithoutTransaction } from './without-transaction.js';
+import type { Firing, Handling } from './handling.js';
+import type { Work } from './scheduler.js';
+import { findSteps, handleWithoutTransaction, recordThroughOutage } from './without-transaction.js';
 
 /** What the consumers of a service share. */
 export interface HandlerService<Tx> {
@@ -30,14 +28,28 @@ interface Handler {
   readonly handle: (...args: readonly unknown[]) => unknown;
 }
 
-/** The retries of the default consumer end after about a minute. So it slows down in an outage, and does not park its whole queue. */
-const throttleAfter = 100;
+/** An event whose data its schema has checked, with the handlers that match it. */
+interface Prepared {
+  readonly event: CloudEvent;
+  readonly handlers: readonly Handler[];
+}
+
+/** What the handlers get beside their events. */
+type Means<Tx> =
+  | { readonly tx: Tx; readonly firing?: Firing<Tx> }
+  | {
+      readonly transaction: unknown;
+      readonly prepared: readonly Prepared[];
+      /** Called when the handler has ended. The attempt lasts until its promise settles. */
+      readonly afterwards: (hasThrown: boolean) => Promise<unknown> | undefined;
+    };
 
 /** The handlers of one consumer. Those that match an event run in the order in which they were added. */
-export class ConsumerHandlers<Tx> {
+export class HandlerList<Tx> {
   private readonly handlers: Handler[] = [];
   private takesBatches = false;
   private readonly routingKeys = new WeakMap<CloudEvent, string>();
+  private readonly reported = new WeakSet<Message>();
 
   constructor(
     /** `SERVICE` or `SERVICE.NAME`. */
@@ -59,31 +71,29 @@ export class ConsumerHandlers<Tx> {
     return this.add(type, handler, true);
   }
 
-  definition(inbox: TransactionInbox<Tx>): ScheduledConsumer {
-    const { name, patterns, options, takesBatches } = this;
-    const { concurrency = defaults.concurrency, batchSize = defaults.batchSize, ordered = false, exchange } = options;
-    const isDefault = name === this.shared.service;
-    const handle = (attempt: Attempt): Promise<unknown> => {
-      if (takesBatches) return this.handleBatch(inbox, attempt);
-      return options.transaction === false ? this.handleDetached(inbox, attempt) : this.handleOne(inbox, attempt);
-    };
-    return {
-      name,
-      patterns,
-      inbox,
-      policy: policyOf(options),
-      ordered,
-      exchange,
-      scheduling: {
-        concurrency,
-        batchSize: takesBatches ? batchSize : 1,
-        timeoutMs: options.timeoutMs ?? (isDefault ? undefined : defaults.timeoutMs),
-        throttleAfter: isDefault && !options.retry ? throttleAfter : Infinity,
-      },
-      decode: (message) => this.decode(message),
-      run: (attempt) => this.inSpans(attempt, () => handle(attempt)),
-      ...(isDefault && { fire: (attempt) => this.inSpans(attempt, () => this.fire(inbox, attempt)) }),
-    };
+  /** The most events for one call. */
+  get batchSize(): number {
+    return this.takesBatches ? (this.options.batchSize ?? defaults.batchSize) : 1;
+  }
+
+  /** Handles the messages of the queue. */
+  events(inbox: TransactionInbox<Tx>): Work {
+    const isDetached = this.options.transaction === false;
+    const run = (attempt: Attempt): Promise<undefined> =>
+      isDetached
+        ? this.handleDetached(inbox, attempt)
+        : inbox.once(attempt, (fresh, steps) => steps.call((tx) => this.call(attempt, fresh, { tx })));
+    return { decode: (message) => this.decode(message), run: inSpans(run), isDetached };
+  }
+
+  /** Handles timers, and deletes them. */
+  timers(inbox: TransactionInbox<Tx>): Work {
+    const run = (attempt: Attempt): Promise<undefined> =>
+      inbox.once(attempt, async (timers, steps) => {
+        for (const timer of timers)
+          await this.shared.handling.fire(steps, timer, (firing) => this.call(attempt, [timer], { tx: firing.tx, firing }));
+      });
+    return { decode: ({ body }) => decodeEnvelope({}, body), run: inSpans(run), isUrgent: true };
   }
 
   private add(pattern: string, handle: unknown, takesBatches: boolean): this {
@@ -107,7 +117,7 @@ export class ConsumerHandlers<Tx> {
       throw new UnreadableMessage('invalid', `source: only /${owner} may publish ${type}, not ${source}`);
     if ((decode ?? exchange) && message.envelope) this.routingKeys.set(event, message.envelope.routingKey);
     const rounded = decode || message.failedDeliveries > 0 ? [] : roundedNumbersIn(message.body);
-    if (rounded.length > 0)
+    if (rounded.length > 0 && !this.reported.has(message) && this.reported.add(message))
       onError(
         new Error(
           `${type} ${id} is handled with rounded numbers: JavaScript cannot hold ${rounded.join(', ')}. Send them as text.`,
@@ -116,98 +126,99 @@ export class ConsumerHandlers<Tx> {
     return event;
   }
 
-  /** Finds the handlers of an event, and checks its data. */
-  private async prepare(event: CloudEvent): Promise<{ readonly handlers: readonly Handler[]; readonly checked: CloudEvent }> {
-    const { type } = event;
+  private matching(event: CloudEvent): readonly Handler[] {
     // In a team's own format, the type can differ from the routing key that a pattern has bound.
     const key = this.routingKeys.get(event);
-    const handlers = this.handlers.filter(
-      ({ pattern }) => matchesTopic(pattern, type) || (key !== undefined && matchesTopic(pattern, key)),
+    return this.handlers.filter(
+      ({ pattern }) => matchesTopic(pattern, event.type) || (key !== undefined && matchesTopic(pattern, key)),
     );
+  }
+
+  /** Returns a promise only when a schema must check the data. */
+  private prepare(event: CloudEvent, handlers = this.matching(event)): Prepared | Promise<Prepared> {
+    const { type } = event;
     if (handlers.length === 0)
       throw new UnreadableMessage(
         'unknown_type',
         `no handler for "${type}" in this instance; all instances of a service need the same handlers`,
       );
     const schema = this.shared.schemaOf(type);
-    if (!schema) return { handlers, checked: event };
-    const data = await validate(schema, event.data).catch((error: unknown) => {
-      throw new UnreadableMessage('invalid', `data of ${type}: ${String(error)}`, { cause: error });
-    });
-    return { handlers, checked: { ...event, data } };
+    if (!schema) return { event, handlers };
+    return validate(schema, event.data).then(
+      (data) => ({ event: { ...event, data }, handlers }),
+      (error: unknown) => {
+        throw new UnreadableMessage('invalid', `data of ${type}: ${String(error)}`, { cause: error });
+      },
+    );
   }
 
-  private callEach(attempt: Attempt, event: CloudEvent, tx: Tx): Promise<void> {
-    return attempt.timed(async () => {
-      const { handlers, checked } = await this.prepare(event);
-      for (const { handle } of handlers) {
-        attempt.check();
-        await handle({ ...checked }, tx, contextOf(attempt, event));
+  /** Calls the handlers of an event or a batch, whatever their kind. */
+  private call(attempt: Attempt, events: readonly CloudEvent[], means: Means<Tx>): Promise<void> {
+    const [first] = events;
+    if (!first) return Promise.resolve();
+    const callEach = async (): Promise<void> => {
+      const prepared = 'prepared' in means ? [...means.prepared] : [];
+      for (const event of events.slice(prepared.length)) {
+        const one = this.prepare(event);
+        prepared.push(one instanceof Promise ? await one : one);
       }
-    });
-  }
-
-  private handleOne(inbox: TransactionInbox<Tx>, attempt: Attempt): Promise<unknown> {
-    const handle = (event: CloudEvent, tx: Tx): Promise<void> =>
-      this.shared.handling.within(event, () => this.callEach(attempt, event, tx));
-    return inbox.once(attempt.events, handle, attempt.numberOf, attempt);
-  }
-
-  private fire(inbox: TransactionInbox<Tx>, attempt: Attempt): Promise<unknown> {
-    const handle = async (timers: readonly CloudEvent[], steps: Steps<Tx>): Promise<void> => {
-      for (const timer of timers) await this.shared.handling.fire(steps, timer, (tx) => this.callEach(attempt, timer, tx));
-    };
-    return inbox.onceTogether(attempt.events, handle, attempt.numberOf, attempt);
-  }
-
-  private handleBatch(inbox: TransactionInbox<Tx>, attempt: Attempt): Promise<unknown> {
-    const callAll = async (events: readonly CloudEvent[], tx: Tx): Promise<void> => {
-      const prepared = await Promise.all(events.map((event) => this.prepare(event)));
-      for (const handler of this.handlers) {
-        const own = prepared.filter(({ handlers }) => handlers.includes(handler)).map(({ checked }) => ({ ...checked }));
-        attempt.check();
-        if (own.length > 0) await handler.handle(own, tx, { signal: attempt.signal });
+      try {
+        for (const handler of this.handlers) {
+          const own = prepared.filter(({ handlers }) => handlers.includes(handler)).map(({ event }) => ({ ...event }));
+          if (own.length === 0) continue;
+          attempt.check();
+          await handler.handle(this.takesBatches ? own : own[0], ...this.argumentsOf(attempt, first, means));
+        }
+      } catch (error) {
+        if ('afterwards' in means) await means.afterwards(true);
+        throw error;
       }
+      const ending = 'afterwards' in means && means.afterwards(false);
+      if (ending) await ending;
     };
     // A batch has no single cause.
-    const handle = (events: readonly CloudEvent[], { call }: Steps<Tx>): Promise<void> =>
-      call((tx) => attempt.timed(() => this.shared.handling.within(undefined, () => callAll(events, tx))));
-    return inbox.onceTogether(attempt.events, handle, attempt.numberOf, attempt);
+    const cause = this.takesBatches ? undefined : first;
+    return attempt.call(first, () => this.shared.handling.within(cause, 'tx' in means ? means.firing : undefined, callEach));
   }
 
-  private async handleDetached(inbox: TransactionInbox<Tx>, attempt: Attempt): Promise<void> {
-    const { handling, onError } = this.shared;
+  private argumentsOf(attempt: Attempt, event: CloudEvent, means: Means<Tx>): readonly unknown[] {
+    const context = {
+      get signal() {
+        return attempt.signal;
+      },
+    };
+    if (!this.takesBatches) Object.assign(context, { attempt: attempt.numberOf(event) });
+    return 'tx' in means ? [means.tx, context] : [Object.assign(context, { transaction: means.transaction })];
+  }
+
+  private async handleDetached(inbox: TransactionInbox<Tx>, attempt: Attempt): Promise<undefined> {
+    const { onError } = this.shared;
     for (const event of attempt.events) {
-      if (await inbox.hasRecord(event)) continue;
-      const { handlers, checked } = await this.prepare(event);
-      for (const [index, { pattern, handle }] of handlers.entries()) {
-        // Each handler commits by itself, so each but the last has a record of its own.
-        const record = index === handlers.length - 1 ? event : { ...event, id: `${event.id} ${pattern} ${index}` };
-        if (record !== event && (await inbox.hasRecord(record))) continue;
-        await handleWithoutTransaction({ inbox, attempt, record, tries: attempt.numberOf(event), onError }, (transaction) =>
-          handling.within(event, async () => handle({ ...checked }, Object.assign(contextOf(attempt, event), { transaction }))),
+      const handlers = this.matching(event);
+      const steps = await findSteps(
+        inbox,
+        event,
+        handlers.map(({ pattern }) => pattern),
+      );
+      if (!steps) continue;
+      const checked = await this.prepare(event, handlers);
+      if (steps.length === 0) await recordThroughOutage(inbox, attempt, event, ['']);
+      for (const step of steps) {
+        const prepared = [{ event: checked.event, handlers: handlers.slice(step.index, step.index + 1) }];
+        await handleWithoutTransaction({ inbox, attempt, event, step, onError }, (transaction, afterwards) =>
+          this.call(attempt, [event], { transaction, prepared, afterwards }),
         );
       }
     }
-  }
-
-  /** Each event has a span until it is committed. The spans of a handler belong to the first one. */
-  private async inSpans(attempt: Attempt, work: () => Promise<unknown>): Promise<void> {
-    const spans = attempt.events.flatMap((event) => startHandlingSpan(this.name, event) ?? []);
-    const attributes = { 'ordermill.service': this.shared.service };
-    try {
-      await (spans[0] ? attempt.unlessAbandoned(spans[0].run(work)) : work());
-      for (const span of spans) span.end({ attributes });
-    } catch (error) {
-      for (const span of spans) span.end({ attributes, error });
-      throw error;
-    }
+    return undefined;
   }
 }
 
-const contextOf = (attempt: Attempt, event: CloudEvent): HandlerContext => ({
-  attempt: attempt.numberOf(event),
-  get signal() {
-    return attempt.signal;
-  },
-});
+/** Each event has a span until it is committed. The spans of the library's statements and of a batch belong to the first one. */
+const inSpans =
+  (run: Work['run']): Work['run'] =>
+  (attempt) => {
+    const [first, ...others] = attempt.events;
+    for (const event of others) attempt.inSpan(event, () => undefined);
+    return first ? attempt.inSpan(first, () => run(attempt)) : run(attempt);
+  };

@@ -1,7 +1,6 @@
 import { inspect } from 'node:util';
-import { pauseBefore, pausedFor } from '../core/background.js';
 import { UnreadableMessage } from '../core/codec.js';
-import { codeOf, isLocked, isOutage } from '../core/database-client.js';
+import { codeOf } from '../core/database-client.js';
 import type { Delay, Failure, Message, Outcome } from '../core/ports.js';
 
 /** Thrown by a handler when another attempt cannot help: the message becomes a dead letter at once. */
@@ -45,26 +44,44 @@ export const deadlineOf = (signal: AbortSignal, ms = 480_000): Deadline => ({ si
 export const isLate = ({ endsAt }: Deadline): boolean => performance.now() >= endsAt;
 export const isOver = (deadline: Deadline): boolean => deadline.signal.aborted || isLate(deadline);
 
-// During a rolling update a newer replica may know a type or version that this one does not. The message waits for that replica in the longest
-// retry queue, and the delivery does not count as a try.
+// During a rolling update a newer replica may know a type or version that this one does not. The message waits for that replica, and the
+// delivery does not count.
 const unknownTypeWaitMs = 600_000;
 
-/** What happens to a message after the last of `tries` attempts in one delivery. */
-export const afterError = (policy: RetryPolicy, error: unknown, tries: number, message: Message): Failed => {
+/** What happens to a message after the last of `attempts` in one delivery. A timer of an unknown type waits for the longest delay. */
+export const afterError = (policy: RetryPolicy, error: unknown, attempts: number, message: Message, isTimer = false): Failed => {
   const { failedDeliveries, firstFailedAt = new Date() } = message;
   const reason = permanentReason(error) ?? 'exhausted';
-  const failure = { reason, ...describeError(error), tries: failedDeliveries * policy.immediateTries + tries };
-  const uncounted = reason === 'unknown_type' && Date.now() - firstFailedAt.getTime() < unknownTypeWaitMs;
+  const failure = { reason, ...describeError(error), tries: failedDeliveries * policy.immediateTries + attempts };
+  // The time in the delays of earlier failures was no wait for a newer replica.
+  const delayedMs = longestRetryMs({ ...policy, delays: policy.delays.slice(0, failedDeliveries) });
+  const uncounted = reason === 'unknown_type' && Date.now() - firstFailedAt.getTime() < delayedMs + unknownTypeWaitMs;
+  if (uncounted && !isTimer) return { type: 'retry', delay: shortDelay(policy), failure, uncounted };
   const failed = uncounted ? policy.delays.length : failedDeliveries + 1;
   const delay = uncounted || reason === 'exhausted' ? delayAfter(policy, failed, Math.random()) : undefined;
   return delay ? { type: 'retry', delay, failure, uncounted } : { type: 'park', failure };
 };
 
-/** Another transaction holds a lock. The event is tried again later, without counting a try, so that others are handled meanwhile. */
+const short = { least: 100, most: 14_500, otherwise: 5_000 };
+
+/** A delay of less than 15 seconds. It is one of the policy where that has one, because only those have a retry queue. */
+export const shortDelay = ({ delays, jitter }: Pick<RetryPolicy, 'delays' | 'jitter'>): Delay => {
+  const fitting = delays.filter((delay) => delay >= short.least && delay * (1 + jitter) <= short.most);
+  return varied(fitting.length > 0 ? Math.max(...fitting) : short.otherwise, jitter, Math.random());
+};
+
+/** The message could not be handled, but not by its own fault. It is tried again soon, and the delivery does not count. */
+export const afterOutage = (policy: Pick<RetryPolicy, 'delays' | 'jitter'>, error: unknown): Failed => ({
+  type: 'retry',
+  delay: shortDelay(policy),
+  failure: { reason: 'exhausted', ...describeError(error), tries: 0 },
+  uncounted: true,
+});
+
+/** Another transaction holds a lock. The event is tried again later, without counting an attempt, so that others are handled meanwhile. */
 export const afterLock = (policy: RetryPolicy, error: unknown): Outcome => {
   const delay = delayAfter(policy, 1, Math.random());
-  if (!delay) return release;
-  return { type: 'retry', delay, failure: { reason: 'exhausted', ...describeError(error), tries: 0 }, uncounted: true };
+  return { ...afterOutage(policy, error), ...(delay && delay.ms <= short.most && { delay }) };
 };
 
 // The first crash is not counted, because only redelivered messages are.
@@ -77,26 +94,6 @@ export const crashed: Failed = {
     stack: '',
     tries: crashesBeforeParking,
   },
-};
-
-/** Repeats `work` while the database is unavailable: an outage does not count as a try. Resolves with undefined when the delivery ends first. */
-export const repeatDuringOutage = async <Result>(
-  work: () => Promise<Result>,
-  deadline: Deadline,
-): Promise<Result | undefined> => {
-  for (let attempt = 0; !isOver(deadline); attempt += 1) {
-    try {
-      return await work();
-    } catch (error) {
-      if (!isOutage(error) || isLocked(error)) throw error;
-      await pausedFor(pauseBefore(attempt, 1, pauses), deadline.signal);
-    }
-  }
-  return undefined;
-};
-
-export const unlessOutage = (error: unknown): undefined => {
-  if (!isOutage(error)) throw error;
 };
 
 export const permanentReason = (error: unknown): Failure['reason'] | undefined => {
@@ -115,8 +112,13 @@ const describeError = (error: unknown): Pick<Failure, 'error' | 'stack'> => {
 /** The delay before the next delivery, or undefined after the last delay. `random` is in [0, 1). */
 export const delayAfter = (policy: RetryPolicy, failedDeliveries: number, random: number): Delay | undefined => {
   const tier = policy.delays[failedDeliveries - 1];
-  return tier === undefined ? undefined : { tier, ms: Math.round(tier * (1 + policy.jitter * (2 * random - 1))) };
+  return tier === undefined ? undefined : varied(tier, policy.jitter, random);
 };
+
+const varied = (tier: number, jitter: number, random: number): Delay => ({
+  tier,
+  ms: Math.round(tier * (1 + jitter * (2 * random - 1))),
+});
 
 /** Whether an error is a PermanentError, or one of another class with `permanent: true`. */
 const isPermanent = (error: unknown): boolean => error instanceof Error && 'permanent' in error && error.permanent === true;

@@ -1,274 +1,309 @@
-import { Attempt, HandlerTimeout, stoppingError } from './attempt.js';
 import { pauseBefore, pausedFor } from '../core/background.js';
-import { type CrashCounts, crashKeyOf, runAlone, runningSuspect } from './crashes.js';
-import { isLocked } from '../core/database-client.js';
-import type { CloudEvent } from '../core/event.js';
-import type { Message, Outcome, Problem, Processor } from '../core/ports.js';
+import { isLocked, isOutage } from '../core/database-client.js';
+import { type CloudEvent, timerSource } from '../core/event.js';
+import type { Inbox, Message, Outcome, Problem } from '../core/ports.js';
+import { Attempt, type AttemptOptions, HandlerTimeout, stoppingError } from './attempt.js';
+import { Crashes, runAlone, runningSuspect } from './crashes.js';
+import { Outage } from './outage.js';
 import {
   afterError,
   afterLock,
+  afterOutage,
   crashed,
   crashesBeforeParking,
   type Deadline,
   done,
   type Failed,
   isLate,
+  isOver,
   pauses,
   permanentReason,
   release,
-  repeatDuringOutage,
   type RetryPolicy,
-  unlessOutage,
 } from './retries.js';
 
-export interface Scheduling {
-  /** The number of places. */
-  readonly concurrency: number;
-  /** The most events in one place. */
-  readonly batchSize: number;
-  readonly timeoutMs: number | undefined;
-  /** Failed events in a row after which each place pauses before its next event. */
-  readonly throttleAfter: number;
-}
-
-interface SchedulerOptions extends Scheduling {
-  readonly name: string;
+export interface SchedulerOptions extends AttemptOptions {
   readonly policy: RetryPolicy;
-  readonly crashes: CrashCounts;
+  readonly inbox: Pick<Inbox, 'countTry' | 'forgetTries'>;
+  /** Failed events in a row after which events are handled one by one, with a growing pause before each. */
+  readonly throttleAfter: number;
+  /** How many calls of `run` overlap. Default 1. */
+  readonly concurrency?: number;
   /** Called after every attempt. */
-  readonly onAttempt?: (seconds: number) => void;
+  readonly onAttempt?: ((seconds: number) => void) | undefined;
 }
 
 /** How the messages of one origin are read and handled. */
 export interface Work {
   readonly decode: (message: Message) => CloudEvent;
-  /** Resolves when the events of the attempt are recorded as handled. */
-  readonly run: (attempt: Attempt) => Promise<void>;
-  readonly onFailure?: (outcome: Failed, event: CloudEvent | undefined) => void;
-  /** Takes a free place before other work does. */
+  /** Resolves when the events of the attempt are recorded as handled, but for those that it resolves with. */
+  readonly run: (attempt: Attempt) => Promise<readonly CloudEvent[] | undefined>;
+  /** Called with the outcome of every message. `event` is undefined when it cannot be read. */
+  readonly onOutcome?: ((outcome: Outcome, event: CloudEvent | undefined) => void) | undefined;
+  /** Takes a free place before other work does. Its failures slow nothing down. */
   readonly isUrgent?: boolean;
+  /** Its handlers hold no connection, so they go on during an outage. */
+  readonly isDetached?: boolean;
 }
 
-interface Job {
+/** A message in hand. */
+export interface Job {
   readonly work: Work;
   readonly message: Message;
-  readonly event: CloudEvent;
   readonly deadline: Deadline;
-  readonly resolve: (outcome: Outcome) => void;
-  readonly reject: (error: unknown) => void;
+  /** Undefined once the message is settled. */
+  resolve: ((outcome: Outcome) => void) | undefined;
 }
+
+export interface ReadJob {
+  readonly job: Job;
+  readonly event: CloudEvent;
+  isSuspect?: true;
+}
+
+/** The most bytes of the messages of one attempt, unless it has only one. */
+export const mostBatchBytes = 8 * 1024 * 1024;
 
 const slowMs = 60_000;
 
 /**
- * Gives the messages of a consumer to its places.
+ * Decides what happens to messages, for the shop and for `createEventing`.
  *
- * - A free place takes the next message at once, or as many as have gathered.
- * - A subject is in one place at a time, and its messages begin in the order of their arrival.
- * - Each message is settled as soon as its own outcome is known.
+ * - A batch is tried together, and split when it fails. Only attempts of an event alone count.
+ * - A failed event is tried again at once, then after each delay. Then it becomes a dead letter.
+ * - Only a handler's own failure counts. During an outage the work is repeated.
+ * - A redelivered message may have crashed a process. See `Crashes`.
  */
 export class Scheduler {
-  /** The waiting jobs of each subject that waits or has a place. */
-  private readonly subjects = new Map<string, Job[]>();
-  /** Subjects that wait for a place. */
-  private readonly ready = { urgent: [] as string[], others: [] as string[] };
-  private readonly attempts = new Set<Attempt>();
-  private readonly watched = new WeakSet<AbortSignal>();
-  private occupied = 0;
-  private isGathering = false;
+  /** The number of messages that are not settled. */
+  held = 0;
+  private readonly attempts = new Map<Attempt, readonly ReadJob[]>();
+  private readonly crashes: Crashes;
   private failuresInARow = 0;
 
-  constructor(private readonly options: SchedulerOptions) {}
-
-  /** The returned processor can be called again before it has resolved. */
-  processorOf(work: Work): Processor {
-    return (messages, signal) => {
-      if (!this.watched.has(signal)) signal.addEventListener('abort', () => this.releaseWaiting(signal), { once: true });
-      this.watched.add(signal);
-      return Promise.all(messages.map((message) => this.add(work, message, { signal, endsAt: message.releaseAt ?? Infinity })));
-    };
+  constructor(private readonly options: SchedulerOptions) {
+    this.crashes = new Crashes(options.inbox);
   }
 
-  get isIdle(): boolean {
-    return this.subjects.size === 0;
+  /** Takes messages in hand, and passes them to `begin`. Resolves when each has its outcome. */
+  accept(
+    work: Work,
+    messages: readonly Message[],
+    deadlineOf: (message: Message) => Deadline,
+    begin: (jobs: readonly Job[], reject: (error: unknown) => void) => void,
+  ): Promise<readonly Outcome[]> {
+    return new Promise((resolve, reject) => {
+      const outcomes: Outcome[] = [];
+      let open = messages.length;
+      if (open === 0) return resolve(outcomes);
+      this.options.watchdog?.begin();
+      this.held += open;
+      const jobOf = (message: Message, index: number): Job => ({
+        work,
+        message,
+        deadline: deadlineOf(message),
+        resolve: (outcome) => {
+          outcomes[index] = outcome;
+          open -= 1;
+          if (open === 0) resolve(outcomes);
+        },
+      });
+      begin(messages.map(jobOf), reject);
+    });
+  }
+
+  /** Returns undefined when that has settled the message: it cannot be read, or cannot be handled now. */
+  read(job: Job): ReadJob | undefined {
+    if (this.isOver(job)) return void this.settle(job, release);
+    try {
+      return { job, event: job.work.decode(job.message) };
+    } catch (error) {
+      return void this.settle(job, afterError(this.options.policy, error, 1, job.message));
+    }
+  }
+
+  /** Handles events in their order, and settles each as soon as its outcome is known. */
+  run(jobs: readonly ReadJob[]): Promise<void> {
+    if (runningSuspect() ?? jobs.some(({ job }) => job.message.redelivered)) return this.handleCarefully(jobs);
+    return this.handle(jobs);
+  }
+
+  settle(job: Job, outcome: Outcome, event?: CloudEvent): void {
+    const { resolve } = job;
+    if (!resolve) return;
+    job.resolve = undefined;
+    this.held -= 1;
+    if ('failure' in outcome && event) {
+      const { id, type, subject } = event;
+      resolve({ ...outcome, failure: { ...outcome.failure, event: { id, type, subject } } });
+    } else resolve(outcome);
+    job.work.onOutcome?.(outcome, event);
+  }
+
+  get hasRunningHandler(): boolean {
+    return [...this.attempts.keys()].some(({ isRunning }) => isRunning);
   }
 
   problems(): readonly Problem[] {
-    return [...this.attempts].flatMap(({ begunAt = Infinity, events: [event] }) => {
+    return [...this.attempts.keys()].flatMap(({ begunAt = Infinity, isRunning, events: [event] }) => {
       const ms = performance.now() - begunAt;
-      if (!event || ms <= slowMs) return [];
+      if (!event || !isRunning || ms <= slowMs) return [];
       const what = `${event.type} ${event.id} (subject ${event.subject})`;
       const message = `A handler of ${this.options.name} has run for ${Math.round(ms / 1_000)} seconds on ${what}. To limit that, set timeoutMs.`;
       return { code: 'slow_handler', message };
     });
   }
 
-  /** After a stop: gives up the handlers that still run, and releases their messages. Handlers without a timeout are never given up. */
-  abandon(): void {
-    if (this.options.timeoutMs !== undefined) for (const attempt of this.attempts) attempt.abandon(stoppingError());
+  /** Releases the messages of attempts that depend on the database. The attempts go on: if one commits after all, the inbox removes the repeat. */
+  giveBack(): void {
+    for (const [{ isRunning }, jobs] of this.attempts)
+      for (const { job } of jobs) if (!(isRunning && job.work.isDetached)) this.settle(job, release);
   }
 
-  private add(work: Work, message: Message, deadline: Deadline): Promise<Outcome> {
-    if (deadline.signal.aborted) return Promise.resolve(release);
-    let event: CloudEvent;
-    try {
-      event = work.decode(message);
-    } catch (error) {
-      const outcome = afterError(this.options.policy, error, 1, message);
-      work.onFailure?.(outcome, undefined);
-      return Promise.resolve(outcome);
-    }
-    return new Promise((resolve, reject) => {
-      const job = { work, message, event, deadline, resolve, reject };
-      const waiting = this.subjects.get(event.subject);
-      if (waiting) return void waiting.push(job);
-      this.subjects.set(event.subject, [job]);
-      this.lineUp(event.subject);
-      this.gather();
-    });
+  /** At a stop: ends all attempts, which releases their messages. Returns the number of handlers that were running. */
+  abandon(): number {
+    const attempts = [...this.attempts.keys()];
+    const running = attempts.filter(({ isRunning }) => isRunning);
+    for (const attempt of attempts) attempt.abandon(stoppingError());
+    return running.length;
   }
 
-  private lineUp(subject: string): void {
-    const next = this.subjects.get(subject)?.[0];
-    if (next) this.ready[next.work.isUrgent ? 'urgent' : 'others'].push(subject);
-    else this.subjects.delete(subject);
+  private isOver(job: Job): boolean {
+    return !job.resolve || isOver(job.deadline) || this.options.watchdog?.isSuspended === true;
   }
 
-  private releaseWaiting(signal: AbortSignal): void {
-    for (const waiting of this.subjects.values())
-      for (const job of waiting.splice(0))
-        if (job.deadline.signal === signal) job.resolve(release);
-        else waiting.push(job);
-  }
-
-  /** Messages of one turn of the event loop share a batch. */
-  private gather(): void {
-    if (this.options.batchSize === 1) return this.fillPlaces();
-    if (!this.isGathering) setImmediate(() => this.fillPlaces());
-    this.isGathering = true;
-  }
-
-  private fillPlaces(): void {
-    this.isGathering = false;
-    while (this.occupied < this.options.concurrency) {
-      const jobs = this.take();
-      if (jobs.length === 0) return;
-      void this.occupy(jobs);
+  private async handleCarefully(jobs: readonly ReadJob[]): Promise<void> {
+    const { crashes } = this;
+    while (runningSuspect()) await runningSuspect();
+    const counts = await Promise.all(
+      jobs.map(async ({ job, event }) =>
+        job.message.redelivered ? this.count(job, () => crashes.count(event.id, job.message.body)) : 0,
+      ),
+    );
+    if (counts.every((count) => typeof count === 'number' && count <= 1)) return this.handle(jobs);
+    for (const [index, one] of jobs.entries()) {
+      const { job, event } = one;
+      const handleSuspect = async (): Promise<void> => {
+        one.isSuspect = true;
+        const count = await this.count(job, () => crashes.countAlone(event.id, job.message.body));
+        if (typeof count !== 'number') return this.finish([one], count);
+        // The first counted crash was not alone. The counts stay, because the process may end before the dead letter is stored.
+        return count >= crashesBeforeParking ? this.settle(job, crashed, event) : this.handle([one]);
+      };
+      const count = counts[index] ?? 0;
+      if (typeof count !== 'number') await this.finish([one], count);
+      else await (count <= 1 ? this.handle([one]) : runAlone(handleSuspect, job.deadline.signal));
     }
   }
 
-  private take(): readonly Job[] {
-    const { batchSize } = this.options;
-    const jobs: Job[] = [];
-    while (jobs.length < batchSize) {
-      const subject = this.ready.urgent.shift() ?? this.ready.others.shift();
-      if (subject === undefined) break;
-      const taken = this.subjects.get(subject)?.splice(0, batchSize - jobs.length) ?? [];
-      if (taken.length === 0) this.subjects.delete(subject);
-      jobs.push(...taken);
+  /** Resolves with the count, or with the outcome of the message when it cannot be stored. */
+  private async count(job: Job, store: () => Promise<number>): Promise<number | Outcome> {
+    for (const outage = new Outage(this.options.watchdog); !this.isOver(job);) {
+      try {
+        return await store();
+      } catch (error) {
+        const outcome = await this.waitOut(outage, error, job);
+        if (outcome) return outcome;
+      }
     }
-    return jobs;
+    return release;
   }
 
-  private async occupy(jobs: readonly Job[]): Promise<void> {
-    const { concurrency, throttleAfter } = this.options;
-    this.occupied += 1;
-    try {
-      const excess = Math.floor((this.failuresInARow - throttleAfter) / concurrency);
-      if (excess >= 0 && jobs[0]) await pausedFor(pauseBefore(excess, 1, pauses), jobs[0].deadline.signal);
-      while (runningSuspect()) await runningSuspect();
-      await (jobs.some(({ message }) => message.redelivered) ? this.handleRedelivered(jobs) : this.handle(jobs));
-    } catch (error) {
-      for (const { reject } of jobs) reject(error);
-    }
-    this.occupied -= 1;
-    for (const subject of new Set(jobs.map(({ event }) => event.subject))) this.lineUp(subject);
-    this.fillPlaces();
-  }
-
-  /** See `CrashCounts`. */
-  private async handleRedelivered(jobs: readonly Job[]): Promise<void> {
-    const { crashes } = this.options;
-    const count = async ({ message, event, deadline }: Job): Promise<number | undefined> =>
-      message.redelivered ? repeatDuringOutage(() => crashes.countTry(crashKeyOf(event.id, message.body)), deadline) : 0;
-    const counts = await Promise.all(jobs.map(count));
-    if (counts.every((tries = 0) => tries <= 1)) return this.handle(jobs);
-    for (const job of jobs)
-      await runAlone(async () => {
-        const tries =
-          (await repeatDuringOutage(() => crashes.countTryAlone(crashKeyOf(job.event.id, job.message.body)), job.deadline)) ?? 0;
-        // The first counted crash was not alone.
-        await (tries >= crashesBeforeParking ? this.settle(job, crashed) : this.handle([job]));
-      });
-  }
-
-  /** Splits a batch that fails, until the bad event is alone. Only attempts of an event alone count. */
-  private async handle(jobs: readonly Job[]): Promise<void> {
+  /** `isAmongSuccesses`: others of their batch were handled, so their failures do not slow down the consumer. */
+  private async handle(jobs: readonly ReadJob[], isAmongSuccesses = false): Promise<void> {
     const [first] = jobs;
     if (!first) return;
-    if (jobs.length === 1) return this.settle(first, await this.tryAlone(first));
-    let outcome: Outcome;
-    try {
-      outcome = await this.attempt(first, jobs, 1);
-    } catch (error) {
-      // Each half with the bad event would cost another timeout.
-      const size = error instanceof HandlerTimeout ? 1 : Math.ceil(jobs.length / 2);
-      for (let from = 0; from < jobs.length; from += size) await this.handle(jobs.slice(from, from + size));
-      return;
-    }
-    await Promise.all(jobs.map((job) => this.settle(job, outcome)));
-  }
-
-  private async tryAlone(job: Job): Promise<Outcome> {
-    const { policy } = this.options;
-    for (let tries = 1; ; tries += 1) {
-      try {
-        return await this.attempt(job, [job], tries);
-      } catch (error) {
-        if (isLocked(error)) return afterLock(policy, error);
-        if (permanentReason(error) || tries >= policy.immediateTries || isLate(job.deadline))
-          return afterError(policy, error, tries, job.message);
-      }
-    }
-  }
-
-  /** Resolves with `done`, or with `release` when the delivery ends first. Rejects with the error of the handler. */
-  private async attempt({ work, deadline }: Job, jobs: readonly Job[], tries: number): Promise<Outcome> {
-    const { policy, timeoutMs, onAttempt } = this.options;
-    const numbers = new Map(jobs.map(({ event, message }) => [event, message.failedDeliveries * policy.immediateTries + tries]));
-    const run = async (): Promise<Outcome> => {
-      const attempt = new Attempt([...numbers.keys()], (event) => numbers.get(event) ?? tries, deadline.signal, timeoutMs);
+    const { policy, throttleAfter, concurrency = 1, watchdog } = this.options;
+    const { job, event } = first;
+    const isAlone = jobs.length === 1;
+    const excess = Math.floor((this.failuresInARow - throttleAfter) / concurrency);
+    if (excess >= 0 && !isAlone) return this.split(jobs, 1);
+    if (excess >= 0) await pausedFor(pauseBefore(excess, 1, pauses), job.deadline.signal);
+    let outcome: Outcome | undefined;
+    let outage: Outage | undefined;
+    for (let number = 1; !outcome;) {
+      if (this.isOver(job)) return this.finish(jobs, release);
       const began = performance.now();
-      this.attempts.add(attempt);
+      const attempt = this.begin(jobs, job, number);
       try {
-        await attempt.unlessAbandoned(work.run(attempt));
-        return done;
+        const remaining = await job.work.run(attempt);
+        this.end(attempt, began);
+        if (remaining?.length) return await this.handleRemaining(jobs, new Set(remaining));
+        outcome = done;
       } catch (error) {
-        if (attempt.isCommitted) return done;
-        throw error;
-      } finally {
-        this.attempts.delete(attempt);
-        onAttempt?.((performance.now() - began) / 1_000);
+        this.end(attempt, began, error);
+        if (attempt.isCommitted) outcome = done;
+        // Each half would wait for the lock again.
+        else if (isLocked(error)) {
+          if (!isAlone) return this.split(jobs, 1);
+          outcome = afterLock(policy, error);
+        } else if (await this.isOutage(error, attempt, (outage ??= new Outage(watchdog, began))))
+          outcome = await this.waitOut(outage, error, job);
+        // Each half with the bad event would cost another timeout.
+        else if (!isAlone) return this.split(jobs, error instanceof HandlerTimeout ? 1 : Math.ceil(jobs.length / 2));
+        else if (permanentReason(error) || number >= policy.immediateTries || isLate(job.deadline)) {
+          outcome = afterError(policy, error, number, job.message, event.source === timerSource);
+          if (outcome.failure.reason === 'exhausted' && !job.work.isUrgent && !isAmongSuccesses) this.failuresInARow += 1;
+          watchdog?.progress();
+        } else [number, outage] = [number + 1, undefined];
       }
-    };
-    return (await repeatDuringOutage(run, deadline)) ?? release;
+    }
+    const finishing = this.finish(jobs, outcome);
+    if (finishing) await finishing;
   }
 
-  private async settle({ work, message, event, deadline, resolve }: Job, outcome: Outcome): Promise<void> {
-    // A crashed message keeps its counts, because the process may end before the dead letter is stored.
-    if (message.redelivered && outcome !== crashed)
-      await this.options.crashes.forgetTries(crashKeyOf(event.id, message.body)).catch(unlessOutage);
-    if (outcome === done) this.failuresInARow = 0;
-    if (!('failure' in outcome)) {
-      resolve(outcome);
-      // Later messages of the subject must not overtake one that has waited for too long.
-      if (outcome === release && isLate(deadline))
-        for (const later of this.subjects.get(event.subject)?.splice(0) ?? []) later.resolve(release);
-      return;
+  private async split(jobs: readonly ReadJob[], size: number): Promise<void> {
+    for (let from = 0; from < jobs.length; from += size) await this.handle(jobs.slice(from, from + size));
+  }
+
+  private async handleRemaining(jobs: readonly ReadJob[], remaining: ReadonlySet<CloudEvent>): Promise<void> {
+    const handled = jobs.filter(({ event }) => !remaining.has(event));
+    if (handled.length > 0) await this.finish(handled, done);
+    for (const one of jobs) if (remaining.has(one.event)) await this.handle([one], handled.length > 0);
+  }
+
+  private begin(jobs: readonly ReadJob[], { deadline, message }: Job, number: number): Attempt {
+    const numberOf = ({ failedDeliveries }: Message): number => failedDeliveries * this.options.policy.immediateTries + number;
+    const numbers = jobs.length > 1 ? new Map(jobs.map(({ job, event }) => [event, numberOf(job.message)])) : undefined;
+    const events = jobs.map(({ event }) => event);
+    const attempt = new Attempt(events, (event) => numbers?.get(event) ?? numberOf(message), deadline, this.options);
+    this.attempts.set(attempt, jobs);
+    return attempt;
+  }
+
+  private end(attempt: Attempt, began: number, error?: unknown): void {
+    if (!this.attempts.delete(attempt)) return;
+    attempt.end(error);
+    this.options.onAttempt?.((performance.now() - began) / 1_000);
+  }
+
+  /** Whether an attempt has failed for want of the database, and not by itself. */
+  private async isOutage(error: unknown, attempt: Attempt, outage: Outage): Promise<boolean> {
+    if (isOutage(error)) return outage.explains(error);
+    if (attempt.hasFailedByItself || attempt.events.length > 1 || permanentReason(error)) return false;
+    return (await this.options.watchdog?.canWork()) === false;
+  }
+
+  /** Resolves with undefined when it is time for another try. A message that fails while others can be handled is put off, and holds no place. */
+  private async waitOut(outage: Outage, error: unknown, job: Job): Promise<Failed | undefined> {
+    if (this.isOver(job)) return undefined;
+    if (await outage.isOfThisStep()) return afterOutage(this.options.policy, error);
+    await outage.pauseAfter(error, job.deadline.signal);
+    return undefined;
+  }
+
+  /** Returns a promise only when there are counts of crashes to delete. */
+  private finish(jobs: readonly ReadJob[], outcome: Outcome): Promise<void> | undefined {
+    if (outcome === done) {
+      this.failuresInARow = 0;
+      this.options.watchdog?.progress();
     }
-    if (outcome.failure.reason === 'exhausted' && !work.isUrgent) this.failuresInARow += 1;
-    work.onFailure?.(outcome, event);
-    const { id, type, subject } = event;
-    resolve({ ...outcome, failure: { ...outcome.failure, event: { id, type, subject } } });
+    const forgetting: Promise<void>[] = [];
+    for (const { job, event, isSuspect = false } of jobs) {
+      const { redelivered, body } = job.message;
+      if (!redelivered) this.settle(job, outcome, event);
+      else forgetting.push(this.crashes.forget(event.id, body, isSuspect).then(() => this.settle(job, outcome, event)));
+    }
+    return forgetting.length > 0 ? Promise.all(forgetting).then(() => undefined) : undefined;
   }
 }

@@ -24,6 +24,7 @@ const after = (parameter: string): string => `now() + ${parameter}::text::float8
 const afresh = 'due = now(), claim = null, rounds = 0, error = null, first_failed_at = null, letter_id = null';
 /** A lost change only repeats an event, so it need not wait for the disk. */
 const unflushed = `set_config('synchronous_commit', 'off', true)`;
+const mostClaimedBytes = 8 * 1024 * 1024;
 const areClaimed = 'id = any ($1::text::uuid[]) and claim = any ($2::text::uuid[])';
 
 const valuesOf = (claims: readonly Claimed[]): readonly string[] => [
@@ -85,9 +86,14 @@ export const claimSubjects = async (
 ): Promise<{ readonly claims: readonly Claimed[]; readonly next: number }> => {
   // A limit that the planner cannot see makes it follow the index. Without statistics it would sort all subjects.
   const rows = await database.query<ClaimedRow>({
-    text: `with chosen as (
-             select id, claim from eventing.held_subjects where consumer = $1::text and due <= now()
+    text: `with found as (
+             select id, claim, head, due from eventing.held_subjects where consumer = $1::text and due <= now()
              order by due limit (select $2::integer) for update skip locked),
+           chosen as (
+             select id, claim from (
+               select id, claim, sum((select octet_length(body) from eventing.held_events where subject_id = found.id and position = found.head))
+                 over (order by due rows between unbounded preceding and 1 preceding) as bytes from found) sized
+             where coalesce(bytes, 0) < ${mostClaimedBytes}),
            claimed as (
              update eventing.held_subjects set claim = gen_random_uuid(), due = ${after('$3')}
              where id = any (array(select id from chosen)) returning id, claim, head, rounds, first_failed_at)
@@ -184,6 +190,16 @@ export const postponeClaims = async (database: Queryable, changes: readonly Post
   });
   const ids = new Set(changed.map(({ id }) => id));
   return changes.map(({ id }) => ids.has(id));
+};
+
+/** Milliseconds for which a subject has waited for an instance to claim it. Undefined when none waits. */
+export const findUnclaimedSubject = async (database: Queryable, consumer: string): Promise<number | undefined> => {
+  const [row] = await database.query<{ ms: number | string }>({
+    text: `select (extract(epoch from now() - due) * 1000)::float8 as ms from eventing.held_subjects
+           where consumer = $1::text and due <= now() order by due limit 1`,
+    values: [consumer],
+  });
+  return row && Number(row.ms);
 };
 
 const isHeldByLetter = 'consumer = $1::text and letter_id = $2::text::uuid and error is not null';

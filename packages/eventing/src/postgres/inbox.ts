@@ -1,109 +1,108 @@
 import { createHash } from 'node:crypto';
-import type { Attempt } from '../handling/attempt.js';
 import { identityOf } from '../core/codec.js';
-import type { CrashCounts } from '../handling/crashes.js';
-import { type Queryable, readCommitted, type Statement, withoutNul } from '../core/database-client.js';
+import { type Queryable, readCommitted, type Statement, throwOutage, withoutNul } from '../core/database-client.js';
 import { type CloudEvent, timerSource } from '../core/event.js';
 import { gathered } from '../core/gathered.js';
-import { type Failure, Inbox, DeadLetterStore } from '../core/ports.js';
+import { DeadLetterStore, type Failure, groupBy, type Inbox } from '../core/ports.js';
+import type { Attempt } from '../handling/attempt.js';
 import type { Steps, Transactions } from './transactions.js';
 
-/** Records handled events with the service's own client. */
-export class TransactionInbox<Tx> extends Inbox implements CrashCounts {
+/** Records handled events with the service's own client. A failure of these statements is an outage. */
+export class TransactionInbox<Tx> {
   constructor(
     private readonly database: Queryable,
     private readonly transactions: Transactions<Tx>,
-    override readonly service: string,
-  ) {
-    super();
+    /** `SERVICE` or `SERVICE.NAME`. */
+    private readonly consumer: string,
+  ) {}
+
+  /** Runs `work` with the events of the attempt that have no record, in the transaction that records them. Does nothing when all have one. */
+  once(attempt: Attempt, work: (fresh: readonly CloudEvent[], steps: Steps<Tx>) => Promise<unknown>): Promise<undefined> {
+    const { events, numberOf } = attempt;
+    return this.transactions.run(attempt, async (steps) => {
+      // While its handler runs, the row of a timer changes: the claim is renewed.
+      if (events[0]?.source === timerSource) await steps.query(readCommitted);
+      const added = await steps.query<Key>(this.insert(events.map((event) => recordOf(event, numberOf(event)))));
+      if (added.length > 0) await work(added.length === events.length ? events : firstWithKeys(events, added), steps);
+      return undefined;
+    });
   }
 
-  /** Handles all events in one transaction, so none remains. */
-  override async once(
-    events: readonly CloudEvent[],
-    handle: (event: CloudEvent, tx: Tx) => Promise<unknown>,
-    triesOf: (event: CloudEvent) => number = () => 1,
-    attempt?: Attempt,
-  ): Promise<readonly CloudEvent[]> {
-    const handleEach = async (fresh: readonly CloudEvent[], tx: Tx): Promise<void> => {
-      for (const event of fresh) await handle(event, tx);
-    };
-    await this.onceTogether(events, (fresh, { call }) => call((tx) => handleEach(fresh, tx)), triesOf, attempt);
-    return [];
-  }
-
-  /** Runs `work` with the events that have no record, in the transaction that records them. Resolves with undefined when all have one. */
-  onceTogether<Result>(
-    events: readonly CloudEvent[],
-    work: (fresh: readonly CloudEvent[], steps: Steps<Tx>) => Promise<Result>,
-    triesOf: (event: CloudEvent) => number,
-    attempt?: Attempt,
+  /** Runs `work` in the transaction that adds a record for each suffix to the id of an event. Resolves with undefined when one exists. */
+  onceWithSuffixes<Result>(
+    attempt: Attempt,
+    event: CloudEvent,
+    suffixes: readonly string[],
+    work: (tx: Tx) => Result | PromiseLike<Result>,
   ): Promise<Result | undefined> {
     return this.transactions.run(attempt, async (steps) => {
-      const { query } = steps;
-      // While its handler runs, the row of a timer changes: the claim is renewed.
-      if (events[0]?.source === timerSource) await query(readCommitted);
-      const added = await query<Key>(this.insert(events.map((event) => recordOf(event, triesOf(event)))));
-      if (added.length === 0) return undefined;
-      const fresh = added.length === events.length ? events : firstWithKeys(events, added);
-      return work(fresh, steps);
+      const added = await steps.query(this.insert(recordsOf(attempt, event, suffixes)));
+      return added.length === suffixes.length ? steps.call(work) : undefined;
     });
   }
 
-  readonly hasRecord: (event: CloudEvent) => Promise<boolean> = gathered(async (events: readonly CloudEvent[]) => {
-    const found = await this.database.query<Key>({
-      // `offset 0` makes PostgreSQL look up each event, also without statistics.
-      text: `select source, id from json_to_recordset($2::text::json) as event (source text, id text) where exists (
-               select from eventing.inbox where inbox.source = event.source and inbox.id = event.id and service = $1::text offset 0)`,
-      values: [this.service, JSON.stringify(events.map(storedKeyOf))],
-    });
-    const keys = new Set(found.map(textOf));
-    return events.map((event) => keys.has(textOf(storedKeyOf(event))));
-  });
-
-  /** Records an event whose handler needed no transaction. */
-  async record(event: CloudEvent, tries: number): Promise<void> {
-    await this.write(recordOf(event, tries));
+  /** Adds these records for a handler that needed no transaction. */
+  record(attempt: Attempt, event: CloudEvent, suffixes: readonly string[]): Promise<unknown> {
+    return this.write(recordsOf(attempt, event, suffixes));
   }
 
-  override countTry(body: Uint8Array): Promise<number> {
-    return this.count(hashOf(body));
-  }
+  /** Resolves with those suffixes to the id of an event that have a record. Rejects when the database is read-only, so that no handler begins. */
+  readonly findRecords = gathered(
+    async (wanted: readonly { readonly event: CloudEvent; readonly suffixes: readonly string[] }[]) => {
+      const rows = wanted.map(({ event, suffixes }, place) => ({ place, suffixes, ...storedKeyOf(event) }));
+      const found = await this.database
+        .query<{ place: number | string; suffix: string }>({
+          // `offset 0` makes PostgreSQL look up each record, also without statistics.
+          text: `select place, suffix from json_to_recordset($2::text::json) as event (place integer, source text, id text, suffixes text[]),
+                 unnest(suffixes) suffix
+               where exists (select from eventing.inbox
+                 where inbox.source = event.source and inbox.id = event.id || suffix and service = $1::text offset 0 for key share)`,
+          values: [this.consumer, JSON.stringify(rows)],
+        })
+        .catch(throwOutage);
+      const byPlace = groupBy(found, ({ place }) => Number(place));
+      return wanted.map((_, place): readonly string[] => byPlace.get(place)?.map(({ suffix }) => suffix) ?? []);
+    },
+  );
 
-  countTryAlone(body: Uint8Array): Promise<number> {
-    return this.count(aloneKeyOf(hashOf(body)));
-  }
+  private readonly write = gathered((records: readonly (readonly InboxRecord[])[]) =>
+    this.database.query(this.insert(records.flat())).catch(throwOutage),
+  );
 
-  override async forgetTries(body: Uint8Array): Promise<void> {
-    await this.forget(hashOf(body));
-  }
-
-  private readonly write = gathered((records: readonly InboxRecord[]) => this.database.query(this.insert(records)));
-  private readonly count = gathered((hashes: readonly string[]) => countAll(this.database, this.service, hashes));
-  private readonly forget = gathered((hashes: readonly string[]) => forgetAll(this.database, this.service, hashes));
-
-  /** The statement for one record is faster to plan. Several are inserted in one order, which prevents deadlocks. */
+  /** A list of values is faster to plan. Records are inserted in one order, which prevents deadlocks. */
   private insert(records: readonly InboxRecord[]): Statement {
-    const [first] = records;
     const into = 'insert into eventing.inbox (service, source, id, event_time, tries)';
     const unlessThere = 'on conflict do nothing returning source, id, pg_current_xact_id()::text as xid';
-    if (first && records.length === 1)
+    const [first, second, third] = records;
+    const row = (id: string): string =>
+      `($1::text, $2::text, ${id}::text, to_timestamp($3::text::float8 / 1000), $4::text::integer)`;
+    if (first && !second)
       return {
-        text: `${into} values ($1::text, $2::text, $3::text, to_timestamp($4::text::float8 / 1000), $5::text::integer) ${unlessThere}`,
-        values: [this.service, first.source, first.id, first.time, `${first.tries}`],
+        text: `${into} values ${row('$5')} ${unlessThere}`,
+        values: [this.consumer, first.source, first.time, `${first.tries}`, first.id],
+      };
+    if (first && second && !third && first.event === second.event)
+      return {
+        text: `${into} values ${row('$5')}, ${row('$6')} ${unlessThere}`,
+        values: [this.consumer, first.source, first.time, `${first.tries}`, ...[first.id, second.id].sort()],
       };
     return {
       text: `${into} select $1::text, source, id, to_timestamp(time / 1000), tries
              from json_to_recordset($2::text::json) as record (source text, id text, time float8, tries integer)
              order by source, id ${unlessThere}`,
-      values: [this.service, JSON.stringify(records)],
+      values: [this.consumer, JSON.stringify(records.map(({ source, id, time, tries }) => ({ source, id, time, tries })))],
     };
   }
 }
 
+/** Rejects unless the database accepts changes of the inbox from this process. Changes nothing. */
+export const probeInbox = (database: Queryable): Promise<unknown> =>
+  database.query({ text: `insert into eventing.inbox (service, source, id) select '', '', '' where false` });
+
 type Key = Pick<CloudEvent, 'source' | 'id'>;
 
 interface InboxRecord extends Key {
+  readonly event: CloudEvent;
   /** Milliseconds since 1970. */
   readonly time: string | null;
   readonly tries: number;
@@ -115,10 +114,19 @@ export const storable = (text: string): string => text.replaceAll(/[\0\p{Cs}]/gu
 const storedKeyOf = ({ source, id }: Key): Key => ({ source: storable(source), id: storable(id) });
 const textOf = ({ source, id }: Key): string => `${source}\0${id}`;
 
-const recordOf = (event: CloudEvent, tries: number): InboxRecord => {
+const recordOf = (event: CloudEvent, tries: number, suffix = ''): InboxRecord => {
   const time = Date.parse(event.time);
-  return { time: Number.isNaN(time) ? null : `${time}`, tries, ...storedKeyOf(event) };
+  return {
+    event,
+    source: storable(event.source),
+    id: storable(event.id) + suffix,
+    time: Number.isNaN(time) ? null : `${time}`,
+    tries,
+  };
 };
+
+const recordsOf = (attempt: Attempt, event: CloudEvent, suffixes: readonly string[]): readonly InboxRecord[] =>
+  suffixes.map((suffix) => recordOf(event, attempt.numberOf(event), suffix));
 
 const firstWithKeys = (events: readonly CloudEvent[], keys: readonly Key[]): readonly CloudEvent[] => {
   const left = new Set(keys.map(textOf));
@@ -126,6 +134,7 @@ const firstWithKeys = (events: readonly CloudEvent[], keys: readonly Key[]): rea
 };
 
 export const hashOf = (content: Uint8Array | string): string => createHash('sha256').update(content).digest('hex');
+/** Instances of the release dc502a1 count a message that runs alone under this key. */
 const aloneKeyOf = (hash: string): string => `${hash}-alone`;
 
 const countAll = async (database: Queryable, service: string, hashes: readonly string[]): Promise<readonly number[]> => {
@@ -149,8 +158,12 @@ const forgetAll = (database: Queryable, service: string, hashes: readonly string
     values: [`{${[...hashes, ...hashes.map(aloneKeyOf)].join()}}`, service],
   });
 
-export const countTry = async (database: Queryable, service: string, body: Uint8Array): Promise<number> =>
-  (await countAll(database, service, [hashOf(body)]))[0] ?? 1;
+/** Counts and forgets the crashes of a service. Calls at the same time share a statement. */
+export const crashCounts = (database: Queryable, service: string): Pick<Inbox, 'countTry' | 'forgetTries'> => {
+  const count = gathered((hashes: readonly string[]) => countAll(database, service, hashes));
+  const forget = gathered((hashes: readonly string[]) => forgetAll(database, service, hashes));
+  return { countTry: (body) => count(hashOf(body)), forgetTries: (body) => forget(hashOf(body)).then(() => undefined) };
+};
 
 export const forgetTries = async (database: Queryable, service: string, body: Uint8Array): Promise<void> => {
   await forgetAll(database, service, [hashOf(body)]);

@@ -6,6 +6,7 @@ import { gathered } from '../core/gathered.js';
 import type { Failure, Message, Outcome, Processor } from '../core/ports.js';
 import { afterError, defaultRetryPolicy, done, release } from '../handling/retries.js';
 import type { Work } from '../handling/scheduler.js';
+import type { Watchdog } from '../handling/watchdog.js';
 import {
   type Arrival,
   type Claimed,
@@ -18,12 +19,13 @@ import {
   retryHeldEvent,
 } from './held-events.js';
 
-interface OrderedQueueOptions extends Pick<Work, 'decode' | 'onFailure'> {
+interface OrderedQueueOptions extends Pick<Work, 'decode' | 'onOutcome'> {
   readonly database: Queryable;
   readonly consumer: string;
   readonly process: Processor;
-  /** The most subjects that this instance claims. */
-  readonly capacity: number;
+  /** The most subjects that this instance claims now. */
+  readonly capacity: () => number;
+  readonly watchdog: Watchdog;
   /** Stores a dead letter. */
   readonly park: (message: Message, failure: Failure, signal: AbortSignal) => Promise<void>;
   readonly onError: (error: unknown) => void;
@@ -32,7 +34,7 @@ interface OrderedQueueOptions extends Pick<Work, 'decode' | 'onFailure'> {
 const claimMs = 9_000;
 const polling = { first: 50, longest: 2_000 };
 const mostParking = 1_000;
-const mostBytes = 4 * 1024 * 1024;
+const mostBytes = { stored: 4 * 1024 * 1024, claimed: 64 * 1024 * 1024 };
 
 /**
  * The queue of an ordered consumer, in PostgreSQL.
@@ -50,6 +52,8 @@ export class OrderedQueue {
   private readonly postpone = gathered((changes: readonly Postponement[]) => postponeClaims(this.options.database, changes));
   /** Claims that only wait for the broker to store their dead letter. */
   private parking = 0;
+  private claimedBytes = 0;
+  private receiving = 0;
   private running: Promise<void> | undefined;
   private renewal: NodeJS.Timeout | undefined;
 
@@ -57,9 +61,19 @@ export class OrderedQueue {
     setMaxListeners(0, this.stopping.signal);
   }
 
+  /** Whether messages of the broker wait to be stored. */
+  get isReceiving(): boolean {
+    return this.receiving > 0;
+  }
+
+  /** Call it when the capacity has changed. */
+  wake(): void {
+    this.signal.notify();
+  }
+
   /** Stores messages. One that cannot be read has no subject: it becomes a dead letter and holds nothing. */
   readonly receive: Processor = async (messages, signal) => {
-    const { database, consumer, decode, onFailure } = this.options;
+    const { database, consumer, decode, onOutcome, watchdog } = this.options;
     const outcomes: Outcome[] = [];
     const arrivals: Arrival[] = [];
     let bytes = 0;
@@ -73,10 +87,12 @@ export class OrderedQueue {
         return done;
       } catch (error) {
         const outcome = afterError({ ...defaultRetryPolicy, delays: [] }, error, 1, message);
-        onFailure?.(outcome, undefined);
+        onOutcome?.(outcome, undefined);
         return outcome;
       }
     };
+    watchdog.begin();
+    this.receiving += 1;
     try {
       for (const message of messages) {
         const letterId = message.earlier?.letterId;
@@ -84,13 +100,16 @@ export class OrderedQueue {
           letterId && (await this.repeat(() => retryHeldEvent(database, consumer, letterId, message.body, message), signal));
         outcomes.push(isFirst ? done : read(message));
         bytes += message.body.length;
-        if (bytes > mostBytes) await store();
+        if (bytes > mostBytes.stored) await store();
       }
       await store();
     } catch (error) {
       this.options.onError(error);
       return messages.map(() => release);
+    } finally {
+      this.receiving -= 1;
     }
+    watchdog.progress();
     this.signal.notify();
     return outcomes;
   };
@@ -104,7 +123,7 @@ export class OrderedQueue {
           .catch(onError)
           .then(() => (renewing = undefined));
     }, claimMs / 3);
-    this.running = keepRunning(() => this.run(), { signal: this.stopping.signal, onError });
+    this.running = keepRunning(() => this.run(), { signal: this.stopping.signal, onError: this.onError });
   }
 
   /** Finishes the events that have begun, and releases the others. */
@@ -117,22 +136,28 @@ export class OrderedQueue {
   }
 
   private async run(): Promise<void> {
-    const { database, consumer, capacity, onError } = this.options;
+    const { database, consumer, onError } = this.options;
     for (let misses = 0; !this.stopping.signal.aborted; misses += 1) {
+      const capacity = this.options.capacity();
       const room = capacity - this.claims.size + Math.min(this.parking, mostParking);
       // Half of the capacity fills all places. So this waits until one statement can claim many.
-      const { claims, next } =
-        room >= capacity / 2 ? await claimSubjects(database, consumer, room, claimMs) : { claims: [], next: Infinity };
+      const hasRoom = capacity > 0 && room >= capacity / 2 && this.claimedBytes < mostBytes.claimed;
+      const { claims, next } = hasRoom ? await claimSubjects(database, consumer, room, claimMs) : { claims: [], next: Infinity };
       for (const claimed of claims) {
+        const bytes = claimed.message?.body.length ?? 0;
         const handling = this.handle(claimed)
           .catch(onError)
           .then(() => {
             this.claims.delete(claimed);
+            this.claimedBytes -= bytes;
             this.signal.notify();
           });
         this.claims.set(claimed, handling);
+        this.claimedBytes += bytes;
         misses = 0;
       }
+      // The limit of bytes may have ended the claim.
+      if (claims.length > 0 && this.claimedBytes > mostBytes.stored) this.signal.notify();
       await this.signal.wait(Math.min(next, pauseBefore(misses, 1, polling)));
       await nextTurn();
     }
@@ -160,14 +185,19 @@ export class OrderedQueue {
     }
   }
 
-  /** Repeats `work` until it succeeds. Once aborted, rejects with its error. */
+  private readonly onError = (error: unknown): void => {
+    this.options.watchdog.failed(error);
+    this.options.onError(error);
+  };
+
+  /** Repeats `work` until it succeeds. Rejects with its error once aborted, or when this instance gives back its events. */
   private async repeat<Result>(work: () => Promise<Result>, signal: AbortSignal): Promise<Result> {
     for (let attempt = 0; ; attempt += 1) {
       try {
         return await work();
       } catch (error) {
-        if (signal.aborted) throw error;
-        this.options.onError(error);
+        if (signal.aborted || this.options.watchdog.isSuspended) throw error;
+        this.onError(error);
         await pausedFor(pauseBefore(attempt, Math.random()), signal);
       }
     }

@@ -1,13 +1,25 @@
 import { Signal } from '../core/background.js';
-import { decodeEnvelope, encodeEvent } from '../core/codec.js';
-import { type DatabaseClient, isOpen, type Queryable, withoutNul, writeIn } from '../core/database-client.js';
+import { decodeEnvelope } from '../core/codec.js';
 import { type CloudEvent, dataSchemaOf, timerSource } from '../core/event.js';
 import type { Failure, Inbox, Message, Outcome, Processor } from '../core/ports.js';
 import { createProcessor } from '../handling/processor.js';
 import type { RetryPolicy } from '../handling/retries.js';
 import type { ServiceLog } from '../outbox/log.js';
-import type { EventMetadata } from '../outbox/outbox.js';
 import { endSilentStatements } from './silent-statements.js';
+import {
+  claimMark,
+  claimTimers,
+  type DueTimer,
+  parkTimer,
+  postponeTimer,
+  readTimersStatus,
+  recentMs,
+  releaseTimer,
+  renewTimers,
+  type TimerId,
+  timerOf,
+  type TimersStatus,
+} from './timer-rows.js';
 
 /** What a handler receives when a timer is due. */
 export type FiredTimer = CloudEvent<{ readonly key: string }>;
@@ -35,28 +47,19 @@ export interface TimersOptions {
 }
 
 /** Timers whose handlers take the places of a consumer. `process` also deletes each timer that it has handled. */
-interface ScheduledTimersOptions extends Omit<TimersOptions, 'inbox' | 'begin' | 'handle'> {
+interface ScheduledTimersOptions extends Omit<TimersOptions, 'inbox' | 'begin' | 'handle' | 'isSlow'> {
   readonly process: Processor;
-  /** While this many slow timers run, no others of their types are claimed. */
+  /** While this many timers are in hand, no others are claimed. */
   readonly maxSlow: number;
+  /** No timers are claimed while this is true. */
+  readonly isPaused?: () => boolean;
 }
 
-const milliseconds = { longestWait: 1_000, uncommitted: 50, fullSearch: 500, recent: 2_000, retry: 1_000, claim: 3_500 };
+const milliseconds = { longestWait: 1_000, uncommitted: 50, fullSearch: 500, retry: 1_000, claim: 3_500 };
 // All slow timers of one claim run in parallel. While `maxSlow` or more run, no others of their types are claimed.
 const maxClaimed = { slow: 50, fast: 500 };
 /** A claim whose result has not arrived after this many times its duration is ended. By default, its process has given it up by then. */
 const silentAfterClaims = 6;
-
-/** The `causationid` of events that the handler of `event` appends. For a fired timer, it is the event that set the timer, if there was one. */
-export const causationOf = ({ id, source, causationid }: CloudEvent): string | undefined =>
-  source === timerSource ? causationid : id;
-
-export interface TimersStatus {
-  /** Seconds since the oldest timer that still waits was due. */
-  readonly lateSeconds: number;
-  /** Timers whose last attempt failed. `lateSeconds` leaves them out, because each failure moves the time when they are due. */
-  readonly failing: number;
-}
 
 /** Fires the durable timers of one service. Several processes can do this at the same time. */
 export class Timers {
@@ -72,6 +75,10 @@ export class Timers {
   private nextAt = Infinity;
   /** When the next search for all due timers may begin. In between, only recent ones are searched. */
   private searchAllAt = -Infinity;
+  /** As `searchAllAt`, for a search that must pass over the due timers of busy types. */
+  private searchPastBusyAt = -Infinity;
+  private readonly claimed = new Set<DueTimer>();
+  private renewal: NodeJS.Timeout | undefined;
   private checkedClaimsAt = performance.now();
 
   constructor(private readonly options: TimersOptions | ScheduledTimersOptions) {
@@ -127,7 +134,7 @@ export class Timers {
   /** Wakes `run` at this time, in milliseconds since 1970. */
   private expect(at: number): void {
     // Half of the time, because the clock of the database may differ.
-    if (at < Date.now() - milliseconds.recent / 2) this.searchAllAt = -Infinity;
+    if (at < Date.now() - recentMs / 2) this.searchAllAt = -Infinity;
     if (at >= this.nextAt) return;
     this.nextAt = at;
     this.signal.notify();
@@ -135,17 +142,23 @@ export class Timers {
 
   /** Resolves with false when no timer was due. */
   private async fireDue(): Promise<boolean> {
-    const { log, claimMs: ms = milliseconds.claim, isSlow } = this.options;
-    const except = this.slow.size < this.maxSlow ? [] : [...new Set([...this.slow.keys()].flat().map(({ type }) => type))];
+    const { options } = this;
+    const { log, claimMs: ms = milliseconds.claim } = options;
+    const isFull = this.slow.size >= this.maxSlow;
+    // The end of a timer in hand wakes `run`.
+    if ('process' in options && (isFull || options.isPaused?.())) return true;
+    const isSlow = 'process' in options ? (): boolean => true : options.isSlow;
+    const except = isFull ? [...new Set([...this.slow.keys()].flat().map(({ type }) => type))] : [];
     const limit = isSlow ? maxClaimed.slow : maxClaimed.fast;
     const began = performance.now();
-    const onlyRecent = began < this.searchAllAt;
+    const onlyRecent = began < (isFull ? this.searchPastBusyAt : this.searchAllAt);
     if (!onlyRecent) this.searchAllAt = began + milliseconds.fullSearch;
-    const { timers, next } = await claimTimers(log.database, log.service, { ms, except, limit, onlyRecent });
-    const hasMore = timers.length === limit;
+    const { timers, next, hasMore } = await claimTimers(log.database, log.service, { ms, except, limit, onlyRecent });
+    // A search takes long while an old transaction keeps VACUUM from removing finished timers, and when it passes over many.
+    const pause = 20 * (performance.now() - began);
+    if (!onlyRecent && isFull) this.searchPastBusyAt = began + (hasMore ? 0 : milliseconds.fullSearch + pause);
     if (hasMore) this.searchAllAt = -Infinity;
-    // A search takes long while an old transaction keeps VACUUM from removing finished timers.
-    else if (!onlyRecent && Number.isFinite(this.searchAllAt)) this.searchAllAt += 20 * (performance.now() - began);
+    else if (!onlyRecent && Number.isFinite(this.searchAllAt)) this.searchAllAt += pause;
     this.nextAt = Math.min(this.nextAt, Date.now() + (hasMore ? 0 : next));
     const slow = timers.filter(({ type }) => isSlow?.(type));
     for (const timer of slow) if (!timer.reclaimed) void this.fireBeside([timer]);
@@ -171,17 +184,25 @@ export class Timers {
 
   private async fire(timers: readonly DueTimer[], after?: Promise<void>): Promise<void> {
     if (timers.length === 0) return;
-    const { log, claimMs = milliseconds.claim, onError } = this.options;
+    const { claimMs = milliseconds.claim } = this.options;
+    for (const timer of timers) this.claimed.add(timer);
     // A handler may take longer than a claim lasts.
-    const renew = (): void => void renewTimers(log.database, timers, claimMs).catch((error: unknown) => onError?.(error));
-    const renewal = setInterval(renew, claimMs / 3);
+    this.renewal ??= setInterval(() => void this.renew(claimMs), claimMs / 3);
     try {
       await after;
       const outcomes = await this.process(timers.map(toMessage), this.stopping.signal);
       await Promise.all(timers.map((timer, index) => this.settle(timer, outcomes[index])));
     } finally {
-      clearInterval(renewal);
+      for (const timer of timers) this.claimed.delete(timer);
+      if (this.claimed.size === 0) {
+        clearInterval(this.renewal);
+        this.renewal = undefined;
+      }
     }
+  }
+
+  private async renew(ms: number): Promise<void> {
+    await renewTimers(this.options.log.database, [...this.claimed], ms).catch((error: unknown) => this.options.onError?.(error));
   }
 
   private async settle(timer: DueTimer, outcome: Outcome | undefined): Promise<void> {
@@ -208,46 +229,9 @@ const processorOf = (options: TimersOptions): Processor => {
   return createProcessor({ catalog: {}, handle, inbox: options.inbox, policy: options.policy, decode: decodeEnvelope });
 };
 
-export const readTimersStatus = async ({ database, service }: ServiceLog, { delays }: RetryPolicy): Promise<TimersStatus> => {
-  // A timer that has failed is due again within twice its delay. A later limit would read the many timers that are only set.
-  // PostgreSQL before 17 cannot subtract the time of a stopped timer.
-  const [row] = await database.query<{ late: number | string | null; failing: number | string }>({
-    name: 'read-timers-status',
-    text: `select (select extract(epoch from now() - min(due)) from eventing.timers where service = $1::text and due < now())::float8 as late,
-             (select count(*) from eventing.timers where service = $1::text and error is not null
-                and (due < now() + $2::text::float8 * interval '1 millisecond' or due = 'infinity'))::integer as failing`,
-    values: [service, `${2 * Math.max(60_000, ...delays)}`],
-  });
-  return { lateSeconds: Number(row?.late ?? 0), failing: Number(row?.failing ?? 0) };
-};
-
-/** Whether a timer is due, or waits for one of the delays of `policy`. */
-export const hasDueTimers = async ({ database, service }: ServiceLog, { delays }: RetryPolicy): Promise<boolean> => {
-  const rows = await database.query({
-    text: `select key from eventing.timers
-           where service = $1::text and (due <= now() or (due < 'infinity' and rounds between 1 and $2::integer)) limit 1`,
-    values: [service, delays.length],
-  });
-  return rows.length > 0;
-};
-
-/** The key and id of a fired timer. */
-export const timerOf = ({ id, timerkey }: CloudEvent): TimerId => ({ id, key: String(timerkey) });
-
-const toMessage = ({
-  key,
-  id,
-  type,
-  subject,
-  due,
-  data = { key },
-  metadata,
-  failedDeliveries,
-  reclaimed,
-}: DueTimer): Message => ({
-  failedDeliveries,
-  redelivered: reclaimed,
-  body: encodeEvent({
+/** The data is not parsed here, because a timer may wait for a place. */
+const toMessage = ({ key, id, type, subject, due, data, metadata, failedDeliveries, reclaimed }: DueTimer): Message => {
+  const attributes: Omit<CloudEvent, 'data'> = {
     specversion: '1.0',
     id,
     source: timerSource,
@@ -256,186 +240,11 @@ const toMessage = ({
     time: due.toISOString(),
     datacontenttype: 'application/json',
     dataschema: dataSchemaOf(type, 1),
-    data,
     correlationid: id,
     sequence: '0',
     timerkey: key,
     ...metadata,
-  }),
-});
-
-/** A key that is set again gets another id. */
-export interface TimerId {
-  readonly key: string;
-  readonly id: string;
-}
-
-interface DueTimer extends TimerId {
-  readonly type: string;
-  readonly subject: string;
-  readonly due: Date;
-  /** Undefined in event-sourced services, whose handlers get only the key. */
-  readonly data?: unknown;
-  readonly metadata: Partial<EventMetadata>;
-  readonly failedDeliveries: number;
-  /** Whether an earlier claim has expired. The process that had it may have crashed. */
-  readonly reclaimed: boolean;
-}
-
-interface Row extends Omit<DueTimer, 'key' | 'due' | 'data' | 'metadata' | 'failedDeliveries'> {
-  /** Null when there is no due timer. */
-  readonly key: string | null;
-  readonly due: number | string;
-  readonly rounds: number | string;
-  readonly data: string | null;
-  readonly metadata: string;
-  readonly next: number | string | null;
-}
-
-interface Claim {
-  /** How long the claims last. */
-  readonly ms: number;
-  readonly limit: number;
-  /** Types to leave out. */
-  readonly except: readonly string[];
-  /** Leaves out timers that have been due for more than 2 seconds. */
-  readonly onlyRecent: boolean;
-}
-
-/** Shows a claim in `pg_stat_activity`. */
-const claimMark = '/* eventing claims timers */';
-
-/**
- * Claims due timers, and finds the milliseconds until the next one. The claim commits before the handler starts, so that it survives a crash:
- * when it has expired, any process can claim the timer again.
- */
-const claimTimers = async (
-  database: Queryable,
-  service: string,
-  { ms, limit, except, onlyRecent }: Claim,
-): Promise<{ readonly timers: readonly DueTimer[]; readonly next: number }> => {
-  // The index has the rows of finished timers until the next vacuum. To read all of them each time would take long.
-  const recent = onlyRecent ? `and due > now() - interval '${milliseconds.recent} milliseconds'` : '';
-  const rows = await database.query<Row>({
-    name: onlyRecent ? 'claim-timers-recent' : 'claim-timers',
-    text: `with ${claimMark} due as (
-             select key, claimed_until is not null as reclaimed from eventing.timers
-             where service = $1::text and due <= now() ${recent} and (claimed_until is null or claimed_until < now())
-               and type <> all ($3::text::text[])
-             order by due limit $4::integer for update skip locked),
-           claimed as (
-             update eventing.timers set claimed_until = now() + $2::text::float8 * interval '1 millisecond'
-             from due where timers.key = due.key and timers.service = $1::text
-             returning timers.key, id::text as id, (extract(epoch from due) * 1000)::float8 as due, type, subject,
-               data::text as data, metadata::text as metadata, rounds, reclaimed)
-           select * from (
-             select ceil(extract(epoch from min(due) - now()) * 1000)::float8 as next
-             from eventing.timers where service = $1::text and due > now() and due < 'infinity') soonest
-           left join claimed on true`,
-    values: [service, `${ms}`, arrayOf(except), limit],
-  });
-  const timers = rows.flatMap(({ key, data, rounds, next: _next, ...row }) =>
-    key === null
-      ? []
-      : {
-          ...row,
-          key,
-          due: new Date(Number(row.due)),
-          failedDeliveries: Number(rounds),
-          metadata: JSON.parse(row.metadata) as DueTimer['metadata'],
-          ...(data === null ? {} : { data: JSON.parse(data) as unknown }),
-        },
-  );
-  return { timers, next: Number(rows[0]?.next ?? Infinity) };
+  };
+  const body = Buffer.from(`${JSON.stringify(attributes).slice(0, -1)},"data":${data ?? JSON.stringify({ key })}}`);
+  return { failedDeliveries, redelivered: reclaimed, body };
 };
-
-/** Extends the claims by `ms` from now. Leaves out timers whose handlers have ended, or are about to end because their rows are being written. */
-const renewTimers = async (database: Queryable, timers: readonly DueTimer[], ms: number): Promise<void> => {
-  await database.query({
-    name: 'renew-timers',
-    text: `update eventing.timers set claimed_until = now() + $3::text::float8 * interval '1 millisecond'
-           where (key, service) in (
-             select key, service from eventing.timers
-             where key = any ($1::text::text[]) and id = any ($2::text::uuid[]) and claimed_until is not null for update skip locked)`,
-    values: [arrayOf(timers.map(({ key }) => key)), arrayOf(timers.map(({ id }) => id)), `${ms}`],
-  });
-};
-
-const isTimer = 'key = $1::text and id = $2::text::uuid';
-
-/** Stops retrying a timer until an operator acts. */
-const parkTimer = async (database: Queryable, { key, id }: TimerId, error: string): Promise<void> => {
-  await database.query({
-    text: `update eventing.timers set due = 'infinity', claimed_until = null, error = $3::text where ${isTimer}`,
-    values: [key, id, withoutNul(error)],
-  });
-};
-
-const postponeTimer = async (
-  database: Queryable,
-  { key, id }: TimerId,
-  ms: number,
-  error: string,
-  isCounted: boolean,
-): Promise<void> => {
-  await database.query({
-    text: `update eventing.timers
-           set rounds = rounds + ${Number(isCounted)}, error = $4::text, claimed_until = null, due = now() + $3::text::float8 * interval '1 millisecond'
-           where ${isTimer}`,
-    values: [key, id, `${ms}`, withoutNul(error.slice(0, 2_000))],
-  });
-};
-
-const releaseTimer = async (database: Queryable, { key, id }: TimerId): Promise<void> => {
-  await database.query({ text: `update eventing.timers set claimed_until = null where ${isTimer}`, values: [key, id] });
-};
-
-export interface TimerToSet {
-  readonly key: string;
-  readonly id: string;
-  readonly due: Date;
-  readonly type: string;
-  readonly subject: string;
-  readonly data: object;
-  readonly metadata: object;
-}
-
-/** Sets a timer in the caller's transaction. Replaces a timer with the same key. */
-export const setTimer = async <Tx>(database: DatabaseClient<Tx>, tx: Tx, service: string, timer: TimerToSet): Promise<void> => {
-  const { key, id, due, type, subject, data, metadata } = timer;
-  await writeIn(database, tx, {
-    text: `with written as (
-             insert into eventing.timers (key, service, id, due, type, subject, data, metadata)
-             select $1::text, $2::text, $3::text::uuid, to_timestamp($4::text::float8 / 1000), $5::text, $6::text, $7::text::jsonb, $8::text::jsonb
-             where ${isOpen}
-             on conflict (key, service) do update set id = excluded.id, due = excluded.due, type = excluded.type,
-               subject = excluded.subject, data = excluded.data, metadata = excluded.metadata, claimed_until = null, rounds = 0, error = null
-             returning 1)
-           select count(*)::integer as written from written having count(*) > 0`,
-    values: [key, service, id, `${due.getTime()}`, type, subject, JSON.stringify(data), JSON.stringify(metadata)],
-  });
-};
-
-/** Whether a timer waits or is being handled. Takes no lock. */
-export const timerExists = async (database: Queryable, { key, id }: TimerId): Promise<boolean> =>
-  (await database.query({ text: `select key from eventing.timers where ${isTimer}`, values: [key, id] })).length > 0;
-
-/** Deletes a timer in the caller's transaction, by its key, or only while it has the given id. Resolves with false when there is none. */
-export const deleteTimer = async <Tx>(
-  database: DatabaseClient<Tx>,
-  tx: Tx,
-  service: string,
-  { key, id }: { readonly key: string; readonly id?: string },
-): Promise<boolean> => {
-  const [row] = await writeIn<{ deleted: number }, Tx>(database, tx, {
-    text: `with deleted as (
-             delete from eventing.timers
-             where ${isOpen} and key = $1::text and service = $2::text${id === undefined ? '' : ' and id = $3::text::uuid'} returning 1)
-           select count(*)::integer as deleted from deleted having ${isOpen}`,
-    values: [key, service, ...(id === undefined ? [] : [id])],
-  });
-  return Number(row?.deleted) === 1;
-};
-
-/** Text that PostgreSQL reads as an array. */
-const arrayOf = (items: readonly string[]): string => `{${items.map((item) => `"${item.replaceAll(/["\\]/g, '\\$&')}"`).join()}}`;

@@ -1,57 +1,70 @@
 import { randomUUID } from 'node:crypto';
-import type { Attempt } from '../handling/attempt.js';
+import { withDeadline } from '../core/background.js';
 import {
+  asOutage,
+  codesOf,
+  ConnectionLost,
   type DatabaseClient,
   isConnectionError,
+  type Loan,
   longestStatementMs,
   noAnswer,
   type Queryable,
   type Statement,
-  throwOutage,
-  withDeadlines,
+  TransactionRequiredError,
 } from '../core/database-client.js';
+import type { Attempt } from '../handling/attempt.js';
 
 /** The steps of a transaction in which a handler runs. */
 export interface Steps<Tx> {
+  /** For the library only. */
   readonly tx: Tx;
   /** Runs a statement of eventing. A column `xid` of its result must be the id of the transaction. */
-  readonly query: <Row extends object>(statement: Statement) => Promise<Row[]>;
-  /** Runs the handler. */
-  readonly call: <Result>(handler: (tx: Tx) => Promise<Result>) => Promise<Result>;
+  query<Row extends object>(statement: Statement): Promise<Row[]>;
+  /** Runs the handler. Its `tx` ends when it has returned, thrown or been abandoned. */
+  call<Result>(handler: (tx: Tx) => Result | PromiseLike<Result>): Promise<Result>;
 }
 
 type Work<Tx, Result> = (steps: Steps<Tx>) => Promise<Result>;
 
-/** Limits the transactions of all consumers of a service, so that they leave connections of its pool to others. */
+const rollbackMs = 2_000;
+
+/**
+ * Runs the transactions of all consumers of a service. It limits their number, so that they leave connections of its pool to others.
+ *
+ * The phase of a failure decides whether it is the handler's own:
+ *
+ * - Before the handler: never.
+ * - In the handler or after it: unless the connection is then found dead, and no limit on the time of a transaction has ended it.
+ * - At COMMIT: when the server has refused the changes.
+ */
 export class Transactions<Tx> {
   /** A mark for each transaction that may begin. Marks are used again, because some clients keep a plan for each text. */
   private readonly free: string[];
   private readonly waiting: ((mark: string) => void)[] = [];
-  private readonly database: Queryable;
+  /** Transactions that were given up while the database could not be reached. The server may still hold their locks. */
+  private readonly unended: Statement[] = [];
 
   constructor(
     private readonly client: DatabaseClient<Tx>,
-    limit: number,
+    /** For statements beside the transactions. */
+    private readonly database: Queryable,
+    private readonly limit: number,
     private readonly onError: (error: unknown) => void,
   ) {
     this.free = Array.from({ length: limit }, newMark);
-    this.database = withDeadlines(client);
   }
 
-  /** Rejects with DatabaseUnavailable when the database cannot be reached, or does not answer before or after the handler. */
-  async run<Result>(attempt: Attempt | undefined, work: Work<Tx, Result>): Promise<Result> {
+  /** Rejects with DatabaseUnavailable unless the failure is the handler's own, or the attempt was abandoned. */
+  async run<Result>(attempt: Attempt, work: Work<Tx, Result>): Promise<Result> {
     const mark = this.free.pop() ?? (await new Promise<string>((resolve) => this.waiting.push(resolve)));
     const transaction = new WatchedTransaction(this.client, mark, attempt);
     try {
-      attempt?.check();
+      attempt.check();
+      if (this.unended.length > 0) await this.endUnended();
       return await transaction.run(work);
     } catch (error) {
-      if (transaction.silence) this.onError(transaction.silence);
-      if (transaction.isGivenUp) await this.database.query(transaction.endOnServer()).catch(this.onError);
-      else if (!transaction.hasBegun) throwOutage(error);
-      // This query rejects when the database cannot be reached. Otherwise the handler has lost a connection to another system, and its error counts.
-      else if (isConnectionError(error)) await this.database.query({ text: 'select 1 as one' });
-      throw error;
+      throw await this.judge(transaction, attempt, error);
     } finally {
       const next = transaction.isGivenUp ? newMark() : mark;
       const waiting = this.waiting.shift();
@@ -59,101 +72,215 @@ export class Transactions<Tx> {
       else this.free.push(next);
     }
   }
+
+  /** Ends a failed transaction, and resolves with the error of its attempt. */
+  private async judge(transaction: WatchedTransaction<Tx>, attempt: Attempt, error: unknown): Promise<unknown> {
+    const { phase, silence, failure, handlerMs } = transaction;
+    const wasBusy = transaction.isGivenUp && (await this.end(transaction));
+    if (attempt.reason) return attempt.reason;
+    // A statement that the failed handler has left running holds up the rollback. That is no silence.
+    if (silence && !(failure && wasBusy)) {
+      this.onError(silence);
+      return silence;
+    }
+    if (phase === 'before') return asOutage(error);
+    const cause = failure ? failure.error : error;
+    const isLost = phase === 'commit' ? !isRefusedCommit(cause) : transaction.isLost && !silence;
+    const own = isLost ? await this.findLimit(handlerMs, cause) : cause;
+    if (isLost && !own) return new ConnectionLost(handlerMs, cause);
+    attempt.hasFailedByItself = true;
+    return own;
+  }
+
+  /** The error for a handler that has run for longer than PostgreSQL keeps a transaction. Clients do not pass on the reason of the server. */
+  private async findLimit(handlerMs: number, cause: unknown): Promise<Error | undefined> {
+    const [limit] = await this.database
+      .query<{ name: string; setting: string }>({
+        text: `select name, setting from pg_catalog.pg_settings where name in ('idle_in_transaction_session_timeout', 'transaction_timeout')
+                 and case when vartype = 'integer' then setting::integer between 1 and $1::text::float8 end`,
+        values: [`${handlerMs}`],
+      })
+      .catch(() => []);
+    const ran = `the handler ran for ${Math.round(handlerMs)} ms`;
+    return (
+      limit && new Error(`${ran}, and PostgreSQL has ended its transaction: ${limit.name} is ${limit.setting} ms`, { cause })
+    );
+  }
+
+  /** Cancels the running statement, and ends a transaction that then does not roll back. Resolves with whether a statement was running. */
+  private async end(transaction: WatchedTransaction<Tx>): Promise<boolean> {
+    try {
+      const cancelled = transaction.phase === 'commit' ? [] : await this.database.query(transaction.onServer('cancel'));
+      if (!transaction.silence) await withDeadline(transaction.ended, rollbackMs, () => undefined);
+      // After a closed connection, the client does not know what the server holds.
+      await this.database.query(transaction.onServer('terminate'));
+      return cancelled.length > 0;
+    } catch (error) {
+      if (this.unended.length < this.limit) this.unended.push(transaction.onServer('terminate'));
+      this.onError(error);
+      return false;
+    }
+  }
+
+  private async endUnended(): Promise<void> {
+    for (const statement of this.unended.splice(0))
+      await this.database.query(statement).catch(() => this.unended.push(statement));
+  }
 }
 
 /** A comment by which `pg_stat_activity` shows the connection of a statement. */
 const newMark = (): string => `/* eventing ${randomUUID()} */`;
 
+const inFailedTransaction = '25P02';
+
+/** Whether the server or the client has refused to commit, such as for a deferred constraint, or after a statement had failed. */
+const isRefusedCommit = (error: unknown): boolean => {
+  if (error instanceof TransactionRequiredError || codesOf(error).includes(expiredInPrisma)) return true;
+  if (error instanceof Error && error.message.includes('rolled back')) return true;
+  return !isConnectionError(error) && codesOf(error).some((code) => /^[\dA-Z]{5}$/.test(code));
+};
+const expiredInPrisma = 'P2028';
+
 /** A transaction with a deadline for the steps before its handler, and another for those after it. */
-class WatchedTransaction<Tx> {
+class WatchedTransaction<Tx> implements Steps<Tx> {
+  tx!: Tx;
+  phase: 'before' | 'handler' | 'after' | 'commit' = 'before';
+  handlerMs = 0;
+  /** What has failed after the handler had begun. */
+  failure: { readonly error: unknown } | undefined;
+  isLost = false;
   silence: Error | undefined;
   isGivenUp = false;
-  private open: { readonly tx: Tx } | undefined;
+  /** Resolves when the client has committed or rolled back. */
+  ended: Promise<void> = Promise.resolve();
+  private isOpen = false;
   private xid = '0';
-  private isCommitting = false;
-  private hasEnded = false;
-  private ended: Promise<void> = Promise.resolve();
+  private loan: Loan<Tx> | undefined;
   private deadline: NodeJS.Timeout | undefined;
-  private reject: (error: unknown) => void = () => undefined;
+  private reject: ((error: unknown) => void) | undefined;
+  private interrupt: ((error: unknown) => void) | undefined;
 
   constructor(
     private readonly client: DatabaseClient<Tx>,
     private readonly mark: string,
-    private readonly attempt: Attempt | undefined,
+    private readonly attempt: Attempt,
   ) {}
-
-  get hasBegun(): boolean {
-    return this.open !== undefined;
-  }
 
   run<Result>(work: Work<Tx, Result>): Promise<Result> {
     return new Promise((resolve, reject) => {
-      this.reject = reject;
-      const running = this.client.transaction(async (tx) => {
-        if (this.silence) throw this.silence;
-        this.open = { tx };
-        const result = await work({
-          tx,
-          query: (statement) => this.query(tx, statement),
-          call: (handler) => this.call(tx, handler),
-        });
-        this.isCommitting = true;
-        return result;
-      });
-      this.watch();
-      this.ended = running.then(resolve, reject).then(() => {
-        this.hasEnded = true;
+      const end = (): void => {
+        this.isOpen = false;
+        this.reject = undefined;
         clearTimeout(this.deadline);
-      });
+      };
+      this.reject = reject;
+      this.ended = this.client
+        .transaction((tx) => this.within(tx, work))
+        .then(
+          (result) => {
+            end();
+            resolve(result);
+          },
+          (error: Error) => {
+            end();
+            reject(error);
+          },
+        );
+      this.attempt.onAbandon((reason) => void this.giveUp(reason));
+      this.deadline = setTimeout(() => {
+        if (this.phase !== 'handler') void this.giveUp((this.silence = noAnswer()));
+      }, longestStatementMs);
     });
   }
 
-  /** PostgreSQL keeps the locks of a silent connection. This ends its transaction, but does not interrupt a commit. */
-  endOnServer(): Statement {
-    return {
-      text: `select case when state <> 'active' then pg_terminate_backend(pid) when ${!this.isCommitting} then pg_cancel_backend(pid) end as ended
-             from pg_stat_activity
-             where state <> 'idle' and (starts_with(query, $1::text) or backend_xid::text::bigint = $2::text::bigint % 4294967296)`,
-      values: [this.mark, this.xid],
-    };
-  }
-
-  private async query<Row extends object>(tx: Tx, { text, values = [] }: Statement): Promise<Row[]> {
-    const rows = await this.client
-      .queryIn<Row & { xid?: string }>(tx, { text: `${this.mark} ${text}`, values })
-      .catch(throwOutage);
-    if (this.silence) throw this.silence;
+  async query<Row extends object>({ text, values = [] }: Statement): Promise<Row[]> {
+    const rows = await this.client.queryIn<Row & { xid?: string }>(this.tx, { text: `${this.mark} ${text}`, values });
+    if (this.isGivenUp) throw noAnswer();
     this.xid = rows[0]?.xid ?? this.xid;
     return rows;
   }
 
-  private async call<Result>(tx: Tx, handler: (tx: Tx) => Promise<Result>): Promise<Result> {
-    const { attempt } = this;
-    attempt?.check();
-    clearTimeout(this.deadline);
-    const loan = this.client.lend?.(tx);
+  call<Result>(handler: (tx: Tx) => Result | PromiseLike<Result>): Promise<Result> {
+    return new Promise((resolve, reject) => {
+      const { attempt, tx } = this;
+      attempt.check();
+      const loan = (this.loan = this.client.lend?.(tx));
+      const began = performance.now();
+      const wasPaused = attempt.resume();
+      const end = (): void => {
+        if (this.isGivenUp) return;
+        loan?.close();
+        if (wasPaused) attempt.pause();
+        this.phase = 'after';
+        this.handlerMs = performance.now() - began;
+        this.deadline?.refresh();
+      };
+      const succeed = (result: Result): void => {
+        end();
+        resolve(result);
+      };
+      const fail = (error: unknown): void => {
+        end();
+        // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- a handler can throw anything
+        reject(error);
+      };
+      this.phase = 'handler';
+      this.interrupt = reject;
+      try {
+        Promise.resolve(handler(loan ? loan.tx : tx)).then(succeed, fail);
+      } catch (error) {
+        fail(error);
+      }
+    });
+  }
+
+  /** PostgreSQL keeps the locks of a silent connection. A commit is never interrupted. */
+  onServer(action: 'cancel' | 'terminate'): Statement {
+    const isRunning = `state = 'active' and wait_event_type is distinct from 'Client'`;
+    return {
+      text: `select pg_${action}_backend(pid) as ended from pg_catalog.pg_stat_activity
+             where state <> 'idle' and (starts_with(query, $1::text) or backend_xid::text::bigint = $2::text::bigint % 4294967296)
+               and ${action === 'cancel' ? '' : 'not'} (${isRunning})`,
+      values: [this.mark, this.xid],
+    };
+  }
+
+  private async within<Result>(tx: Tx, work: Work<Tx, Result>): Promise<Result> {
+    if (this.isGivenUp) throw noAnswer();
+    this.tx = tx;
+    this.isOpen = true;
     try {
-      const handling = handler(loan?.tx ?? tx);
-      return await (attempt ? attempt.unlessAbandoned(handling) : handling);
-    } finally {
-      loan?.close();
-      this.watch();
-      if (attempt?.reason) await this.giveUp();
+      const result = await work(this);
+      if (this.phase === 'after') this.phase = 'commit';
+      return result;
+    } catch (error) {
+      if (this.phase === 'after') {
+        this.failure = { error };
+        this.isLost = !(await this.isAlive());
+      }
+      throw error;
     }
   }
 
-  private watch(): void {
-    if (this.hasEnded) return;
-    this.deadline = setTimeout(() => {
-      this.silence = noAnswer();
-      this.giveUp().catch(this.reject);
-      this.reject(this.silence);
-    }, longestStatementMs);
+  /** Also true when the handler or the client has ended the transaction. */
+  private isAlive(): Promise<boolean> {
+    return this.client.queryIn(this.tx, { text: 'select 1 as one' }).then(
+      () => true,
+      (error: unknown) => error instanceof TransactionRequiredError || codesOf(error).includes(inFailedTransaction),
+    );
   }
 
-  private async giveUp(): Promise<void> {
-    if (this.isGivenUp || this.hasEnded || !this.open) return;
+  private async giveUp(reason: Error): Promise<void> {
+    const { reject } = this;
+    if (this.isGivenUp || !reject) return;
     this.isGivenUp = true;
-    await this.client.abandon?.(this.open.tx, this.ended);
+    clearTimeout(this.deadline);
+    this.loan?.close();
+    // A client can wait for the running statement, which is cancelled only after the rejection.
+    reject(reason);
+    // If the client cannot abandon it, the transaction is still ended on the server.
+    const abandon = async (): Promise<void> => this.client.abandon?.(this.tx, this.ended);
+    if (this.isOpen) await Promise.allSettled([abandon()]);
+    this.interrupt?.(reason);
   }
 }

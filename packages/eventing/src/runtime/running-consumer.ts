@@ -1,38 +1,36 @@
 import { withDeadline } from '../core/background.js';
-import { decodeEnvelope } from '../core/codec.js';
-import type { CrashCounts } from '../handling/crashes.js';
 import type { CloudEvent } from '../core/event.js';
-import type { Consumer, EventBus, Inbox, Problem, Processor, Subscription } from '../core/ports.js';
-import { createProcessor, type ProcessorOptions } from '../handling/processor.js';
+import type { EventBus, Inbox, Problem, Processor, Receiver, Subscription } from '../core/ports.js';
+import { Places } from '../handling/places.js';
+import { Prefetch, type PrefetchOptions } from '../handling/prefetch.js';
+import { batchesThrottleAfter, processorOfBatches } from '../handling/processor.js';
 import type { Failed, RetryPolicy } from '../handling/retries.js';
-import { Scheduler, type Scheduling, type Work } from '../handling/scheduler.js';
-import { countWaitingEvents, hasOpenSubjects } from '../postgres/held-subjects.js';
+import { Scheduler, type Work } from '../handling/scheduler.js';
+import { Watchdog } from '../handling/watchdog.js';
 import type { ServiceLog } from '../outbox/log.js';
+import { findUnclaimedSubject } from '../postgres/held-events.js';
+import { countWaitingEvents, hasOpenSubjects } from '../postgres/held-subjects.js';
+import { probeInbox } from '../postgres/inbox.js';
 import { OrderedQueue } from '../postgres/ordered-queue.js';
+import { findUnclaimedTimer } from '../postgres/timer-rows.js';
 import { counterOf, type Labels, recordDuration } from './metrics.js';
 
-interface Queue {
+export interface ConsumerDefinition {
   /** `SERVICE` or `SERVICE.NAME`. */
   readonly name: string;
   readonly patterns: readonly string[];
   readonly policy: RetryPolicy;
-  readonly inbox: Inbox;
+  readonly inbox: Pick<Inbox, 'countTry' | 'forgetTries'>;
+  readonly events: Work;
+  /** Handles a timer and deletes it. Needs `places`. */
+  readonly timers?: Work | undefined;
+  /** For handlers that can be slow. Without it, one batch follows the other, as the shop's store needs it. */
+  readonly places?: PrefetchOptions;
   readonly ordered?: boolean;
   readonly exchange?: string | undefined;
+  readonly timeoutMs?: number | undefined;
+  readonly throttleAfter?: number;
 }
-
-/** On the batched store: handlers only decide, and one statement writes a whole batch. */
-export interface BatchedConsumer extends Queue, Pick<ProcessorOptions, 'catalog' | 'handle' | 'decode'> {}
-
-/** On the service's own client: handlers can be slow, so each takes a place. */
-export interface ScheduledConsumer extends Queue, Pick<Work, 'decode' | 'run'> {
-  readonly inbox: Inbox & CrashCounts;
-  readonly scheduling: Scheduling;
-  /** Handles a timer and deletes it. */
-  readonly fire?: Work['run'];
-}
-
-export type ConsumerDefinition = BatchedConsumer | ScheduledConsumer;
 
 interface Surroundings {
   readonly log: ServiceLog;
@@ -41,81 +39,97 @@ interface Surroundings {
   readonly onError: (error: unknown) => void;
 }
 
-const messages = { batch: 200, leastPrefetch: 200, mostPrefetch: 20_000, leastClaimed: 64 };
-const brokerTimeoutMs = 1_000;
+const batchSize = 200;
+const milliseconds = { broker: 1_000, check: 1_000 };
 
 /** Connects the queue of a consumer to its handlers. */
 export class RunningConsumer {
   readonly labels: Labels;
   /** Present when timers take the places of this consumer. */
-  readonly timers: { readonly process: Processor; readonly maxSlow: number } | undefined;
+  readonly timers: { readonly process: Processor; readonly maxSlow: number; readonly isPaused: () => boolean } | undefined;
+  readonly watchdog: Watchdog;
   /** Grows whenever handlers have run. */
   revision = 0;
-  private readonly delivery: Pick<Subscription, 'process' | 'prefetch'>;
-  private readonly scheduler: Scheduler | undefined;
+  private readonly scheduler: Scheduler;
+  private readonly process: Processor;
+  private readonly prefetch: Prefetch | undefined;
+  private readonly places: Places | undefined;
   private readonly ordered: OrderedQueue | undefined;
-  private consumer: Consumer | undefined;
+  private receiver: Receiver | undefined;
+  private checking: NodeJS.Timeout | undefined;
+  private lastInQueue = 0;
 
   constructor(
     readonly definition: ConsumerDefinition,
     private readonly surroundings: Surroundings,
   ) {
-    const { name, policy } = definition;
-    const { log, onError } = surroundings;
+    const { name, places, timers, throttleAfter = batchesThrottleAfter } = definition;
+    const { log, onFailure, onError } = surroundings;
     const { service, database } = log;
     this.labels = name === service ? { service } : { service, consumer: name };
     const counter = (outcome: string) => counterOf('ordermill_messages_total', { ...this.labels, outcome });
     const counters = { done: counter('done'), retry: counter('retry'), park: counter('park'), release: counter('release') };
-    const onFailure: Surroundings['onFailure'] = (outcome, event) => {
+    const onOutcome: Work['onOutcome'] = (outcome, event) => {
       counters[outcome.type].value += 1;
-      surroundings.onFailure(outcome, event);
+      if ('failure' in outcome) onFailure(outcome, event);
     };
     const onAttempt = (seconds: number): void => {
       this.revision += 1;
       recordDuration(this.labels, seconds);
     };
-    const counting =
-      (process: Processor): Processor =>
-      async (batch, signal) => {
-        const began = performance.now();
-        const outcomes = await process(batch, signal);
-        if (!this.scheduler) onAttempt((performance.now() - began) / 1_000);
-        for (const outcome of outcomes) if (!('failure' in outcome)) counters[outcome.type].value += 1;
-        return outcomes;
-      };
-    if (!('scheduling' in definition)) {
-      this.delivery = { process: counting(createProcessor({ ...definition, onFailure })) };
+    const isBusy = (): boolean => this.scheduler.held > 0 || this.ordered?.isReceiving === true;
+    const watchdog = new Watchdog({ name, probe: () => probeInbox(database), isBusy, onSuspension: this.regulate, onError });
+    const scheduler = new Scheduler({ ...definition, throttleAfter, concurrency: places?.concurrency ?? 1, watchdog, onAttempt });
+    const events = { ...definition.events, onOutcome };
+    [this.watchdog, this.scheduler] = [watchdog, scheduler];
+    if (!places) {
+      this.process = processorOfBatches(scheduler, events);
       return;
     }
-    const { scheduling, inbox, decode, run, fire } = definition;
-    this.scheduler = new Scheduler({ ...scheduling, name, policy, crashes: inbox, onAttempt });
-    this.timers = fire && {
-      process: this.scheduler.processorOf({ decode: ({ body }) => decodeEnvelope({}, body), run: fire, isUrgent: true }),
-      maxSlow: scheduling.concurrency,
-    };
-    const process = counting(this.scheduler.processorOf({ decode, run, onFailure }));
-    const inHand = Math.min(2 * scheduling.concurrency * scheduling.batchSize, messages.mostPrefetch);
-    if (!definition.ordered) {
-      this.delivery = { process, prefetch: Math.max(inHand, messages.leastPrefetch) };
-      return;
+    this.prefetch = new Prefetch(places, this.regulate);
+    this.places = new Places({ ...places, scheduler, prefetch: this.prefetch, onError });
+    const process = this.places.processorOf(events);
+    const isPaused = (): boolean => watchdog.isSuspended;
+    this.timers = timers && { process: this.places.processorOf(timers), maxSlow: places.concurrency, isPaused };
+    if (definition.ordered) {
+      const capacity = (): number => this.limit;
+      this.ordered = new OrderedQueue({
+        ...events,
+        database,
+        consumer: name,
+        process,
+        capacity,
+        park: this.park,
+        watchdog,
+        onError,
+      });
     }
-    const capacity = Math.max(inHand, messages.leastClaimed);
-    this.ordered = new OrderedQueue({ database, consumer: name, process, capacity, decode, park: this.park, onFailure, onError });
-    this.delivery = { process: this.ordered.receive };
+    this.process = this.ordered?.receive ?? process;
   }
 
   get attached(): boolean {
-    return this.consumer?.attached ?? false;
+    return (this.receiver?.attached ?? false) && !this.watchdog.isSuspended;
   }
 
   get refusal(): Error | undefined {
-    return this.consumer?.refusal;
+    return this.receiver?.refusal;
   }
 
   async attach(): Promise<void> {
     const { name, patterns, policy, ordered = false, exchange } = this.definition;
-    const queue = { service: name, patterns, retryDelays: policy.delays, ordered, ...(exchange !== undefined && { exchange }) };
-    this.consumer = await this.surroundings.bus.subscribe({ ...queue, ...this.delivery, batchSize: messages.batch });
+    const subscription: Subscription = {
+      service: name,
+      patterns,
+      process: this.process,
+      batchSize,
+      retryDelays: policy.delays,
+      ordered,
+      ...(exchange !== undefined && { exchange }),
+      ...(this.prefetch && !ordered && { prefetch: this.prefetch.value }),
+    };
+    this.checking ??= setInterval(() => this.check(), milliseconds.check).unref();
+    this.receiver = await this.surroundings.bus.subscribe(subscription);
+    this.regulate();
   }
 
   start(): void {
@@ -123,34 +137,80 @@ export class RunningConsumer {
   }
 
   async drain(): Promise<void> {
-    await Promise.all([this.consumer?.drain(), this.ordered?.drain()]);
+    clearInterval(this.checking);
+    await Promise.all([this.receiver?.drain(), this.ordered?.drain()]);
   }
 
-  abandon(): void {
-    this.scheduler?.abandon();
+  /** Returns the number of handlers that it has aborted. */
+  abandon(): number {
+    return this.scheduler.abandon();
   }
 
   /** Counts the messages that wait for a place. Resolves with null when the broker does not answer within a second. */
   waiting(): Promise<number | null> {
-    const { bus, log } = this.surroundings;
     const { name } = this.definition;
     const count = async (): Promise<number> =>
-      (await bus.waiting(name)) + (this.ordered ? await countWaitingEvents(log.database, name) : 0);
-    return withDeadline(count(), brokerTimeoutMs, () => null).catch(() => null);
+      (await this.inQueue()) + (this.ordered ? await countWaitingEvents(this.surroundings.log.database, name) : 0);
+    return withDeadline(count(), milliseconds.broker, () => null).catch(() => null);
   }
 
   async isIdle(): Promise<boolean> {
     if (this.ordered && (await hasOpenSubjects(this.surroundings.log.database, this.definition.name))) return false;
-    return this.scheduler?.isIdle ?? true;
+    return this.places?.isIdle ?? true;
+  }
+
+  /** Tells the watchdog about work that waits and does not arrive. Never rejects. */
+  async lookForBacklog(): Promise<void> {
+    const { log } = this.surroundings;
+    const look = async (source: string, ms: Promise<number | undefined> | undefined): Promise<void> =>
+      this.watchdog.sawBacklog(source, await ms?.catch(() => undefined));
+    await Promise.all([
+      withDeadline(this.inQueue(), milliseconds.broker, () => undefined).catch(() => undefined),
+      look('table', this.ordered && findUnclaimedSubject(log.database, this.definition.name)),
+      look('timers', this.timers && findUnclaimedTimer(log)),
+    ]);
   }
 
   problems(): readonly Problem[] {
-    const message = this.refusal?.message ?? `${this.definition.name} is not connected to its queue, and receives no events.`;
-    return [...(this.attached ? [] : [{ code: 'consumer_detached', message }]), ...(this.scheduler?.problems() ?? [])];
+    const { watchdog, scheduler } = this;
+    const message = watchdog.isSuspended
+      ? watchdog.suspension
+      : (this.refusal?.message ?? `${this.definition.name} is not connected to its queue, and receives no events.`);
+    return [
+      ...(this.attached ? [] : [{ code: 'consumer_detached', message }]),
+      ...(this.receiver?.problems?.() ?? []),
+      ...(scheduler.hasRunningHandler ? scheduler.problems() : watchdog.problems()),
+    ];
   }
 
-  private readonly park: NonNullable<Consumer['park']> = async (message, failure, signal) => {
-    if (!this.consumer?.park) throw new Error('this bus cannot store dead letters of an ordered consumer');
-    await this.consumer.park(message, failure, signal);
+  private get limit(): number {
+    return this.watchdog.isSuspended ? 0 : (this.prefetch?.value ?? 2 * batchSize);
+  }
+
+  /** A queue that gets shorter is read by another instance. */
+  private async inQueue(): Promise<number> {
+    const count = await this.surroundings.bus.waiting(this.definition.name);
+    this.watchdog.sawBacklog('queue', count > 0 && count >= this.lastInQueue ? 0 : undefined);
+    return (this.lastInQueue = count);
+  }
+
+  private check(): void {
+    this.watchdog.check();
+    if (this.places) this.prefetch?.review(this.places);
+  }
+
+  /** Applies a change of the prefetch, or of the suspension. */
+  private readonly regulate = (): void => {
+    const { isSuspended } = this.watchdog;
+    this.receiver?.limit?.(this.ordered && !isSuspended ? 2 * batchSize : this.limit);
+    this.ordered?.wake();
+    if (!isSuspended) return;
+    this.scheduler.giveBack();
+    this.places?.release();
+  };
+
+  private readonly park: NonNullable<Receiver['park']> = async (message, failure, signal) => {
+    if (!this.receiver?.park) throw new Error('this bus cannot store dead letters of an ordered consumer');
+    await this.receiver.park(message, failure, signal);
   };
 }

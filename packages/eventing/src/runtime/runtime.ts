@@ -11,7 +11,9 @@ import { listRefusedEvents } from '../outbox/refused-events.js';
 import { Relay } from '../outbox/relay.js';
 import { expiriesOfService, type Expiry, Retention } from '../outbox/retention.js';
 import { type Sample, Sampler } from '../postgres/samples.js';
-import { hasDueTimers, Timers, type TimersOptions } from '../postgres/timers.js';
+import { hasDueTimers } from '../postgres/timer-rows.js';
+import { Timers, type TimersOptions } from '../postgres/timers.js';
+import { MissingConsumers } from './missing-consumers.js';
 import { type ConsumerDefinition, RunningConsumer } from './running-consumer.js';
 import { addGauges, counterOf, exportMetrics, type GaugeName, type Labels, type Reading } from './metrics.js';
 import { readStoredStatus } from './status.js';
@@ -22,7 +24,7 @@ export interface RuntimeOptions {
   /** The caller closes it after `drain`. */
   readonly bus: EventBus;
   readonly consumers: readonly ConsumerDefinition[];
-  /** Timers on the batched store. On the service's own client, a consumer has `fire`. */
+  /** Timers on the batched store. On the service's own client, a consumer has `timers`. */
   readonly timers?: Pick<TimersOptions, 'inbox' | 'begin' | 'handle' | 'isSlow'> | undefined;
   /** The retries of timers. */
   readonly policy: RetryPolicy;
@@ -37,6 +39,8 @@ export interface RuntimeOptions {
   readonly onError: (error: unknown, part: 'relay' | 'consumer' | 'timers' | 'retention' | 'samples') => void;
 }
 
+const longestLookMs = 3_000;
+
 /** Running services of this process without a broker. */
 const local = new Set<Runtime>();
 
@@ -48,6 +52,7 @@ export class Runtime {
   private readonly timers: Timers | undefined;
   private readonly retention: Retention;
   private readonly sampler: Sampler;
+  private readonly missing: MissingConsumers;
   private readonly unrouted: Reading;
   private commits = 0;
   private removeGauges: (() => void) | undefined;
@@ -72,10 +77,15 @@ export class Runtime {
       };
       return new RunningConsumer(definition, { log, bus, onFailure, onError: errorsOf('consumer') });
     });
-    const places = this.consumers.find(({ timers }) => timers)?.timers;
-    const firing = places ? { ...places, isSlow: () => true, parksRejected: true } : options.timers;
-    this.timers =
-      firing && new Timers({ ...firing, log, policy, onFailure: options.onTimerFailure, onError: errorsOf('timers') });
+    const firing = this.consumers.find(({ timers }) => timers);
+    const timers = firing?.timers ? { ...firing.timers, parksRejected: true } : options.timers;
+    const onTimersError = (error: unknown): void => {
+      firing?.watchdog.failed(error);
+      options.onError(error, 'timers');
+    };
+    this.timers = timers && new Timers({ ...timers, log, policy, onFailure: options.onTimerFailure, onError: onTimersError });
+    const names = options.consumers.map(({ name }) => name);
+    this.missing = new MissingConsumers(log, options.namespace, names, bus);
     const others = [...options.expiries, ...expiriesOfService(service, inboxMs)];
     this.retention = new Retention({ log, inboxMs, others, onError: errorsOf('retention') });
     this.sampler = new Sampler({ log, read: () => this.readSamples(), onError: errorsOf('samples') });
@@ -130,10 +140,9 @@ export class Runtime {
     await this.sampler.drain();
   }
 
-  /** Stops what a handler that hangs keeps `drain` from stopping. */
-  abandon(): void {
-    for (const consumer of this.consumers) consumer.abandon();
-    for (const part of [this.relay, this.sampler]) void part.drain();
+  /** Aborts the handlers that keep `drain` from resolving. Returns their number. */
+  abandon(): number {
+    return this.consumers.reduce((sum, consumer) => sum + consumer.abandon(), 0);
   }
 
   countUnrouted(): void {
@@ -141,9 +150,11 @@ export class Runtime {
     this.sampler.count(this.log.service, 'unrouted');
   }
 
-  /** The problems that only this process knows. `readStoredStatus` has the others. */
-  problems(): readonly Problem[] {
-    return [...(this.options.bus.problems?.() ?? []), ...this.consumers.flatMap((consumer) => consumer.problems())];
+  /** The problems that only this process knows. `readStoredStatus` has the others. Never rejects. */
+  async problems(): Promise<readonly Problem[]> {
+    const looking = Promise.all([this.missing.problems().catch(() => []), ...this.consumers.map((one) => one.lookForBacklog())]);
+    const [missing] = await withDeadline(looking, longestLookMs, () => [[]] as const);
+    return [...(this.options.bus.problems?.() ?? []), ...this.consumers.flatMap((consumer) => consumer.problems()), ...missing];
   }
 
   /** Resolves when no service of this process without a broker has work left. Work moves between them, so it needs two quiet rounds. */
@@ -196,13 +207,16 @@ export class Runtime {
     const add = (name: GaugeName, value: number | boolean | null | undefined, labels: Labels = { service }): void => {
       if (value !== null && value !== undefined) readings.push({ name, labels, value: Number(value) });
     };
-    const { relay, timers, problems } = await readStoredStatus(this.log, this.options.policy);
+    const [{ relay, timers, problems }, own] = await Promise.all([
+      readStoredStatus(this.log, this.options.policy),
+      this.problems(),
+    ]);
     add('ordermill_relay_lag_seconds', relay?.lagSeconds);
     add('ordermill_relay_pending_events', relay?.pending);
     add('ordermill_relay_leading', relay && (await this.relay.status().catch(() => undefined))?.isLeader);
     add('ordermill_timers_late_seconds', timers?.lateSeconds);
     add('ordermill_timers_failing', timers?.failing);
-    for (const [code, { length }] of groupBy([...problems, ...this.problems()], (problem) => problem.code))
+    for (const [code, { length }] of groupBy([...problems, ...own], (problem) => problem.code))
       add('ordermill_problems', length, { service, code });
     const addConsumer = async (consumer: RunningConsumer): Promise<void> => {
       const { labels, attached, definition } = consumer;

@@ -5,7 +5,7 @@ import { readHeldProblems } from '../postgres/held-subjects.js';
 import type { ServiceLog } from '../outbox/log.js';
 import { readRelayProblems, readRelayStatus } from '../outbox/relay-status.js';
 import { explainMissingSchema } from '../postgres/schema.js';
-import { readTimersStatus, type TimersStatus } from '../postgres/timers.js';
+import { readTimersStatus, type TimersStatus } from '../postgres/timer-rows.js';
 
 /** What the database knows of a service, whether it runs or not. */
 export interface StoredStatus {

@@ -9,7 +9,7 @@ import { type DatabaseClient, TransactionRequiredError } from '../../src/core/da
 import { createEventing } from '../../src/index.js';
 import { appendToOutbox } from '../../src/outbox/outbox.js';
 import { migrateDatabase } from '../../src/postgres/schema.js';
-import { setTimer } from '../../src/postgres/timers.js';
+import { setTimer } from '../../src/postgres/timer-rows.js';
 import { Arrivals } from '../../src/testing/in-memory.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
 import { lendsTransactions } from './loans.js';

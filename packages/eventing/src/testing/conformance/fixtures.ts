@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Catalog, type CloudEvent, dataSchemaOf } from '../../core/event.js';
-import type { Consumer, EventBus, Outcome, Processor } from '../../core/ports.js';
+import type { Receiver, EventBus, Outcome, Processor } from '../../core/ports.js';
 import { createProcessor } from '../../handling/processor.js';
 import type { RetryPolicy } from '../../handling/retries.js';
 import type { Schema } from '../../core/validation.js';
@@ -47,7 +47,7 @@ export interface ServiceOptions {
 }
 
 export interface TestService {
-  readonly consumer: Consumer;
+  readonly consumer: Receiver;
   readonly handled: Arrivals<CloudEvent>;
   /** Every run of the handler; `at` is its start in milliseconds. */
   readonly tries: Arrivals<{ readonly event: CloudEvent; readonly at: number }>;

@@ -3,16 +3,18 @@ import { pauseBefore, pausedFor } from '../../core/background.js';
 import { encodeEvent } from '../../core/codec.js';
 import type { CloudEvent } from '../../core/event.js';
 import {
-  type Consumer,
   type EarlierFailures,
   EventBus,
   type Failure,
   type Message,
   type Outcome,
   type DeadLetterStore,
+  type Problem,
+  type Receiver,
   type Subscription,
 } from '../../core/ports.js';
-import { type Delivery, InProcessQueue, type QueueConsumer, type QueueLengths } from './queue.js';
+import { RefusedCopies } from '../refused-copies.js';
+import { type Delivery, InProcessQueue, type QueueReader, type QueueLengths } from './queue.js';
 
 interface InProcessOptions {
   /** Called when a message cannot be parked yet, and when a processor rejects. */
@@ -25,7 +27,7 @@ interface InProcessOptions {
  */
 export class InProcessEventBus extends EventBus {
   protected queues = new Map<string, InProcessQueue>();
-  private readonly consumers = new Set<InProcessConsumer>();
+  private readonly consumers = new Set<InProcessReceiver>();
 
   constructor(
     private readonly deadLetters: DeadLetterStore,
@@ -59,12 +61,12 @@ export class InProcessEventBus extends EventBus {
     return this.find(service)?.lengths ?? { waiting: 0, delayed: 0, consumers: 0 };
   }
 
-  override subscribe(subscription: Subscription): Promise<Consumer> {
+  override subscribe(subscription: Subscription): Promise<Receiver> {
     const { service, patterns, exchange } = subscription;
     const queue = this.queues.get(service) ?? new InProcessQueue(service);
     this.queues.set(service, queue);
     queue.bind(patterns, exchange);
-    const consumer = new InProcessConsumer(subscription, { queue, deadLetters: this.deadLetters, ...this.options });
+    const consumer = new InProcessReceiver(subscription, { queue, deadLetters: this.deadLetters, ...this.options });
     this.consumers.add(consumer);
     return Promise.resolve(consumer);
   }
@@ -90,28 +92,45 @@ export class InProcessEventBus extends EventBus {
   }
 }
 
-interface ConsumerOptions {
+interface ReceiverOptions {
   readonly queue: InProcessQueue;
   readonly deadLetters: DeadLetterStore;
   readonly onError?: (error: unknown) => void;
 }
 
 /** Handles waiting messages in batches, or one by one. */
-class InProcessConsumer implements Consumer, QueueConsumer {
+class InProcessReceiver implements Receiver, QueueReader {
   private readonly draining = new AbortController();
   private readonly working = new Set<Promise<void>>();
+  private readonly refused = new RefusedCopies();
   private isGathering = false;
+  private prefetch: number;
 
   constructor(
     private readonly subscription: Subscription,
-    private readonly options: ConsumerOptions,
+    private readonly options: ReceiverOptions,
   ) {
+    this.prefetch = subscription.prefetch ?? 1;
     setMaxListeners(0, this.draining.signal);
     options.queue.attach(this);
   }
 
   get attached(): boolean {
     return !this.draining.signal.aborted;
+  }
+
+  get isPaused(): boolean {
+    return this.prefetch === 0;
+  }
+
+  /** Batches follow each other, whatever the limit. */
+  limit(prefetch: number): void {
+    this.prefetch = this.subscription.prefetch === undefined ? Math.min(1, prefetch) : prefetch;
+    this.options.queue.notify();
+  }
+
+  problems(): readonly Problem[] {
+    return this.refused.problems();
   }
 
   /** Waits one turn of the event loop, so that events that are published together are handled together. */
@@ -127,10 +146,17 @@ class InProcessConsumer implements Consumer, QueueConsumer {
     this.options.queue.detach(this);
   }
 
-  park({ body, earlier, firstFailedAt = new Date() }: Message, failure: Failure): Promise<void> {
+  async park({ body, earlier, firstFailedAt = new Date() }: Message, failure: Failure): Promise<void> {
     const { queue, deadLetters } = this.options;
     const tries = (earlier?.tries ?? 0) + failure.tries;
-    return deadLetters.park(queue.service, body, { ...failure, tries }, earlier?.firstFailedAt ?? firstFailedAt);
+    const table = 'eventing.dead_letters';
+    try {
+      await deadLetters.park(queue.service, body, { ...failure, tries }, earlier?.firstFailedAt ?? firstFailedAt);
+      this.refused.accepted(table);
+    } catch (error) {
+      this.refused.add(table, error);
+      throw error;
+    }
   }
 
   private take(): void {
@@ -138,7 +164,7 @@ class InProcessConsumer implements Consumer, QueueConsumer {
     const { prefetch, batchSize, ordered } = this.subscription;
     this.isGathering = false;
     if (!this.attached || (ordered && !queue.isFirst(this))) return;
-    while (queue.length > 0 && this.working.size < (prefetch ?? 1)) {
+    while (queue.length > 0 && this.working.size < this.prefetch) {
       const working: Promise<void> = this.handle(queue.take(prefetch === undefined ? batchSize : 1)).then(() => {
         this.working.delete(working);
         this.notify();

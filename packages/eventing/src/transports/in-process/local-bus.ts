@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { encodeEvent } from '../../core/codec.js';
 import type { CloudEvent } from '../../core/event.js';
-import { type Consumer, type DeadLetterStore, type Envelope, RefusedEvent, type Subscription } from '../../core/ports.js';
+import { type DeadLetterStore, type Envelope, RefusedEvent, type Receiver, type Subscription } from '../../core/ports.js';
 import type { RabbitMqOptions } from '../rabbitmq/bus.js';
 import { encodeWith } from '../rabbitmq/encode.js';
 import { propertiesOf } from '../rabbitmq/messages.js';
@@ -72,7 +72,7 @@ export class LocalBus extends InProcessEventBus {
   }
 
   /** All consumers of a service must subscribe in one turn, because the first ends the wait for it. */
-  override subscribe(subscription: Subscription): Promise<Consumer> {
+  override subscribe(subscription: Subscription): Promise<Receiver> {
     const { service } = this.local;
     this.subscribed.add(subscription.service);
     if (service) stopAwaiting(({ name }) => name === service.name);

@@ -16,7 +16,9 @@ export interface QueueLengths {
 }
 
 /** A consumer that is notified of new messages. */
-export interface QueueConsumer {
+export interface QueueReader {
+  /** It takes no messages for a while, and then goes on. */
+  readonly isPaused?: boolean;
   notify(): void;
 }
 
@@ -25,7 +27,7 @@ export class InProcessQueue {
   private count = 0;
   private exchange: string | undefined;
   private readonly patterns = new Set<string>();
-  private readonly consumers = new Set<QueueConsumer>();
+  private readonly consumers = new Set<QueueReader>();
   private readonly delayed = new Map<NodeJS.Timeout, Delivery>();
   private readonly waiting: Delivery[] = [];
 
@@ -49,15 +51,15 @@ export class InProcessQueue {
   }
 
   /** Only the first consumer takes the messages of an ordered queue. */
-  isFirst(consumer: QueueConsumer): boolean {
-    return this.consumers.values().next().value === consumer;
+  isFirst(consumer: QueueReader): boolean {
+    return [...this.consumers].find(({ isPaused }) => !isPaused) === consumer;
   }
 
-  attach(consumer: QueueConsumer): void {
+  attach(consumer: QueueReader): void {
     this.consumers.add(consumer);
   }
 
-  detach(consumer: QueueConsumer): void {
+  detach(consumer: QueueReader): void {
     this.consumers.delete(consumer);
     if (this.consumers.size > 0) return this.notify();
     for (const timeout of this.delayed.keys()) clearTimeout(timeout);
@@ -79,8 +81,8 @@ export class InProcessQueue {
   }
 
   /** Returns messages that `consumer` did not handle to the front of the queue. Rejects them when there is no other consumer. */
-  requeue(deliveries: readonly Delivery[], consumer: QueueConsumer): void {
-    const others = [...this.consumers].filter((other) => other !== consumer);
+  requeue(deliveries: readonly Delivery[], consumer: QueueReader): void {
+    const others = [...this.consumers].filter((other) => other !== consumer || other.isPaused);
     if (others.length === 0) for (const { reject } of deliveries) reject(this.noConsumer());
     else if (deliveries.length > 0) {
       this.waiting.unshift(...deliveries);
@@ -100,14 +102,14 @@ export class InProcessQueue {
     this.delayed.set(timeout, delivery);
   }
 
+  notify(): void {
+    for (const consumer of this.consumers) consumer.notify();
+  }
+
   private add(delivery: Delivery): void {
     if (this.consumers.size === 0) return delivery.reject(this.noConsumer());
     this.waiting.push(delivery);
     this.notify();
-  }
-
-  private notify(): void {
-    for (const consumer of this.consumers) consumer.notify();
   }
 
   private noConsumer(): Error {

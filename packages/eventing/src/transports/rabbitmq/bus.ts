@@ -4,7 +4,7 @@ import type { ChannelModel } from 'amqplib';
 import { pausedFor } from '../../core/background.js';
 import { encodeEvent } from '../../core/codec.js';
 import type { CloudEvent } from '../../core/event.js';
-import { type Consumer, EventBus, type Problem, RefusedEvent, type Subscription } from '../../core/ports.js';
+import { EventBus, type Problem, RefusedEvent, type Receiver, type Subscription } from '../../core/ports.js';
 import { inPublishSpan } from '../../core/tracing.js';
 import { messageOf } from './connect.js';
 import { Connection, RenewableChannel, type Session, withRenewable } from './connection.js';
@@ -117,7 +117,7 @@ export class RabbitMqEventBus extends EventBus {
   }
 
   /** Counts the ready messages and the consumers of a service's queue. Waits for a connection. Rejects when there is no queue. */
-  async consumersOf(service: string): Promise<{ readonly waiting: number; readonly consumers: number }> {
+  override async consumersOf(service: string): Promise<{ readonly waiting: number; readonly consumers: number }> {
     const { queue } = this.declaration.namesOf(service);
     // While RabbitMQ is short of memory, it does not read from connections that publish.
     const { model } = await (this.consuming ?? this.publishing).open(this.closing.signal);
@@ -126,7 +126,7 @@ export class RabbitMqEventBus extends EventBus {
     return { waiting: messageCount, consumers: consumerCount };
   }
 
-  override async subscribe(subscription: Subscription): Promise<Consumer> {
+  override async subscribe(subscription: Subscription): Promise<Receiver> {
     if (this.closing.signal.aborted) throw new Error('the bus is closed');
     const { service } = subscription;
     this.declaration.addSubscription(subscription);

@@ -1,17 +1,17 @@
 import { setMaxListeners } from 'node:events';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { ConsumeMessage } from 'amqplib';
-import { keepRunning, pauseBefore } from '../../core/background.js';
-import type { Consumer, Failure, Message, Outcome, Subscription } from '../../core/ports.js';
-import type { Failed } from '../../handling/retries.js';
+import { keepRunning, pauseBefore, pausedFor, withDeadline } from '../../core/background.js';
+import type { Failure, Message, Outcome, Problem, Receiver, Subscription } from '../../core/ports.js';
+import { afterOutage, type Failed, release } from '../../handling/retries.js';
+import { RefusedCopies } from '../refused-copies.js';
 import type { Connection } from './connection.js';
-import { ConsumerChannel } from './consumer-channel.js';
+import { DeliveryChannel } from './delivery-channel.js';
 import { deadLetterHeaders, propertiesOfCopy, retryHeaders, senderHeaders, toHistory, toMessage } from './messages.js';
 import { type Publication, type Publisher, Unroutable } from './publisher.js';
 import type { Declaration } from './declaration.js';
 import { UnorderedQueue } from './topology.js';
 
-interface ConsumerOptions {
+interface ReceiverOptions {
   readonly connection: Connection;
   /** Publishes copies to the retry and dead-letter queues. */
   readonly publisher: Publisher;
@@ -23,33 +23,29 @@ interface ConsumerOptions {
 interface Delivery {
   readonly message: ConsumeMessage;
   readonly read: Message;
-  readonly channel: ConsumerChannel;
+  readonly channel: DeliveryChannel;
 }
 
-// RabbitMQ gives up a message after 20 deliveries. In a long outage of the database, a copy takes its place before that.
+// RabbitMQ gives up a message after 20 deliveries. When it is released again and again, a copy takes its place before that.
 const mostDeliveries = 10;
-const startOver = (tier = 1_000): Failed => ({
-  type: 'retry',
-  delay: { tier, ms: 1_000 },
-  failure: { reason: 'exhausted', error: 'the service could not handle the message in time', stack: '', tries: 0 },
-  uncounted: true,
-});
 
 /** Counts earlier deliveries. */
 const deliveriesOf = ({ properties }: ConsumeMessage): number => Number(properties.headers?.['x-delivery-count'] ?? 0);
 
-const milliseconds = { longestCopy: 5_000, afterFailure: 5_000 };
+const milliseconds = { longestCopy: 5_000, afterFailure: 5_000, cancel: 3_000, slowCopy: 250, crowdedDelay: 500 };
+/** The most messages that wait for their copy beside the prefetch. */
+const mostAside = 200;
 
 /**
  * Hands the messages of a queue to a processor, in batches or one by one. Then acknowledges, requeues, retries or parks each message as the
  * processor decided. Opens a new channel when one is lost.
  */
-export class RabbitMqConsumer implements Consumer {
+export class RabbitMqConsumer implements Receiver {
   refusal: Error | undefined;
   private readonly stopping = new AbortController();
   private readonly draining = new AbortController();
   private readonly running: Promise<void>;
-  private channel: ConsumerChannel | undefined;
+  private channel: DeliveryChannel | undefined;
   /** Aborted when the current channel is closed or the consumer drains. */
   private delivering = new AbortController();
   /** Messages that are processed one by one. */
@@ -58,12 +54,18 @@ export class RabbitMqConsumer implements Consumer {
   private working: Promise<void> | undefined;
   /** Copies that are being published. Their originals are acknowledged later. */
   private readonly copies = new Set<Promise<void>>();
+  /** Messages that have waited for their copy for a while: all, and those that still count towards the prefetch. */
+  private readonly aside = { all: 0, counted: new Set<Delivery>() };
+  private readonly refused = new RefusedCopies();
+  private prefetch: number;
+  private onLimit: (() => void) | undefined;
   private drained: Promise<void> | undefined;
 
   constructor(
     private readonly subscription: Subscription,
-    private readonly options: ConsumerOptions,
+    private readonly options: ReceiverOptions,
   ) {
+    this.prefetch = subscription.prefetch ?? 2 * subscription.batchSize;
     setMaxListeners(0, this.draining.signal);
     this.running = keepRunning(() => this.run(), { signal: this.stopping.signal, onError: options.onError });
   }
@@ -74,6 +76,18 @@ export class RabbitMqConsumer implements Consumer {
 
   drain(): Promise<void> {
     return (this.drained ??= this.end());
+  }
+
+  /** An ordered receiver closes its channel, so that another instance gets all messages in their order. */
+  limit(prefetch: number): void {
+    if (prefetch === this.prefetch || this.draining.signal.aborted) return;
+    this.prefetch = prefetch;
+    void (this.subscription.ordered && prefetch === 0 ? this.channel?.close() : this.channel?.limit(prefetch));
+    this.onLimit?.();
+  }
+
+  problems(): readonly Problem[] {
+    return this.refused.problems();
   }
 
   async park(message: Message, failure: Failure, signal: AbortSignal): Promise<void> {
@@ -90,20 +104,25 @@ export class RabbitMqConsumer implements Consumer {
   /** Closing the channel returns the remaining messages in order. After a cancel, the next active consumer would get later ones first. */
   private async end(): Promise<void> {
     this.draining.abort();
-    const cancelled = this.subscription.ordered ? undefined : this.channel?.cancel();
+    const cancelled = this.subscription.ordered ? undefined : this.channel?.limit(0);
     this.delivering.abort();
-    await cancelled;
+    if (cancelled) await withDeadline(cancelled, milliseconds.cancel, () => undefined);
     await this.working;
     await Promise.all(this.singles);
-    await Promise.race([Promise.all(this.copies), sleep(milliseconds.longestCopy, undefined, { ref: false })]);
+    await withDeadline(Promise.all(this.copies), milliseconds.longestCopy, () => undefined);
     this.stopping.abort();
+    this.onLimit?.();
     await this.channel?.close();
     await this.running;
   }
 
   private async run(): Promise<void> {
     const { connection, declaration } = this.options;
-    const { service, batchSize, prefetch = 2 * batchSize, ordered } = this.subscription;
+    const { service, ordered } = this.subscription;
+    while (this.prefetch === 0) {
+      if (this.stopping.signal.aborted) return;
+      await new Promise<void>((resolve) => (this.onLimit = resolve));
+    }
     const session = await connection.open(this.stopping.signal);
     await declaration.declareService(session.model, service).catch((error: unknown) => {
       if (error instanceof UnorderedQueue) this.refusal = error;
@@ -112,16 +131,17 @@ export class RabbitMqConsumer implements Consumer {
     this.refusal = undefined;
     this.delivering = new AbortController();
     setMaxListeners(0, this.delivering.signal);
-    const channel = await ConsumerChannel.open({
+    const channel = await DeliveryChannel.open({
       session,
       queue: declaration.namesOf(service).queue,
-      prefetch,
+      prefetch: this.prefetch,
       isSuspect: ordered ? undefined : (message) => this.isSuspect(message),
       onMessage: (message, from) => this.receive(message, from),
     });
     this.channel = channel;
     try {
-      if (this.draining.signal.aborted) return;
+      if (this.draining.signal.aborted || (ordered && this.prefetch === 0)) return;
+      void channel.limit(this.prefetch);
       await channel.ended;
     } finally {
       this.channel = undefined;
@@ -136,7 +156,7 @@ export class RabbitMqConsumer implements Consumer {
     return this.subscription.prefetch === undefined ? message.fields.redelivered : deliveriesOf(message) >= mostDeliveries;
   }
 
-  private receive(message: ConsumeMessage, channel: ConsumerChannel): void {
+  private receive(message: ConsumeMessage, channel: DeliveryChannel): void {
     if (this.draining.signal.aborted) return;
     const delivery = { message, channel, read: toMessage(message) };
     if (this.subscription.prefetch === undefined) {
@@ -144,7 +164,13 @@ export class RabbitMqConsumer implements Consumer {
       this.working ??= this.work();
       return;
     }
-    const single: Promise<void> = this.handle([delivery]).then(() => void this.singles.delete(single));
+    const end = (outcomes: readonly Outcome[]): void => {
+      this.singles.delete(single);
+      this.settle([delivery], outcomes);
+    };
+    const single: Promise<void> = this.subscription
+      .process([delivery.read], this.delivering.signal)
+      .then(end, async (error: unknown) => end(await this.afterFailure(error)));
     this.singles.add(single);
   }
 
@@ -153,19 +179,9 @@ export class RabbitMqConsumer implements Consumer {
     await Promise.resolve();
     while (this.buffer.length > 0 && !this.draining.signal.aborted) {
       const batch = this.buffer.splice(0, this.subscription.batchSize).filter(({ channel }) => !channel.signal.aborted);
-      if (batch.length > 0) await this.handle(batch);
+      if (batch.length > 0) this.settle(batch, await this.process(batch));
     }
     this.working = undefined;
-  }
-
-  private async handle(batch: readonly Delivery[]): Promise<void> {
-    try {
-      this.settle(batch, await this.process(batch));
-    } catch (error) {
-      this.options.onError(error);
-      // A closed channel returns its unsettled messages to the queue.
-      for (const { channel } of batch) await channel.close();
-    }
   }
 
   private async process(batch: readonly Delivery[]): Promise<readonly Outcome[]> {
@@ -175,44 +191,92 @@ export class RabbitMqConsumer implements Consumer {
         this.delivering.signal,
       );
     } catch (error) {
-      this.options.onError(error);
-      // The messages are requeued. Without a pause, RabbitMQ would deliver them again at once.
-      await sleep(milliseconds.afterFailure, undefined, { signal: this.draining.signal }).catch(() => undefined);
-      return [];
+      return this.afterFailure(error);
     }
   }
 
-  private settle(batch: readonly Delivery[], outcomes: readonly Outcome[]): void {
-    for (const [index, delivery] of batch.entries()) this.settleOne(delivery, outcomes[index]);
-    // No other message is in work whose acknowledgement could join.
-    if (this.singles.size <= 1) batch[0]?.channel.sendAcks();
+  /** The messages are requeued. Without a pause, RabbitMQ would deliver them again at once. */
+  private async afterFailure(error: unknown): Promise<readonly Outcome[]> {
+    this.options.onError(error);
+    await pausedFor(milliseconds.afterFailure, this.draining.signal);
+    return [];
   }
 
-  private settleOne(delivery: Delivery, outcome: Outcome = { type: 'release' }): void {
+  private settle(batch: readonly Delivery[], outcomes: readonly Outcome[]): void {
+    try {
+      for (const [index, delivery] of batch.entries()) this.settleOne(delivery, outcomes[index]);
+      // No other message is in work whose acknowledgement could join.
+      if (this.singles.size === 0) batch[0]?.channel.sendAcks();
+    } catch (error) {
+      this.options.onError(error);
+      // A closed channel returns its unsettled messages to the queue.
+      for (const { channel } of batch) void channel.close();
+    }
+  }
+
+  private settleOne(delivery: Delivery, outcome: Outcome = release): void {
     const { channel, message } = delivery;
     if (outcome.type === 'done') channel.ack(message);
     else if (outcome.type !== 'release') this.copy(delivery, outcome);
     // Later messages must not overtake this one.
     else if (this.subscription.ordered) void channel.close();
-    else if (this.draining.signal.aborted || deliveriesOf(message) < mostDeliveries) channel.requeue(message);
-    else this.copy(delivery, startOver(this.subscription.retryDelays?.[0]));
+    else if (deliveriesOf(message) < mostDeliveries) channel.requeue(message);
+    else {
+      const delays = this.subscription.retryDelays ?? [1_000];
+      this.copy(
+        delivery,
+        afterOutage({ delays: delays.slice(0, 1), jitter: 0 }, 'the service could not handle the message in time'),
+      );
+    }
   }
 
   /** Does not wait: while RabbitMQ is short of memory it confirms no copy, and the other messages must be handled. */
   private copy(delivery: Delivery, outcome: Failed): void {
+    let isAside = false;
+    const slow = setTimeout(() => (isAside = this.setAside(delivery)), milliseconds.slowCopy);
     const copying = this.replace(delivery, outcome)
       .catch((error: unknown) => {
         this.options.onError(error);
         return delivery.channel.close();
       })
-      .finally(() => this.copies.delete(copying));
+      .finally(() => {
+        clearTimeout(slow);
+        this.copies.delete(copying);
+        this.aside.counted.delete(delivery);
+        if (isAside) this.aside.all -= 1;
+      });
     this.copies.add(copying);
+  }
+
+  /** Messages that wait for their copy must not fill a small prefetch. */
+  private setAside(delivery: Delivery): true {
+    const { aside, prefetch, subscription } = this;
+    aside.all += 1;
+    aside.counted.add(delivery);
+    if (subscription.prefetch !== undefined && aside.counted.size >= prefetch / 2 && aside.all + prefetch <= mostAside) {
+      aside.counted.clear();
+      delivery.channel.makeRoom();
+    }
+    return true;
+  }
+
+  /** A delay that costs no attempt needs no queue of its own: the message waits here, and its copy goes to the end of the queue. */
+  private waitsHere(outcome: Failed): boolean {
+    return (
+      outcome.type === 'retry' &&
+      outcome.uncounted === true &&
+      this.subscription.retryDelays?.includes(outcome.delay.tier) === false
+    );
   }
 
   /** Publishes a copy to a retry or dead-letter queue. Acknowledges the original after the copy is confirmed; tries again until then. */
   private async replace(delivery: Delivery, outcome: Failed): Promise<void> {
     const { channel, message } = delivery;
     const { signal } = channel;
+    if (outcome.type === 'retry' && this.waitsHere(outcome)) {
+      const isCrowded = this.copies.size >= mostAside / 4;
+      await pausedFor(isCrowded ? milliseconds.crowdedDelay : outcome.delay.ms, this.delivering.signal);
+    }
     for (let attempt = 0; ; attempt += 1) {
       try {
         await this.publish(this.copyOf(delivery.read, outcome), signal);
@@ -223,7 +287,7 @@ export class RabbitMqConsumer implements Consumer {
         this.options.onError(error);
         if (this.draining.signal.aborted) return channel.requeue(message);
         if (error instanceof Unroutable) await this.declare(channel, outcome);
-        await sleep(pauseBefore(attempt, Math.random()), undefined, { signal }).catch(() => undefined);
+        await pausedFor(pauseBefore(attempt, Math.random()), signal);
       }
     }
   }
@@ -237,6 +301,7 @@ export class RabbitMqConsumer implements Consumer {
     if (outcome.type === 'retry') {
       const { tier, ms } = outcome.delay;
       const headers = { ...senderHeaders(properties), ...retryHeaders(history, outcome.failure, outcome.uncounted) };
+      if (this.waitsHere(outcome)) return { ...copy, routingKey: queue, options: { ...options, headers } };
       return { ...copy, routingKey: retryQueue(tier), options: { ...options, headers, expiration: ms } };
     }
     const headers = { ...senderHeaders(properties), ...deadLetterHeaders(history, outcome.failure, queue, new Date()) };
@@ -248,17 +313,22 @@ export class RabbitMqConsumer implements Consumer {
     const waiting = new AbortController();
     const withdraw = (): void => waiting.abort();
     closed.addEventListener('abort', withdraw);
+    if (closed.aborted) withdraw();
     try {
       await this.options.publisher.publish(copy, waiting.signal);
+      this.refused.accepted(copy.routingKey);
+    } catch (error) {
+      if (!closed.aborted) this.refused.add(copy.routingKey, error);
+      throw error;
     } finally {
       closed.removeEventListener('abort', withdraw);
     }
   }
 
   /** The queue was deleted, or the retry policy has a delay that was not declared. */
-  private async declare({ signal, model }: ConsumerChannel, outcome: Failed): Promise<void> {
+  private async declare({ signal, model }: DeliveryChannel, outcome: Failed): Promise<void> {
     const { declaration, onError } = this.options;
-    if (outcome.type === 'retry') declaration.addDelay(outcome.delay.tier);
+    if (outcome.type === 'retry' && !this.waitsHere(outcome)) declaration.addDelay(outcome.delay.tier);
     if (!signal.aborted) await declaration.declareService(model, this.subscription.service).catch(onError);
   }
 }

@@ -2,14 +2,14 @@ import { once, setMaxListeners } from 'node:events';
 import { type Channel, type ChannelModel, type ConsumeMessage, IllegalOperationError } from 'amqplib';
 import { closeChannel, type Session } from './connection.js';
 
-interface ConsumerChannelOptions {
+interface DeliveryChannelOptions {
   readonly session: Session;
   readonly queue: string;
   /** The most unsettled messages. */
   readonly prefetch: number;
   /** Whether a message may come from a series of crashes. Without it the channel starts with its full prefetch. */
   readonly isSuspect: ((message: ConsumeMessage) => boolean) | undefined;
-  readonly onMessage: (message: ConsumeMessage, channel: ConsumerChannel) => void;
+  readonly onMessage: (message: ConsumeMessage, channel: DeliveryChannel) => void;
 }
 
 const slowMs = 10_000;
@@ -21,12 +21,17 @@ const gatherAcksMs = 25;
  * The prefetch is 1 until a message is no suspect, or is slow: a queue first delivers the messages that another consumer has not acknowledged.
  * If one of them crashes this process, only that one is redelivered. Otherwise the others would also reach the delivery limit.
  */
-export class ConsumerChannel {
+export class DeliveryChannel {
   /** Settles when no more messages can arrive: resolves when the connection is lost, rejects when the channel or the queue is. */
   readonly ended: Promise<unknown>;
   private readonly closing = new AbortController();
-  private consumerTag = 'single';
-  private widening: Promise<void> | undefined;
+  /** The consumer at the broker. Its prefetch cannot change, so a change replaces it. */
+  private current: { readonly tag: string; readonly prefetch: number } | undefined;
+  private consumers = 0;
+  private wanted: number;
+  private isCautious: boolean;
+  private needsRoom = false;
+  private replacing: Promise<void> | undefined;
   /** Delivery tags, oldest first. */
   private readonly unsettled = new Set<number>();
   private readonly handled: ConsumeMessage[] = [];
@@ -35,9 +40,11 @@ export class ConsumerChannel {
 
   private constructor(
     private readonly channel: Channel,
-    private readonly options: ConsumerChannelOptions,
+    private readonly options: DeliveryChannelOptions,
   ) {
     const { session } = options;
+    this.wanted = options.prefetch;
+    this.isCautious = options.isSuspect !== undefined;
     setMaxListeners(0, this.closing.signal); // each message that is retried or parked adds a listener
     channel.on('error', () => undefined);
     channel.on('close', () => this.closing.abort());
@@ -46,11 +53,11 @@ export class ConsumerChannel {
     this.ended.catch(() => undefined);
   }
 
-  static async open(options: ConsumerChannelOptions): Promise<ConsumerChannel> {
+  static async open(options: DeliveryChannelOptions): Promise<DeliveryChannel> {
     const channel = await options.session.model.createChannel();
-    const consumer = new ConsumerChannel(channel, options);
+    const consumer = new DeliveryChannel(channel, options);
     try {
-      await consumer.consume(options.isSuspect ? 1 : options.prefetch);
+      await (consumer.replacing = consumer.replace());
       return consumer;
     } catch (error) {
       await consumer.close();
@@ -70,7 +77,7 @@ export class ConsumerChannel {
   /** RabbitMQ writes each acknowledgement to disk. So those of 25 ms are sent together, but at most a quarter of the prefetch. */
   ack(message: ConsumeMessage): void {
     this.unsettled.delete(message.fields.deliveryTag);
-    if (this.handled.push(message) >= this.options.prefetch / 4) this.sendAcks();
+    if (this.handled.push(message) >= this.wanted / 4) this.sendAcks();
     else this.gathering ??= setTimeout(() => this.sendAcks(), gatherAcksMs).unref();
   }
 
@@ -93,44 +100,65 @@ export class ConsumerChannel {
     this.settle(() => this.channel.reject(message, true));
   }
 
-  /** Stops deliveries. Messages that were delivered can still be settled. */
-  async cancel(): Promise<void> {
-    await (this.widening ??= Promise.resolve());
-    if (!this.signal.aborted) await this.channel.cancel(this.consumerTag).catch(() => undefined);
+  /** Resolves when the broker delivers by the new prefetch. 0 stops deliveries. Messages that were delivered can still be settled. */
+  limit(prefetch: number): Promise<void> {
+    this.wanted = prefetch;
+    if (!this.replacing && this.isOutdated) this.replacing = this.replace();
+    return this.replacing?.catch(() => undefined) ?? Promise.resolve(); // a failure closes the channel
+  }
+
+  /** The messages that are unsettled now no longer count towards the prefetch. */
+  makeRoom(): void {
+    this.needsRoom = true;
+    void this.limit(this.wanted);
   }
 
   async close(): Promise<void> {
+    clearTimeout(this.slow);
     this.sendAcks();
     const open = !this.signal.aborted;
     this.closing.abort();
     if (open) await closeChannel(this.channel);
   }
 
-  private async consume(prefetch: number): Promise<void> {
-    const receive = (message: ConsumeMessage | null): void => {
-      if (!message) return;
-      this.unsettled.add(message.fields.deliveryTag);
-      if (!this.widening) this.widenAfter(message);
-      this.options.onMessage(message, this);
-    };
-    await this.channel.prefetch(prefetch);
-    await this.channel.consume(this.options.queue, receive, { consumerTag: this.consumerTag });
+  private get target(): number {
+    return this.isCautious ? Math.min(1, this.wanted) : this.wanted;
   }
+
+  private get isOutdated(): boolean {
+    return !this.signal.aborted && (this.needsRoom || (this.current?.prefetch ?? 0) !== this.target);
+  }
+
+  private async replace(): Promise<void> {
+    try {
+      do {
+        await (this.current && this.channel.cancel(this.current.tag));
+        this.needsRoom = false;
+        this.current = this.target > 0 ? { tag: `${(this.consumers += 1)}`, prefetch: this.target } : undefined;
+        if (!this.current) continue;
+        await this.channel.prefetch(this.current.prefetch);
+        await this.channel.consume(this.options.queue, this.receive, { consumerTag: this.current.tag });
+      } while (this.isOutdated);
+    } finally {
+      this.replacing = undefined;
+    }
+  }
+
+  private readonly receive = (message: ConsumeMessage | null): void => {
+    if (!message) return;
+    this.unsettled.add(message.fields.deliveryTag);
+    if (this.isCautious) this.widenAfter(message);
+    this.options.onMessage(message, this);
+  };
 
   private widenAfter(message: ConsumeMessage): void {
-    const { isSuspect } = this.options;
-    if (!isSuspect) return;
-    const widen = (): void => void (this.widening ??= this.widen().catch(() => undefined)); // the failure closes the channel
+    const widen = (): void => {
+      this.isCautious = false;
+      void this.limit(this.wanted);
+    };
     clearTimeout(this.slow);
-    if (isSuspect(message)) this.slow = setTimeout(widen, slowMs).unref();
+    if (this.options.isSuspect?.(message)) this.slow = setTimeout(widen, slowMs).unref();
     else widen();
-  }
-
-  /** A prefetch applies only to consumers that are created after it. */
-  private async widen(): Promise<void> {
-    await this.channel.cancel(this.consumerTag);
-    this.consumerTag = 'batch';
-    await this.consume(this.options.prefetch);
   }
 
   private settle(work: () => void): void {

@@ -3,7 +3,7 @@ import type { ConsumeMessage } from 'amqplib';
 import { expect } from 'chai';
 import { type SinonFakeTimers, useFakeTimers } from 'sinon';
 import type { Session } from '../../src/transports/rabbitmq/connection.js';
-import { ConsumerChannel } from '../../src/transports/rabbitmq/consumer-channel.js';
+import { DeliveryChannel } from '../../src/transports/rabbitmq/delivery-channel.js';
 
 const messageOf = (deliveryTag: number) => ({ fields: { deliveryTag } }) as ConsumeMessage;
 
@@ -20,7 +20,7 @@ const openFull = async (prefetch: number) => {
     close: () => Promise.resolve(void channel.emit('close')),
   });
   const session = { model: { createChannel: () => Promise.resolve(channel) }, lost: new Promise(() => {}) } as unknown as Session;
-  const consumer = await ConsumerChannel.open({ session, queue: 'q', prefetch, isSuspect: undefined, onMessage: () => {} });
+  const consumer = await DeliveryChannel.open({ session, queue: 'q', prefetch, isSuspect: undefined, onMessage: () => {} });
   const ack = (...tags: number[]) => {
     for (const tag of tags) consumer.ack(messageOf(tag));
   };

@@ -1,0 +1,40 @@
+import { pauseBefore, pausedFor } from '../core/background.js';
+import { ConnectionLost, isOutage } from '../core/database-client.js';
+import { longestOutageMs, type Watchdog } from './watchdog.js';
+
+const pauses = { first: 100, longest: 2_000 };
+const slowMs = 1_000;
+const enoughFailures = 3;
+
+/** The tries of one step that have failed in a row for want of the database. They cost no attempt. */
+export class Outage {
+  private failures = 0;
+  private slowLosses = 0;
+
+  constructor(
+    private readonly watchdog: Watchdog | undefined,
+    /** By the clock of `performance.now()`. */
+    private readonly since = performance.now(),
+  ) {}
+
+  /** False for a slow handler that keeps losing its connection while the database works: a pooler or a proxy limits its transactions. */
+  async explains(error: unknown): Promise<boolean> {
+    if (!isOutage(error)) return false;
+    const isSlowLoss = error instanceof ConnectionLost && error.handlerMs >= slowMs && (await this.watchdog?.canWork()) === true;
+    this.slowLosses = isSlowLoss ? this.slowLosses + 1 : 0;
+    return this.slowLosses < enoughFailures;
+  }
+
+  /** Whether the database works, and this step still has kept failing for 15 seconds. */
+  async isOfThisStep(): Promise<boolean> {
+    const isLong = this.failures + 1 >= enoughFailures && performance.now() - this.since > longestOutageMs;
+    return isLong && this.slowLosses === 0 && (await this.watchdog?.canWork()) === true;
+  }
+
+  /** Resolves when it is time for another try. */
+  pauseAfter(error: unknown, signal: AbortSignal): Promise<void> {
+    this.watchdog?.failed(error);
+    this.failures += 1;
+    return pausedFor(pauseBefore(this.failures - 1, 1, pauses), signal);
+  }
+}

@@ -1,0 +1,111 @@
+import { messageOf } from '../core/database-client.js';
+import { gathered } from '../core/gathered.js';
+import type { Problem } from '../core/ports.js';
+
+interface WatchdogOptions {
+  /** `SERVICE` or `SERVICE.NAME`. */
+  readonly name: string;
+  /** Rejects unless the database accepts changes from this instance. */
+  readonly probe: () => Promise<unknown>;
+  /** Whether the consumer has messages in hand. */
+  readonly isBusy: () => boolean;
+  /** Called when `isSuspended` has changed, and at each `check` while it is true. */
+  readonly onSuspension: () => void;
+  readonly onError: (error: unknown) => void;
+}
+
+/** How long an instance keeps messages that it cannot handle. */
+export const longestOutageMs = 15_000;
+const milliseconds = { quiet: 5_000, stalled: 30_000 };
+
+/**
+ * Notices that a consumer makes no progress in this instance, whatever the cause. It then asks the database. After 15 seconds without a
+ * database that works, the consumer is suspended: it gives back its messages, and takes none until the database works again.
+ */
+export class Watchdog {
+  isSuspended = false;
+  /** Since when work has waited. All times are by the clock of `performance.now()`. */
+  private waitingSince = performance.now();
+  private progressAt = performance.now();
+  /** When the database was last known to work. */
+  private workedAt = performance.now();
+  /** Since when each queue or table has had work that did not arrive here. */
+  private readonly backlogs = new Map<string, number>();
+  private failure: { readonly error: unknown; readonly at: number } | undefined;
+  private isProbing = false;
+
+  constructor(private readonly options: WatchdogOptions) {}
+
+  /** Never rejects. Calls at the same time share a statement. */
+  readonly canWork: (_?: void) => Promise<boolean> = gathered(async (callers: readonly void[]) => {
+    const works = await this.options.probe().then(
+      () => true,
+      (error: unknown) => this.failed(error),
+    );
+    if (works) this.workedAt = performance.now();
+    return callers.map(() => works === true);
+  });
+
+  /** Call it before the consumer takes work in hand. */
+  begin(): void {
+    if (this.options.isBusy() || this.isSuspended || this.hasJustFailed) return;
+    this.waitingSince = this.workedAt = performance.now();
+  }
+
+  /** Work has finished, or was put off on purpose. */
+  progress(): void {
+    this.progressAt = this.workedAt = performance.now();
+  }
+
+  failed(error: unknown): void {
+    this.failure = { error, at: performance.now() };
+  }
+
+  /** Work has waited in `source` for `ms` milliseconds at least. Undefined: none waits. */
+  sawBacklog(source: string, ms: number | undefined): void {
+    if (ms === undefined) this.backlogs.delete(source);
+    else this.backlogs.set(source, Math.min(this.backlogs.get(source) ?? Infinity, performance.now() - ms));
+  }
+
+  /** Call it every second. */
+  check(): void {
+    const { isBusy, onSuspension, onError } = this.options;
+    const quietMs = performance.now() - this.workedAt;
+    const wasSuspended = this.isSuspended;
+    const isQuiet = (wasSuspended || isBusy()) && quietMs > milliseconds.quiet;
+    // After a pause of this process, the database has not been asked yet.
+    this.isSuspended = isQuiet && quietMs > longestOutageMs && (wasSuspended || this.isProbing || this.hasJustFailed);
+    if (isQuiet && !this.isProbing) {
+      this.isProbing = true;
+      void this.canWork().then(() => (this.isProbing = false));
+    }
+    if (this.isSuspended && !wasSuspended) onError(new Error(this.suspension, { cause: this.failure?.error }));
+    if (this.isSuspended || wasSuspended) onSuspension();
+  }
+
+  get suspension(): string {
+    return `${this.options.name} cannot use the database. It has given back its events, and takes none until it can. ${this.lastError}`;
+  }
+
+  /** Call it only while no handler runs. */
+  problems(): readonly Problem[] {
+    const isWaiting = this.isSuspended || this.hasJustFailed || this.options.isBusy();
+    const since = Math.min(isWaiting ? this.waitingSince : Infinity, ...this.backlogs.values());
+    const ms = performance.now() - Math.max(since, this.progressAt);
+    if (ms < milliseconds.stalled) return [];
+    const message = `Work of ${this.options.name} has waited for ${Math.round(ms / 1_000)} seconds, and this instance has finished none of it. ${this.lastError}`;
+    return [{ code: 'stalled', message }];
+  }
+
+  /** Messages that an outage has put off come again within this time. */
+  private get hasJustFailed(): boolean {
+    const { at = -Infinity } = this.failure ?? {};
+    return at > this.progressAt && at > this.waitingSince && performance.now() - at < longestOutageMs;
+  }
+
+  private get lastError(): string {
+    const { failure } = this;
+    if (failure && failure.at > this.progressAt) return `Last error: ${messageOf(failure.error)}`;
+    return 'There was no error. Check that the database answers, that the pool has free connections, and that no other instance hangs.';
+  }
+}

@@ -1,0 +1,240 @@
+import { type DatabaseClient, isOpen, type Queryable, withoutNul, writeIn } from '../core/database-client.js';
+import { type CloudEvent, timerSource } from '../core/event.js';
+import type { RetryPolicy } from '../handling/retries.js';
+import type { ServiceLog } from '../outbox/log.js';
+import type { EventMetadata } from '../outbox/outbox.js';
+
+/** A search for recent timers leaves out those that have been due for longer. */
+export const recentMs = 2_000;
+const limits = { counted: 5_000, bytes: 8 * 1024 * 1024 };
+
+/** The `causationid` of events that the handler of `event` appends. For a fired timer, it is the event that set the timer, if there was one. */
+export const causationOf = ({ id, source, causationid }: CloudEvent): string | undefined =>
+  source === timerSource ? causationid : id;
+
+export interface TimersStatus {
+  /** Seconds since the oldest timer that still waits was due. */
+  readonly lateSeconds: number;
+  /** Timers whose last attempt failed, among the next 5,000 of those due, those due soon and those stopped. `lateSeconds` leaves them out, because each failure moves the time when they are due. */
+  readonly failing: number;
+}
+
+export const readTimersStatus = async ({ database, service }: ServiceLog, { delays }: RetryPolicy): Promise<TimersStatus> => {
+  // A timer that has failed is due again within twice its delay. A later limit would read the many timers that are only set.
+  // PostgreSQL before 17 cannot subtract the time of a stopped timer.
+  const first = (condition: string): string =>
+    `(select error from eventing.timers where service = $1::text and ${condition} order by due limit ${limits.counted})`;
+  const [row] = await database.query<{ late: number | string | null; failing: number | string }>({
+    name: 'read-timers-status',
+    text: `select (select extract(epoch from now() - min(due)) from eventing.timers where service = $1::text and due < now())::float8 as late,
+             (select count(error) from (${first('due <= now()')} union all ${first(`due = 'infinity'`)} union all
+                ${first(`due > now() and due < now() + $2::text::float8 * interval '1 millisecond'`)}) next)::integer as failing`,
+    values: [service, `${2 * Math.max(60_000, ...delays)}`],
+  });
+  return { lateSeconds: Number(row?.late ?? 0), failing: Number(row?.failing ?? 0) };
+};
+
+/** Milliseconds for which a due timer has waited for an instance to claim it. Undefined when none waits. */
+export const findUnclaimedTimer = async ({ database, service }: ServiceLog): Promise<number | undefined> => {
+  const [row] = await database.query<{ ms: number | string }>({
+    text: `select (extract(epoch from now() - greatest(due, claimed_until)) * 1000)::float8 as ms from eventing.timers
+           where service = $1::text and due < now() and (claimed_until is null or claimed_until < now()) order by due limit 1`,
+    values: [service],
+  });
+  return row && Number(row.ms);
+};
+
+/** Whether a timer is due, or waits for one of the delays of `policy`. */
+export const hasDueTimers = async ({ database, service }: ServiceLog, { delays }: RetryPolicy): Promise<boolean> => {
+  const rows = await database.query({
+    text: `select key from eventing.timers
+           where service = $1::text and (due <= now() or (due < 'infinity' and rounds between 1 and $2::integer)) limit 1`,
+    values: [service, delays.length],
+  });
+  return rows.length > 0;
+};
+
+/** The key and id of a fired timer. */
+export const timerOf = ({ id, timerkey }: CloudEvent): TimerId => ({ id, key: String(timerkey) });
+
+/** A key that is set again gets another id. */
+export interface TimerId {
+  readonly key: string;
+  readonly id: string;
+}
+
+export interface DueTimer extends TimerId {
+  readonly type: string;
+  readonly subject: string;
+  readonly due: Date;
+  /** JSON. Null in event-sourced services, whose handlers get only the key. */
+  readonly data: string | null;
+  readonly metadata: Partial<EventMetadata>;
+  readonly failedDeliveries: number;
+  /** Whether an earlier claim has expired. The process that had it may have crashed. */
+  readonly reclaimed: boolean;
+}
+
+interface Row extends Omit<DueTimer, 'key' | 'due' | 'metadata' | 'failedDeliveries'> {
+  /** Null when there is no due timer. */
+  readonly key: string | null;
+  readonly due: number | string;
+  readonly rounds: number | string;
+  readonly found: number | string;
+  readonly metadata: string;
+  readonly next: number | string | null;
+}
+
+interface Claim {
+  /** How long the claims last. */
+  readonly ms: number;
+  readonly limit: number;
+  /** Types to leave out. */
+  readonly except: readonly string[];
+  /** Leaves out timers that have been due for more than 2 seconds. */
+  readonly onlyRecent: boolean;
+}
+
+/** Shows a claim in `pg_stat_activity`. */
+export const claimMark = '/* eventing claims timers */';
+
+/**
+ * Claims due timers, and finds the milliseconds until the next one. The claim commits before the handler starts, so that it survives a crash:
+ * when it has expired, any process can claim the timer again.
+ */
+export const claimTimers = async (
+  database: Queryable,
+  service: string,
+  { ms, limit, except, onlyRecent }: Claim,
+): Promise<{ readonly timers: readonly DueTimer[]; readonly next: number; readonly hasMore: boolean }> => {
+  // The index has the rows of finished timers until the next vacuum. To read all of them each time would take long.
+  const recent = onlyRecent ? `and due > now() - interval '${recentMs} milliseconds'` : '';
+  const rows = await database.query<Row>({
+    name: onlyRecent ? 'claim-timers-recent' : 'claim-timers',
+    text: `with ${claimMark} found as (
+             select key, due, data, claimed_until is not null as reclaimed from eventing.timers
+             where service = $1::text and due <= now() ${recent} and (claimed_until is null or claimed_until < now())
+               and type <> all ($3::text::text[])
+             order by due limit $4::integer for update skip locked),
+           fitting as (
+             select key from (
+               select key, sum(octet_length(data::text)) over (order by due rows between unbounded preceding and 1 preceding) as bytes from found) sized
+             where coalesce(bytes, 0) < ${limits.bytes}),
+           claimed as (
+             update eventing.timers set claimed_until = now() + $2::text::float8 * interval '1 millisecond'
+             where key = any (array(select key from fitting)) and coalesce(service = $1::text, false)
+             returning key, id::text as id, (extract(epoch from due) * 1000)::float8 as due, type, subject, data::text as data,
+               metadata::text as metadata, rounds, key = any (array(select key from found where reclaimed)) as reclaimed)
+           select * from (
+             select ceil(extract(epoch from min(due) - now()) * 1000)::float8 as next, (select count(*)::integer from found) as found
+             from eventing.timers where service = $1::text and due > now() and due < 'infinity') soonest
+           left join claimed on true`,
+    values: [service, `${ms}`, arrayOf(except), limit],
+  });
+  const timers = rows.flatMap(({ key, rounds, next: _next, found: _found, ...row }) =>
+    key === null
+      ? []
+      : {
+          ...row,
+          key,
+          due: new Date(Number(row.due)),
+          failedDeliveries: Number(rounds),
+          metadata: JSON.parse(row.metadata) as DueTimer['metadata'],
+        },
+  );
+  const found = Number(rows[0]?.found ?? 0);
+  return { timers, next: Number(rows[0]?.next ?? Infinity), hasMore: found === limit || found > timers.length };
+};
+
+/** Extends the claims by `ms` from now. Leaves out timers whose handlers have ended, or are about to end because their rows are being written. */
+export const renewTimers = async (database: Queryable, timers: readonly DueTimer[], ms: number): Promise<void> => {
+  await database.query({
+    name: 'renew-timers',
+    text: `update eventing.timers set claimed_until = now() + $3::text::float8 * interval '1 millisecond'
+           where (key, service) in (
+             select key, service from eventing.timers
+             where key = any ($1::text::text[]) and id = any ($2::text::uuid[]) and claimed_until is not null for update skip locked)`,
+    values: [arrayOf(timers.map(({ key }) => key)), arrayOf(timers.map(({ id }) => id)), `${ms}`],
+  });
+};
+
+const isTimer = 'key = $1::text and id = $2::text::uuid';
+
+/** Stops retrying a timer until an operator acts. */
+export const parkTimer = async (database: Queryable, { key, id }: TimerId, error: string): Promise<void> => {
+  await database.query({
+    text: `update eventing.timers set due = 'infinity', claimed_until = null, error = $3::text where ${isTimer}`,
+    values: [key, id, withoutNul(error)],
+  });
+};
+
+export const postponeTimer = async (
+  database: Queryable,
+  { key, id }: TimerId,
+  ms: number,
+  error: string,
+  isCounted: boolean,
+): Promise<void> => {
+  await database.query({
+    text: `update eventing.timers
+           set rounds = rounds + ${Number(isCounted)}, error = $4::text, claimed_until = null, due = now() + $3::text::float8 * interval '1 millisecond'
+           where ${isTimer}`,
+    values: [key, id, `${ms}`, withoutNul(error.slice(0, 2_000))],
+  });
+};
+
+export const releaseTimer = async (database: Queryable, { key, id }: TimerId): Promise<void> => {
+  await database.query({ text: `update eventing.timers set claimed_until = null where ${isTimer}`, values: [key, id] });
+};
+
+export interface TimerToSet {
+  readonly key: string;
+  readonly id: string;
+  readonly due: Date;
+  readonly type: string;
+  readonly subject: string;
+  readonly data: object;
+  readonly metadata: object;
+}
+
+/** Sets a timer in the caller's transaction. Replaces a timer with the same key. */
+export const setTimer = async <Tx>(database: DatabaseClient<Tx>, tx: Tx, service: string, timer: TimerToSet): Promise<void> => {
+  const { key, id, due, type, subject, data, metadata } = timer;
+  await writeIn(database, tx, {
+    text: `with written as (
+             insert into eventing.timers (key, service, id, due, type, subject, data, metadata)
+             select $1::text, $2::text, $3::text::uuid, to_timestamp($4::text::float8 / 1000), $5::text, $6::text, $7::text::jsonb, $8::text::jsonb
+             where ${isOpen}
+             on conflict (key, service) do update set id = excluded.id, due = excluded.due, type = excluded.type,
+               subject = excluded.subject, data = excluded.data, metadata = excluded.metadata, claimed_until = null, rounds = 0, error = null
+             returning 1)
+           select count(*)::integer as written from written having count(*) > 0`,
+    values: [key, service, id, `${due.getTime()}`, type, subject, JSON.stringify(data), JSON.stringify(metadata)],
+  });
+};
+
+/** Finds a timer that waits or is being handled, and the role of the connection. Takes no lock. */
+export const findTimer = async (database: Queryable, { key, id }: TimerId): Promise<{ readonly role: string } | undefined> => {
+  const text = `select current_setting('role') as role from eventing.timers where ${isTimer}`;
+  return (await database.query<{ role: string }>({ text, values: [key, id] }))[0];
+};
+
+/** Deletes a timer in the caller's transaction, by its key, or only while it has the given id. Resolves with false when there is none. */
+export const deleteTimer = async <Tx>(
+  database: DatabaseClient<Tx>,
+  tx: Tx,
+  service: string,
+  { key, id }: { readonly key: string; readonly id?: string },
+): Promise<boolean> => {
+  const [row] = await writeIn<{ deleted: number }, Tx>(database, tx, {
+    text: `with deleted as (
+             delete from eventing.timers
+             where ${isOpen} and key = $1::text and service = $2::text${id === undefined ? '' : ' and id = $3::text::uuid'} returning 1)
+           select count(*)::integer as deleted from deleted having ${isOpen}`,
+    values: [key, service, ...(id === undefined ? [] : [id])],
+  });
+  return Number(row?.deleted) === 1;
+};
+
+/** Text that PostgreSQL reads as an array. */
+const arrayOf = (items: readonly string[]): string => `{${items.map((item) => `"${item.replaceAll(/["\\]/g, '\\$&')}"`).join()}}`;

@@ -1,0 +1,58 @@
+import { withDeadline } from '../core/background.js';
+import type { EventBus, Problem } from '../core/ports.js';
+import type { ServiceLog } from '../outbox/log.js';
+import { findUnclaimedSubject } from '../postgres/held-events.js';
+
+/** A deploy takes a while, and a claim of a process that has ended lasts 9 seconds. */
+const milliseconds = { unclaimed: 15_000, broker: 1_000, withoutQueue: 60_000 };
+
+/** Finds events that are stored for a consumer of a service that no instance runs, such as after it was renamed. */
+export class MissingConsumers {
+  /** When the broker last had no queue. Each such question is an error in its log. */
+  private readonly withoutQueue = new Map<string, number>();
+
+  constructor(
+    private readonly log: ServiceLog,
+    private readonly namespace: string,
+    /** The consumers that run in this instance. */
+    private readonly running: readonly string[] = [],
+    private readonly bus?: EventBus,
+  ) {}
+
+  async problems(): Promise<readonly Problem[]> {
+    const known = await this.log.database.query<{ consumer: string; ordered: number | string }>({
+      text: `select consumer, ordered::integer as ordered from eventing.consumers
+             where service = $1::text and namespace = $2::text order by started_at desc limit 100`,
+      values: [this.log.service, this.namespace],
+    });
+    const others = known.filter(({ consumer }) => !this.running.includes(consumer));
+    const problems = others.map(async ({ consumer, ordered }) => {
+      const queue = `${this.namespace}.${consumer}`;
+      const advice = 'Start an instance that has this consumer, until they are handled.';
+      if (Number(ordered) === 1 && (await this.hasStoredEvents(consumer)))
+        return `Events wait in the database for the ordered consumer ${consumer}, which no instance runs. ${advice}`;
+      const waiting = await this.countInQueue(consumer);
+      if (waiting === 0) return undefined;
+      return `Events in the queue ${queue}: ${waiting}. No instance runs their consumer. ${advice} If you no longer need them, delete the queue.`;
+    });
+    return (await Promise.all(problems)).flatMap((message) => (message ? { code: 'consumer_missing', message } : []));
+  }
+
+  private async hasStoredEvents(consumer: string): Promise<boolean> {
+    const { database } = this.log;
+    if (((await findUnclaimedSubject(database, consumer)) ?? 0) < milliseconds.unclaimed) return false;
+    // An instance that works off a backlog has claims, which end within seconds.
+    const text = `select 1 as found from eventing.held_subjects
+                  where consumer = $1::text and due > now() and due < now() + interval '10 seconds' and claim is not null limit 1`;
+    return (await database.query({ text, values: [consumer] })).length === 0;
+  }
+
+  private async countInQueue(consumer: string): Promise<number> {
+    const isGone = performance.now() - (this.withoutQueue.get(consumer) ?? -Infinity) < milliseconds.withoutQueue;
+    if (isGone || !this.bus?.consumersOf || !this.bus.connected) return 0;
+    const queue = await withDeadline(this.bus.consumersOf(consumer), milliseconds.broker, () => undefined).catch(
+      () => void this.withoutQueue.set(consumer, performance.now()),
+    );
+    return queue?.consumers === 0 ? queue.waiting : 0;
+  }
+}
