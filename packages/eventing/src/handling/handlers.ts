@@ -116,13 +116,15 @@ export class HandlerList<Tx> {
     if (owner && source !== `/${owner}`)
       throw new UnreadableMessage('invalid', `source: only /${owner} may publish ${type}, not ${source}`);
     if ((decode ?? exchange) && message.envelope) this.routingKeys.set(event, message.envelope.routingKey);
-    const rounded = decode || message.failedDeliveries > 0 ? [] : roundedNumbersIn(message.body);
-    if (rounded.length > 0 && !this.reported.has(message) && this.reported.add(message))
-      onError(
-        new Error(
-          `${type} ${id} is handled with rounded numbers: JavaScript cannot hold ${rounded.join(', ')}. Send them as text.`,
-        ),
-      );
+    const rounded = decode || message.failedDeliveries > 0 || this.reported.has(message) ? [] : roundedNumbersIn(message.body);
+    if (rounded.length === 0) return event;
+    // A message that waits for a place may be read again.
+    this.reported.add(message);
+    onError(
+      new Error(
+        `${type} ${id} is handled with rounded numbers: JavaScript cannot hold ${rounded.join(', ')}. Send them as text.`,
+      ),
+    );
     return event;
   }
 

@@ -114,12 +114,14 @@ export class Scheduler {
 
   /** Returns undefined when that has settled the message: it cannot be read, or cannot be handled now. */
   read(job: Job): ReadJob | undefined {
-    if (this.isOver(job)) return void this.settle(job, release);
+    let outcome = release;
     try {
-      return { job, event: job.work.decode(job.message) };
+      if (!this.isOver(job)) return { job, event: job.work.decode(job.message) };
     } catch (error) {
-      return void this.settle(job, afterError(this.options.policy, error, 1, job.message));
+      outcome = afterError(this.options.policy, error, 1, job.message);
     }
+    this.settle(job, outcome);
+    return undefined;
   }
 
   /** Handles events in their order, and settles each as soon as its outcome is known. */

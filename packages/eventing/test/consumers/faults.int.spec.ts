@@ -1,10 +1,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { TcpProxy } from '../../src/testing/index.js';
 import { gate, Services, subjects, writeEffect } from '../support/services.js';
+import { until } from '../support/test-log.js';
 
 const program = fileURLToPath(new URL('../support/consumer-program.js', import.meta.url));
 
@@ -129,5 +131,25 @@ describe('A service that waits @long', () => {
       'into eventing.held',
     ];
     await Promise.all([stopsWhileHandlerHangs(this), ...statements.map((statement) => survivesSilenceAt(this, statement))]);
+  });
+});
+
+describe('Consumers with a heap of 256 MB @long', () => {
+  it('handle a backlog of events that take far more when they are parsed', async function () {
+    const services = await Services.create(this, 'on RabbitMQ');
+    const patterns = ['thing.*'];
+    const shop = services.open({
+      subscribers: { depot: patterns, 'depot.search': patterns, 'depot.stock': { patterns, ordered: true } },
+    });
+    await shop.start();
+    const data = { lines: Array.from({ length: 100_000 }, (_, n) => ({ n: n % 10 })) };
+    for (const subject of subjects(80))
+      await services.database.transaction((tx) => shop.publish(tx, { type: 'thing.made', subject, data }));
+    await until(async () => (await shop.status()).pending === 0);
+    const env = { DATABASE_URL: services.url, AMQP_URL: services.broker, NAMESPACE: services.namespace, COUNT: '80' };
+    const large = fileURLToPath(new URL('../support/large-events-program.js', import.meta.url));
+    const child = spawn(process.execPath, ['--max-old-space-size=256', large], { env, stdio: 'inherit' });
+    expect(await once(child, 'exit')).to.deep.equal([0, null]);
+    await services.close();
   });
 });

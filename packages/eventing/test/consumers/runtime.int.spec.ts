@@ -118,6 +118,18 @@ describe('The runtime of createEventing', () => {
       .that.matches(/shop .*thing\.made .*A-1/);
   });
 
+  it('says that idle() waits for fake timers @long', async () => {
+    const eventing = services.open().on('thing.*', () => new Promise((resolve) => setTimeout(resolve, 1)));
+    await eventing.start();
+    const clock = sinon.useFakeTimers({ toFake: ['setTimeout'], shouldClearNativeTimers: true });
+    await services.publish(eventing, ['a']);
+    const error = await eventing.idle().catch(String);
+    await clock.tickAsync(1_000);
+    clock.restore();
+    await eventing.stop({ timeoutMs: 0 });
+    expect(error).to.include('fake timers');
+  });
+
   it('shows a stopped timer when no other timer remains', async () => {
     const eventing = services.open().on('mail.due', () => Promise.reject(new PermanentError('no')));
     await eventing.start();

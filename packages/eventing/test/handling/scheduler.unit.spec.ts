@@ -1,9 +1,9 @@
 import { expect } from 'chai';
-import type { CloudEvent } from '../src/core/event.js';
-import { processorOfBatches } from '../src/handling/processor.js';
-import { crashed, crashesBeforeParking, defaultRetryPolicy, done } from '../src/handling/retries.js';
-import { Scheduler } from '../src/handling/scheduler.js';
-import { InMemoryInbox } from '../src/testing/index.js';
+import type { CloudEvent } from '../../src/core/event.js';
+import { processorOfBatches } from '../../src/handling/processor.js';
+import { crashed, crashesBeforeParking, defaultRetryPolicy, done } from '../../src/handling/retries.js';
+import { Scheduler } from '../../src/handling/scheduler.js';
+import { InMemoryInbox } from '../../src/testing/index.js';
 
 describe('Scheduler', () => {
   it('counts the crashes of events apart, although their bodies are equal', async () => {

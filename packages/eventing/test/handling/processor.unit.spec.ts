@@ -11,12 +11,12 @@ import {
   encodeEvent,
   type Message,
   type ProcessorOptions,
-} from '../src/event-sourcing/index.js';
-import type { Outcome } from '../src/core/ports.js';
-import { crashKeysOf } from '../src/handling/crashes.js';
-import { delayAfter } from '../src/handling/retries.js';
-import { testCatalog, testEvent } from '../src/testing/conformance/fixtures.js';
-import { InMemoryInbox } from '../src/testing/index.js';
+} from '../../src/event-sourcing/index.js';
+import type { Outcome } from '../../src/core/ports.js';
+import { crashKeysOf } from '../../src/handling/crashes.js';
+import { delayAfter } from '../../src/handling/retries.js';
+import { testCatalog, testEvent } from '../../src/testing/conformance/fixtures.js';
+import { InMemoryInbox } from '../../src/testing/index.js';
 
 const policy = { immediateTries: 3, delays: [1_000], jitter: 0 };
 const never = new AbortController().signal;

@@ -1,0 +1,161 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { fileURLToPath } from 'node:url';
+import { expect } from 'chai';
+import pg from 'pg';
+import { fromPg } from '../../src/clients/pg.js';
+import { withChannel } from '../../src/testing/index.js';
+import { gate, Services, subjects, writeEffect } from '../support/services.js';
+import { until } from '../support/test-log.js';
+
+const noRetry = { attempts: 1, delays: [] };
+type Status = { status(): Promise<{ readonly problems: readonly { code: string; message: string }[] }> };
+
+/** Resolves with the message of a problem once it shows. */
+const problemOf = async (eventing: Status, code: string, text = ''): Promise<string> => {
+  for (;;) {
+    const found = (await eventing.status()).problems.find((problem) => problem.code === code && problem.message.includes(text));
+    if (found) return found.message;
+    await new Promise((resolve) => setTimeout(resolve, 500));
+  }
+};
+
+/** They wait for the deadlines of the library, so they run side by side. */
+const outages: Record<string, (services: Services) => Promise<void>> = {
+  'an instance whose login is refused leaves its events and its ordered queue to another': async (services) => {
+    const role = services.namespace;
+    await services.pool.query(`create role ${role} login superuser password 'secret'`);
+    const connectionString = Object.assign(new URL(services.url), { username: role, password: 'secret' }).href;
+    const pool = new pg.Pool({ connectionString }).on('error', () => undefined);
+    const open = (database = services.database) => {
+      const eventing = services.open({ database, retry: noRetry }).on('thing.*', writeEffect);
+      eventing.consumer('stock', { ordered: true, retry: noRetry }).on('stock.*', writeEffect);
+      return eventing;
+    };
+    const [broken, healthy] = [open(fromPg(pool)), open()];
+    await broken.start();
+    await healthy.start();
+    await services.pool.query(`alter role ${role} nologin`);
+    await services.pool.query('select pg_terminate_backend(pid) from pg_stat_activity where usename = $1', [role]);
+    await services.publish(healthy, subjects(10));
+    await services.publish(healthy, ['a1', 'a2', 'a3'], 'stock.counted');
+    expect((await services.effects(13)).filter((text) => text.startsWith('a'))).to.deep.equal(['a1', 'a2', 'a3']);
+    expect(await problemOf(broken, 'stalled')).to.include('not permitted to log in');
+    expect(await broken.status()).to.include({ ready: false, attached: false });
+    await services.pool.query(`alter role ${role} login`);
+    await healthy.stop();
+    await services.publish(broken, ['a4'], 'stock.counted');
+    expect(await services.effects(14)).to.have.length(14);
+    expect(services.errors.all.join()).not.to.include('dead letter');
+    await broken.stop();
+    await pool.end();
+  },
+
+  'an event whose record keeps failing is put off, shows as stalled, and costs no attempt': async (services) => {
+    const attempts: number[] = [];
+    const eventing = services.open({ retry: noRetry, concurrency: 1 });
+    await eventing.on('thing.*', (event, tx, { attempt }) => (attempts.push(attempt), writeEffect(event, tx))).start();
+    await services.pool.query('alter table eventing.inbox add constraint closed check (false)');
+    await services.publish(eventing, ['a']);
+    expect(await problemOf(eventing, 'stalled')).to.include('"closed"');
+    expect(services.errors.all.join()).to.include('it is tried again in');
+    await services.pool.query('alter table eventing.inbox drop constraint closed');
+    await services.effects(1);
+    expect(attempts).to.deep.equal([1]);
+    await until(async () => (await eventing.status()).problems.length === 0);
+  },
+
+  'a timer that no instance can claim shows as stalled': async (services) => {
+    const eventing = services.open().on('thing.*', writeEffect);
+    await eventing.start();
+    await services.pool.query('alter table eventing.timers add constraint unclaimed check (claimed_until is null)');
+    const timer = { key: 't', at: new Date(), type: 'thing.due', subject: 't', data: { text: 't' } };
+    await services.database.transaction((tx) => eventing.schedule(tx, timer));
+    expect(await problemOf(eventing, 'stalled')).to.include('"unclaimed"');
+  },
+
+  'a slow handler that keeps losing its connection ends as a dead letter': async (services) => {
+    const eventing = services.open({ retry: noRetry });
+    await eventing
+      .on('thing.*', (_event, tx) => tx.query('select pg_sleep(1.1), pg_terminate_backend(pg_backend_pid())'))
+      .start();
+    await services.publish(eventing, ['a']);
+    expect(await services.deadLetters('shop', 1)).to.deep.equal(['a exhausted']);
+  },
+
+  'a full dead-letter queue shows as a problem, and other events go on': async (services) => {
+    const queue = `${services.namespace}.shop.dlq`;
+    const full = { 'x-queue-type': 'classic', 'x-max-length': 0, 'x-overflow': 'reject-publish' };
+    await withChannel(services.broker ?? '', (channel) => channel.assertQueue(queue, { arguments: full }));
+    const eventing = services.open({ retry: noRetry, concurrency: 1 });
+    eventing.on('thing.*', (event, tx) => (event.subject === 'good' ? writeEffect(event, tx) : Promise.reject(new Error('no'))));
+    await eventing.start();
+    await services.publish(eventing, subjects(10));
+    await problemOf(eventing, 'copy_refused', queue);
+    await services.publish(eventing, ['good']);
+    expect(await services.effects(1)).to.deep.equal(['good']);
+  },
+
+  'stop() leaves nothing that keeps the process alive, also when the database hangs': async (services) => {
+    const program = fileURLToPath(new URL('../support/stopping-program.js', import.meta.url));
+    const env = { DATABASE_URL: services.url, AMQP_URL: services.broker, NAMESPACE: services.namespace };
+    const child = spawn(process.execPath, [program], { env, stdio: ['ignore', 'pipe', 'inherit'] });
+    const [output] = await Promise.all([child.stdout.toArray(), once(child, 'exit')]);
+    expect(output.join('').trim()).to.equal('[]');
+  },
+};
+
+describe('Outages @long', () => {
+  const results = new Map<string, Promise<void>>();
+  before(async function () {
+    for (const [name, test] of Object.entries(outages)) {
+      const services = await Services.create(this, 'on RabbitMQ');
+      const result = test(services).finally(() => services.close());
+      result.catch(() => undefined); // awaited by its test
+      results.set(name, result);
+    }
+  });
+  for (const name of Object.keys(outages)) it(name, () => results.get(name));
+});
+
+describe('Timers of createEventing', () => {
+  let services: Services;
+  beforeEach(async function () {
+    services = await Services.create(this);
+  });
+  afterEach(() => services.close());
+
+  it('are deleted with the role of the connection, and commit with that of their handler', async () => {
+    const role = services.namespace;
+    await services.pool.query(`create role ${role}; grant all on effect, effect_position_seq to ${role};
+      create function note_role() returns trigger language plpgsql as $$ begin insert into effect (text) values (current_user); return null; end $$;
+      create constraint trigger at_commit after insert on effect initially deferred for each row when (new.text = 't') execute function note_role()`);
+    const eventing = services.open({ retry: noRetry }).on('thing.*', async (event, tx) => {
+      await tx.query(`set local role ${role}`);
+      await writeEffect(event, tx);
+    });
+    await eventing.start();
+    const timer = { key: 't', at: new Date(), type: 'thing.due', subject: 't', data: { text: 't' } };
+    await services.database.transaction((tx) => eventing.schedule(tx, timer));
+    await eventing.idle();
+    expect(await services.effects()).to.deep.equal(['t', role]);
+  });
+
+  it('are claimed only while a place is free, and at most 8 MiB at a time @long', async () => {
+    const [begun, end] = [gate(), gate()];
+    const eventing = services.open({ concurrency: 1 }).on('thing.*', () => (begun.open(), end.opened));
+    await eventing.start();
+    await services.pool.query(`insert into eventing.timers (key, service, id, due, type, subject, data, metadata)
+      select n, 'shop', gen_random_uuid(), now(), 'thing.' || n, n, json_build_object('text', repeat('x', 1000000)), '{}'
+      from generate_series(1, 20) n`);
+    await begun.opened;
+    const claimed = 'select max(claimed_until)::text as until, count(claimed_until)::integer as count from eventing.timers';
+    const read = async () => (await services.pool.query<{ until: string; count: number }>(claimed)).rows[0];
+    const first = await read();
+    // A renewal comes later than the next search would.
+    await until(async () => (await read())?.until !== first?.until);
+    expect((await read())?.count).to.equal(9);
+    end.open();
+    await eventing.idle();
+  });
+});
