@@ -27,8 +27,11 @@ export const checkpointAt = (last: LogMark): Checkpoint => ({ last, position: '0
 /** Before the first row of every log. */
 export const firstCheckpoint: Checkpoint = checkpointAt({ snapshot: '1:1:', newest: '0' });
 
-/** SQL: the origin of the server, as text that no setting of the session changes. */
-export const currentOrigin = `to_char(pg_postmaster_start_time() at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')`;
+/** SQL: a time as text that no setting of the session changes. */
+export const textOfTime = (time: string): string => `to_char((${time}) at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')`;
+
+/** SQL: the origin of the server. */
+export const currentOrigin = textOfTime('pg_postmaster_start_time()');
 
 /** The mark of all rows that are committed now. */
 export const readMark = async (database: Queryable): Promise<LogMark> => {

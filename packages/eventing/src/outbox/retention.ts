@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { keepRunning } from '../core/background.js';
-import { hasNoHeldCopy } from '../postgres/held-subjects.js';
-import { isIn } from './log-mark.js';
+import type { Queryable } from '../core/database-client.js';
+import { keepRecordsOfHeld } from '../postgres/held-subjects.js';
+import { isIn, textOfTime } from './log-mark.js';
 import type { ServiceLog } from './log.js';
 import { storedMarks } from './relay-checkpoint.js';
 
@@ -12,6 +13,10 @@ export interface Expiry {
   readonly ms: number;
   /** SQL; default: all rows. */
   readonly condition?: string;
+  /** SQL: the condition of the index on `column`, if that is partial. */
+  readonly indexed?: string;
+  /** Runs before the rows that are older than `cutoff` are deleted. */
+  readonly prepare?: (database: Queryable, cutoff: string, signal: AbortSignal) => Promise<void>;
 }
 
 export interface RetentionOptions {
@@ -24,15 +29,34 @@ export interface RetentionOptions {
   readonly onError?: (error: unknown) => void;
 }
 
-const milliseconds = { betweenBatches: 100, betweenRounds: 60_000 };
+const milliseconds = { betweenBatches: 100, betweenRounds: 60_000, startOver: 3_600_000 };
 const batchSize = 1_000;
+/** The most rows that one statement looks at, unless more have the same time. */
+const mostPassed = 10_000;
+
+/** How far the rows of an expiry were looked at. Rows that stay, such as those of other services, are passed again only once in an hour. */
+interface Progress {
+  /** A time. */
+  after: string;
+  readonly startedAt: number;
+}
 
 /** Deletes expired rows of a service in small batches. */
 export class Retention {
   private readonly stopping = new AbortController();
   private running: Promise<void> | undefined;
+  private readonly expiries: readonly Expiry[];
+  private readonly progress = new Map<Expiry, Progress>();
 
-  constructor(private readonly options: RetentionOptions) {}
+  constructor(private readonly options: RetentionOptions) {
+    const { log, inboxMs: ms, others = [] } = options;
+    const condition = `service = '${log.service.replaceAll("'", "''")}'`;
+    this.expiries = [
+      { table: 'eventing.inbox', column: 'handled_at', ms, condition },
+      { table: 'eventing.tries', column: 'last_at', ms, condition },
+      ...others,
+    ];
+  }
 
   start(): void {
     const onError = (error: unknown): void => this.options.onError?.(error);
@@ -45,31 +69,60 @@ export class Retention {
   }
 
   private async clean(): Promise<void> {
-    const { log, inboxMs: ms, others = [] } = this.options;
-    const condition = `service = '${log.service.replaceAll("'", "''")}'`;
-    await this.deleteAll({ table: 'eventing.inbox', column: 'handled_at', ms, condition });
-    await this.deleteAll({ table: 'eventing.tries', column: 'last_at', ms, condition });
-    for (const other of others) await this.deleteAll(other);
+    for (const expiry of this.expiries) await this.deleteAll(expiry);
     await sleep(milliseconds.betweenRounds, undefined, { signal: this.stopping.signal });
   }
 
-  /** `skip locked` lets replicas delete at the same time. */
-  private async deleteAll({ table, column, ms, condition = 'true' }: Expiry): Promise<void> {
-    const text = `
-      with deleted as (
-        delete from ${table} where ctid = any (array(
-          select ctid from ${table} where ${column} < now() - $1::text::float8 * interval '1 millisecond' and ${condition}
-          order by ${column} limit ${batchSize} for update skip locked))
-        returning 1)
-      select count(*)::integer as deleted from deleted`;
+  private async deleteAll(expiry: Expiry): Promise<void> {
+    const { database } = this.options.log;
     const { signal } = this.stopping;
+    const { table, column, ms, indexed = 'true', prepare } = expiry;
+    const progress = this.progressOf(expiry);
+    const cutoffSql = `now() - $1::text::float8 * interval '1 millisecond'`;
+    const [expired] = await database.query<{ cutoff: string }>({
+      text: `select ${textOfTime(cutoffSql)} as cutoff from ${table}
+             where ${indexed} and ${column} > $2::text::timestamptz and ${column} < ${cutoffSql} order by ${column} limit 1`,
+      values: [`${ms}`, progress.after],
+    });
+    if (!expired) return;
+    await prepare?.(database, expired.cutoff, signal);
+    const text = deleteBatch(expiry);
     while (!signal.aborted) {
-      const [row] = await this.options.log.database.query<{ deleted: number | string }>({ text, values: [`${ms}`] });
-      if (Number(row?.deleted) !== batchSize) return;
+      const [row] = await database.query<{ reached: string | null }>({ text, values: [progress.after, expired.cutoff] });
+      if (!row?.reached) return;
+      progress.after = row.reached;
       await sleep(milliseconds.betweenBatches, undefined, { signal });
     }
   }
+
+  private progressOf(expiry: Expiry): Progress {
+    const known = this.progress.get(expiry);
+    if (known && performance.now() - known.startedAt < milliseconds.startOver) return known;
+    const progress = { after: '-infinity', startedAt: performance.now() };
+    this.progress.set(expiry, progress);
+    return progress;
+  }
 }
+
+/**
+ * SQL: deletes rows between the times $1 and $2. `reached` is the time after which the next batch begins, or null after the last batch.
+ * `skip locked` lets replicas delete at the same time. `coalesce` and a hidden limit keep the planner on the index of the time.
+ */
+const deleteBatch = ({ table, column, condition = 'true', indexed = 'true' }: Expiry): string => {
+  const rows = `${table} where ${indexed} and ${column} > $1::text::timestamptz`;
+  const isExpired = `coalesce(${column} < $2::text::timestamptz, false)`;
+  return `
+    with edge as (select ${column} as at from ${rows} order by ${column} offset (select ${mostPassed - 1}) limit 1),
+    deleted as (
+      delete from ${table} where ctid = any (array(
+        select ctid from ${rows} and ${column} <= least((select at from edge), $2::text::timestamptz)
+          and ${isExpired} and coalesce(${condition}, false)
+        order by ${column} limit (select ${batchSize}) for update skip locked))
+      returning ${column} as at)
+    select ${textOfTime(`case when count(*) = ${batchSize} then max(at) - interval '1 microsecond'
+                         else (select at from edge where at < $2::text::timestamptz) end`)} as reached
+    from deleted`;
+};
 
 /** The published events of a service that uses `createEventing`, `ms` after they were appended. None while its checkpoint has no marks. */
 export const publishedEvents = (service: string, ms: number): Expiry => {
@@ -82,8 +135,9 @@ export const publishedEvents = (service: string, ms: number): Expiry => {
     table: 'eventing.event_log',
     column: 'appended_at',
     ms,
+    indexed: 'stream is null',
     condition: `stream is null and ${isOwn} and coalesce(${isPassed}, false)
-      and not exists (select from eventing.refused_events held where held.position = event_log.position)`,
+      and not exists (select from eventing.refused_events held where held.position = event_log.position offset 0)`,
   };
 };
 
@@ -92,8 +146,9 @@ const samplesMs = 2 * 86_400_000;
 /** The records of the named consumers of a service, and its samples. */
 export const expiriesOfService = (service: string, inboxMs: number): readonly Expiry[] => {
   const ofNamedConsumers = `starts_with(service, '${service.replaceAll("'", "''")}.')`;
+  const prepare: Expiry['prepare'] = (database, cutoff, signal) => keepRecordsOfHeld(database, service, cutoff, signal);
   return [
-    { table: 'eventing.inbox', column: 'handled_at', ms: inboxMs, condition: `${ofNamedConsumers} and ${hasNoHeldCopy}` },
+    { table: 'eventing.inbox', column: 'handled_at', ms: inboxMs, condition: ofNamedConsumers, prepare },
     { table: 'eventing.tries', column: 'last_at', ms: inboxMs, condition: ofNamedConsumers },
     { table: 'eventing.samples', column: 'at', ms: samplesMs },
   ];
