@@ -72,7 +72,7 @@ class FakeConnection implements Pick<PublisherOptions['connection'], 'blocked' |
       return Promise.resolve(channel as unknown as ConfirmChannel);
     };
     return Promise.resolve({
-      model: { createConfirmChannel } as unknown as ChannelModel,
+      model: Object.assign(new EventEmitter(), { createConfirmChannel }) as unknown as ChannelModel,
       lost: new Promise<Error>(() => undefined),
     });
   }

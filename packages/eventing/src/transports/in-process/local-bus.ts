@@ -3,7 +3,7 @@ import { encodeEvent } from '../../core/codec.js';
 import type { CloudEvent } from '../../core/event.js';
 import { type DeadLetterStore, type Envelope, RefusedEvent, type Receiver, type Subscription } from '../../core/ports.js';
 import type { RabbitMqOptions } from '../rabbitmq/bus.js';
-import { encodeWith } from '../rabbitmq/encode.js';
+import { encodeWith, withoutData } from '../rabbitmq/encode.js';
 import { propertiesOf } from '../rabbitmq/messages.js';
 import { announceChange, awaitService, isAwaited, type LocalService, nextChange, stopAwaiting } from './absences.js';
 import { InProcessEventBus } from './bus.js';
@@ -15,6 +15,11 @@ interface LocalOptions extends Pick<RabbitMqOptions, 'encode' | 'onUnrouted' | '
   readonly service?: LocalService;
 }
 
+interface LocalMessage {
+  readonly body: Uint8Array;
+  readonly envelope: Envelope;
+}
+
 const restartMs = 2_000;
 
 /** The queues of `createEventing`, by namespace. Instances of a service share them. */
@@ -24,6 +29,8 @@ const shops = new Set<Map<string, InProcessQueue>>();
 
 /** A connection to the bus of the process. It routes as RabbitMQ does, by exchange and routing key. */
 export class LocalBus extends InProcessEventBus {
+  /** Tells the relay that an event stays unconfirmed while it waits for a handler or a retry. */
+  readonly confirmsWhenHandled = true;
   private readonly createdAt = performance.now();
   private readonly exchange: string;
   private readonly subscribed = new Set<string>();
@@ -47,16 +54,20 @@ export class LocalBus extends InProcessEventBus {
   }
 
   /** Events of one subject wait for each other, which keeps their order. When one is refused, those that wait for it are too. */
-  override async publish(event: CloudEvent, again = false): Promise<void> {
+  override publish(event: CloudEvent, again = false): Promise<void> {
+    return this.publishInTurn(withoutData(event), this.messageOf(event), again);
+  }
+
+  private async publishInTurn(event: CloudEvent, encoded: LocalMessage | RefusedEvent, again: boolean): Promise<void> {
     const { subject } = event;
-    const take = async () => {
-      const message = this.messageOf(event);
-      await this.untilPresent(event, message.envelope, again);
-      return message;
+    const take = async (): Promise<LocalMessage> => {
+      if (encoded instanceof RefusedEvent) throw encoded;
+      await this.untilPresent(event, encoded.envelope, again);
+      return encoded;
     };
     const turn = this.turns.get(subject)?.then(take) ?? take();
     this.turns.set(subject, turn);
-    let message: Awaited<typeof turn>;
+    let message: LocalMessage;
     try {
       message = await turn;
     } finally {
@@ -97,7 +108,7 @@ export class LocalBus extends InProcessEventBus {
     return super.find(service) ?? namespaces.get(this.local.namespace)?.get(service);
   }
 
-  private messageOf(event: CloudEvent): { readonly body: Uint8Array; readonly envelope: Envelope } {
+  private messageOf(event: CloudEvent): LocalMessage | RefusedEvent {
     try {
       const encoded = encodeWith(this.local.encode, event);
       const properties = propertiesOf(event);
@@ -111,7 +122,7 @@ export class LocalBus extends InProcessEventBus {
         },
       };
     } catch (error) {
-      throw new RefusedEvent(`encode has failed: ${String(error)}`, { cause: error });
+      return new RefusedEvent(`encode has failed: ${String(error)}`, { cause: error });
     }
   }
 

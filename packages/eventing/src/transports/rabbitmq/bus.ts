@@ -10,7 +10,7 @@ import { messageOf } from './connect.js';
 import { Connection, RenewableChannel, type Session, withRenewable } from './connection.js';
 import { RabbitMqConsumer } from './consumer.js';
 import { Declaration, untilRouted } from './declaration.js';
-import { type EncodedMessage, encodeWith } from './encode.js';
+import { type EncodedMessage, encodeWith, withoutData } from './encode.js';
 import { propertiesOf } from './messages.js';
 import { type Publication, Publisher } from './publisher.js';
 import { recoveryMs } from './recovery.js';
@@ -28,7 +28,7 @@ export interface RabbitMqOptions {
   readonly tls?: TlsOptions | undefined;
   /** Returns the message for an event that is published, or undefined for a CloudEvent. */
   readonly encode?: ((event: CloudEvent) => EncodedMessage | undefined) | undefined;
-  /** Called when a published event has reached no queue. `publish` resolves. Must not throw. */
+  /** Called with a published event, without its data, that has reached no queue. `publish` resolves. Must not throw. */
   readonly onUnrouted?: ((event: CloudEvent) => void) | undefined;
   /** Called with every error. The bus recovers. */
   readonly onError?: (error: unknown) => void;
@@ -100,9 +100,10 @@ export class RabbitMqEventBus extends EventBus {
    * Waits for a connection and for room in the window. Rejects with RefusedEvent when the broker or `encode` refuses the event, or an earlier one of
    * its subject that is still here. Rejects with another error when the confirm is lost.
    */
-  override async publish(event: CloudEvent): Promise<void> {
-    const publication = this.publicationOf(event);
-    await inPublishSpan(event, publication, () => this.publisher.publish(publication));
+  override publish(event: CloudEvent): Promise<void> {
+    const attributes = withoutData(event);
+    const publication = this.publicationOf(event, attributes);
+    return inPublishSpan(attributes, publication, () => this.publisher.publish(publication));
   }
 
   override async send(service: string, event: CloudEvent): Promise<void> {
@@ -151,17 +152,18 @@ export class RabbitMqEventBus extends EventBus {
 
   private readonly onError = (error: unknown): void => this.options.onError?.(error);
 
-  private publicationOf(event: CloudEvent): Publication {
+  private publicationOf(event: CloudEvent, attributes: CloudEvent): Publication {
     const { exchange } = this.declaration;
     const { encode, onUnrouted: report } = this.options;
     const { type: routingKey, subject } = event;
-    const onUnrouted = report && (() => report(event));
+    const onUnrouted = report && (() => report(attributes));
     const options = propertiesOf(event);
     options.mandatory = report !== undefined;
     try {
       const encoded = encodeWith(encode, event);
       if (encoded === undefined) return { exchange, routingKey, body: encodeEvent(event), options, subject, onUnrouted };
       delete options.contentType;
+      if (encoded.exchange) this.declaration.checkRoute(event.type, encoded.exchange, encoded.routingKey ?? routingKey);
       return {
         exchange: encoded.exchange ?? exchange,
         routingKey: encoded.routingKey ?? routingKey,

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Channel, ChannelModel } from 'amqplib';
 import type { Subscription } from '../../core/ports.js';
+import { matchesTopic } from '../../core/topics.js';
 import { type RenewableChannel, withRenewable } from './connection.js';
 import { Recovery } from './recovery.js';
 import { hasReplyCode, namesOf, type QueueDefinition, queuesOf, replyCodes, type Topology, UnorderedQueue } from './topology.js';
@@ -24,6 +25,8 @@ export class Declaration {
   readonly recovery: Recovery;
   private readonly subscriptions: Subscribed[] = [];
   private readonly addedDelays: { readonly delay: number; readonly service: string | undefined }[] = [];
+  /** Services that `checkRoute` has reported. */
+  private readonly bypassed = new Set<string>();
   private readonly findings = new WeakMap<ChannelModel, Findings>();
 
   constructor(
@@ -49,6 +52,25 @@ export class Declaration {
       this.addedDelays.push({ delay, service });
   }
 
+  /**
+   * Reports once each service of the topology whose patterns match an event, but on another exchange than the one that it goes to. Binding its
+   * queue there unasked would give it the messages of other publishers, in formats that it may not read.
+   */
+  checkRoute(type: string, exchange: string, routingKey: string): void {
+    for (const service of Object.keys(this.topology.services)) {
+      const listed = this.listed(service);
+      if (listed.exchange === exchange || this.bypassed.has(service)) continue;
+      if (!listed.patterns.some((pattern) => matchesTopic(pattern, routingKey) || matchesTopic(pattern, type))) continue;
+      this.bypassed.add(service);
+      this.onError(
+        new Error(
+          `subscribers: ${service} is listed for the exchange "${listed.exchange}", but ${type} goes to "${exchange}". These events do ` +
+            `not wait for it until it has run. If it reads them there, list it as { patterns, exchange: '${exchange}' }`,
+        ),
+      );
+    }
+  }
+
   /** Declares all that must exist before an event is published. Resolves when the broker routes by it. */
   async declare(model: ChannelModel): Promise<void> {
     await withRenewable(model, async (channel) => {
@@ -60,6 +82,7 @@ export class Declaration {
         for (const service of this.services) {
           await this.declareQueues(channel, service);
           if (hasExchange) await this.bind(channel, service);
+          await this.bindToOtherExchanges(channel, service, [this.listed(service)]).catch(this.onError);
         }
       }
     });
@@ -102,6 +125,13 @@ export class Declaration {
 
   private get services(): ReadonlySet<string> {
     return new Set([...Object.keys(this.topology.services), ...this.subscriptions.map(({ service }) => service)]);
+  }
+
+  /** What the topology says of a service. */
+  private listed(service: string): Subscribed & { readonly exchange: string } {
+    const { services, exchanges = {} } = this.topology;
+    const exchange = Object.hasOwn(exchanges, service) ? exchanges[service] : undefined;
+    return { service, patterns: patternsIn(services, service), exchange: exchange ?? this.exchange };
   }
 
   private subscriptionsOf(service: string): readonly Subscribed[] {
@@ -183,16 +213,20 @@ export class Declaration {
   private async bind(channel: RenewableChannel, service: string): Promise<void> {
     const { exchange, topology } = this;
     const { queue } = this.namesOf(service);
-    const own = this.subscriptionsOf(service).filter((one) => (one.exchange ?? exchange) === exchange);
-    const patterns = new Set([...patternsIn(topology.services, service), ...own.flatMap((one) => one.patterns)]);
+    const own = [this.listed(service), ...this.subscriptionsOf(service)].filter((one) => (one.exchange ?? exchange) === exchange);
+    const patterns = new Set(own.flatMap((one) => one.patterns));
     for (const pattern of patterns) await this.bindPattern(channel, queue, exchange, pattern);
     for (const pattern of patternsIn(topology.formerServices ?? {}, service))
       await this.ifAllowed(channel, `unbind ${queue} ${pattern}`, (open) => open.unbindQueue(queue, exchange, pattern));
   }
 
-  private async bindToOtherExchanges(channel: RenewableChannel, service: string): Promise<void> {
+  private async bindToOtherExchanges(
+    channel: RenewableChannel,
+    service: string,
+    bindings: readonly Subscribed[] = [this.listed(service), ...this.subscriptionsOf(service)],
+  ): Promise<void> {
     const { queue } = this.namesOf(service);
-    for (const { exchange = this.exchange, patterns } of this.subscriptionsOf(service))
+    for (const { exchange = this.exchange, patterns } of bindings)
       if (exchange !== this.exchange) for (const pattern of patterns) await this.bindPattern(channel, queue, exchange, pattern);
   }
 

@@ -1,5 +1,6 @@
 import type { Options } from 'amqplib';
 import type { CloudEvent } from '../../core/event.js';
+import { checkProperties } from './fields.js';
 
 /** An event in a message format of your own. */
 export interface EncodedMessage {
@@ -29,5 +30,9 @@ export const encodeWith = (
   for (const [name, value] of Object.entries<unknown>({ exchange: exchange ?? '', routingKey: routingKey ?? '' }))
     if (typeof value !== 'string' || Buffer.byteLength(value) > 255)
       throw new TypeError(`${name}: must be text of at most 255 bytes`);
+  if (message.properties) checkProperties(message.properties);
   return { ...message, body: Buffer.from(body) };
 };
+
+/** What a bus keeps of an event while its message waits. Parsed data can take 20 times the memory of the message. */
+export const withoutData = (event: CloudEvent): CloudEvent => ({ ...event, data: undefined });

@@ -1,31 +1,28 @@
 import type { ConsumeMessage, Options } from 'amqplib';
 import { type CloudEvent, newId } from '../../core/event.js';
 import type { EarlierFailures, Failure, Message, MessageProperties } from '../../core/ports.js';
+import { isSeconds, isShortText, shortString, sizeOfHeader, textProperties } from './fields.js';
 
-const cloudEvents = 'application/cloudevents+json';
+const contentType = 'application/cloudevents+json';
 
-/** AMQP short strings have at most 255 bytes. The body has the full value. */
-const shortString = 255;
-const maxBytesPerUnit = 3;
-
-const fits = (value: unknown): value is string =>
-  typeof value === 'string' && (value.length * maxBytesPerUnit <= shortString || Buffer.byteLength(value) <= shortString);
-
-const isSeconds = (value: unknown): value is number => typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
-
+/** Leaves out a value that is too long for AMQP. The body has it. */
 export const propertiesOf = ({ id, type, correlationid, time }: CloudEvent): Options.Publish =>
-  propertiesOfCopy({ messageId: id, type, correlationId: correlationid, timestamp: Math.floor(Date.parse(time) / 1000) });
+  propertiesOfCopy({
+    contentType,
+    messageId: id,
+    type,
+    correlationId: correlationid,
+    timestamp: Math.floor(Date.parse(time) / 1000),
+  });
 
 type Copied = Readonly<Partial<Record<keyof MessageProperties, unknown>>>;
 
-const textProperties = ['contentType', 'contentEncoding', 'messageId', 'type', 'correlationId', 'replyTo', 'appId'] as const;
-
 /** The AMQP properties of a copy. Any publisher may have sent the original. */
 export const propertiesOfCopy = (original: Copied): Options.Publish => {
-  const properties: Options.Publish = { persistent: true, contentType: cloudEvents };
+  const properties: Options.Publish = { persistent: true };
   for (const name of textProperties) {
     const value = original[name];
-    if (fits(value)) properties[name] = value;
+    if (isShortText(value)) properties[name] = value;
   }
   if (isSeconds(original.timestamp)) properties.timestamp = original.timestamp;
   if (typeof original.priority === 'number') properties.priority = original.priority;
@@ -40,23 +37,12 @@ export const senderHeaders = ({ headers = {} }: MessageProperties): Headers => {
   let room = maxBytes.sender;
   return Object.fromEntries(
     Object.entries(headers).filter(([name, value]) => {
-      const size = ownHeaders.test(name) ? Infinity : sizeOf({ [name]: value }, 0);
+      const size = ownHeaders.test(name) ? Infinity : sizeOfHeader(name, value, room);
       if (size > room) return false;
       room -= size;
       return true;
     }),
   );
-};
-
-/** An upper limit for the bytes of an AMQP field. Infinity when amqplib cannot write it. */
-const sizeOf = (value: unknown, depth: number): number => {
-  if (typeof value === 'string' || Buffer.isBuffer(value)) return 5 + Buffer.byteLength(value);
-  if (typeof value === 'number') return Math.abs(value) < 2 ** (Number.isInteger(value) ? 63 : 50) ? 9 : Infinity;
-  if (typeof value !== 'object' || value === null) return 2;
-  // amqplib marks timestamps and decimals with "!".
-  if ('!' in value) return value['!'] === 'timestamp' && 'value' in value && isSeconds(value.value) ? 9 : Infinity;
-  if (depth > 16 || !Object.keys(value).every(fits)) return Infinity;
-  return Object.entries(value).reduce((sum, [name, field]) => sum + sizeOf(name, 0) + sizeOf(field, depth + 1), 5);
 };
 
 /** The failures of a message as its headers state them. Any publisher may have written the headers. */

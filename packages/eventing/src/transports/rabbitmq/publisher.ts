@@ -140,6 +140,13 @@ export class Publisher {
       if (another) this.findRefused(error);
       else this.options.onError(error);
     });
+    // RabbitMQ closes the whole connection for a message that it cannot read. Only such an error has a number as its code.
+    const onClosed = (error: Error): void => {
+      if (this.channel !== channel || !('code' in error) || typeof error.code !== 'number') return;
+      this.channel = undefined;
+      this.findRefused(error);
+    };
+    model.on('error', onClosed);
     const watch = this.watchConfirms();
     await new Promise<void>((resolve) => {
       this.renew = () => {
@@ -158,6 +165,7 @@ export class Publisher {
       this.pump();
     });
     clearInterval(watch);
+    model.off('error', onClosed);
     if (!this.stopping.signal.aborted) await this.idle();
     for (const pending of this.unconfirmed) this.settle(pending, new Error('no answer in time'));
     await closeChannel(channel);
@@ -174,7 +182,7 @@ export class Publisher {
     }, msBetweenChecks).unref();
   }
 
-  /** The broker has closed the channel because of one of the unconfirmed publications. */
+  /** The broker has closed the channel or the connection because of one of the unconfirmed publications. */
   private findRefused(reason: Error): void {
     const lost = [...this.unconfirmed];
     for (const pending of lost) this.forget(pending);

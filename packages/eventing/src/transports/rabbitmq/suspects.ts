@@ -9,7 +9,7 @@ const mostRoutes = 1_000;
 const routeOf = ({ exchange, routingKey }: Sent): string => `${exchange}\n${routingKey}`;
 
 /**
- * RabbitMQ refuses a message that is too large or forbidden by closing the channel, and all unconfirmed messages lose their confirms. So suspects
+ * RabbitMQ refuses a message that is too large or forbidden by closing the channel, and one that it cannot read by closing the connection. All unconfirmed messages lose their confirms. So suspects
  * are sent alone: the messages of a closed channel until the cause is found, and then all that resemble the cause.
  */
 export class Suspects {
