@@ -1,8 +1,9 @@
 import { nameOf, type Queryable } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
-import { type LogPlace, parseSnapshot } from './log-cursor.js';
+import type { LogPlace } from './log-cursor.js';
 import { type Checkpoint, checkpointAt, currentOrigin, isIn, type LogMark, type Parameter, statementOf } from './log-mark.js';
-import { eventColumns, type EventRow, toCloudEvent } from './outbox.js';
+import { beforeNew, edgeAfter, lateRows, maxSorted, newRows, pageAt, rowsAfter } from './log-scan.js';
+import { type EventRow, toCloudEvent } from './outbox.js';
 
 /** What a transaction of this process has written. */
 export interface Written {
@@ -24,6 +25,8 @@ export interface LogEntry extends LogPlace {
   /** Not published. */
   readonly internal: boolean;
   readonly event: CloudEvent;
+  /** The size of its data and metadata as JSON. */
+  readonly bytes: number;
 }
 
 export interface LogPage {
@@ -39,8 +42,8 @@ export interface LogPage {
   readonly found: number;
   /** The number of rows that `also` has changed. */
   readonly changed: number;
-  /** The size of the data of all entries. */
-  readonly bytes: number;
+  /** How many new rows of all services were seen, up to about 5,000. Zero within a long read. */
+  readonly seen: number;
 }
 
 interface LogQuery {
@@ -51,16 +54,20 @@ interface LogQuery {
   readonly skipsInternal?: boolean;
   /** An update for the same round trip. */
   readonly also?: { readonly name: string; readonly update: (parameter: Parameter) => string };
+  /** Asked between the statements of a long search. When it returns false, the page is empty and reaches no further. */
+  readonly goesOn?: () => boolean;
 }
 
 interface Row extends EventRow {
   readonly snapshot: string;
   readonly origin: string;
   readonly newest: string | null;
-  /** How many new rows there are, up to 5,000. */
+  readonly seen: number | string;
   readonly found: number | string;
-  /** The last position of a full page; null when the page has all new rows. */
-  readonly end: string | null;
+  /** How many entries the page would have without its limits. Within a long read, at most one more than its limit. */
+  readonly wanted: number | string;
+  /** Within a long read: the last position that was looked at, unless the log ends before. */
+  readonly edge: string | null;
   readonly changed: number | string;
   readonly transaction_id: string;
   /** Null when there is no entry. */
@@ -70,44 +77,50 @@ interface Row extends EventRow {
 
 /**
  * Reads the next entries of a service's log: those that are committed now, but were not when the mark `after.last` was taken. Does not wait
- * for open transactions: their entries come with a later page. A page can be empty although more entries follow; then `reached` has `next`.
+ * for open transactions: their entries come with a later page. A page has at most `limit` entries and about 1 MiB. It can be empty although
+ * more entries follow; then `reached` has `next`.
  */
-export const readLog = async (
-  database: Queryable,
-  { service, after, limit, skipsInternal = false, also }: LogQuery,
-): Promise<LogPage> => {
-  const values: (string | number)[] = [];
-  const parameter = (value: string | number): string => `$${values.push(value)}`;
-  const unread = after.next ? rowsWithin(service, after, after.next, limit, parameter) : newRows(service, after.last, parameter);
-  const last = `${parameter(limit)}::integer`;
+export const readLog = async (database: Queryable, query: LogQuery): Promise<LogPage> => {
+  const { service, after, limit, also, goesOn = () => true } = query;
+  const { text, values } = statementOf((parameter) => selectPage(query, parameter));
+  const rows = await database.query<Row>({ name: nameOf(also?.name ?? 'read-log', text), text, values });
+  const { snapshot = '', origin = '', newest, seen = 0, found = 0, wanted = 0, edge = null, changed = 0 } = rows[0] ?? {};
+  const mark = after.next ?? { snapshot, origin, newest: newest ?? after.last.newest };
+  const entries = rows.flatMap((row) => (row.position === null ? [] : toEntry(row, row.position)));
+  const within = (position?: string): Checkpoint => (position === undefined ? after : { last: after.last, next: mark, position });
+  const page = { entries, mark, origin, found: Math.min(Number(found), limit), seen: Number(seen), changed: Number(changed) };
+  if (limit === 0) return { ...page, reached: after };
+  if (page.seen >= maxSorted)
+    return { ...page, found: 0, reached: within(await beforeNew(database, { service, mark: after.last, next: mark, goesOn })) };
+  if (entries.length < Number(wanted)) return { ...page, reached: within(entries.at(-1)?.position) };
+  return { ...page, reached: edge !== null && BigInt(edge) < BigInt(mark.newest) ? within(edge) : checkpointAt(mark) };
+};
+
+const selectPage = ({ service, after, limit, skipsInternal = false, also }: LogQuery, parameter: Parameter): string => {
+  const most = `${parameter(limit)}::integer`;
+  const isWanted = skipsInternal ? 'not internal' : 'true';
+  const sorted = (): string => `
+    select count(*)::integer as seen, (count(*) filter (where own))::integer as found, null as edge,
+      array_agg(position order by position) filter (where own and ${isWanted}) as positions
+    from (select position, internal, bool_or(own) as own from (${newRows(service, after.last, parameter)}) unread
+          group by position, internal) unread`;
+  const walked = (next: LogMark, position: string): string => `
+    select 0 as seen, cardinality(positions) as found, positions,
+      case when cardinality(positions) <= ${most} then ${edgeAfter(position)}::text end as edge
+    from (select array(
+      select position from ${rowsAfter(position)}
+      where coalesce(service = ${parameter(service)}::text and ${isWanted} and ${isIn(next, parameter)}
+        and not ${isIn(after.last, parameter)}, false)
+      order by position limit ${most} + 1) as positions offset 0) unread`;
   // Reads only new positions: behind the newest row, the index can have many deleted ones.
   const newer = `(select position from eventing.event_log where position > ${parameter(after.last.newest)}::text::bigint
                   order by position desc limit 1)::text`;
-  // PostgreSQL looks up the rows of an array by the primary key. With a join it may read the whole table.
-  const text = `${also ? `with also as (${also.update(parameter)} returning 1)` : ''}
-           select pg_current_snapshot()::text as snapshot, ${currentOrigin} as origin, ${newer} as newest,
-             cardinality(positions) as found, positions[${last}]::text as "end",
-             ${also ? '(select count(*)::integer from also)' : '0'} as changed, entry.*
-           from (select array(select distinct position from (${unread}) unread order by position) as positions offset 0) page
-           left join lateral (
-             select transaction_id::text as transaction_id, position::text as position, internal::integer as internal, ${eventColumns}
-             from eventing.event_log where position = any (positions[1:${last}])${skipsInternal ? ' and not internal' : ''}) entry
-             on cardinality(positions) < ${maxSorted}
-           order by entry.position::bigint`;
-  const rows = await database.query<Row>({ name: nameOf(also?.name ?? 'read-log', text), text, values });
-  const { snapshot = '', origin = '', newest, found = 0, end = null, changed = 0 } = rows[0] ?? {};
-  const mark = after.next ?? { snapshot, origin, newest: newest ?? after.last.newest };
-  const isTooLong = Number(found) >= maxSorted;
-  const position = isTooLong ? await beforeNew(database, service, after.last) : end;
-  return {
-    entries: rows.flatMap((row) => (row.position === null ? [] : toEntry(row, row.position))),
-    mark,
-    reached: position === null ? checkpointAt(mark) : { last: after.last, next: mark, position },
-    origin,
-    found: isTooLong ? 0 : Math.min(Number(found), limit),
-    changed: Number(changed),
-    bytes: rows.reduce((sum, row) => sum + (row.position === null ? 0 : row.data.length), 0),
-  };
+  return `${also ? `with also as (${also.update(parameter)} returning 1)` : ''}
+          select pg_current_snapshot()::text as snapshot, ${currentOrigin} as origin, ${newer} as newest, seen, found, edge,
+            coalesce(cardinality(positions), 0) as wanted, ${also ? '(select count(*)::integer from also)' : '0'} as changed, entry.*
+          from (${after.next ? walked(after.next, parameter(after.position)) : sorted()} offset 0) page
+          left join lateral (${pageAt(`positions[1:case when seen < ${maxSorted} then ${most} else 0 end]`)}) entry on true
+          order by entry.position::bigint`;
 };
 
 const toEntry = (row: Row, position: string): LogEntry => ({
@@ -115,98 +128,58 @@ const toEntry = (row: Row, position: string): LogEntry => ({
   position,
   internal: Number(row.internal) === 1,
   event: toCloudEvent(row),
+  bytes: row.data.length + row.metadata.length,
 });
 
-/**
- * How many entries come after a checkpoint, up to 5,000, with the age of the oldest and the position of the first. `others` returns SQL for
- * more positions to count. Internal entries count only when that limit is reached, because events may follow them.
- */
+/** The events that come after a checkpoint. Internal entries do not count. */
+interface Unread {
+  /** Counted up to 5,000. At least 1 unless `isWhole`. */
+  readonly pending: number;
+  /** The age of the oldest. */
+  readonly lagSeconds: number;
+  /** No event has a lower position. Undefined when there is none. */
+  readonly first: bigint | undefined;
+  /** False when the count has given up after a million rows that are not events of the service. */
+  readonly isWhole: boolean;
+}
+
+const mostCountingSteps = 50;
+
+/** Counts the events after a checkpoint. `others` returns SQL for more positions to count. */
 export const countUnread = async (
   database: Queryable,
   service: string,
   after: Checkpoint,
   others?: (service: string) => string,
-): Promise<{ readonly pending: number; readonly lagSeconds: number; readonly first: bigint | undefined }> => {
-  const statement = statementOf((parameter) => {
-    const parts = [newRows(service, after.next ?? after.last, parameter)];
-    if (after.next) parts.push(`(${rowsWithin(service, after, after.next, maxSorted, parameter)})`);
-    if (others) parts.push(`(${others(parameter(service))} order by position limit ${maxSorted})`);
-    return `select count(*)::int as pending, coalesce(extract(epoch from now() - min(appended_at)), 0)::float8 as lag,
-              min(position)::text as first
-            from (select position, appended_at, internal, count(*) over () as found from eventing.event_log where position = any (array(
-              select distinct position from (${parts.join(' union all ')}) unread order by position limit ${maxSorted}))) entry
-            where not internal or found = ${maxSorted}`;
-  });
-  const [row] = await database.query<{ pending: number | string; lag: number | string; first: string | null }>(statement);
-  const first = row?.first ? BigInt(row.first) : undefined;
-  return { pending: Number(row?.pending ?? 0), lagSeconds: Math.max(0, Number(row?.lag ?? 0)), first };
+): Promise<Unread> => {
+  let [pending, lagSeconds, from] = [0, 0, after.next ? after.position : after.last.newest];
+  let first: bigint | undefined;
+  for (let step = 0; step < mostCountingSteps; step += 1) {
+    const statement = statementOf((parameter) => {
+      const position = parameter(from);
+      const parts = [
+        `select position from ${rowsAfter(position)}
+         where coalesce(service = ${parameter(service)}::text and not internal and not ${isIn(after.last, parameter)}, false)
+         order by position limit ${maxSorted}`,
+      ];
+      if (step === 0)
+        parts.push(`select position from (${lateRows(service, after.next ?? after.last, parameter)}) late
+                    where own and not internal and position <= ${position}::text::bigint`);
+      if (step === 0 && others) parts.push(`${others(parameter(service))} limit ${maxSorted}`);
+      // PostgreSQL looks up the rows of an array by the primary key. With a join it may read the whole table.
+      return `select count(*)::integer as pending, coalesce(extract(epoch from now() - min(appended_at)), 0)::float8 as lag,
+                min(position)::text as first, case when count(*) < ${maxSorted} then ${edgeAfter(position)}::text end as edge
+              from eventing.event_log where position = any (array(
+                select distinct position from ((${parts.join(') union all (')})) unread order by position limit ${maxSorted}))`;
+    });
+    const [row] = await database.query<Record<'pending' | 'lag', number | string> & Record<'first' | 'edge', string | null>>(
+      statement,
+    );
+    pending = Math.min(maxSorted, pending + Number(row?.pending ?? 0));
+    lagSeconds = Math.max(lagSeconds, Number(row?.lag ?? 0));
+    if (row?.first) first ??= BigInt(row.first);
+    if (!row?.edge || pending === maxSorted) return { pending, lagSeconds, first, isWhole: true };
+    from = row.edge;
+  }
+  return { pending: Math.max(1, pending), lagSeconds, first: first ?? BigInt(from), isWhole: false };
 };
-
-/** `coalesce` hides the comparison from the planner. Without statistics it expects few matches, and would read the whole table. */
-const isOf = (service: string, parameter: Parameter): string => `coalesce(service = ${parameter(service)}::text, false)`;
-
-/** The most rows to sort for one page. When there are more, they are read in the order of their positions. */
-const maxSorted = 5_000;
-
-/**
- * SQL: rows that a mark does not have, some twice. Later positions are new, whatever their transaction ids are. Each part is sorted like an index, so that
- * PostgreSQL uses this index even without statistics.
- */
-const newRows = (service: string, mark: LogMark, parameter: Parameter): string => {
-  const rows = `select position from eventing.event_log where ${isOf(service, parameter)}`;
-  const later = `${rows} and position > ${parameter(mark.newest)}::text::bigint order by position`;
-  return [later, ...lateRows(rows, mark, parameter)].map((part) => `(${part} limit ${maxSorted})`).join(' union all ');
-};
-
-/**
- * A row gets its position and its transaction id in one step. So a row that had a position when a mark was taken has an id near its snapshot,
- * far below this distance.
- */
-const nearIds = 1_000_000n;
-
-/**
- * SQL: those of `rows` that were committed after a mark although their position may be lower: their transactions are later than its snapshot,
- * or were open. The upper limit of ids keeps PostgreSQL from reading all rows that came from a cluster with higher ones.
- */
-const lateRows = (rows: string, { snapshot, origin }: LogMark, parameter: Parameter): readonly string[] => {
-  const { xmax, running } = parseSnapshot(snapshot);
-  const time = origin && `${parameter(origin)}::text::timestamptz`;
-  const own = time ? `${rows} and coalesce(origin = ${time}, false)` : rows;
-  const isNear = time
-    ? `and transaction_id < case when pg_postmaster_start_time() = ${time}
-         then pg_snapshot_xmax(pg_current_snapshot()) else ${parameter(`${xmax + nearIds}`)}::text::xid8 end`
-    : '';
-  const later = `${own} and transaction_id >= ${parameter(`${xmax}`)}::text::xid8 ${isNear} order by transaction_id, position`;
-  return running.length === 0
-    ? [later]
-    : [later, `${own} and transaction_id = any (${parameter(`{${running.join()}}`)}::text::xid8[])`];
-};
-
-/** A position before the first row that a mark does not have. `+ 0` keeps PostgreSQL from walking through all positions that were read before. */
-const beforeNew = async (database: Queryable, service: string, mark: LogMark): Promise<string> => {
-  const statement = statementOf((parameter) => {
-    const newest = `${parameter(mark.newest)}::text::bigint`;
-    const rows = `select position from eventing.event_log where ${isOf(service, parameter)} and position + 0 <= ${newest}`;
-    const late = lateRows(rows, mark, parameter);
-    return `select least(min(position + 0) - 1, ${newest})::text as position
-            from (${late.map((part) => `(${part})`).join(' union all ')}) late`;
-  });
-  const [row] = await database.query<{ position: string }>(statement);
-  return row?.position ?? '0';
-};
-
-/**
- * SQL: rows that the mark `next` has and `last` has not, by position. Nearly all rows after the position match, so an index scan is fast.
- * `coalesce` hides the upper limit: without statistics, the planner expects few rows in a range, and would sort them all for each page.
- */
-const rowsWithin = (
-  service: string,
-  { last, position }: Checkpoint,
-  next: LogMark,
-  limit: number,
-  parameter: Parameter,
-): string => `
-  select position from eventing.event_log
-  where ${isOf(service, parameter)} and position > ${parameter(position)}::text::bigint
-    and coalesce(${isIn(next, parameter)} and not ${isIn(last, parameter)}, false)
-  order by position limit ${parameter(limit)}::integer`;

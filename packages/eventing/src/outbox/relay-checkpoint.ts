@@ -49,16 +49,27 @@ export const toCheckpoint = ({ marks, position }: CheckpointRow): Checkpoint => 
   return position === '0' ? checkpointAt(last) : { last, next, position };
 };
 
+/**
+ * Without a broker, the checkpoint waits for the handlers, also through their retries. This tells how far a leader has handed events to them.
+ * It is stored beside the marks, and only reports use it.
+ */
+export interface Handed {
+  readonly leader: string;
+  readonly upTo: Checkpoint;
+}
+
 /** SQL: the assignments that store a checkpoint. */
 export const assignCheckpoint = (
   { last, next = last, position }: Checkpoint,
   parameter: Parameter,
-  isMigrated = true,
+  { isMigrated = true, handed }: { readonly isMigrated?: boolean; readonly handed?: Handed | undefined } = {},
 ): string => `last = ${parameter(last.snapshot)}::text::pg_snapshot, next = ${parameter(next.snapshot)}::text::pg_snapshot,
-  position = ${parameter(position)}::text::bigint${isMigrated ? `, marks = ${parameter(JSON.stringify({ last, next }))}::text::jsonb` : ''}`;
+  position = ${parameter(position)}::text::bigint${isMigrated ? `, marks = ${parameter(JSON.stringify({ last, next, handed }))}::text::jsonb` : ''}`;
 
 interface StoredRelay {
   readonly checkpoint: Checkpoint;
+  /** How far the present leader has handed events to handlers of its process that have not finished them all. */
+  readonly handed: Checkpoint | undefined;
   /** Whether a process holds the lease. */
   readonly leading: boolean;
   /** False before schema version 3, and when no relay has run yet. */
@@ -66,17 +77,22 @@ interface StoredRelay {
 }
 
 export const readStoredRelay = async (database: Queryable, service: string, marks = storedMarks): Promise<StoredRelay> => {
-  const [row] = await database.query<CheckpointRow & { leading: number | string; migrated: number | string }>({
+  const [row] = await database.query<
+    CheckpointRow & { leader: string | null; leading: number | string; migrated: number | string }
+  >({
     name: marks === storedMarks ? 'read-checkpoint' : 'derive-checkpoint',
-    text: `select coalesce(${marks}::text, '') as marks, position::text as position,
+    text: `select coalesce(${marks}::text, '') as marks, position::text as position, leader,
              coalesce(leader_until > now(), false)::integer as leading, (${marksColumn} is not null)::integer as migrated
            from eventing.relays where service = $1::text`,
     values: [service],
   });
   if (row?.marks === '') return readStoredRelay(database, service, derivedMarks);
+  const leading = Number(row?.leading) === 1;
+  const { handed } = JSON.parse(row?.marks ?? '{}') as { readonly handed?: Handed };
   return {
     checkpoint: row ? toCheckpoint(row) : firstCheckpoint,
-    leading: Number(row?.leading) === 1,
+    handed: leading && handed?.leader === row?.leader ? handed?.upTo : undefined,
+    leading,
     isMigrated: Number(row?.migrated) === 1,
   };
 };

@@ -74,8 +74,9 @@ export class Lease {
   }
 
   /** SQL that renews the lease, and stores a checkpoint. Does not wait for the disk: a lost checkpoint only repeats events. */
-  renewal(parameter: Parameter, checkpoint?: Checkpoint): string {
-    return `update eventing.relays set ${checkpoint ? `${assignCheckpoint(checkpoint, parameter)}, ` : ''}leader_until = ${leaseEnd}
+  renewal(parameter: Parameter, checkpoint?: Checkpoint, handedUpTo?: Checkpoint): string {
+    const handed = handedUpTo && { leader: this.leader, upTo: handedUpTo };
+    return `update eventing.relays set ${checkpoint ? `${assignCheckpoint(checkpoint, parameter, { handed })}, ` : ''}leader_until = ${leaseEnd}
             from (select set_config('synchronous_commit', 'off', true)) setting where ${this.isHeld(parameter, checkpoint)}`;
   }
 

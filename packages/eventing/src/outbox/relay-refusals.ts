@@ -3,22 +3,26 @@ import { withoutNul } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import { type EventBus, groupBy, RefusedEvent } from '../core/ports.js';
 import type { LogEntry } from './log.js';
-import { eventColumns, type EventRow, toCloudEvent } from './outbox.js';
+import { pageAt } from './log-scan.js';
+import { type EventRow, toCloudEvent } from './outbox.js';
 import { describeRefusal } from './refused-events.js';
 import type { Lease } from './relay-lease.js';
 
+type EventName = Pick<CloudEvent, 'id' | 'type' | 'subject'>;
+
 interface Refusal {
-  readonly entry: LogEntry;
+  readonly position: string;
+  readonly event: EventName;
   readonly error: RefusedEvent;
   readonly onStored: () => void;
 }
 
-interface HeldRow extends Omit<EventRow, 'id'> {
-  /** Null when the subject has no event left. */
-  readonly id: string | null;
+interface HeldRow {
   readonly held: string;
   readonly position: string;
   readonly attempts: number | string;
+  /** Undefined when the subject has no event left. */
+  readonly event: EventRow | undefined;
 }
 
 /** What another attempt for a subject has achieved. */
@@ -32,7 +36,7 @@ interface Retry {
 
 const pauses = { first: 1_000, longest: 60_000 };
 // A refusal can close the channel that all events use. So only a few subjects are tried in a second, until all of them succeed.
-const limits = { fewSubjects: 10, eventsOfSubject: 100, events: 500, bytes: 8 * 1024 * 1024 };
+const limits = { fewSubjects: 10, eventsOfSubject: 100, events: 500 };
 
 /**
  * Holds the subjects of refused events for one leader, and tries them again. The database lists their events, so the checkpoint can pass them
@@ -54,7 +58,7 @@ export class Refusals {
   ) {}
 
   add(refusal: Refusal): void {
-    const { subject } = refusal.entry.event;
+    const { subject } = refusal.event;
     this.unstored.push(refusal);
     if (!this.errors.has(subject)) this.errors.set(subject, refusal.error);
   }
@@ -103,25 +107,30 @@ export class Refusals {
     });
     this.mayHold = first !== undefined;
     if (Number(first?.due) !== 1) return [];
-    return database.query<HeldRow>({
-      text: `select held, attempts, place::text as position, ${eventColumns} from (
-               select *, sum(octet_length(data::text)) over (order by place rows between unbounded preceding and 1 preceding) as bytes
-               from (select held.subject as held, attempts, event.position as place
-                     from (select * from eventing.refused_subjects where service = $1::text and due <= now() order by due limit $2::integer) held
-                     left join lateral (
-                       select position from eventing.refused_events where service = $1::text and subject = held.subject
-                       order by position limit case when attempts = 0 then ${limits.eventsOfSubject} else 1 end) event on true
-                     order by place limit ${limits.events}) due
-               left join lateral (select * from eventing.event_log where position = place offset 0) log on true) page
-             where coalesce(bytes, 0) < ${limits.bytes} order by place`,
+    const due = await database.query<Omit<HeldRow, 'event'> & { stored: number | string }>({
+      text: `select held.subject as held, attempts, event.position::text as position,
+               (select count(*)::integer from eventing.event_log where position = event.position) as stored
+             from (select * from eventing.refused_subjects where service = $1::text and due <= now() order by due limit $2::integer) held
+             left join lateral (
+               select position from eventing.refused_events where service = $1::text and subject = held.subject
+               order by position limit case when attempts = 0 then ${limits.eventsOfSubject} else 1 end) event on true
+             order by event.position limit ${limits.events}`,
       values: [service, this.subjectsAtOnce],
     });
+    const positions = due.flatMap(({ position, stored }) => (Number(stored) === 1 ? position : []));
+    const page = await database.query<EventRow & { position: string }>({
+      text: pageAt('$1::text::bigint[]'),
+      values: [`{${positions.join()}}`],
+    });
+    const events = new Map(page.map((row) => [row.position, row]));
+    const end = due.findIndex(({ position, stored }) => Number(stored) === 1 && !events.has(position));
+    return due.slice(0, end === -1 ? due.length : end).map((row) => ({ ...row, event: events.get(row.position) }));
   }
 
   private async retry(subject: string, rows: readonly HeldRow[]): Promise<Retry> {
     const published: string[] = [];
-    for (const { id, ...row } of rows) {
-      const event = id === null ? undefined : toCloudEvent({ ...row, id });
+    for (const row of rows) {
+      const event = row.event && toCloudEvent(row.event);
       try {
         if (event) await this.bus.publish(event, true);
         published.push(row.position);
@@ -136,12 +145,12 @@ export class Refusals {
   }
 
   private async storeRefusals(): Promise<void> {
-    const refusals = this.unstored.toSorted((a, b) => Number(BigInt(a.entry.position) - BigInt(b.entry.position)));
+    const refusals = this.unstored.toSorted((a, b) => Number(BigInt(a.position) - BigInt(b.position)));
     this.unstored = [];
     this.errors.clear();
     this.mayHold = true;
     const rows = await this.lease.write<{ subject: string }>(
-      refusals.map(({ entry, error }) => ({ position: entry.position, subject: entry.event.subject, error: textOf(error) })),
+      refusals.map(({ position, event, error }) => ({ position, subject: event.subject, error: textOf(error) })),
       `refused as (select service, entry.* from lease, jsonb_to_recordset(input) as entry (subject text, position bigint, error text)),
        added as (
          insert into eventing.refused_events (service, subject, position) select service, subject, position from refused on conflict do nothing),
@@ -151,8 +160,8 @@ export class Refusals {
          from refused order by subject, position on conflict do nothing returning subject)`,
     );
     const unreported = new Set(rows.map(({ subject }) => subject));
-    for (const { entry, error, onStored } of refusals) {
-      if (unreported.delete(entry.event.subject)) this.report(entry.event, error);
+    for (const { event, error, onStored } of refusals) {
+      if (unreported.delete(event.subject)) this.report(event, error);
       onStored();
     }
   }
@@ -182,7 +191,7 @@ export class Refusals {
     this.nextRetryAt = isRefused ? performance.now() + pauses.first : 0;
   }
 
-  private report(event: CloudEvent, cause: RefusedEvent): void {
+  private report(event: EventName, cause: RefusedEvent): void {
     this.onError(new RefusedEvent(describeRefusal(this.lease.log.service, { ...event, error: cause.message }), { cause }));
   }
 }

@@ -8,15 +8,17 @@ import { readStoredRelay } from './relay-checkpoint.js';
 export interface Backlog {
   /** Counted up to 5,000. */
   readonly pending: number;
-  /** Age of the oldest of them in seconds. */
+  /** Age of the oldest of them in seconds. Without a broker, events that handlers already have do not count. */
   readonly lagSeconds: number;
 }
 
 /** The backlog of a service, refused events included, and whether any process publishes it. Needs no running relay. */
 export const readRelayStatus = async (database: Queryable, service: string): Promise<Backlog & { readonly leading: boolean }> => {
-  const { checkpoint, leading, isMigrated } = await readStoredRelay(database, service);
-  const { pending, lagSeconds } = await countUnread(database, service, checkpoint, isMigrated ? refusedPositions : undefined);
-  return { leading, pending, lagSeconds };
+  const { checkpoint, handed, leading, isMigrated } = await readStoredRelay(database, service);
+  const refused = isMigrated ? refusedPositions : undefined;
+  const unread = await countUnread(database, service, checkpoint, refused);
+  const { lagSeconds } = handed ? await countUnread(database, service, handed, refused) : unread;
+  return { leading, pending: unread.pending, lagSeconds };
 };
 
 // A lease changes hands within 6 seconds.
@@ -25,17 +27,19 @@ const mostNamed = 10;
 
 /** What keeps events of a service from leaving. Names the 10 oldest refused events. Needs no running relay. */
 export const readRelayProblems = async (database: Queryable, service: string): Promise<readonly Problem[]> => {
-  const { checkpoint, leading, isMigrated } = await readStoredRelay(database, service);
-  const { lagSeconds } = await countUnread(database, service, checkpoint);
+  const { checkpoint, handed, leading, isMigrated } = await readStoredRelay(database, service);
+  const { lagSeconds, isWhole } = await countUnread(database, service, handed ?? checkpoint);
   const refused = isMigrated ? await listRefusedEvents(database, service, mostNamed) : [];
   const problems = refused.map((event) => ({ code: 'event_refused', message: describeRefusal(service, event) }));
   const waited = `An event of ${service} has waited for ${Math.round(lagSeconds)} seconds`;
-  if (!leading && lagSeconds > seconds.withoutLeader)
-    problems.push({
-      code: 'no_relay',
-      message: `${waited}, and no process publishes. Start an instance of the service that can reach the broker.`,
-    });
-  if (leading && lagSeconds > seconds.behind)
-    problems.push({ code: 'relay_behind', message: `${waited}. Check the alarms of the broker, and the errors of the service.` });
+  // The database does not know whether a service has a broker.
+  const start = 'no process publishes. Start an instance of the service, or check the problems that its status() shows.';
+  const check = handed
+    ? 'Its process holds as many unfinished events as it can. Check its handlers: they are slow, or an old event waits for a retry.'
+    : 'Check the errors of the service, and the problems that its status() shows.';
+  if (!leading && lagSeconds > seconds.withoutLeader) problems.push({ code: 'no_relay', message: `${waited}, and ${start}` });
+  else if (!leading && !isWhole)
+    problems.push({ code: 'no_relay', message: `Events of ${service} may wait behind a million other rows, and ${start}` });
+  if (leading && lagSeconds > seconds.behind) problems.push({ code: 'relay_behind', message: `${waited}. ${check}` });
   return problems;
 };

@@ -3,7 +3,7 @@ import { type EventBus, RefusedEvent } from '../core/ports.js';
 import { isLater } from './log-cursor.js';
 import { type Checkpoint, type Parameter, readMark } from './log-mark.js';
 import type { LogSignal } from './log-signal.js';
-import { type LogPage, readLog } from './log.js';
+import { type LogEntry, type LogPage, readLog } from './log.js';
 import { type Lease, LeaseLost, leaseMs } from './relay-lease.js';
 import { Refusals } from './relay-refusals.js';
 
@@ -13,15 +13,19 @@ interface TermOptions {
   readonly signal: LogSignal;
   /** Milliseconds until the relay must have stopped; Infinity while it runs. */
   readonly timeLeft: () => number;
+  /** Called when the stored checkpoint has moved, or when nothing waits for the relay. */
+  readonly onProgress: () => void;
   readonly onError: (error: unknown) => void;
 }
 
 const milliseconds = { renewal: 1_500, idleCheckpoint: 60_000, disconnected: 3_000, lastConfirms: 500 };
 const batchSize = 500;
-// Events in memory. The size of the next ones is estimated from the last page.
+// Unconfirmed events, as JSON. Reading pauses at this size.
 const mostBytes = 32 * 1024 * 1024;
 // Reading pauses when this many events were published after the first unconfirmed one. Until then, a service that fails delays no other.
 const longestSpan = 20_000;
+// The checkpoint moves after this many rows of other services, because every count of the backlog starts there.
+const mostUnstoredRows = 2_000;
 
 /** Publishes the log while one lease lasts. The checkpoint passes an event only when the bus has confirmed it, or when it is stored as refused. */
 export class Term {
@@ -35,7 +39,11 @@ export class Term {
   private written: Checkpoint;
   /** Events up to this position may have been published by an earlier leader. */
   private inherited = 0n;
-  private eventBytes = mostBytes / 50;
+  /** The number of unconfirmed events of each subject. The bus sends one of them at a time. */
+  private readonly subjects = new Map<string, number>();
+  /** Whether a confirm waits for the handlers of this process, and for their retries. */
+  private readonly awaitsHandlers: boolean;
+  private unstoredRows = 0;
   private heldBytes = 0;
   private isFull = false;
   private renewedAt = performance.now();
@@ -47,6 +55,7 @@ export class Term {
     this.read = this.written = lease.start;
     this.prefix = new ConfirmedPrefix(lease.start);
     this.refusals = new Refusals(lease, bus, onError);
+    this.awaitsHandlers = 'confirmsWhenHandled' in bus;
   }
 
   /**
@@ -69,7 +78,7 @@ export class Term {
   }
 
   private async publishAll(): Promise<void> {
-    const { signal, timeLeft } = this.options;
+    const { signal, timeLeft, onProgress } = this.options;
     // When asked to stop, publishes what was committed before: all pages up to a mark that is taken after that.
     let isLast = false;
     while (this.canPublish()) {
@@ -84,9 +93,11 @@ export class Term {
         if (this.failures.length > 0) return; // a failed event must be published before later ones of its subject
         const wasWithin = this.read.next !== undefined;
         this.publish(page, held);
+        if (this.prefix.span === 0) onProgress();
         if (isLast && !this.read.next) return;
         if (wasWithin || this.read.next) continue;
       }
+      if (this.awaitsHandlers) onProgress();
       await signal.waitForMore(page.found);
     }
   }
@@ -97,85 +108,108 @@ export class Term {
     return this.failures.length === 0 && timeLeft() > 0 && performance.now() - this.connectedAt < milliseconds.disconnected;
   }
 
-  /** How many events can be published now. */
+  /** How many events can be published now. Events that wait for their subject take no room in the window, so other subjects can pass them. */
   private room(): number {
-    const { prefix } = this;
-    // One event can be larger than the limit.
-    const fitting = Math.max(prefix.unconfirmed === 0 ? 1 : 0, Math.floor((mostBytes - this.heldBytes) / this.eventBytes));
-    return prefix.span < longestSpan
-      ? Math.max(0, Math.min(batchSize, this.options.bus.window - prefix.unconfirmed, fitting))
-      : 0;
+    if (this.heldBytes >= mostBytes || this.prefix.span >= longestSpan) return 0;
+    return Math.max(0, Math.min(batchSize, this.options.bus.window - this.subjects.size));
   }
 
   /** Reads the next events. Renews the lease and the checkpoint in the same round trip when that is due. */
   private async readNext(limit: number): Promise<LogPage> {
-    const { lease, onError } = this.options;
+    const { lease, onError, onProgress, timeLeft } = this.options;
     const { database, service } = lease.log;
     const now = performance.now();
     const { head } = this.prefix;
     const moved = head === this.written ? undefined : head;
     const isDue = moved !== undefined || now - this.renewedAt > milliseconds.renewal;
+    const handed = this.awaitsHandlers && this.prefix.span > 0 ? this.read : undefined;
+    const stored = handed ? head : moved;
     const also = {
-      name: moved ? 'write-checkpoint' : 'renew-lease',
-      update: (parameter: Parameter) => lease.renewal(parameter, moved),
+      name: stored ? 'write-checkpoint' : 'renew-lease',
+      update: (parameter: Parameter) => lease.renewal(parameter, stored, handed),
     };
     const renewal = setInterval(() => void lease.renew().catch(onError), milliseconds.renewal); // a long log can take longer than the lease
-    const query = { service, after: this.read, limit, skipsInternal: true, ...(isDue ? { also } : {}) };
+    const query = {
+      service,
+      after: this.read,
+      limit,
+      skipsInternal: true,
+      goesOn: () => timeLeft() > 0,
+      ...(isDue ? { also } : {}),
+    };
     const page = await readLog(database, query).finally(() => clearInterval(renewal));
     const before = this.read.last;
     // A snapshot goes back only when the server has recovered from a crash.
     const hasGoneBack =
       this.read !== lease.start && before.origin === page.mark.origin && isLater(before.snapshot, page.mark.snapshot);
     if (page.origin !== lease.origin || hasGoneBack || (isDue && page.changed === 0)) throw new LeaseLost();
-    if (page.entries.length > 0) this.eventBytes = Math.max(1, page.bytes / page.entries.length);
+    if (moved) onProgress();
     if (isDue) [this.written, this.renewedAt] = [head, now];
     return page;
   }
 
-  private publish({ entries, mark, reached, found, bytes }: LogPage, held: ReadonlySet<string>): void {
-    const { bus, signal } = this.options;
-    const size = bytes / entries.length;
+  private publish({ entries, mark, reached, found, seen }: LogPage, held: ReadonlySet<string>): void {
     for (const entry of entries) {
-      const { position, event } = entry;
-      const confirm = this.prefix.add({ last: this.read.last, next: mark, position });
-      const hold = (error: unknown): void => {
-        if (!(error instanceof RefusedEvent)) throw error;
-        this.refusals.add({ entry, error, onStored: confirm });
-        signal.notify();
-      };
-      const refusal = this.refusals.unstoredOf(event.subject);
-      if (held.has(position)) confirm();
-      else if (refusal) hold(refusal);
-      else this.track(bus.publish(event, BigInt(position) <= this.inherited).then(confirm, hold), size);
+      const confirm = this.prefix.add({ last: this.read.last, next: mark, position: entry.position });
+      if (held.has(entry.position)) confirm();
+      else this.publishOne(entry, confirm);
     }
     // The checkpoint also passes events of other services in this database. Otherwise the next start would read them again.
-    if (found > 0 || performance.now() - this.movedAt > milliseconds.idleCheckpoint) {
+    this.unstoredRows += seen;
+    const isFar = this.read.next !== undefined || this.unstoredRows >= mostUnstoredRows;
+    if (found > 0 || isFar || performance.now() - this.movedAt > milliseconds.idleCheckpoint) {
       this.prefix.add(reached)();
       this.movedAt = performance.now();
+      this.unstoredRows = 0;
     }
     this.read = reached;
   }
 
-  private track(publishing: Promise<void>, bytes = 0): void {
+  /** No callback keeps `event`: its parsed data can take much more memory than `bytes`. */
+  private publishOne({ position, event, bytes }: LogEntry, confirm: () => void): void {
+    const { bus, signal } = this.options;
+    const { id, type, subject } = event;
+    const hold = (error: unknown): void => {
+      if (!(error instanceof RefusedEvent)) throw error;
+      this.refusals.add({ position, event: { id, type, subject }, error, onStored: confirm });
+      signal.notify();
+    };
+    const refusal = this.refusals.unstoredOf(subject);
+    if (refusal) return hold(refusal);
+    const publishing = bus.publish(event, BigInt(position) <= this.inherited).then(confirm, hold);
+    this.subjects.set(subject, (this.subjects.get(subject) ?? 0) + 1);
+    this.heldBytes += bytes;
+    this.track(publishing, () => this.release(subject, bytes));
+  }
+
+  /** Wakes the reader when there is room for more. */
+  private release(subject: string, bytes: number): void {
+    const { subjects } = this;
+    const left = (subjects.get(subject) ?? 0) - 1;
+    if (left > 0) subjects.set(subject, left);
+    else subjects.delete(subject);
+    const isHalfEmpty = this.heldBytes > mostBytes / 2 && this.heldBytes - bytes <= mostBytes / 2;
+    this.heldBytes -= bytes;
+    if (isHalfEmpty || (left === 0 && (subjects.size === batchSize || (subjects.size === 0 && this.isFull))))
+      this.options.signal.notify();
+  }
+
+  private track(publishing: Promise<void>, onSettled?: () => void): void {
     const settle = (): void => {
       this.publishing.delete(tracked);
-      this.heldBytes -= bytes;
-      const { size } = this.publishing;
-      if (size === batchSize || (size === 0 && this.isFull)) this.options.signal.notify(); // room for more
+      onSettled?.();
     };
     const tracked = publishing.then(settle, (error: unknown) => {
       this.failures.push(error);
       settle();
     });
     this.publishing.add(tracked);
-    this.heldBytes += bytes;
   }
 }
 
 /** Tracks events that are published in the order of the log and confirmed in any order. */
 export class ConfirmedPrefix<Cursor> {
   private readonly entries: { readonly cursor: Cursor; confirmed: boolean }[] = [];
-  private pending = 0;
 
   /** Everything up to `cursor` is confirmed. */
   constructor(private cursor: Cursor) {}
@@ -183,10 +217,6 @@ export class ConfirmedPrefix<Cursor> {
   /** The last entry of the confirmed prefix. */
   get head(): Cursor {
     return this.cursor;
-  }
-
-  get unconfirmed(): number {
-    return this.pending;
   }
 
   /** The number of entries from the first unconfirmed one on. */
@@ -198,10 +228,8 @@ export class ConfirmedPrefix<Cursor> {
   add(cursor: Cursor): () => void {
     const entry = { cursor, confirmed: false };
     this.entries.push(entry);
-    this.pending += 1;
     return () => {
       entry.confirmed = true;
-      this.pending -= 1;
       if (this.entries[0] === entry) this.advance();
     };
   }

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { keepRunning, pausedFor } from '../core/background.js';
-import type { EventBus } from '../core/ports.js';
+import type { EventBus, Problem } from '../core/ports.js';
 import { readMark } from './log-mark.js';
 import { LogSignal } from './log-signal.js';
 import { countUnread, type ServiceLog } from './log.js';
@@ -22,7 +22,7 @@ export interface RelayStatus extends Backlog {
   readonly isLeader: boolean;
 }
 
-const milliseconds = { leadRetry: 1_000, poll: 50, drain: leaseMs + 250 };
+const milliseconds = { leadRetry: 1_000, poll: 50, drain: leaseMs + 250, stalled: 30_000 };
 
 /**
  * Publishes the log of one service in order. One process leads: it holds a lease, which another process takes over when it runs out. Only a
@@ -37,6 +37,9 @@ export class Relay {
   private isLeader = false;
   /** Whether a term has ended after the relay was asked to stop. */
   private hasFinished = false;
+  private progressAt = Infinity;
+  /** The last error since `progressAt`. */
+  private lastError: unknown;
 
   constructor(private readonly options: RelayOptions) {
     options.log.onCommit((written) => {
@@ -46,6 +49,7 @@ export class Relay {
 
   start(): void {
     const { onError } = this;
+    if (!this.running) this.onProgress();
     this.running ??= keepRunning(() => this.serve().catch(explainMissingSchema), { signal: this.stopping.signal, onError })
       .then(() => this.finish())
       .catch(onError);
@@ -65,6 +69,17 @@ export class Relay {
   async status(): Promise<RelayStatus> {
     const { database, service } = this.options.log;
     return { ...(await readRelayStatus(database, service)), isLeader: this.isLeader };
+  }
+
+  /** `stalled` when this relay has got nowhere for 30 seconds, whatever the cause, unless a problem of the bus says why. */
+  problems(): readonly Problem[] {
+    const { bus, log } = this.options;
+    const ms = performance.now() - this.progressAt;
+    if (ms < milliseconds.stalled || this.stopping.signal.aborted) return [];
+    if (bus.problems?.().some(({ code }) => code !== 'topology_incomplete')) return [];
+    const why = this.lastError === undefined ? 'It waits for an answer.' : `Last error: ${describe(this.lastError)}`;
+    const message = `The publishing of ${log.service} has made no progress for ${Math.round(ms / 1_000)} seconds. ${why}`;
+    return [{ code: 'stalled', message }];
   }
 
   private async serve(): Promise<void> {
@@ -93,11 +108,15 @@ export class Relay {
   private async lead(): Promise<boolean> {
     const { log, bus } = this.options;
     const lease = await Lease.take(log, this.id);
-    if (!lease) return false;
+    if (!lease) {
+      this.onProgress();
+      return false;
+    }
     this.isLeader = true;
     let isLost = false;
     try {
-      await new Term({ lease, bus, signal: this.signal, timeLeft: this.timeLeft, onError: this.onError }).run();
+      const { signal, timeLeft, onProgress, onError } = this;
+      await new Term({ lease, bus, signal, timeLeft, onProgress, onError }).run();
     } catch (error) {
       isLost = error instanceof LeaseLost;
       if (!isLost) throw error;
@@ -109,5 +128,21 @@ export class Relay {
   }
 
   private readonly timeLeft = (): number => this.deadline - performance.now();
-  private readonly onError = (error: unknown): void => this.options.onError?.(error);
+
+  private readonly onProgress = (): void => {
+    this.progressAt = performance.now();
+    this.lastError = undefined;
+  };
+
+  private readonly onError = (error: unknown): void => {
+    this.lastError = error;
+    this.options.onError?.(error);
+  };
 }
+
+/** Some clients hide the message of PostgreSQL in the cause. */
+const describe = (error: unknown): string => {
+  if (!(error instanceof Error)) return String(error);
+  const message = error.message.slice(0, 200);
+  return error.cause instanceof Error ? `${message} (${error.cause.message.slice(0, 200)})` : message;
+};

@@ -1,6 +1,7 @@
 import type { Queryable } from '../core/database-client.js';
 import { parseSnapshot } from './log-cursor.js';
 import { checkpointAt, isIn, type LogMark, type Parameter, statementOf } from './log-mark.js';
+import { edgeAfter, rowsAfter } from './log-scan.js';
 import { assignCheckpoint, readStoredRelay } from './relay-checkpoint.js';
 
 /** What a relay will publish again. */
@@ -18,16 +19,20 @@ export const republish = async (database: Queryable, since: Date, only?: string)
   for (const service of await servicesIn(database, only)) {
     const { checkpoint, isMigrated } = await readStoredRelay(database, service);
     const mark = await markBefore(database, service, since, checkpoint.last);
-    const [row] = await database.query<{ events: number | string }>(
+    const counts = await inSteps(
+      database,
+      '0',
+      (rows, parameter) => `select count(*) from ${rows}
+                            where service = ${parameter(service)}::text and not internal and not ${isIn(mark, parameter)}`,
+    );
+    await database.query(
       statementOf(
         (parameter) => `
-          update eventing.relays set ${assignCheckpoint(checkpointAt(mark), parameter, isMigrated)}, leader = null, leader_until = null
-          where service = ${parameter(service)}::text
-          returning (select count(*)::integer from eventing.event_log log
-                     where log.service = relays.service and not internal and not ${isIn(mark, parameter)}) as events`,
+          update eventing.relays set ${assignCheckpoint(checkpointAt(mark), parameter, { isMigrated })}, leader = null, leader_until = null
+          where service = ${parameter(service)}::text`,
       ),
     );
-    republished.push({ service, events: Number(row?.events ?? 0) });
+    republished.push({ service, events: counts.reduce((sum, count) => sum + Number(count), 0) });
   }
   return republished;
 };
@@ -47,23 +52,48 @@ const markBefore = async (database: Queryable, service: string, since: Date, mar
   // `appended_at` is the start of the transaction, which can be before the time that `publish` gave the event.
   const isRecent = (parameter: Parameter): string =>
     `greatest(appended_at, case when stream is null then time end) >= ${parameter(since.toISOString())}::text::timestamptz`;
-  // After a restore, those relays gave published events the id 0, which every snapshot shows.
-  await database.query(
-    statementOf(
-      (parameter) => `update eventing.event_log set transaction_id = '1'
-                      where transaction_id = '0' and ${isOwn(parameter)} and ${isRecent(parameter)}`,
-    ),
+  const positions = await inSteps(
+    database,
+    '0',
+    (rows, parameter) => `select min(position) - 1 from ${rows}
+                          where ${isOwn(parameter)} and (${isRecent(parameter)} or not ${isIn(mark, parameter)})`,
   );
-  const [row] = await database.query<{ newest: string; first: string }>(
-    statementOf(
-      (parameter) => `
-        select newest::text as newest, least(${parameter(`${parseSnapshot(mark.snapshot).xmin}`)}::text::bigint, (
-          select min(transaction_id::text::bigint) from eventing.event_log
-          where ${isOwn(parameter)} and position > newest and transaction_id > '0'
-            ${mark.origin ? `and origin = ${parameter(mark.origin)}::text::timestamptz` : ''}))::text as first
-        from (select least(min(position + 0) - 1, ${parameter(mark.newest)}::text::bigint) as newest from eventing.event_log
-              where ${isOwn(parameter)} and (${isRecent(parameter)} or not ${isIn(mark, parameter)})) unread`,
-    ),
+  const newest = least(mark.newest, positions);
+  const ids = await inSteps(
+    database,
+    newest,
+    (rows, parameter) => `
+      select min(greatest(transaction_id::text::bigint, 1)) from ${rows}
+      where ${isOwn(parameter)} and (transaction_id > '0' or ${isRecent(parameter)})
+        ${mark.origin ? `and origin = ${parameter(mark.origin)}::text::timestamptz` : ''}`,
+    // After a restore, those relays gave published events the id 0, which every snapshot shows.
+    (rows, parameter) => `
+      update eventing.event_log set transaction_id = '1' where position = any (array(
+        select position from ${rows} where transaction_id = '0' and ${isOwn(parameter)} and ${isRecent(parameter)}))`,
   );
-  return row ? { ...mark, newest: row.newest, snapshot: `${row.first}:${row.first}:` } : mark;
+  const first = least(`${parseSnapshot(mark.snapshot).xmin}`, ids);
+  return { ...mark, newest, snapshot: `${first}:${first}:` };
+};
+
+const least = (first: string, others: readonly string[]): string =>
+  others.reduce((a, b) => (BigInt(b) < BigInt(a) ? b : a), first);
+
+type Step = (rows: string, parameter: Parameter) => string;
+
+/** Goes through the log after a position, some rows in each statement. Resolves with the values of `select` that are not null. */
+const inSteps = async (database: Queryable, start: string, select: Step, update?: Step): Promise<readonly string[]> => {
+  const values: string[] = [];
+  for (let after: string | null = start; after !== null;) {
+    const from: string = after;
+    const [row] = await database.query<Record<'value' | 'edge', string | null>>(
+      statementOf((parameter) => {
+        const position = parameter(from);
+        return `${update ? `with updated as (${update(rowsAfter(position), parameter)})` : ''}
+                select (${select(rowsAfter(position), parameter)})::text as value, ${edgeAfter(position)}::text as edge`;
+      }),
+    );
+    if (row?.value) values.push(row.value);
+    after = row?.edge ?? null;
+  }
+  return values;
 };

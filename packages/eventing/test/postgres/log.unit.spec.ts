@@ -66,7 +66,6 @@ describe('ConfirmedPrefix', () => {
           open.delete(index);
           const first = Math.min(...open, confirms.length);
           expect(prefix.head).to.equal(first - 1);
-          expect(prefix.unconfirmed).to.equal(open.size);
           expect(prefix.span).to.equal(confirms.length - first);
         }
       }),

@@ -196,7 +196,7 @@ describe('Relay', () => {
       expect(subjects(bus)).to.deep.equal(['a', 'b']);
     });
 
-  it('counts no internal entry as unpublished, unless there are too many to look behind', async () => {
+  it('counts no internal entry as unpublished', async () => {
     const relay = new Relay({ log: service.unitOfWork, bus: new RecordingBus() });
     const appendInternal = (count: number) =>
       service.unitOfWork.database.query({
@@ -209,7 +209,7 @@ describe('Relay', () => {
     await service.accounts.change('a', () => [credit(1)]);
     expect(await relay.status()).to.include({ pending: 1 });
     await appendInternal(5_000);
-    expect(await relay.status()).to.include({ pending: 5_000 });
+    expect(await relay.status()).to.include({ pending: 1 });
   });
 
   it('reports the number of unpublished events', async () => {

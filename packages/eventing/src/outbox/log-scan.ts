@@ -1,0 +1,127 @@
+import type { Queryable } from '../core/database-client.js';
+import { parseSnapshot } from './log-cursor.js';
+import { currentOrigin, type LogMark, type Parameter, statementOf } from './log-mark.js';
+import { eventColumns } from './outbox.js';
+
+// The ways to look through the log. Services may share it, and no index has the service. So each way takes a limited number of rows from an
+// index first, and tests them afterwards. Each is sorted like its index, so that PostgreSQL uses the index even without statistics.
+
+/** The most rows to sort for one page. When there are more, they are read in the order of their positions. */
+export const maxSorted = 5_000;
+/** The most rows that one statement passes in the order of an index. */
+export const maxPassed = 20_000;
+/** A page ends with the event that reaches this size. Parsed, many small objects take 20 times as much memory. */
+const pageBytes = 1024 * 1024;
+
+// A limit that the planner cannot see makes it follow the index. Without statistics it would sort all these rows for each page.
+const passed = `limit (select ${maxPassed})`;
+const sorted = `limit (select ${maxSorted})`;
+
+/** SQL: a table of the next rows of all services after a position. */
+export const rowsAfter = (position: string): string =>
+  `(select * from eventing.event_log where position > ${position}::text::bigint order by position ${passed}) event_log`;
+
+/** SQL: the last position of `rowsAfter`. Null when the log ends before it. */
+export const edgeAfter = (position: string): string =>
+  `(select position from eventing.event_log where position > ${position}::text::bigint order by position offset (select ${maxPassed - 1}) limit 1)`;
+
+/**
+ * SQL: the `position` of rows that a mark may not have, some twice, and whether they are `internal`. `own` is true for those of the service that
+ * it has not. The result is complete when it has fewer than `maxSorted` positions. Later positions are new, whatever their transaction ids are.
+ */
+export const newRows = (service: string, mark: LogMark, parameter: Parameter): string => `
+  (select position, internal, service = ${parameter(service)}::text as own from eventing.event_log
+   where position > ${parameter(mark.newest)}::text::bigint order by position ${sorted})
+  union all ${lateRows(service, mark, parameter)}`;
+
+/** SQL: as `newRows`, for rows that were committed after a mark although their position may be lower: their transactions are later, or were open. */
+export const lateRows = (service: string, mark: LogMark, parameter: Parameter): string => {
+  const { xmax, running } = parseSnapshot(mark.snapshot);
+  const rows = `select position, internal, service = ${parameter(service)}::text and ${hasOriginOf(mark, parameter)} as own
+                from eventing.event_log`;
+  const later = `(${rows} where transaction_id >= ${parameter(`${xmax}`)}::text::xid8 and ${isNear(mark, parameter)}
+                  order by transaction_id, position ${sorted})`;
+  if (running.length === 0) return later;
+  return `${later} union all (${rows} where transaction_id = any (${parameter(`{${running.join()}}`)}::text::xid8[])
+                              order by transaction_id, position ${sorted})`;
+};
+
+const hasOriginOf = ({ origin }: LogMark, parameter: Parameter): string =>
+  origin ? `coalesce(origin = ${parameter(origin)}::text::timestamptz, false)` : 'true';
+
+/**
+ * A row gets its position and its transaction id in one step. So a row that had a position when a mark was taken has an id near its snapshot,
+ * far below this distance.
+ */
+const nearIds = 1_000_000n;
+
+/** SQL. The upper limit of ids keeps PostgreSQL from reading all rows that came from a cluster with higher ones. */
+const isNear = ({ snapshot, origin }: LogMark, parameter: Parameter): string =>
+  origin
+    ? `transaction_id < case when pg_postmaster_start_time() = ${parameter(origin)}::text::timestamptz
+         then pg_snapshot_xmax(pg_current_snapshot()) else ${parameter(`${parseSnapshot(snapshot).xmax + nearIds}`)}::text::xid8 end`
+    : 'true';
+
+interface LateSearch {
+  readonly service: string;
+  readonly mark: LogMark;
+  /** A later mark. Only its rows count. */
+  readonly next: LogMark;
+  readonly goesOn: () => boolean;
+}
+
+/** A position before the first row of a service that `next` has and `mark` has not. Undefined when `goesOn` or a new server ends the search. */
+export const beforeNew = async (
+  database: Queryable,
+  { service, mark, next, goesOn }: LateSearch,
+): Promise<string | undefined> => {
+  const { xmax, running } = parseSnapshot(mark.snapshot);
+  // The search must end although others go on writing.
+  const endId = mark.origin === next.origin ? parseSnapshot(next.snapshot).xmax : undefined;
+  let before = BigInt(mark.newest);
+  let after = { id: `${xmax}`, position: '0' };
+  for (let open = running; before > 0n; open = []) {
+    if (!goesOn()) return undefined;
+    // Of an open transaction, the first row of any service is good enough. With `=`, PostgreSQL may look for it by position.
+    const statement = statementOf(
+      (parameter) => `
+        with later as (
+          select transaction_id, position, service = ${parameter(service)}::text and ${hasOriginOf(mark, parameter)} as own
+          from eventing.event_log
+          where (transaction_id, position) > (${parameter(after.id)}::text::xid8, ${parameter(after.position)}::text::bigint)
+            and ${isNear(mark, parameter)}
+          order by transaction_id, position ${passed})
+        select least((select min(position) from later where own), (
+            select min((select position from eventing.event_log where transaction_id between open.id and open.id
+                        order by transaction_id, position limit 1))
+            from unnest(${parameter(`{${open.join()}}`)}::text::xid8[]) as open (id)))::text as first,
+          edge.transaction_id::text as id, edge.position::text as position, ${currentOrigin} as origin
+        from (select) one left join (select * from later order by transaction_id, position offset ${maxPassed - 1}) edge on true`,
+    );
+    const [row] = await database.query<{ first: string | null; id: string | null; position: string; origin: string }>(statement);
+    if (row?.origin !== next.origin) return undefined;
+    if (row?.first && BigInt(row.first) <= before) before = BigInt(row.first) - 1n;
+    if (!row?.id || (endId !== undefined && BigInt(row.id) >= endId)) break;
+    // The other rows of this transaction have still higher positions.
+    after =
+      BigInt(row.position) > before ? { id: `${BigInt(row.id) + 1n}`, position: '0' } : { id: row.id, position: row.position };
+  }
+  return `${before}`;
+};
+
+/**
+ * SQL: the rows at an array of `positions`, up to the size of a page, and at least one. The sum stops at
+ * the row that fills the page, so later rows are not unpacked. PostgreSQL looks up the rows of an array by the primary key. Without `offset 0`, it would sum
+ * again for each row.
+ */
+export const pageAt = (positions: string): string => `
+  select transaction_id::text as transaction_id, position::text as position, internal::integer as internal, ${eventColumns}
+  from eventing.event_log where position = any (${positions}) and coalesce(position <= (
+    select position from (
+      select position, sum(${sizeOf('data')} + ${sizeOf('metadata')}) over (order by position rows unbounded preceding) as bytes
+      from eventing.event_log where position = any (${positions})) sized
+    where bytes >= ${pageBytes} limit 1), true) offset 0`;
+
+/** SQL: about the bytes of JSON as text. The empty path unpacks a compressed value. For small values that is much faster than writing the text. */
+const sizeOf = (json: string): string =>
+  `case when pg_column_size(${json} #> '{}') < 2000 then pg_column_size(${json} #> '{}') else octet_length(${json}::text) end`;
