@@ -1,4 +1,5 @@
 import { withChannel } from '@ordermill/eventing/testing';
+import { reaches } from '../load.js';
 import { createEvents, publishRaw } from '../messages.js';
 import { ConsumerProcess } from '../queues/consumer-process.js';
 import type { Message, Workload } from '../queues/contender.js';
@@ -12,9 +13,10 @@ interface Queue extends Trial {
 
 type Figures = Record<'messages/s' | 'MB', readonly number[]>;
 
-/** Messages that wait when the consumer starts: in batches, one by one, and ten times as many. */
+/** Messages that wait when the consumer starts: in batches, one by one, ten times as many, and once a million. With a size, 100 times that. */
 export const backlog: Suite = (bench) => {
   const count = bench.size ?? 3_000;
+  const most = bench.size === undefined ? 1_000_000 : 100 * bench.size;
   return withQueue(bench, 'few', { handler: 'batch' }, (few) =>
     withQueue(bench, 'many', { handler: 'batch' }, (many) =>
       withQueue(bench, 'single', { handler: 'single' }, async (single) => {
@@ -24,10 +26,15 @@ export const backlog: Suite = (bench) => {
           on: () => workOff(single, count),
           'ten times as many': () => workOff(many, 10 * count),
         });
+        const backlogOfMost = `a backlog of ${most.toLocaleString('en-US')}`;
+        bench.print(`  ${backlogOfMost}`);
+        const once = await workOff(many, most);
         return [
           figure('messages/s with `onBatch`', results.onBatch['messages/s'], 0),
           atLeast(3, '× one transaction for each message', ratios(results.onBatch['messages/s'], results.on['messages/s'])),
           ...cost('ten times the backlog', results['ten times as many'], results.onBatch),
+          figure(`messages/s with ${backlogOfMost}`, [once['messages/s']], 0),
+          figure(`MB with ${backlogOfMost}`, [once.MB], 0),
         ];
       }),
     ),
@@ -86,16 +93,32 @@ const withQueue = <Result>(
   return withTrial(bench, workload, run, name);
 };
 
-const fill = ({ setup }: Trial, count: number, dataOf: (n: number) => Message): Promise<unknown> => {
-  const events = createEvents(count).map((event, n) => ({ ...event, subject: dataOf(n).subject, data: dataOf(n) }));
-  return withChannel(setup.brokerUrl, (channel) => publishRaw(channel, `${setup.name}.events`, events));
+const eventsInMemory = 50_000;
+
+const fill = ({ setup }: Trial, count: number, dataOf: (n: number) => Message): Promise<void> =>
+  withChannel(setup.brokerUrl, async (channel) => {
+    for (let first = 0; first < count; first += eventsInMemory) {
+      const events = createEvents(Math.min(eventsInMemory, count - first)).map((event, n) => {
+        const data = dataOf(first + n);
+        return { ...event, subject: data.subject, data };
+      });
+      await publishRaw(channel, `${setup.name}.events`, events);
+    }
+  });
+
+/** Grows with each row of `effects`. Counting a million rows ten times a second would slow the consumer down. */
+const lastPlace = async ({ pool }: Trial): Promise<number> => {
+  const text = 'select last_value - (not is_called)::integer as place from effects_place_seq';
+  return Number((await pool.query<{ place: string }>(text)).rows[0]?.place);
 };
 
 /** Measures from the first row to the last. */
 const workOff = async (queue: Queue, count: number) => {
   const { consumer, setup, pool } = queue;
   await fill(queue, count, (n) => messageOf(setup, n));
+  const before = await lastPlace(queue);
   await consumer.start(setup);
+  await consumer.during(reaches(count, () => lastPlace(queue).then((place) => place - before)));
   await consumer.during(untilRows(pool, 'effects', count));
   const MB = await consumer.stop();
   const effects = await takeEffects(queue, count);
