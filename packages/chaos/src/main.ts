@@ -1,17 +1,24 @@
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { archiveName, releasesWith } from '@ordermill/testbed';
 import { allFaultKinds, type FaultKind, faultKinds } from './faults.js';
+import { faultKinds as libraryFaultKinds } from './library/faults.js';
+import { libraryReportOf } from './library/report.js';
+import { runLibraryChaos } from './library/run.js';
 import { isFlawless, progressOn, reportOf } from './report.js';
 import { runChaos } from './run.js';
 
 const usage = `Places orders while processes, servers and connections fail. Then looks for lost and repeated effects.
 
 Usage: yarn chaos [--orders N] [--minutes N] [--seed N] [--faults KIND,...] [--json FILE]
+       yarn chaos --library [--minutes N] [--seed N] [--release NAME] [--json FILE]
 
   --orders N         orders to place, evenly over the time (default 5000)
   --minutes N        length of the run, also fractions (default 3)
   --seed N           repeats the orders and faults of another run (default: a random number, which the report shows)
   --faults KIND,...  only these kinds of faults, or "none" (default: all)
+  --library          test @ordermill/eventing in services of its own, and not the shop
+  --release NAME     with --library: run on the library of a release, such as dc502a1
   --json FILE        also write the result to FILE
   --help             show this
 
@@ -22,7 +29,15 @@ ${Object.entries(faultKinds)
   .join('\n')}
 
 Starts PostgreSQL, RabbitMQ, two replicas of each service, the operations API and the gateway on free ports, and stops them at the end.
-Exits with 0 when nothing was lost or repeated, otherwise with 1, and with 130 after Ctrl-C.`;
+
+With --library, a publisher and three instances of a service run on all database clients. Their handlers throw, hang, write late and change
+their role, and deploys change their consumers. The first run installs Prisma. These faults hit one instance or all:
+
+${Object.entries(libraryFaultKinds)
+  .map(([kind, meaning]) => `  ${kind.padEnd(15)}  ${meaning}`)
+  .join('\n')}
+
+Exits with 0 when every check has passed, otherwise with 1, and with 130 after Ctrl-C.`;
 
 interface Range {
   readonly pattern: RegExp;
@@ -46,29 +61,46 @@ const kindsOf = (value = allFaultKinds.join()): readonly FaultKind[] =>
     throw new Error(`--faults must be "none" or some of ${allFaultKinds.join(', ')}, not "${kind}"`);
   });
 
+const checkRelease = (release: string, library: boolean): void => {
+  if (!library) throw new Error('--release needs --library');
+  // Earlier releases have no named consumers.
+  const all = releasesWith(archiveName);
+  const releases = all.slice(all.indexOf('dc502a1'));
+  if (!releases.includes(release)) throw new Error(`--release must be one of ${releases.join(', ')}, not "${release}"`);
+};
+
 const whole = { pattern: /^\d+$/, what: 'a whole number' };
 const decimal = { pattern: /^\d+(\.\d+)?$/, what: 'a number' };
 
 const readOptions = () => {
   const { values } = parseArgs({
     options: {
-      orders: { type: 'string', default: '5000' },
+      orders: { type: 'string' },
       minutes: { type: 'string', default: '3' },
       seed: { type: 'string', default: String(Math.floor(Math.random() * 1_000_000)) },
       faults: { type: 'string' },
+      library: { type: 'boolean', default: false },
+      release: { type: 'string' },
       json: { type: 'string' },
       help: { type: 'boolean', default: false },
     },
   });
-  const { orders, minutes, seed, faults, json, help } = values;
+  const { orders = '5000', minutes, seed, faults, library, release, json, help } = values;
+  if (library && (values.orders ?? faults) !== undefined) throw new Error('--library takes neither --orders nor --faults');
+  if (release !== undefined) checkRelease(release, library);
+  const flags = [library ? '--library' : `--orders ${orders}`, `--minutes ${minutes} --seed ${seed}`];
+  if (faults !== undefined) flags.push(`--faults ${faults}`);
+  if (release !== undefined) flags.push(`--release ${release}`);
   return {
+    library,
+    release,
     help,
     json,
     orders: numberOf('orders', orders, { ...whole, least: 1, most: 1_000_000 }),
     minutes: numberOf('minutes', minutes, { ...decimal, least: 0.1, most: 600 }),
     seed: numberOf('seed', seed, { ...whole, least: 0, most: 4_294_967_295 }),
     kinds: kindsOf(faults),
-    command: `yarn chaos --orders ${orders} --minutes ${minutes} --seed ${seed}${faults === undefined ? '' : ` --faults ${faults}`}`,
+    command: `yarn chaos ${flags.join(' ')}`,
   };
 };
 
@@ -81,16 +113,24 @@ const main = async (signal: AbortSignal): Promise<number> => {
     process.stderr.write(`ordermill: ${error instanceof Error ? error.message : String(error)}\n\n${usage}\n`);
     return 1;
   }
-  const { help, json, command, ...plan } = options;
+  const { help, json, command, library, release, ...plan } = options;
   if (help) {
     process.stdout.write(`${usage}\n`);
     return 0;
   }
-  try {
-    const outcome = await runChaos({ ...plan, progress: progressOn(process.stdout), signal });
-    process.stdout.write(`\n${reportOf(outcome, command)}\n`);
+  const finish = (report: string, outcome: object, hasPassed: boolean): number => {
+    process.stdout.write(`\n${report}\n`);
     if (json !== undefined) writeFileSync(json, `${JSON.stringify({ command, ...outcome }, undefined, 2)}\n`);
-    return isFlawless(outcome) ? 0 : 1;
+    return hasPassed ? 0 : 1;
+  };
+  const run = { ...plan, progress: progressOn(process.stdout), signal };
+  try {
+    if (library) {
+      const outcome = await runLibraryChaos({ ...run, release });
+      return finish(libraryReportOf(outcome, command), outcome, outcome.violations.length === 0);
+    }
+    const outcome = await runChaos(run);
+    return finish(reportOf(outcome, command), outcome, isFlawless(outcome));
   } catch (error) {
     if (signal.aborted) return 130;
     throw error;

@@ -34,19 +34,25 @@ const shown = 20;
 
 /** A table of the counts, the first problems, and the command that repeats the run. */
 export const reportOf = (outcome: Outcome, command: string): string => {
-  const rows = rowsOf(outcome);
-  const width = Math.max(...rows.map(([label]) => label.length));
-  const values = Math.max(...rows.map(([, value]) => value.length));
   const problems = [...outcome.errors, ...outcome.findings.map(({ kind, about, problem }) => `${kind}: ${about} ${problem}`)];
   return [
-    `| ${''.padEnd(width)} | ${''.padEnd(values)} |`,
-    `| ${'-'.repeat(width)} | ${'-'.repeat(values)} |`,
-    ...rows.map(([label, value]) => `| ${label.padEnd(width)} | ${value.padEnd(values)} |`),
+    ...tableOf(rowsOf(outcome)),
     '',
     ...problems.slice(0, shown).map((line) => `  ${line}`),
     ...(problems.length > shown ? [`  and ${problems.length - shown} more`] : []),
     `${isFlawless(outcome) ? 'Nothing was lost or repeated.' : 'FAILED.'} To repeat the run: ${command}`,
   ].join('\n');
+};
+
+/** The lines of a Markdown table. */
+export const tableOf = (rows: readonly (readonly [label: string, value: string])[]): readonly string[] => {
+  const width = Math.max(...rows.map(([label]) => label.length));
+  const values = Math.max(...rows.map(([, value]) => value.length));
+  return [
+    `| ${''.padEnd(width)} | ${''.padEnd(values)} |`,
+    `| ${'-'.repeat(width)} | ${'-'.repeat(values)} |`,
+    ...rows.map(([label, value]) => `| ${label.padEnd(width)} | ${value.padEnd(values)} |`),
+  ];
 };
 
 const rowsOf = (outcome: Outcome): readonly (readonly [label: string, value: string])[] => {

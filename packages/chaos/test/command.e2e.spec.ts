@@ -32,7 +32,7 @@ describe('yarn chaos', () => {
   it('lists its options and every kind of fault', async () => {
     const { code, stdout } = await run('--help');
     expect(code).to.equal(0);
-    for (const word of ['--orders', '--minutes', '--seed', '--faults', '--json', ...allFaultKinds])
+    for (const word of ['--orders', '--minutes', '--seed', '--faults', '--json', '--library', '--release', ...allFaultKinds])
       expect(stdout).to.include(word);
   });
 
@@ -42,6 +42,7 @@ describe('yarn chaos', () => {
       '--minutes=ten': '--minutes must be a number from 0.1 to 600, not "ten"',
       '--seed=-1': '--seed must be a whole number from 0 to 4294967295, not "-1"',
       '--faults=kill,flood': 'not "flood"',
+      '--release=dc502a1': '--release needs --library',
       '--colour': "Unknown option '--colour'",
     };
     for (const [option, message] of Object.entries(wrong)) {

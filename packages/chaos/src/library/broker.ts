@@ -1,0 +1,51 @@
+import { withChannel } from '@ordermill/eventing/testing';
+import type { PrivateRabbitmq } from '@ordermill/testbed';
+import { consumerService, type PlannedFault } from './faults.js';
+import type { DeadLetter } from './history.js';
+import { defaultConsumer, type EventData } from './instance/settings.js';
+
+export const namespace = 'chaos';
+
+/** What a run needs from the transport. */
+export interface Broker {
+  readonly fill: (queues: PlannedFault['queues']) => Promise<unknown>;
+  readonly free: () => Promise<unknown>;
+  /** Leaves them where they are. */
+  readonly deadLetters: (consumers: readonly string[]) => Promise<readonly DeadLetter[]>;
+}
+
+/** The name of a consumer in queues, tables and `status()`. */
+export const fullNameOf = (consumer: string): string =>
+  consumer === defaultConsumer ? consumerService : `${consumerService}.${consumer}`;
+
+export const rabbitmqBroker = ({ url, rabbitmqctl }: PrivateRabbitmq): Broker => ({
+  fill: (queues) => {
+    const pattern = queues === 'all' ? `^${namespace}\\.` : '\\.(dlq|retry\\.\\d+)$';
+    const policy = JSON.stringify({ 'max-length': 0, overflow: 'reject-publish' });
+    return rabbitmqctl('set_policy', '--apply-to', 'queues', 'full', pattern, policy);
+  },
+  free: () => rabbitmqctl('clear_policy', 'full'),
+  deadLetters: async (consumers) => (await Promise.all(consumers.map((consumer) => readDeadLetters(url, consumer)))).flat(),
+});
+
+const notFound = 404;
+
+const readDeadLetters = (url: string, consumer: string): Promise<readonly DeadLetter[]> =>
+  withChannel(url, async (channel) => {
+    channel.on('error', () => undefined); // `get` rejects
+    const queue = `${namespace}.${fullNameOf(consumer)}.dlq`;
+    const letters: DeadLetter[] = [];
+    for (let message = await channel.get(queue); message; message = await channel.get(queue)) {
+      const headers: Readonly<Record<string, unknown>> = message.properties.headers ?? {};
+      // Without these headers, RabbitMQ itself has moved the message.
+      const { 'x-ordermill-reason': reason = 'delivery limit', 'x-ordermill-error': error = 'none' } = headers;
+      const { key } = (JSON.parse(message.content.toString()) as { data: EventData }).data;
+      const at = Date.parse(String(headers['x-ordermill-failed-at']));
+      letters.push({ consumer, key, reason: String(reason), error: String(error), at: Number.isNaN(at) ? Date.now() : at });
+    }
+    return letters;
+  }).catch((error: unknown) => {
+    // A consumer that never reached the broker has no queues.
+    if ((error as { code?: unknown }).code === notFound) return [];
+    throw error;
+  });

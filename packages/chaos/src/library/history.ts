@@ -1,0 +1,117 @@
+import type { Problem } from '@ordermill/eventing';
+import { fullNameOf } from './broker.js';
+import type { PastFault } from './faults.js';
+import { type JournalLine, readJournal } from './instance/journal.js';
+import type { Process } from './instances.js';
+import type { LibrarySystem } from './system.js';
+import type { Version } from './versions.js';
+
+/** All that the checks know of a run. Times are milliseconds since 1970. */
+export interface History {
+  readonly now: number;
+  readonly versions: readonly Version[];
+  readonly processes: readonly Process[];
+  readonly faults: readonly PastFault[];
+  /** Committed events and timers, in the order of their commits within a subject. */
+  readonly sent: readonly Sent[];
+  readonly calls: readonly Call[];
+  /** Committed writes of handlers, in the order in which they were made. */
+  readonly effects: readonly Effect[];
+  readonly deadLetters: readonly DeadLetter[];
+  readonly statuses: readonly Status[];
+  /** The consumers for which the database stores events. */
+  readonly storing: readonly string[];
+}
+
+export interface Sent {
+  readonly key: string;
+  readonly type: string;
+  readonly source: string;
+  readonly subject: string;
+  /** Shortly before the commit. */
+  readonly at: number;
+  /** Null unless it is a timer. */
+  readonly due: number | null;
+}
+
+export interface Call {
+  readonly process: string;
+  readonly consumer: string;
+  readonly handler: string;
+  readonly keys: readonly string[];
+  readonly began: number;
+  /** When it returned, threw or was aborted. Absent when its process ended first, or while it runs. */
+  ended?: number;
+  error?: string;
+  /** The handler failed on purpose, because of this event. */
+  failure?: { readonly key: string; readonly isPermanent: boolean };
+  timeout?: { readonly isWaiting: boolean };
+}
+
+export interface Effect {
+  readonly consumer: string;
+  readonly handler: string;
+  readonly key: string;
+  /** The process, and the number of the call in it. */
+  readonly call: string;
+  /** Written through a `tx` whose attempt had failed or ended. */
+  readonly isLate: boolean;
+  readonly at: number;
+}
+
+export interface DeadLetter {
+  readonly consumer: string;
+  readonly key: string;
+  readonly reason: string;
+  readonly error: string;
+  readonly at: number;
+}
+
+export interface Status {
+  readonly process: string;
+  readonly at: number;
+  readonly attached: boolean;
+  readonly problems: readonly Problem[];
+}
+
+const millisecondsOf = (column: string): string => `(extract(epoch from ${column}) * 1000)::float8 as ${column}`;
+
+/** Works while the instances run: each part is read before the parts that explain it. */
+export const readHistory = async (
+  { database, broker, instances }: LibrarySystem,
+  directory: string,
+  { versions, faults }: Pick<History, 'versions' | 'faults'>,
+): Promise<History> => {
+  const now = Date.now();
+  const rowsOf = async <Row extends object>(text: string): Promise<Row[]> => (await database.query<Row>(text)).rows;
+  const consumers = [...new Set(versions.flatMap((version) => version.consumers.map(({ name }) => name)))];
+  const deadLetters = await broker.deadLetters(consumers);
+  const effects = await rowsOf<Effect>(
+    `select consumer, handler, key, call, is_late as "isLate", ${millisecondsOf('at')} from effects order by position`,
+  );
+  const sent = await rowsOf<Sent>(
+    `select key, type, source, subject, ${millisecondsOf('at')}, ${millisecondsOf('due')} from sent order by position`,
+  );
+  const held = await rowsOf<{ consumer: string }>('select distinct consumer from eventing.held_subjects');
+  const storing = consumers.filter((name) => held.some(({ consumer }) => consumer === fullNameOf(name)));
+  const journal = readJournal(directory);
+  const statuses = journal.filter((line) => line.type === 'status');
+  const processes = instances.flatMap((instance) => instance.processes.map((process) => ({ ...process })));
+  return { now, versions, processes, faults, sent, calls: callsIn(journal), effects, deadLetters, statuses, storing };
+};
+
+const callsIn = (journal: readonly JournalLine[]): readonly Call[] => {
+  const calls = new Map<string, Call>();
+  for (const line of journal) {
+    if (line.type === 'status') continue;
+    const call = calls.get(line.call);
+    if (line.type === 'call') {
+      const { process, consumer, handler, keys, at: began } = line;
+      calls.set(line.call, { process, consumer, handler, keys, began });
+    } else if (!call) throw new Error(`The journal has no start of the call ${line.call}`);
+    else if (line.type === 'failure') call.failure = { key: line.key, isPermanent: line.isPermanent };
+    else if (line.type === 'timeout') Object.assign(call, { ended: line.at, timeout: { isWaiting: line.isWaiting } });
+    else if (call.ended === undefined) Object.assign(call, { ended: line.at, error: line.error });
+  }
+  return [...calls.values()];
+};

@@ -1,0 +1,188 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type CloudEvent, type Eventing, PermanentError } from '@ordermill/eventing';
+import type { Client } from './clients.js';
+import type { Journal } from './journal.js';
+import {
+  type Behaviour,
+  defaultConsumer,
+  type EventData,
+  handlersFor,
+  type PlannedConsumer,
+  type PlannedEvent,
+  type PlannedHandler,
+  type Settings,
+} from './settings.js';
+
+export interface Service {
+  readonly settings: Settings;
+  readonly eventing: Eventing<unknown>;
+  readonly client: Client;
+  readonly journal: Journal;
+  readonly stopping: AbortSignal;
+}
+
+type Event = CloudEvent<EventData>;
+
+/** Each handler writes one row of `effects` for each event, and behaves as the data of the event says. */
+export const addHandlers = (service: Service, consumer: PlannedConsumer): void => {
+  const { eventing } = service;
+  const { name, takesBatches, handlers, options } = consumer;
+  const { transaction: hasTransaction = true, ...others } = options;
+  if (!hasTransaction) {
+    const added = eventing.consumer(name, { ...others, transaction: false });
+    for (const handler of handlers)
+      added.on(handler.pattern, (event: Event, { signal, transaction }) =>
+        new Call(service, consumer, handler, [event], signal).without(transaction),
+      );
+    return;
+  }
+  const added = name === defaultConsumer ? undefined : eventing.consumer(name, others);
+  for (const handler of handlers) {
+    const handle = (events: Event | Event[], tx: unknown, { signal }: { readonly signal: AbortSignal }) =>
+      new Call(service, consumer, handler, [events].flat(), signal).within(tx);
+    if (takesBatches) added?.onBatch(handler.pattern, handle);
+    else (added ?? eventing).on(handler.pattern, handle);
+  }
+};
+
+/** Publishes an event or sets a timer, and records it in `sent`. The subject is locked by then, so the rows have the order of the commits. */
+export const send = async (
+  { settings, eventing, client }: Service,
+  tx: unknown,
+  { type, subject, data, inMs }: PlannedEvent & { readonly inMs?: number },
+): Promise<void> => {
+  const at = inMs === undefined ? undefined : new Date(Date.now() + inMs);
+  if (at) await eventing.schedule(tx, { key: data.key, at, type, subject, data });
+  else await eventing.publish(tx, { type, subject, data });
+  const values = `'${data.key}', '${type}', '${settings.service}', '${subject}', clock_timestamp(), ${at ? `'${at.toISOString()}'` : 'null'}`;
+  await client.run(tx, `insert into sent (key, type, source, subject, at, due) values (${values})`);
+};
+
+const slowMs = 700;
+/** Pauses before late writes: they meet the end of the transaction, and the next user of its connection. */
+const latePausesMs = [0, 0, 5, 50, 500];
+const needNoTransaction = new Set<Behaviour['kind']>(['throws', 'throws PermanentError', 'hangs', 'is slow']);
+
+let calls = 0;
+
+/** One call of one handler. */
+class Call {
+  private readonly id: string;
+  private isWaiting = false;
+
+  constructor(
+    private readonly service: Service,
+    private readonly consumer: PlannedConsumer,
+    private readonly handler: PlannedHandler,
+    private readonly events: readonly Event[],
+    private readonly signal: AbortSignal,
+  ) {
+    calls += 1;
+    this.id = `${service.settings.process}/${calls}`;
+  }
+
+  within(tx: unknown): Promise<void> {
+    return this.recorded(() => this.work(tx));
+  }
+
+  without(transaction: (work: (tx: unknown) => Promise<void>) => Promise<unknown>): Promise<void> {
+    return this.recorded(async () => {
+      for (const event of this.events) {
+        const behaviour = this.behaviourFor(event);
+        if (behaviour?.isEarly && needNoTransaction.has(behaviour.kind)) await this.behave(event, undefined);
+      }
+      this.isWaiting = true;
+      await transaction(async (tx) => {
+        this.isWaiting = false;
+        await this.work(tx).finally(() => (this.isWaiting = true));
+      });
+    });
+  }
+
+  private async recorded(handle: () => Promise<void>): Promise<void> {
+    const { id: call, consumer, handler, signal } = this;
+    const { journal, stopping } = this.service;
+    const began = Date.now();
+    const onAbort = (): void => {
+      const isInterrupted = stopping.aborted && Date.now() - began < consumer.options.timeoutMs / 2;
+      journal.write(isInterrupted ? { type: 'end', call } : { type: 'timeout', call, isWaiting: this.isWaiting });
+    };
+    const keys = this.events.map(({ data }) => data.key);
+    journal.write({ type: 'call', call, consumer: consumer.name, handler: handler.name, keys });
+    signal.addEventListener('abort', onAbort);
+    try {
+      await handle();
+      journal.write({ type: 'end', call });
+    } catch (error) {
+      journal.write({ type: 'end', call, error: String(error) });
+      throw error;
+    } finally {
+      signal.removeEventListener('abort', onAbort);
+    }
+  }
+
+  private async work(tx: unknown): Promise<void> {
+    for (const event of this.events) {
+      const { subject, data } = event;
+      if (data.next) await send(this.service, tx, { ...data.next, subject });
+      await this.write(event, tx, false);
+      await this.behave(event, tx);
+    }
+  }
+
+  private behaviourFor({ data }: Event): Behaviour | undefined {
+    const behaviour = data.behaviours[this.consumer.name];
+    return behaviour?.handler === this.handler.name ? behaviour : undefined;
+  }
+
+  private async behave(event: Event, tx: unknown): Promise<void> {
+    const { consumer, handler, signal } = this;
+    const { journal, client } = this.service;
+    const { key } = event.data;
+    const behaviour = this.behaviourFor(event);
+    if (!behaviour || journal.count(`${consumer.name} ${key}`) > behaviour.times) return;
+    const fail = (error = new Error(`${handler.name} ${behaviour.kind}`)): Error => {
+      journal.write({ type: 'failure', call: this.id, key, isPermanent: error instanceof PermanentError });
+      return error;
+    };
+    switch (behaviour.kind) {
+      case 'throws':
+        throw fail();
+      case 'throws PermanentError':
+        throw fail(new PermanentError(`${handler.name} ${behaviour.kind}`));
+      case 'throws in Promise.all':
+        return void (await Promise.all([this.writeLate(event, tx), Promise.reject(fail())]));
+      case 'hides a failed statement':
+        return void (await client.run(tx, 'select 1 / 0').catch(() => fail()));
+      case 'hangs':
+        return new Promise(() => undefined);
+      case 'hangs in a statement':
+        return void (await client.run(tx, `select pg_sleep(${(3 * consumer.options.timeoutMs) / 1_000})`));
+      case 'writes after its timeout':
+        if (!signal.aborted) await new Promise((resolve) => signal.addEventListener('abort', resolve));
+        return this.writeLate(event, tx);
+      case 'writes after it returns':
+        // Handlers of one attempt share `tx`, and so do the events of a batch.
+        if (!consumer.takesBatches && handlersFor(consumer, event.type).at(-1) === handler)
+          setImmediate(() => void this.writeLate(event, tx));
+        return;
+      case 'sets its role':
+        return void (await client.run(tx, 'set local role tenant'));
+      case 'is slow':
+        return sleep(slowMs, undefined, { signal });
+    }
+  }
+
+  /** None of these writes may take effect. Never rejects. */
+  private async writeLate(event: Event, tx: unknown): Promise<void> {
+    for (const ms of latePausesMs) {
+      if (ms > 0) await sleep(ms);
+      await Promise.allSettled([this.write(event, tx, true)]);
+    }
+  }
+
+  private write({ data }: Event, tx: unknown, isLate: boolean): Promise<unknown> {
+    const values = `'${this.consumer.name}', '${this.handler.name}', '${data.key}', '${this.id}', ${isLate}, clock_timestamp()`;
+    return this.service.client.run(tx, `insert into effects (consumer, handler, key, call, is_late, at) values (${values})`);
+  }
+}

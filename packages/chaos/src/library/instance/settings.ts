@@ -1,0 +1,94 @@
+// What a run tells its instances. This folder imports nothing from outside it, so that a copy runs on another build of the library.
+
+export const clientNames = ['pg', 'typeorm', 'knex', 'kysely', 'drizzle', 'drizzle on postgres.js', 'prisma'] as const;
+export type ClientName = (typeof clientNames)[number];
+
+export interface Settings {
+  /** Such as `ledger-2#5`: the fifth process of that instance. */
+  readonly process: string;
+  readonly service: string;
+  readonly namespace: string;
+  readonly client: ClientName;
+  readonly databaseUrl: string;
+  readonly broker: string;
+  /** The module that creates a Prisma client. */
+  readonly prisma: string;
+  /** Of the run. It has the journal. */
+  readonly directory: string;
+  readonly stopTimeoutMs: number;
+  readonly consumers: readonly PlannedConsumer[];
+  readonly publishesLoad: boolean;
+}
+
+/** The name that a plan has for the consumer of `eventing.on`. */
+export const defaultConsumer = 'default';
+
+export interface PlannedConsumer {
+  readonly name: string;
+  readonly takesBatches: boolean;
+  readonly options: {
+    readonly concurrency: number;
+    readonly retry: { readonly attempts: number; readonly delays: readonly number[] };
+    readonly timeoutMs: number;
+    readonly transaction?: false;
+    readonly ordered?: true;
+    readonly batchSize?: number;
+    readonly prefetch?: number;
+  };
+  readonly handlers: readonly PlannedHandler[];
+}
+
+export interface PlannedHandler {
+  /** Unique within its consumer, over all versions. */
+  readonly name: string;
+  readonly pattern: string;
+}
+
+export interface PlannedEvent {
+  readonly type: string;
+  readonly subject: string;
+  readonly data: EventData;
+}
+
+export interface EventData {
+  /** Names the event in the journal and in the tables. */
+  readonly key: string;
+  /** By consumer. */
+  readonly behaviours: Readonly<Record<string, Behaviour>>;
+  /** The handler publishes this event. With `inMs` it sets a timer. */
+  readonly next?: { readonly type: string; readonly inMs?: number; readonly data: EventData };
+}
+
+export const behaviourKinds = [
+  'throws',
+  'throws PermanentError',
+  'throws in Promise.all',
+  'hides a failed statement',
+  'hangs',
+  'hangs in a statement',
+  'writes after its timeout',
+  'writes after it returns',
+  'sets its role',
+  'is slow',
+] as const;
+
+export interface Behaviour {
+  readonly kind: (typeof behaviourKinds)[number];
+  readonly handler: string;
+  /** The number of calls, over all instances, that behave so. */
+  readonly times: number;
+  /** A handler without a transaction does it before it calls `transaction`. */
+  readonly isEarly: boolean;
+}
+
+/** The patterns and types of a plan have two words, and no `#`. */
+export const handlersFor = ({ handlers }: PlannedConsumer, type: string): readonly PlannedHandler[] =>
+  handlers.filter(({ pattern }) => pattern.split('.').every((word, index) => word === '*' || word === type.split('.')[index]));
+
+/** No key or constraint hides a repeated row. The role `tenant` has no rights in the schema `eventing`. */
+export const tables = `
+  create table sent (position serial, key text, type text, source text, subject text, at timestamptz, due timestamptz);
+  create table effects (position serial, consumer text, handler text, key text, call text, is_late boolean, at timestamptz);
+  create role tenant;
+  grant insert on effects to tenant;
+  grant usage on effects_position_seq to tenant`;

@@ -1,0 +1,127 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { TcpProxy } from '@ordermill/eventing/testing';
+import { type Program, startProgram } from '@ordermill/testbed';
+import type { ClientName, Settings } from './instance/settings.js';
+
+/** One process of an instance. Times are milliseconds since 1970. */
+export interface Process {
+  readonly name: string;
+  readonly instance: string;
+  readonly version: number;
+  readonly client: ClientName;
+  readonly began: number;
+  /** Infinity while it runs. */
+  ended: number;
+  wasKilled: boolean;
+}
+
+interface InstanceOptions {
+  readonly name: string;
+  readonly program: string;
+  readonly proxies: { readonly database: TcpProxy; readonly broker: TcpProxy };
+  readonly settingsOf: (version: number) => Omit<Settings, 'process'>;
+  /** Called when a process ends by itself, or does not stop. */
+  readonly onError: (process: string, problem: string) => void;
+}
+
+/** Far longer than any fault. */
+const milliseconds = { start: 180_000, stop: 90_000, pause: 1_000 };
+
+/** Keeps one instance running, as systemd or Kubernetes would. It has its own database role and proxies. */
+export class Instance {
+  readonly processes: Process[] = [];
+  readonly role: string;
+  readonly proxies: InstanceOptions['proxies'];
+  private version = 0;
+  private running: Program | undefined;
+  private turn: Promise<unknown> = Promise.resolve();
+  private isClosed = false;
+
+  constructor(private readonly options: InstanceOptions) {
+    this.role = options.name;
+    this.proxies = options.proxies;
+  }
+
+  /** Resolves when a new process has started. Restarts wait for each other. */
+  restart(signal: 'SIGKILL' | 'SIGTERM', { version, pauseMs = 0 }: { version?: number; pauseMs?: number } = {}): Promise<void> {
+    const restarted = this.turn.then(async () => {
+      await this.end(signal);
+      this.version = version ?? this.version;
+      await sleep(pauseMs);
+      await this.start();
+    });
+    this.turn = Promise.allSettled([restarted]);
+    return restarted;
+  }
+
+  async close(): Promise<void> {
+    this.isClosed = true;
+    await this.end('SIGKILL');
+    await this.turn;
+  }
+
+  private async end(signal: NodeJS.Signals): Promise<void> {
+    const { running } = this;
+    if (!running) return;
+    this.running = undefined;
+    const late = setTimeout(() => {
+      this.options.onError(this.processes.at(-1)?.name ?? '', `has not stopped within ${milliseconds.stop / 1_000} seconds`);
+      running.child.kill('SIGKILL');
+    }, milliseconds.stop);
+    running.child.kill(signal);
+    await running.exited;
+    clearTimeout(late);
+  }
+
+  /** `start()` may reject during a fault. Then the next process tries again. */
+  private async start(): Promise<void> {
+    const deadline = AbortSignal.timeout(milliseconds.start);
+    const giveUp = (): void => void this.end('SIGKILL');
+    deadline.addEventListener('abort', giveUp);
+    try {
+      while (!this.isClosed) {
+        const program = (this.running = this.spawn());
+        const [said] = await Promise.allSettled([program.says(/^started$/m)]);
+        if (said.status === 'fulfilled') return;
+        if (deadline.aborted) throw new Error(`${this.options.name} does not start:\n${program.stderr()}`);
+        await sleep(milliseconds.pause);
+      }
+    } finally {
+      deadline.removeEventListener('abort', giveUp);
+    }
+  }
+
+  private spawn(): Program {
+    const { name: instance, settingsOf, onError } = this.options;
+    const { version } = this;
+    const name = `${instance}#${this.processes.length + 1}`;
+    const settings: Settings = { ...settingsOf(version), process: name };
+    const file = join(settings.directory, name);
+    writeFileSync(`${file}.json`, JSON.stringify(settings));
+    const process: Process = {
+      name,
+      instance,
+      version,
+      client: settings.client,
+      began: Date.now(),
+      ended: Infinity,
+      wasKilled: false,
+    };
+    this.processes.push(process);
+    const program = startProgram(this.options.program, {}, [`${file}.json`]);
+    void program.exited.then((exit) => {
+      process.ended = Date.now();
+      process.wasKilled = exit !== 0;
+      writeFileSync(`${file}.log`, program.stderr());
+      const wasAsked = this.running !== program;
+      if (wasAsked ? exit !== 1 : program.stdout().includes('cannot start')) return;
+      const error = /^\w*Error\b.*/m.exec(program.stderr())?.[0] ?? 'see its log';
+      onError(name, `(${settings.client}) ended by itself with ${exit}: ${error}`);
+      if (!wasAsked && program.stdout().includes('started'))
+        this.restart('SIGKILL').catch((failure: unknown) => onError(name, String(failure)));
+    });
+    return program;
+  }
+}

@@ -1,0 +1,116 @@
+import { setMaxListeners } from 'node:events';
+import { rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { temporaryDirectory } from '@ordermill/testbed';
+import { createRandom } from '../random.js';
+import type { Progress } from '../report.js';
+import { installPrisma, programFor } from './builds.js';
+import { checkHistory, type Violation } from './checks.js';
+import { deliveriesOf, isOpen } from './deliveries.js';
+import { type PastFault, runEpisodes } from './faults.js';
+import { type History, readHistory } from './history.js';
+import { addLoad } from './instance/load.js';
+import type { PlannedConsumer } from './instance/settings.js';
+import { describeFault, type LibraryOutcome } from './report.js';
+import { planScenario } from './scenario.js';
+import { checkStoredEvents } from './stalls.js';
+import { startLibrarySystem } from './system.js';
+import { longestDelayMs } from './versions.js';
+
+export interface LibraryOptions {
+  readonly seed: number;
+  readonly minutes: number;
+  /** Runs on the library of this release. Default: that of this checkout. */
+  readonly release?: string | undefined;
+  readonly progress: Progress;
+  readonly signal: AbortSignal;
+}
+
+/** Runs a scenario, waits until the services have come to rest, and checks what happened. Keeps logs and data after a failure. */
+export const runLibraryChaos = async (options: LibraryOptions): Promise<LibraryOutcome> => {
+  const { progress, signal } = options;
+  setMaxListeners(0, signal);
+  const directory = await temporaryDirectory('ordermill-chaos-');
+  let keep = true;
+  try {
+    const outcome = await runIn(directory, options);
+    keep = outcome.violations.length > 0;
+    await writeFile(join(directory, 'outcome.json'), JSON.stringify(outcome));
+    return outcome;
+  } finally {
+    if (keep && !signal.aborted) progress.print(`Logs and data are in ${directory}`);
+    else await rm(directory, { recursive: true, force: true });
+  }
+};
+
+/** The load outlasts the faults, to meet what they have left behind. */
+const afterFaultsMs = 3_000;
+
+const runIn = async (
+  directory: string,
+  { seed, minutes, release, progress, signal }: LibraryOptions,
+): Promise<LibraryOutcome> => {
+  const { durationMs, episodes, versions, eventsIn, backlogBefore } = planScenario(seed, minutes);
+  const crashes: Violation[] = [];
+  const faults: PastFault[] = [];
+  const prisma = await installPrisma(() => progress.print('installing Prisma'));
+  progress.print('starting PostgreSQL, RabbitMQ, a publisher and three instances of a service with consumers');
+  const system = await startLibrarySystem({
+    directory,
+    prisma,
+    program: await programFor(release),
+    random: createRandom(seed).fork('instances'),
+    consumersOf: (version) => (versions[version]?.consumers ?? []).map(forRelease(release)),
+    onError: (about, problem) => crashes.push({ kind: 'crash', about, problem, at: Date.now() }),
+  });
+  const interrupt = (): void => void Promise.allSettled(system.instances.map((instance) => instance.close()));
+  signal.addEventListener('abort', interrupt);
+  try {
+    signal.throwIfAborted();
+    await Promise.all(system.instances.map((instance) => instance.restart('SIGKILL')));
+    const began = Date.now();
+    let [second, newest] = [0, 0];
+    const load = setInterval(() => addLoad(directory, eventsIn((second += 1), newest)), 1_000);
+    const onDeploy = (version: number): void => addLoad(directory, backlogBefore((newest = version)));
+    const onEnd = (fault: PastFault): void => {
+      faults.push(fault);
+      progress.print(describeFault(fault, began));
+    };
+    try {
+      await runEpisodes(system, episodes, { began, onDeploy, onEnd, signal });
+      await sleep(Math.max(afterFaultsMs, began + durationMs - Date.now()), undefined, { signal });
+    } finally {
+      clearInterval(load);
+    }
+    progress.print('waiting for the remaining work');
+    const history = await untilAtRest(() => readHistory(system, directory, { versions, faults }), signal);
+    return { began, history, violations: [...crashes, ...checkHistory(history)] };
+  } finally {
+    signal.removeEventListener('abort', interrupt);
+    await system.stop();
+  }
+};
+
+/** dc502a1 refuses the option `prefetch`. */
+const forRelease =
+  (release: string | undefined) =>
+  (consumer: PlannedConsumer): PlannedConsumer => {
+    const { prefetch: _prefetch, ...options } = consumer.options;
+    return release === 'dc502a1' ? { ...consumer, options } : consumer;
+  };
+
+const pollMs = 2_000;
+/** Polls without a new effect or dead letter: until a repeat would have come, and until open work is lost. */
+const polls = { finished: Math.ceil((1.2 * longestDelayMs) / pollMs), stuck: 45 };
+
+const untilAtRest = async (read: () => Promise<History>, signal: AbortSignal): Promise<History> => {
+  for (let quiet = 0, results = 0; ; quiet += 1) {
+    const history = await read();
+    const found = history.effects.length + history.deadLetters.length;
+    if (found > results) [quiet, results] = [0, found];
+    const isFinished = !deliveriesOf(history).some(isOpen) && checkStoredEvents(history).length === 0;
+    if (quiet >= (isFinished ? polls.finished : polls.stuck)) return history;
+    await sleep(pollMs, undefined, { signal });
+  }
+};

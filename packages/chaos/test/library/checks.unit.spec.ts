@@ -1,0 +1,242 @@
+import type { Problem } from '@ordermill/eventing';
+import { expect } from 'chai';
+import { checkHistory } from '../../src/library/checks.js';
+import type { PastFault } from '../../src/library/faults.js';
+import type { Call, DeadLetter, Effect, History, Sent, Status } from '../../src/library/history.js';
+import type { PlannedConsumer } from '../../src/library/instance/settings.js';
+import type { Process } from '../../src/library/instances.js';
+
+const seconds = (count: number): number => count * 1_000;
+
+const consumer = (options: Partial<PlannedConsumer['options']> = {}, ...extras: readonly string[]): PlannedConsumer => ({
+  name: 'books',
+  takesBatches: false,
+  options: { concurrency: 2, retry: { attempts: 1, delays: [500] }, timeoutMs: 2_000, ...options },
+  handlers: [{ name: 'main', pattern: 'entry.*' }, ...extras.map((pattern) => ({ name: 'extra', pattern }))],
+});
+
+const versions = (...consumers: readonly PlannedConsumer[]) => consumers.map((one) => ({ consumers: [one], changes: [] }));
+
+const processOf = (name: string, changes: Partial<Process> = {}): Process => ({
+  name,
+  instance: name.replace(/#.*/, ''),
+  version: 0,
+  client: 'pg',
+  began: 0,
+  ended: Infinity,
+  wasKilled: false,
+  ...changes,
+});
+
+const event = (key: string, changes: Partial<Sent> = {}): Sent => ({
+  key,
+  type: 'entry.added',
+  source: 'shop',
+  subject: 'a',
+  at: seconds(5),
+  due: null,
+  ...changes,
+});
+
+const effect = (key: string, changes: Partial<Effect> = {}): Effect => ({
+  consumer: 'books',
+  handler: 'main',
+  key,
+  call: 'ledger-1#1/1',
+  isLate: false,
+  at: seconds(6),
+  ...changes,
+});
+
+const call = (at: number, changes: Partial<Call> = {}): Call => ({
+  process: 'ledger-1#1',
+  consumer: 'books',
+  handler: 'main',
+  keys: ['e1'],
+  began: seconds(at),
+  ended: seconds(at + 0.1),
+  ...changes,
+});
+
+const failure = { key: 'e1', isPermanent: false };
+const letter: DeadLetter = { consumer: 'books', key: 'e1', reason: 'exhausted', error: 'Error', at: seconds(20) };
+
+const fault = (kind: PastFault['kind'], from: number, to: number, instances = ['ledger-1']): PastFault => ({
+  kind,
+  instances,
+  began: seconds(from),
+  ended: seconds(to),
+});
+
+const statuses = (process: string, problems: readonly Problem[] = [], { from = 1, every = 2 } = {}): readonly Status[] =>
+  Array.from({ length: (100 - from) / every }, (_, index) => ({
+    process,
+    at: seconds(from + index * every),
+    attached: true,
+    problems,
+  }));
+
+/** By default, one process has handled one event. */
+const found = (changes: Partial<History>): readonly string[] =>
+  checkHistory({
+    now: seconds(100),
+    versions: versions(consumer()),
+    processes: [processOf('ledger-1#1')],
+    faults: [],
+    sent: [event('e1')],
+    calls: [],
+    effects: [effect('e1')],
+    deadLetters: [],
+    statuses: statuses('ledger-1#1'),
+    storing: [],
+    ...changes,
+  }).map(({ kind, about }) => `${kind}: ${about}`);
+
+/** The second version starts after 10 seconds, and the first one ends after 20. */
+const deploy = (before: PlannedConsumer, after: PlannedConsumer): Partial<History> => ({
+  now: seconds(30),
+  versions: versions(before, after),
+  processes: [processOf('ledger-1#1', { ended: seconds(20) }), processOf('ledger-2#1', { version: 1, began: seconds(10) })],
+  statuses: [...statuses('ledger-1#1').slice(0, 9), ...statuses('ledger-2#1', [], { from: 11 })],
+});
+
+describe('checks of the library', () => {
+  it('find nothing in a flawless history', () => {
+    expect(found({})).to.deep.equal([]);
+  });
+
+  describe('each effect once', () => {
+    it('finds an effect that is missing, repeated or late', () => {
+      expect(found({ effects: [], now: seconds(10) })).to.deep.equal(['lost: books e1']);
+      expect(found({ effects: [effect('e1'), effect('e1')] })).to.deep.equal(['repeated: books e1']);
+      expect(found({ effects: [effect('e1'), effect('e1', { isLate: true })] })).to.deep.equal(['late write: books e1']);
+    });
+
+    it('expects an effect of every handler that matches', () => {
+      expect(found({ versions: versions(consumer({}, '*.added')), now: seconds(10) })).to.deep.equal(['lost: books e1']);
+      expect(found({ versions: versions(consumer({}, '*.changed')) })).to.deep.equal([]);
+    });
+
+    it('expects a handler only when all versions that could get the event have it', () => {
+      const added = deploy(consumer(), consumer({}, '*.added'));
+      expect(found({ ...added, sent: [event('e1', { at: seconds(15) })] })).to.deep.equal([]);
+      expect(found({ ...added, sent: [event('e1', { at: seconds(25) })] })).to.deep.equal(['lost: books e1']);
+      expect(found(deploy(consumer({}, '*.added'), consumer()))).to.deep.equal([]);
+    });
+
+    it('expects an event of a new type as soon as one instance has bound it', () => {
+      const sentAt = (at: number) => ({
+        ...deploy(consumer(), consumer({}, 'news.v1')),
+        sent: [event('e1', { type: 'news.v1', at: seconds(at) })],
+        effects: [],
+      });
+      expect(found(sentAt(10.5))).to.deep.equal([]);
+      expect(found(sentAt(12))).to.deep.equal(['lost: books e1']);
+    });
+
+    it('finds a handler without a transaction that an outage calls again and again', () => {
+      const called = (times: readonly number[], changes: Partial<Call> = {}) =>
+        found({
+          versions: versions(consumer({ transaction: false })),
+          calls: times.map((at) => call(at, { error: 'read-only', ...changes })),
+        });
+      expect(called([6, 7, 8, 9])).to.deep.equal(['repeated call: books e1']);
+      expect(called([6, 21, 36, 51])).to.deep.equal([]);
+      expect(called([6, 7, 8, 9], { failure })).to.deep.equal([]);
+    });
+  });
+
+  describe('order', () => {
+    const ordered = versions(consumer({ ordered: true }));
+    const swapped = { sent: [event('e1'), event('e2')], effects: [effect('e2'), effect('e1')] };
+
+    it('is checked within one source and subject of an ordered consumer', () => {
+      expect(found({ ...swapped, versions: ordered })).to.deep.equal(['disorder: books e2']);
+      expect(found(swapped)).to.deep.equal([]);
+      for (const other of [{ subject: 'b' }, { source: 'ledger' }])
+        expect(found({ ...swapped, versions: ordered, sent: [event('e1'), event('e2', other)] })).to.deep.equal([]);
+    });
+
+    it('lets a dead letter hold its subject, and finds an event that passes it', () => {
+      const held = { ...swapped, versions: ordered, deadLetters: [letter], calls: [call(6, { failure }), call(7, { failure })] };
+      expect(found({ ...held, effects: [] })).to.deep.equal([]);
+      expect(found({ ...held, effects: [effect('e2')] })).to.deep.equal(['disorder: books e2']);
+    });
+  });
+
+  describe('a dead letter', () => {
+    const after = (calls: readonly Call[], changes: Partial<History> = {}) =>
+      found({ effects: [], deadLetters: [letter], calls, ...changes });
+    const unfounded = ['dead letter: books e1'];
+
+    it('needs as many own failures as the options allow, or a PermanentError', () => {
+      expect(after([call(6, { failure }), call(7, { timeout: { isWaiting: false } })])).to.deep.equal([]);
+      expect(after([call(6, { failure: { ...failure, isPermanent: true } })])).to.deep.equal([]);
+      expect(after([call(6, { failure }), call(7, { error: 'connection lost' })])).to.deep.equal(unfounded);
+    });
+
+    it('does not pay for another event of its batch', () => {
+      const batch = { keys: ['e1', 'e2'], failure: { key: 'e2', isPermanent: true } };
+      expect(after([call(6, batch), call(7, batch)])).to.deep.equal(unfounded);
+    });
+
+    it('does not count the wait for a database that refuses transactions', () => {
+      const calls = [6, 9].map((at) => call(at, { timeout: { isWaiting: true } }));
+      expect(after(calls, { faults: [fault('read-only', 5, 15)] })).to.deep.equal(unfounded);
+      expect(after(calls, { faults: [fault('read-only', 5, 15, ['ledger-2'])] })).to.deep.equal([]);
+    });
+
+    it('can follow from kills, but not from stops', () => {
+      const ended = (wasKilled: boolean) => ({
+        deadLetters: [{ ...letter, reason: 'crashed' }],
+        processes: [
+          processOf('ledger-1#1'),
+          ...[6, 8, 10, 12].map((at) => processOf(`ledger-2#${at}`, { ended: seconds(at), wasKilled })),
+        ],
+      });
+      expect(after([], ended(true))).to.deep.equal([]);
+      expect(after([], ended(false))).to.deep.equal(unfounded);
+    });
+  });
+
+  describe('work that waits', () => {
+    const stall = { effects: [effect('e1', { at: seconds(61) })], calls: [call(61)], faults: [fault('read-only', 4, 60)] };
+    const stalled = [{ code: 'stalled', message: 'ledger.books has stalled.' }];
+
+    it('must show in a status', () => {
+      expect(found(stall)).to.deep.equal(['hidden: books e1']);
+      expect(found({ ...stall, statuses: statuses('ledger-1#1', stalled) })).to.deep.equal([]);
+    });
+
+    it('is not explained by a problem of other work', () => {
+      const held = [{ code: 'held_subjects', message: 'ledger.books holds the subject b.' }];
+      expect(found({ ...stall, statuses: statuses('ledger-1#1', held) })).to.deep.equal(['hidden: books e1']);
+    });
+
+    it('need not show while handlers run, before a timer is due, after a restart, or on a machine that is too slow to tell', () => {
+      expect(found({ ...stall, calls: [call(30), call(61)] })).to.deep.equal([]);
+      expect(found({ ...stall, sent: [event('e1', { due: seconds(30) })] })).to.deep.equal([]);
+      expect(
+        found({ ...stall, processes: [processOf('ledger-1#1'), processOf('ledger-2#1', { began: seconds(30) })] }),
+      ).to.deep.equal([]);
+      expect(found({ ...stall, statuses: statuses('ledger-1#1', [], { every: 4 }) })).to.deep.equal([]);
+    });
+
+    it('must go to an instance that is healthy', () => {
+      const two = {
+        ...stall,
+        processes: [processOf('ledger-1#1'), processOf('ledger-2#1')],
+        statuses: [...statuses('ledger-1#1', stalled), ...statuses('ledger-2#1')],
+      };
+      expect(found(two)).to.deep.equal(['blocked: books e1']);
+      expect(found({ ...two, faults: [fault('read-only', 4, 60, ['ledger-1', 'ledger-2'])] })).to.deep.equal([]);
+    });
+
+    it('must be named when it is stored for a consumer', () => {
+      const saying = (message: string) =>
+        found({ storing: ['books'], statuses: statuses('ledger-1#1', [{ code: 'any', message }]) });
+      expect(saying('No instance runs ledger.books.')).to.deep.equal([]);
+      expect(saying('No instance runs ledger.books-copy1.')).to.deep.equal(['hidden: books']);
+    });
+  });
+});
