@@ -141,10 +141,8 @@ const withinLimits = () => {
 export const maxNesting = 1_000;
 
 /** For parsed JSON only, which has no shared or circular references. */
-export const isNestedTooDeep = (value: unknown): boolean => {
-  const isNested = (one: unknown): one is object => typeof one === 'object' && one !== null;
-  let level = [value].filter(isNested);
-  for (let depth = 0; depth < maxNesting && level.length > 0; depth += 1)
-    level = level.flatMap((one) => Object.values(one).filter(isNested));
-  return level.length > 0;
+export const isNestedTooDeep = (value: unknown, levels = maxNesting): boolean => {
+  if (typeof value !== 'object' || value === null) return false;
+  if (levels === 0) return true;
+  return (Array.isArray(value) ? value : Object.values(value)).some((inner) => isNestedTooDeep(inner, levels - 1));
 };

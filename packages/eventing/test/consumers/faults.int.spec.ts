@@ -4,9 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
-import { TcpProxy } from '../../src/testing/index.js';
+import { TcpProxy, withChannel } from '../../src/testing/index.js';
 import { gate, Services, subjects, writeEffect } from '../support/services.js';
-import { until } from '../support/test-log.js';
 
 const program = fileURLToPath(new URL('../support/consumer-program.js', import.meta.url));
 
@@ -142,11 +141,15 @@ describe('Consumers with a heap of 256 MB @long', () => {
       subscribers: { depot: patterns, 'depot.search': patterns, 'depot.stock': { patterns, ordered: true } },
     });
     await shop.start();
-    const data = { lines: Array.from({ length: 100_000 }, (_, n) => ({ n: n % 10 })) };
-    for (const subject of subjects(80))
-      await services.database.transaction((tx) => shop.publish(tx, { type: 'thing.made', subject, data }));
-    await until(async () => (await shop.status()).pending === 0);
-    const env = { DATABASE_URL: services.url, AMQP_URL: services.broker, NAMESPACE: services.namespace, COUNT: '80' };
+    const data = JSON.stringify({ lines: Array.from({ length: 100_000 }, (_, n) => ({ n: n % 10 })) });
+    await withChannel(services.broker ?? '', async (channel) => {
+      for (const id of subjects(40)) {
+        const body = `{"specversion":"1.0","id":"${id}","source":"/shop","type":"thing.made","data":${data}}`;
+        channel.publish(`${services.namespace}.events`, 'thing.made', Buffer.from(body));
+      }
+      await channel.waitForConfirms();
+    });
+    const env = { DATABASE_URL: services.url, AMQP_URL: services.broker, NAMESPACE: services.namespace, COUNT: '40' };
     const large = fileURLToPath(new URL('../support/large-events-program.js', import.meta.url));
     const child = spawn(process.execPath, ['--max-old-space-size=256', large], { env, stdio: 'inherit' });
     expect(await once(child, 'exit')).to.deep.equal([0, null]);

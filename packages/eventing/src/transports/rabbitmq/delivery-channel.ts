@@ -58,6 +58,8 @@ export class DeliveryChannel {
     const consumer = new DeliveryChannel(channel, options);
     try {
       await (consumer.replacing = consumer.replace());
+      consumer.replacing = undefined;
+      void consumer.limit(consumer.wanted);
       return consumer;
     } catch (error) {
       await consumer.close();
@@ -103,7 +105,7 @@ export class DeliveryChannel {
   /** Resolves when the broker delivers by the new prefetch. 0 stops deliveries. Messages that were delivered can still be settled. */
   limit(prefetch: number): Promise<void> {
     this.wanted = prefetch;
-    if (!this.replacing && this.isOutdated) this.replacing = this.replace();
+    if (!this.replacing && this.isOutdated) this.replacing = this.update();
     return this.replacing?.catch(() => undefined) ?? Promise.resolve(); // a failure closes the channel
   }
 
@@ -129,19 +131,22 @@ export class DeliveryChannel {
     return !this.signal.aborted && (this.needsRoom || (this.current?.prefetch ?? 0) !== this.target);
   }
 
-  private async replace(): Promise<void> {
+  private async update(): Promise<void> {
     try {
-      do {
-        await (this.current && this.channel.cancel(this.current.tag));
-        this.needsRoom = false;
-        this.current = this.target > 0 ? { tag: `${(this.consumers += 1)}`, prefetch: this.target } : undefined;
-        if (!this.current) continue;
-        await this.channel.prefetch(this.current.prefetch);
-        await this.channel.consume(this.options.queue, this.receive, { consumerTag: this.current.tag });
-      } while (this.isOutdated);
+      do await this.replace();
+      while (this.isOutdated);
     } finally {
       this.replacing = undefined;
     }
+  }
+
+  private async replace(): Promise<void> {
+    if (this.current) await this.channel.cancel(this.current.tag);
+    this.needsRoom = false;
+    this.current = this.target > 0 ? { tag: `${(this.consumers += 1)}`, prefetch: this.target } : undefined;
+    if (!this.current) return;
+    await this.channel.prefetch(this.current.prefetch);
+    await this.channel.consume(this.options.queue, this.receive, { consumerTag: this.current.tag });
   }
 
   private readonly receive = (message: ConsumeMessage | null): void => {
