@@ -107,7 +107,7 @@ services:
     environment:
       POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:-ordermill}
     volumes: ['postgres:/var/lib/postgresql']
-    healthcheck: { test: ['CMD', 'pg_isready', '-h', '127.0.0.1', '-U', 'postgres'], interval: 5s }
+    healthcheck: { test: ['CMD', 'pg_isready', '-h', '127.0.0.1', '-U', 'postgres'], interval: 5s, start_period: 5m }
 
   rabbitmq:
     image: rabbitmq:4
@@ -119,7 +119,7 @@ services:
       RABBITMQ_DEFAULT_PASS: ${RABBITMQ_PASSWORD:-ordermill}
     volumes: ['rabbitmq:/var/lib/rabbitmq']
     # RabbitMQ's own check costs a second of CPU each time.
-    healthcheck: { test: ['CMD', 'bash', '-c', '</dev/tcp/127.0.0.1/5672'], interval: 5s, retries: 30 }
+    healthcheck: { test: ['CMD', 'bash', '-c', '</dev/tcp/127.0.0.1/5672'], interval: 5s, start_period: 5m }
 
   # Only with `--profile observe`: metrics and alerts, the dashboard, and traces.
   prometheus:
