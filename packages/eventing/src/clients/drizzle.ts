@@ -2,23 +2,15 @@ import { sql } from 'drizzle-orm';
 import type { Pool } from 'pg';
 import {
   type DatabaseClient,
+  isReadOnly,
   type Loan,
   longestStatementMs,
   type Statement,
   TransactionRequiredError,
 } from '../core/database-client.js';
-import {
-  ended,
-  endSession,
-  ignore,
-  isReadOnly,
-  lastStatement,
-  refuse,
-  spoilsOpenConnection,
-  throwUncommitted,
-} from './failures.js';
+import { ended, endSession, ignore, lastStatement, refuse, spoilsOpenConnection, throwUncommitted } from './failures.js';
 import { PgLoan } from './pg-loan.js';
-import { closeConnection, listenForErrors, PgSession } from './pg-session.js';
+import { abandonConnection, listenForErrors, PgSession } from './pg-session.js';
 
 interface Executor {
   // oxlint-disable-next-line typescript/no-explicit-any -- Drizzle has other types for CommonJS than for ES modules
@@ -61,11 +53,11 @@ export const fromDrizzle = <Tx extends Database<Tx>>(db: Database<Tx>): Database
       }
     },
     lend,
-    abandon: (tx) => {
+    abandon: (tx, end) => {
       forget(tx);
       const { client } = sessionOf(tx);
       // postgres.js has a function for each transaction, and hides its connection.
-      if (typeof client !== 'function') closeConnection(client);
+      if (typeof client !== 'function') abandonConnection(client, end);
     },
   };
 };

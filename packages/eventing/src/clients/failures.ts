@@ -1,14 +1,4 @@
-import { codeOf, TransactionRequiredError } from '../core/database-client.js';
-
-/** The SQLSTATE of an error, through the wrappers of all clients. Empty when the error is not from PostgreSQL. */
-const sqlStateOf = (error: unknown): string => {
-  if (!(error instanceof Error)) return '';
-  const state = /^(?:\d|P0|XX)\w+$/.exec(codeOf(error))?.[0] ?? /(?:Code: `|code: ")(\w{5})["`]/.exec(error.message)?.[1];
-  return state ?? (error.cause === error ? '' : sqlStateOf(error.cause));
-};
-
-/** Whether the server accepts no changes, as after a failover. A new connection may reach another server. */
-export const isReadOnly = (error: unknown): boolean => sqlStateOf(error) === '25006';
+import { CommitRefused, sqlStateOf, TransactionRequiredError } from '../core/database-client.js';
 
 export const ignore = (): void => undefined;
 
@@ -22,10 +12,12 @@ export const refuse = (error: unknown = ended()): Promise<never> => {
   return refusal;
 };
 
-export const endedByHandler = (options?: ErrorOptions): Error =>
-  new Error('The handler has ended its transaction. Return to commit it, and throw to roll it back.', options);
+export const endedByHandler = (cause?: unknown): Error =>
+  cause instanceof Error
+    ? new CommitRefused(`The handler has rolled back its transaction: ${cause.message}`, { cause })
+    : new CommitRefused('The handler has ended its transaction. Return to commit it, and throw to roll it back.');
 
-export const rolledBack = (): Error => new Error('The transaction was rolled back because a statement in it had failed');
+export const rolledBack = (): Error => new CommitRefused('The transaction was rolled back because a statement in it had failed');
 
 /**
  * The last statement before COMMIT. It fails when COMMIT would roll back or do nothing, which most clients do not notice: after a statement has

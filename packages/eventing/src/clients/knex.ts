@@ -48,7 +48,7 @@ export const fromKnex = (knex: Knex): DatabaseClient<Knex.Transaction> => ({
     }
   },
   lend,
-  abandon: (tx) => transactions.get(tx)?.session.close(),
+  abandon: (tx, end) => transactions.get(tx)?.session.abandon(end),
 });
 
 const withSession = async <Result>(knex: Knex, use: (session: PgSession) => Promise<Result>): Promise<Result> => {
@@ -121,7 +121,7 @@ const lend = (tx: Knex.Transaction): Loan<Knex.Transaction> => {
     commit: () => (isClosed ? refuse() : Promise.resolve()),
     rollback: (cause: unknown) => {
       if (isClosed) return refuse();
-      transaction.rejection = cause instanceof Error ? cause : endedByHandler();
+      transaction.rejection = endedByHandler(cause);
       return Promise.resolve(close());
     },
   };

@@ -1,6 +1,6 @@
 import { CompiledQuery } from 'kysely';
-import { type DatabaseClient, type Loan, type Statement, TransactionRequiredError } from '../core/database-client.js';
-import { ended, ignore, isReadOnly, lastStatement, refuse, spoilsConnection, throwUncommitted } from './failures.js';
+import { type DatabaseClient, isReadOnly, type Loan, type Statement, TransactionRequiredError } from '../core/database-client.js';
+import { ended, ignore, lastStatement, refuse, spoilsConnection, throwUncommitted } from './failures.js';
 
 interface Executor {
   readonly isTransaction: boolean;

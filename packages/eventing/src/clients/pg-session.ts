@@ -1,6 +1,8 @@
 import type { Client, Pool } from 'pg';
-import { longestStatementMs } from '../core/database-client.js';
-import { endedByHandler, ignore, isReadOnly, rolledBack, spoilsConnection } from './failures.js';
+import { isReadOnly, longestStatementMs } from '../core/database-client.js';
+import { endedByHandler, ignore, rolledBack, spoilsConnection } from './failures.js';
+
+const rollbackMs = 2_000;
 
 const sessions = new WeakMap<object, PgSession>();
 
@@ -12,6 +14,8 @@ export class PgSession {
   lost: Error | undefined;
   /** Whether a transaction has ended without a commit since the last `lend`. */
   isRolledBack = false;
+  /** The next statement of eventing is to be sent with BEGIN. */
+  isBeginDue = false;
   private isLent = false;
   private isSpoiled = false;
   private hasCommitted = false;
@@ -39,7 +43,7 @@ export class PgSession {
   static take(client: object): PgSession {
     let session = sessions.get(client);
     if (!session) sessions.set(client, (session = new PgSession(client as Client)));
-    session.isLent = false;
+    session.isLent = session.isBeginDue = false;
     return session;
   }
 
@@ -109,6 +113,14 @@ export class PgSession {
     this.answered();
   }
 
+  /** Keeps the connection if its handler can send no more, no statement runs, and the rollback is answered soon. */
+  abandon(ended: Promise<void>): void {
+    const { readyForQuery } = this.client as { readonly readyForQuery?: boolean };
+    if (!this.isLent || !readyForQuery) return this.close();
+    const timeout = setTimeout(() => this.close(), rollbackMs).unref();
+    void ended.then(() => clearTimeout(timeout));
+  }
+
   close(): void {
     this.answered();
     this.isSpoiled = true;
@@ -116,8 +128,14 @@ export class PgSession {
   }
 }
 
+export const abandonConnection = (client: unknown, ended: Promise<void>): void => {
+  const session = PgSession.of(client);
+  if (session) session.abandon(ended);
+  else closeConnection(client);
+};
+
 /** Closes a connection at once. Its statements reject, PostgreSQL rolls back, and the pool replaces it when it is released. */
-export const closeConnection = (client: unknown): void => {
+const closeConnection = (client: unknown): void => {
   const closing = client as Partial<Client> | undefined;
   // Without a listener, an error of the socket would end the process.
   closing?.on?.('error', ignore);

@@ -1,8 +1,8 @@
-import type { Client, Pool, PoolClient, QueryResult } from 'pg';
+import type { Client, Connection, Pool, PoolClient, QueryResult, Submittable } from 'pg';
 import { type DatabaseClient, longestStatementMs, type Statement, TransactionRequiredError } from '../core/database-client.js';
 import { ignore, rolledBack } from './failures.js';
 import { PgLoan } from './pg-loan.js';
-import { closeConnection, listenForErrors, PgSession } from './pg-session.js';
+import { abandonConnection, listenForErrors, PgSession } from './pg-session.js';
 
 /** Uses a pool of `pg`. A transaction is a client of the pool between BEGIN and COMMIT. */
 export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
@@ -18,13 +18,13 @@ export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
         client.release(!session.isUsable);
       }
     },
-    transaction: async (work) => {
+    async transaction(this: Partial<DatabaseClient<PoolClient>> | undefined, work, options) {
       const client = await pool.connect();
       const session = PgSession.take(client);
       try {
-        session.expectAnswer(longestStatementMs);
-        await client.query('begin');
-        session.answered();
+        // A service may have replaced `queryIn`.
+        if (options?.startsWithQueryIn && this?.queryIn === queryIn) session.isBeginDue = true;
+        else await begin(session);
         const result = await work(client);
         if (session.lost) throw session.lost;
         const { command } = await client.query('commit');
@@ -38,20 +38,62 @@ export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
         client.release(!session.isUsable);
       }
     },
-    queryIn: (tx, statement) => {
-      const session = PgSession.of(tx);
-      if (session?.lost) return Promise.reject(session.lost);
-      if (session?.status === 'T') return send(tx, statement).then(rowsOf, session.throwFailure);
-      return checkAndSend(tx, statement).then(rowsOf, session?.throwFailure);
-    },
+    queryIn,
     lend: (tx) => {
       const session = PgSession.of(tx);
+      if (session?.isBeginDue) throw new Error('The transaction has not begun');
       return session ? new PgLoan<PoolClient>(session) : { tx, close: ignore };
     },
-    abandon: closeConnection,
+    abandon: abandonConnection,
     endOf,
   };
 };
+
+const queryIn = (tx: PoolClient, statement: Statement): Promise<never[]> => {
+  const session = PgSession.of(tx);
+  if (session?.lost) return Promise.reject(session.lost);
+  if (session?.isBeginDue) return beginWith(session, tx, statement).then(rowsOf, session.throwFailure);
+  if (session?.status === 'T') return send(tx, statement).then(rowsOf, session.throwFailure);
+  return checkAndSend(tx, statement).then(rowsOf, session?.throwFailure);
+};
+
+const begin = async (session: PgSession): Promise<void> => {
+  session.expectAnswer(longestStatementMs);
+  await session.client.query('begin');
+  session.answered();
+};
+
+type Answer = (error: Error | null, results: readonly [begin: QueryResult, statement: QueryResult]) => void;
+
+interface Query extends Submittable {
+  prepare(connection: Connection): void;
+}
+
+/**
+ * Saves a round trip: BEGIN leads the messages of the statement. If it fails, PostgreSQL skips the statement. This needs the `Query` of `pg`, which
+ * calls `prepare` for a statement with values.
+ */
+const beginWith = (session: PgSession, client: PoolClient, statement: Statement): Promise<QueryResult> => {
+  const { text, values } = statement;
+  const { Query } = client.constructor as { Query?: new (text: string, values: unknown, answer: Answer) => Query };
+  session.isBeginDue = false;
+  // A service that has wrapped `query` may expect a text.
+  if (!values?.length || !Query || !session.status || Object.hasOwn(client, 'query')) {
+    return begin(session).then(() => send(client, statement));
+  }
+  return new Promise((resolve, reject) => {
+    const query = new Query(text, values, (error, results) => (error ? reject(error) : resolve(results[1])));
+    query.prepare = prepareAfterBegin;
+    client.query(query);
+  });
+};
+
+function prepareAfterBegin(this: Query, connection: Connection): void {
+  connection.parse({ text: 'begin', name: '', types: [] }, true);
+  connection.bind({}, true);
+  connection.execute({}, true);
+  (Object.getPrototypeOf(this) as Query).prepare.call(this, connection);
+}
 
 /** `pg` only reads the values. */
 const send = (client: PoolClient, { text, values }: Statement): Promise<QueryResult> => client.query(text, values as unknown[]);

@@ -1,14 +1,5 @@
-import { type DatabaseClient, type Loan, TransactionRequiredError } from '../core/database-client.js';
-import {
-  ended,
-  endSession,
-  ignore,
-  isReadOnly,
-  lastStatement,
-  refuse,
-  spoilsOpenConnection,
-  throwUncommitted,
-} from './failures.js';
+import { type DatabaseClient, isReadOnly, type Loan, TransactionRequiredError } from '../core/database-client.js';
+import { ended, endSession, ignore, lastStatement, refuse, spoilsOpenConnection, throwUncommitted } from './failures.js';
 
 interface Executor {
   $queryRawUnsafe<Rows>(text: string, ...values: unknown[]): PromiseLike<Rows>;

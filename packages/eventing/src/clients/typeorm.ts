@@ -3,7 +3,7 @@ import type { DataSource, EntityManager, QueryRunner } from 'typeorm';
 import { type DatabaseClient, type Loan, longestStatementMs, TransactionRequiredError } from '../core/database-client.js';
 import { endedByHandler, ignore, lastStatement, refuse, throwUncommitted } from './failures.js';
 import { PgLoan } from './pg-loan.js';
-import { closeConnection, PgSession } from './pg-session.js';
+import { abandonConnection, PgSession } from './pg-session.js';
 
 /** Uses a TypeORM data source. A transaction is the entity manager that `dataSource.transaction()` passes. */
 export const fromTypeOrm = (dataSource: DataSource): DatabaseClient<EntityManager> => {
@@ -29,10 +29,10 @@ export const fromTypeOrm = (dataSource: DataSource): DatabaseClient<EntityManage
       return tx.query(text, [...values]);
     },
     lend: (tx) => transactions.get(tx)?.lend() ?? { tx, close: ignore },
-    abandon: async (tx) => {
+    abandon: async (tx, end) => {
       const own = transactions.get(tx);
-      if (own) own.session.close();
-      else closeConnection(await tx.queryRunner?.connect());
+      if (own) own.session.abandon(end);
+      else abandonConnection(await tx.queryRunner?.connect(), end);
     },
   };
 };

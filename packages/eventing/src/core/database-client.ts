@@ -1,7 +1,10 @@
 /** The service's own database client. */
 export interface DatabaseClient<Tx = unknown> extends Queryable {
-  /** Runs `work` in a new transaction: commits when it resolves, rolls back when it rejects. */
-  transaction<Result>(work: (tx: Tx) => Promise<Result>): Promise<Result>;
+  /**
+   * Runs `work` in a new transaction: commits when it resolves, rolls back when it rejects. With `startsWithQueryIn`, eventing promises that `work`
+   * first awaits a `queryIn`. A client may then send BEGIN together with that statement.
+   */
+  transaction<Result>(work: (tx: Tx) => Promise<Result>, options?: { readonly startsWithQueryIn?: boolean }): Promise<Result>;
 
   /**
    * Runs a statement in the caller's transaction. Rejects with TransactionRequiredError, with nothing written, when `tx`
@@ -67,6 +70,9 @@ export class TransactionRequiredError extends Error {
   }
 }
 
+/** The connection lives, but its transaction cannot commit because of what a handler has done. */
+export class CommitRefused extends Error {}
+
 /**
  * SQL condition: the caller's transaction is still open. Some clients send a statement after COMMIT or ROLLBACK if the caller did not await it.
  * A transaction gets an id when it first writes. Before that, `writeIn` sets `eventing.open`.
@@ -94,7 +100,7 @@ export const writeIn = async <Row extends object, Tx>(
 export const readCommitted: Statement = { text: 'set transaction isolation level read committed' };
 
 /** Whether the server accepts no changes, as after a failover. A new connection may reach another server. */
-export const isReadOnly = (error: unknown): boolean => codeOf(error) === '25006';
+export const isReadOnly = (error: unknown): boolean => sqlStateOf(error) === '25006';
 
 const names = new Map<string, string>();
 
@@ -179,6 +185,12 @@ export const messageOf = (error: unknown): string => {
 /** The codes of an error and of those that it wraps. */
 export const codesOf = (error: unknown): readonly string[] =>
   chainOf(error).flatMap(({ code, originalCode }) => [code, originalCode].filter(isText));
+
+/** The SQLSTATE of an error. Empty when the error is not from PostgreSQL. Prisma 6 has it only in the message of some errors. */
+export const sqlStateOf = (error: unknown): string =>
+  codesOf(error).find((code) => /^(\d\w|P0|XX)\w{3}$/.test(code)) ??
+  /PostgresError \{ code: "(\w{5})"/.exec(messageOf(error))?.[1] ??
+  '';
 
 const isText = (value: unknown): value is string => typeof value === 'string' && value !== '';
 

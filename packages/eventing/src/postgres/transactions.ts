@@ -3,13 +3,16 @@ import { withDeadline } from '../core/background.js';
 import {
   asOutage,
   codesOf,
+  CommitRefused,
   ConnectionLost,
   type DatabaseClient,
   isConnectionError,
   type Loan,
   longestStatementMs,
+  messageOf,
   noAnswer,
   type Queryable,
+  sqlStateOf,
   type Statement,
   TransactionRequiredError,
 } from '../core/database-client.js';
@@ -25,9 +28,11 @@ export interface Steps<Tx> {
   call<Result>(handler: (tx: Tx) => Result | PromiseLike<Result>): Promise<Result>;
 }
 
+/** Begins with `steps.query`. */
 type Work<Tx, Result> = (steps: Steps<Tx>) => Promise<Result>;
 
 const rollbackMs = 2_000;
+const startsWithQueryIn = { startsWithQueryIn: true };
 
 /**
  * Runs the transactions of all consumers of a service. It limits their number, so that they leave connections of its pool to others.
@@ -85,15 +90,20 @@ export class Transactions<Tx> {
     }
     if (phase === 'before') return asOutage(error);
     const cause = failure ? failure.error : error;
-    const isLost = phase === 'commit' ? !isRefusedCommit(cause) : transaction.isLost && !silence;
-    const own = isLost ? await this.findLimit(handlerMs, cause) : cause;
-    if (isLost && !own) return new ConnectionLost(handlerMs, cause);
+    const isLost = phase === 'commit' ? !isRefusedCommit(cause) : transaction.loss !== undefined && !silence;
+    const own = isLost ? await this.findLimit(handlerMs, transaction.loss ?? cause) : cause;
+    if (isLost && !own) return new ConnectionLost(handlerMs, sqlStateOf(cause) ? cause : (transaction.loss ?? cause));
     attempt.hasFailedByItself = true;
-    return own;
+    // Drizzle has only the SQL in its message.
+    const hidesReason = phase === 'commit' && !isLost && !String(own).includes(messageOf(own));
+    return hidesReason ? new Error(`COMMIT has failed: ${messageOf(own)}`, { cause: own }) : own;
   }
 
-  /** The error for a handler that has run for longer than PostgreSQL keeps a transaction. Clients do not pass on the reason of the server. */
+  /** The error for a handler that has run for longer than PostgreSQL keeps a transaction. Not all clients pass on the reason of the server. */
   private async findLimit(handlerMs: number, cause: unknown): Promise<Error | undefined> {
+    const ran = `the handler ran for ${Math.round(handlerMs)} ms, and PostgreSQL has ended its transaction`;
+    const named = limits[sqlStateOf(cause)];
+    if (named) return new Error(`${ran}: see ${named}`, { cause });
     const [limit] = await this.database
       .query<{ name: string; setting: string }>({
         text: `select name, setting from pg_catalog.pg_settings where name in ('idle_in_transaction_session_timeout', 'transaction_timeout')
@@ -101,10 +111,7 @@ export class Transactions<Tx> {
         values: [`${handlerMs}`],
       })
       .catch(() => []);
-    const ran = `the handler ran for ${Math.round(handlerMs)} ms`;
-    return (
-      limit && new Error(`${ran}, and PostgreSQL has ended its transaction: ${limit.name} is ${limit.setting} ms`, { cause })
-    );
+    return limit && new Error(`${ran}: ${limit.name} is ${limit.setting} ms`, { cause });
   }
 
   /** Cancels the running statement, and ends a transaction that then does not roll back. Resolves with whether a statement was running. */
@@ -133,10 +140,18 @@ const newMark = (): string => `/* eventing ${randomUUID()} */`;
 
 const inFailedTransaction = '25P02';
 
+/** The settings by which PostgreSQL ends a slow transaction, by the SQLSTATE that it sends then. */
+const limits: Readonly<Record<string, string>> = {
+  '25P03': 'idle_in_transaction_session_timeout',
+  '25P04': 'transaction_timeout',
+};
+
 /** Whether the server or the client has refused to commit, such as for a deferred constraint, or after a statement had failed. */
 const isRefusedCommit = (error: unknown): boolean => {
-  if (error instanceof TransactionRequiredError || codesOf(error).includes(expiredInPrisma)) return true;
+  if (error instanceof CommitRefused || error instanceof TransactionRequiredError) return true;
+  if (codesOf(error).includes(expiredInPrisma)) return true;
   if (error instanceof Error && error.message.includes('rolled back')) return true;
+  if (sqlStateOf(error) in limits) return false;
   return !isConnectionError(error) && codesOf(error).some((code) => /^[\dA-Z]{5}$/.test(code));
 };
 const expiredInPrisma = 'P2028';
@@ -148,7 +163,8 @@ class WatchedTransaction<Tx> implements Steps<Tx> {
   handlerMs = 0;
   /** What has failed after the handler had begun. */
   failure: { readonly error: unknown } | undefined;
-  isLost = false;
+  /** Why the connection has not answered after that failure. */
+  loss: unknown;
   silence: Error | undefined;
   isGivenUp = false;
   /** Resolves when the client has committed or rolled back. */
@@ -175,7 +191,7 @@ class WatchedTransaction<Tx> implements Steps<Tx> {
       };
       this.reject = reject;
       this.ended = this.client
-        .transaction((tx) => this.within(tx, work))
+        .transaction((tx) => this.within(tx, work), startsWithQueryIn)
         .then(
           (result) => {
             end();
@@ -256,17 +272,18 @@ class WatchedTransaction<Tx> implements Steps<Tx> {
     } catch (error) {
       if (this.phase === 'after') {
         this.failure = { error };
-        this.isLost = !(await this.isAlive());
+        this.loss = await this.findLoss();
       }
       throw error;
     }
   }
 
-  /** Also true when the handler or the client has ended the transaction. */
-  private isAlive(): Promise<boolean> {
+  /** The connection also lives when the handler or the client has ended the transaction. */
+  private findLoss(): Promise<unknown> {
     return this.client.queryIn(this.tx, { text: 'select 1 as one' }).then(
-      () => true,
-      (error: unknown) => error instanceof TransactionRequiredError || codesOf(error).includes(inFailedTransaction),
+      () => undefined,
+      (error: unknown) =>
+        error instanceof TransactionRequiredError || sqlStateOf(error) === inFailedTransaction ? undefined : error,
     );
   }
 

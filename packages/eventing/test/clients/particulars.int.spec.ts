@@ -149,7 +149,7 @@ describe('the transaction of a handler', () => {
       throw reason;
     });
     expect(await failureOf(committed)).to.equal(reason);
-    expect(await failureOf(handle(database, async (tx) => void (await tx.rollback(reason))))).to.equal(reason);
+    expect(await failureOf(handle(database, async (tx) => void (await tx.rollback(reason))))).to.have.property('cause', reason);
     await knex.destroy();
     expect(await notes()).to.deep.equal([]);
   });

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
+import { outlastsPrisma, play, scenarios } from './attempts.js';
 import { behavesAsDatabaseClient, type Service } from './behaviour.js';
 
 const files = {
@@ -103,4 +104,7 @@ describe('Prisma client @long', () => {
   };
 
   behavesAsDatabaseClient('Prisma', connect, source);
+
+  for (const [title, scenario] of Object.entries(scenarios)) it(title, () => play(scenario, { Prisma: connect }));
+  it('counts and names its own timeout', () => play(outlastsPrisma, { Prisma: connect }));
 });

@@ -44,7 +44,7 @@ export const onPg = async (url: string) => {
 
 const openPg = (url: string) => {
   const pool = new pg.Pool({ connectionString: url, max: 2 });
-  const idle = new pg.Client(url);
+  const idle = new pg.Client(url).on('error', () => undefined);
   return {
     database: fromPg(pool),
     begin: async (work: (tx: pg.PoolClient) => Promise<void>) => {

@@ -1,0 +1,202 @@
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect } from 'chai';
+import pg from 'pg';
+import { createEventing } from '../../src/index.js';
+import { migrateDatabase } from '../../src/postgres/schema.js';
+import { testServerUrl } from '../../src/testing/test-database.js';
+import { until } from '../support/test-log.js';
+import type { Service } from './behaviour.js';
+import { failureOf } from './loans.js';
+
+export type Connect = (url: string) => Service<unknown> | Promise<Service<unknown>>;
+
+const tables = `create table note (id integer primary key, text text);
+  create table late (id integer unique deferrable initially deferred);
+  create sequence commits;
+  create table fatal (id integer);
+  create function die_once() returns trigger language plpgsql as $$ begin
+    if nextval('commits') = 1 then perform pg_terminate_backend(pg_backend_pid()); perform pg_sleep(30); end if; return null; end $$;
+  create constraint trigger die_once after insert on fatal deferrable initially deferred for each row execute function die_once()`;
+
+/** A service with a database and a role of its own. Its first failure that counts makes a dead letter. */
+const open = async (connect: Connect, admin: pg.Pool) => {
+  const name = `test_${randomUUID().replaceAll('-', '')}`;
+  await admin.query(`create role ${name} login password 'secret'`);
+  await admin.query(`create database ${name} owner ${name}`);
+  const url = Object.assign(new URL(testServerUrl()), { pathname: name });
+  const server = new pg.Client(url.href);
+  await server.connect();
+  await server.query(`set role ${name}; ${tables}; reset role`);
+  const service = await connect(Object.assign(url, { username: name, password: 'secret' }).href);
+  const errors: string[] = [];
+  const onError = (error: unknown) => void errors.push(String(error));
+  const eventing = createEventing({ service: 'notes', namespace: name, database: service.database, onError });
+  const column = async (text: string) => (await server.query<[unknown]>({ text, rowMode: 'array' })).rows.flat();
+  const letters = () => column('select error from eventing.dead_letters');
+  return {
+    name,
+    service,
+    server,
+    errors,
+    eventing,
+    column,
+    retry: { attempts: 1, delays: [] },
+    notes: () => column('select id from note order by id'),
+    dropConnections: () =>
+      server.query('select pg_terminate_backend(pid, 5000) from pg_stat_activity where usename = $1', [name]),
+    /** Publishes an event, and resolves with the errors of the dead letters when it is handled or is one. */
+    outcome: async (): Promise<string> => {
+      await eventing.start();
+      await service.begin((tx) => eventing.publish(tx, { type: 'note.due', subject: 'a', data: {} }));
+      await until(
+        async () => (await column(`select 1 from eventing.inbox union all select 1 from eventing.dead_letters`)).length > 0,
+      );
+      return (await letters()).join();
+    },
+    close: async () => {
+      await eventing.stop();
+      await service.close();
+      await server.end();
+    },
+  };
+};
+
+type Scenario = (system: Awaited<ReturnType<typeof open>>) => Promise<void>;
+
+const counts =
+  (handler: (service: Service<unknown>, tx: unknown) => PromiseLike<unknown>, cause: RegExp): Scenario =>
+  async ({ eventing, service, retry, outcome, notes }) => {
+    let calls = 0;
+    eventing.consumer('c', { retry }).on('note.due', async (_, tx) => {
+      calls += 1;
+      await service.insert(tx, 1);
+      await handler(service, tx);
+    });
+    expect(await outcome()).to.match(cause);
+    expect([calls, await notes()]).to.deep.equal([1, []]);
+  };
+
+const idles =
+  (goesOn: boolean): Scenario =>
+  async ({ eventing, service, server, name, column, retry, outcome, dropConnections }) => {
+    await migrateDatabase(service.database);
+    // Long enough for the library's own transactions on a busy machine.
+    await server.query(`alter role ${name} set idle_in_transaction_session_timeout = 3000`);
+    await dropConnections();
+    await until(() => service.database.query({ text: 'select 1 as one' }).then(Boolean, () => false));
+    eventing.consumer('c', { retry }).on('note.due', async (_, tx) => {
+      const [backend] = await service.database.queryIn<{ pid: number }>(tx, { text: 'select pg_backend_pid() as pid' });
+      await until(async () => (await column(`select 1 from pg_stat_activity where pid = ${backend?.pid}`)).length === 0);
+      if (goesOn) await service.insert(tx, 1);
+    });
+    expect(await outcome()).to.include('idle_in_transaction_session_timeout');
+  };
+
+/** The fault begins in a handler without a transaction, and ends when the library has reported it. */
+const waitsFor =
+  (begin: string, end: string): Scenario =>
+  async ({ eventing, service, server, name, errors, retry, outcome, notes, dropConnections }) => {
+    let calls = 0;
+    eventing.consumer('c', { retry, transaction: false }).on('note.due', async (_, { transaction }) => {
+      calls += 1;
+      await server.query(`alter role ${name} ${begin}`);
+      await dropConnections();
+      const mended = until(() => errors.some((error) => /read-only|not permitted to log in|denied access/.test(error))).then(() =>
+        server.query(`alter role ${name} ${end}`),
+      );
+      await Promise.all([transaction(async (tx) => service.insert(tx, 1)), mended]);
+    });
+    expect([await outcome(), calls, await notes()]).to.deep.equal(['', 1, [1]]);
+  };
+
+const losesConnection =
+  (goesOn: boolean): Scenario =>
+  async ({ eventing, service, retry, outcome, notes, dropConnections }) => {
+    let calls = 0;
+    eventing.consumer('c', { retry }).on('note.due', async (_, tx) => {
+      await service.insert(tx, (calls += 1));
+      if (calls === 1) await dropConnections();
+      if (goesOn) await service.run(tx, 'select 1');
+    });
+    expect([await outcome(), await notes()]).to.deep.equal(['', [2]]);
+  };
+
+/** Which failures cost an attempt. */
+export const scenarios: Readonly<Record<string, Scenario>> = {
+  'counts a constraint that fails at COMMIT': counts(
+    (service, tx) => service.run(tx, 'insert into late values (1), (1)'),
+    /unique ?constraint/i,
+  ),
+  'counts an SQL error that the handler has caught': counts(
+    (service, tx) => failureOf(service.run(tx, 'select 1 / 0')),
+    /a statement in it had failed/,
+  ),
+  "counts a handler's own ROLLBACK": counts((service, tx) => service.run(tx, 'rollback'), /has ended its transaction/),
+  "counts a handler's lost connection to another system": counts(
+    () => Promise.reject(Object.assign(new Error('Connection terminated'), { code: 'ECONNRESET' })),
+    /Connection terminated/,
+  ),
+  'counts and names the limit on idle transactions, found by the handler': idles(true),
+  'counts and names the limit on idle transactions, found at COMMIT': idles(false),
+  'does not count a lost connection that the handler finds': losesConnection(true),
+  'does not count a lost connection that is found after the handler': losesConnection(false),
+  'does not count a connection that is lost during COMMIT': async ({ eventing, service, retry, outcome, notes }) => {
+    let calls = 0;
+    eventing.consumer('c', { retry }).on('note.due', async (_, tx) => {
+      await service.insert(tx, (calls += 1));
+      await service.run(tx, 'insert into fatal values (1)');
+    });
+    expect([await outcome(), await notes()]).to.deep.equal(['', [2]]);
+  },
+  'repeats only the transaction while logins are refused': waitsFor('nologin', 'login'),
+  'repeats only the transaction until new connections can write': waitsFor(
+    'set default_transaction_read_only = on',
+    'reset default_transaction_read_only',
+  ),
+  'cancels the running statement at a timeout, and refuses the next': async (system) => {
+    const { eventing, service, name, column, retry, outcome, notes } = system;
+    let late: Promise<unknown> | undefined;
+    eventing.consumer('c', { retry, timeoutMs: 1_000 }).on('note.due', (_, tx) => {
+      late = failureOf(service.run(tx, 'select pg_sleep(600)')).then(() => failureOf(service.insert(tx, 1)));
+      return late;
+    });
+    expect(await outcome()).to.include('timed out');
+    await late;
+    const sleeping = `select 1 from pg_stat_activity where usename = '${name}' and wait_event = 'PgSleep'`;
+    await until(async () => (await column(sleeping)).length === 0);
+    expect(await notes()).to.deep.equal([]);
+  },
+  'keeps the connection of a handler that times out between statements': async (system) => {
+    const { eventing, service, column, retry, outcome } = system;
+    let pid: number | undefined;
+    eventing.consumer('c', { retry, timeoutMs: 3_000 }).on('note.due', async (_, tx, { signal }) => {
+      pid = (await service.database.queryIn<{ pid: number }>(tx, { text: 'select pg_backend_pid() as pid' }))[0]?.pid;
+      await once(signal, 'abort');
+    });
+    expect(await outcome()).to.include('timed out');
+    expect(await column(`select pid from pg_stat_activity where pid = ${pid}`)).to.deep.equal([pid]);
+  },
+};
+
+/** Prisma ends a transaction after 5 seconds. */
+export const outlastsPrisma = counts(() => sleep(5_500), /timeout for this transaction/);
+
+/** Runs a scenario with all clients side by side. */
+export const play = async (scenario: Scenario, clients: Readonly<Record<string, Connect>>): Promise<void> => {
+  const admin = new pg.Pool({ connectionString: testServerUrl(), max: 2 });
+  const failures = await Promise.all(
+    Object.entries(clients).map(async ([client, connect]) => {
+      const system = await open(connect, admin);
+      const failure = await scenario(system).then(
+        () => [],
+        (error: unknown) => [`${client}: ${String(error)}. Reported: ${system.errors.join('; ')}`],
+      );
+      await system.close();
+      return failure;
+    }),
+  );
+  await admin.end();
+  expect(failures.flat(), failures.flat().join('\n')).to.deep.equal([]);
+};
