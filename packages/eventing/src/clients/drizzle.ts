@@ -67,7 +67,7 @@ type Connecting<Tx> = Pick<DatabaseClient<Tx>, 'query' | 'transaction'>;
 interface Transaction {
   /** Only on node-postgres. */
   readonly session?: PgSession;
-  lost?: unknown;
+  lost?: Error;
   isSpoiled?: boolean;
 }
 
@@ -146,7 +146,7 @@ const onPostgresJs = <Tx extends Database<Tx>>(db: Database<Tx>): Connecting<Tx>
       return await db.transaction(inTransaction);
     } catch (error) {
       // When the connection is lost, postgres.js rejects without waiting for the work.
-      own.lost = error;
+      own.lost = error as Error;
       await working;
       throw error;
     }
@@ -234,19 +234,25 @@ const lendPostgresJs = (client: object, own: Transaction | undefined): Loan<obje
     const replaced: PostgresJs = {
       unsafe: (...args) => {
         // Drizzle calls this in an async function, which rejects then.
-        if (hasEnded()) throw own?.lost && !isClosed ? own.lost : ended();
+        if (isClosed) throw ended();
+        if (own?.lost) throw own.lost;
         return scope.unsafe(...args);
       },
       savepoint: (work) => {
         if (hasEnded()) return refuse();
         return new Promise((resolve, reject) => {
           // postgres.js 3 would end the savepoint on a connection that serves another transaction by now.
-          const stayIfEnded = async (): Promise<void> => {
-            if (!hasEnded()) return;
-            reject(ended());
-            await never();
+          const workUnlessEnded = async (nested: PostgresJs): Promise<unknown> => {
+            try {
+              return await work(guard(nested));
+            } finally {
+              if (hasEnded()) {
+                reject(ended());
+                await never();
+              }
+            }
           };
-          scope.savepoint((nested) => work(guard(nested)).finally(stayIfEnded)).then(resolve, reject);
+          scope.savepoint(workUnlessEnded).then(resolve, reject);
         });
       },
     };

@@ -103,16 +103,19 @@ const transact = async <Tx extends Executor, Result>(single: Database<Tx>, work:
 const lend = <Tx extends Executor>(tx: Tx): Loan<Tx> => {
   let isClosed = false;
   let endStream: (() => void) | undefined;
+  const check = (): void => {
+    if (isClosed) throw ended();
+  };
 
   // An open stream occupies the connection until it is read to its end.
   async function* stream(chunks: AsyncGenerator, free: () => void): AsyncGenerator {
-    if (isClosed) throw ended();
+    check();
     endStream = () => void chunks.return(undefined).then(free, free);
     for await (const chunk of chunks) {
       yield chunk;
-      if (isClosed) break;
+      check();
     }
-    if (isClosed) throw ended();
+    check();
   }
 
   const guard = (connection: Connection, free: () => void): Connection =>
@@ -130,7 +133,7 @@ const lend = <Tx extends Executor>(tx: Tx): Loan<Tx> => {
     provideConnection: (use, options) => {
       if (isClosed) return refuse();
       const hold = (connection: Connection) =>
-        new Promise((resolve, reject) => use(guard(connection, () => resolve(undefined))).then(resolve, reject));
+        new Promise((resolve, reject) => void use(guard(connection, () => resolve(undefined))).then(resolve, reject));
       return executor.provideConnection(hold, options);
     },
   });

@@ -23,10 +23,12 @@ export const fromPrisma = <Tx extends Executor>(prisma: Client<Tx>): DatabaseCli
   transaction: (work) =>
     prisma.$transaction(async (tx) => {
       try {
-        const result = await work(tx).finally(() => Promise.all(operations.get(tx) ?? []));
+        const result = await work(tx);
+        await settleOperations(tx);
         await tx.$queryRawUnsafe(lastStatement).then(ignore, throwUncommitted);
         return result;
       } catch (error) {
+        await settleOperations(tx);
         if (spoiled.has(tx) || isReadOnly(error)) await discard(tx);
         throw error;
       }
@@ -49,6 +51,10 @@ export const fromPrisma = <Tx extends Executor>(prisma: Client<Tx>): DatabaseCli
 const spoiled = new WeakSet<Executor>();
 /** The operations that a handler has begun. One can have several statements, and Prisma would send the rest after its ROLLBACK. */
 const operations = new WeakMap<Executor, Set<Promise<unknown>>>();
+
+const settleOperations = async (tx: Executor): Promise<void> => {
+  for (const operation of operations.get(tx) ?? []) await operation;
+};
 
 const discard = (tx: Executor): Promise<void> => endSession((text) => tx.$queryRawUnsafe(text));
 

@@ -11,6 +11,7 @@ import { appendToOutbox } from '../../src/outbox/outbox.js';
 import { migrateDatabase } from '../../src/postgres/schema.js';
 import { setTimer } from '../../src/postgres/timer-rows.js';
 import { Arrivals } from '../../src/testing/in-memory.js';
+import { TcpProxy } from '../../src/testing/tcp-proxy.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
 import { lendsTransactions } from './loans.js';
 
@@ -251,6 +252,30 @@ export const behavesAsDatabaseClient = <Tx>(
       expect(await rejection(work)).to.be.instanceOf(Error);
       await database.transaction((tx) => database.queryIn(tx, insertNote(3)));
       expect(await notes()).to.deep.equal([3]);
+    });
+
+    it('replaces connections that are lost at BEGIN', async () => {
+      let cuts = 0;
+      const url = new URL(connectedTo);
+      const proxy: TcpProxy = await TcpProxy.listen(Number(url.port), () => ({
+        fromClient: (bytes) => {
+          if (cuts === 0 || !/begin|start transaction/i.test(bytes.toString())) return [bytes];
+          cuts -= 1;
+          proxy.cut();
+          return [];
+        },
+      }));
+      const behindProxy = await connect(Object.assign(url, { port: proxy.port }).href);
+      const write = (id: number) =>
+        behindProxy.database.transaction((tx) => behindProxy.database.queryIn(tx, insertNote(id)), {
+          startsWithQueryIn: id % 2 === 0,
+        });
+      // More than the pool has connections.
+      for (cuts = 4; cuts > 0;) await rejection(write(cuts));
+      await write(10);
+      await behindProxy.close();
+      await proxy.close();
+      expect(await notes()).to.deep.equal([10]);
     });
 
     it('isolates concurrent transactions', async () => {

@@ -154,13 +154,17 @@ export const lendsTransactions = <Tx>(setting: () => Setting<Tx>): void => {
           await database.transaction(async (other) => spoil(other));
         });
         const outcomes: string[] = [];
-        while (outcomes.length < 3 && !outcomes.includes('fulfilled')) {
+        while (outcomes.length < 5 && !outcomes.includes('fulfilled')) {
           outcomes.push(...(await Promise.allSettled([use(database)])).map(({ status }) => status));
         }
         expect([outcomes[0], await notes()]).to.deep.equal(['rejected', [7]]);
         // Replaces the other connection too, if it is still there.
         const probe = (tx: Tx) => database.queryIn(tx, { text: 'with gone as (delete from note) select 1 as one' });
-        await database.transaction((tx) => database.transaction(probe).finally(() => probe(tx))).catch(() => undefined);
+        const probeBoth = async (tx: Tx): Promise<void> => {
+          await Promise.allSettled([database.transaction(probe)]);
+          await probe(tx);
+        };
+        await Promise.allSettled([database.transaction(probeBoth)]);
       });
     }
   }

@@ -78,6 +78,24 @@ describe('the transaction of a handler', () => {
       expect(await notes()).to.deep.equal([]);
     });
 
+    it('sends BEGIN with the first statement, unless the service has replaced queryIn', async () => {
+      const database = fromPg(pool);
+      const replaced: typeof database = { ...database, queryIn: async (tx, { text }) => (await tx.query<never>(text, [1])).rows };
+      for (const [client, status] of [
+        [database, 'I'],
+        [replaced, 'T'],
+      ] as const) {
+        const work = async (tx: pg.PoolClient): Promise<void> => {
+          expect(tx.getTransactionStatus()).to.equal(status);
+          const rows = await client.queryIn(tx, { text: 'insert into note values ($1) returning id', values: [1] });
+          expect(rows).to.deep.equal([{ id: 1 }]);
+          throw reason;
+        };
+        expect(await failureOf(client.transaction(work, { startsWithQueryIn: true }))).to.equal(reason);
+        expect(await notes()).to.deep.equal([]);
+      }
+    });
+
     it('survives the loss of an idle connection', async () => {
       const own = new pg.Pool({ connectionString: url.href });
       const [backend] = await fromPg(own).query<{ pid: number }>({ text: 'select pg_backend_pid() as pid' });
