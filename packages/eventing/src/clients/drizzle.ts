@@ -156,7 +156,7 @@ const onPostgresJs = <Tx extends Database<Tx>>(db: Database<Tx>): Connecting<Tx>
     query: (statement) =>
       run<never>(db, statement).catch(async (error: unknown) => {
         // postgres.js does not say which connection it was. This replaces the next free one, and so that one in the end.
-        if (spoilsOpenConnection(error)) await transaction(() => refuse(error), true).catch(ignore);
+        if (spoilsOpenConnection(error)) await transaction(() => refuse(), true).catch(ignore);
         throw error;
       }),
   };

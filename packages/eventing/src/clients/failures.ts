@@ -6,7 +6,7 @@ export const ignore = (): void => undefined;
 export const ended = (): TransactionRequiredError => new TransactionRequiredError('a transaction that is still open');
 
 /** Rejects. A late statement that is not awaited does not end the process. */
-export const refuse = (error: unknown = ended()): Promise<never> => {
+export const refuse = (error: Error = ended()): Promise<never> => {
   const refusal = Promise.reject(error);
   refusal.catch(ignore);
   return refusal;

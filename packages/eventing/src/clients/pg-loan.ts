@@ -52,7 +52,7 @@ export class PgLoan<Tx extends object = Client> implements Loan<Tx>, ProxyHandle
   }
 
   get(client: Client, key: string | symbol): unknown {
-    return isReplaced(key) ? this[key] : client[key as keyof Client];
+    return isReplaced(key) ? this[key] : Reflect.get(client, key);
   }
 
   /** A handler may wrap `query`. Its wrapper must not stay on the connection. */
@@ -62,7 +62,7 @@ export class PgLoan<Tx extends object = Client> implements Loan<Tx>, ProxyHandle
 }
 
 const isSubmittable = (config: unknown): config is Submittable =>
-  typeof config === 'object' && typeof (config as Partial<Submittable> | null)?.submit === 'function';
+  typeof config === 'object' && config !== null && 'submit' in config && typeof config.submit === 'function';
 
 /** Fails in the style of the call. */
 const answer = (error: Error, callback: unknown): Promise<never> | undefined => {

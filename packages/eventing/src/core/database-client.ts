@@ -132,7 +132,7 @@ export const withDeadlines = (database: Queryable): Queryable => ({
       const answer = database.query<never>({ timeoutMs: longestStatementMs, ...statement });
       const timeout = setTimeout(() => reject(noAnswer()), longestStatementMs);
       answer
-        .then(resolve, (error: Error) => reject(isConnectionError(error) ? asOutage(error) : error))
+        .then(resolve, (error: unknown) => reject(isConnectionError(error) ? asOutage(error) : (error as Error)))
         .finally(() => clearTimeout(timeout));
     }),
 });
@@ -229,7 +229,8 @@ const connectionMessages =
 /** Whether an error comes from a connection that failed. Database clients wrap each other's errors. */
 export const isConnectionError = (error: unknown): boolean => {
   if (!(error instanceof Error)) return false;
-  if (connectionCodes.test(codeOf(error)) || connectionMessages.test(error.message)) return true;
+  if ([codeOf(error), sqlStateOf(error)].some((code) => connectionCodes.test(code)) || connectionMessages.test(error.message))
+    return true;
   const inner = 'driverError' in error ? error.driverError : error.cause;
   return inner !== error && isConnectionError(inner);
 };

@@ -197,8 +197,9 @@ class WatchedTransaction<Tx> implements Steps<Tx> {
             end();
             resolve(result);
           },
-          (error: Error) => {
+          (error: unknown) => {
             end();
+            // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- a handler can throw anything
             reject(error);
           },
         );

@@ -271,7 +271,9 @@ export const behavesAsDatabaseClient = <Tx>(
           startsWithQueryIn: id % 2 === 0,
         });
       // More than the pool has connections.
-      for (cuts = 4; cuts > 0;) await rejection(write(cuts));
+      cuts = 4;
+      const isCutting = (): boolean => cuts > 0;
+      while (isCutting()) await rejection(write(cuts));
       await write(10);
       await behindProxy.close();
       await proxy.close();
