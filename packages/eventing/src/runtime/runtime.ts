@@ -154,7 +154,8 @@ export class Runtime {
   async problems(): Promise<readonly Problem[]> {
     const looking = Promise.all([this.missing.problems().catch(() => []), ...this.consumers.map((one) => one.lookForBacklog())]);
     const [missing] = await withDeadline(looking, longestLookMs, () => [[]] as const);
-    return [...(this.options.bus.problems?.() ?? []), ...this.consumers.flatMap((consumer) => consumer.problems()), ...missing];
+    const consumers = this.consumers.flatMap((consumer) => consumer.problems());
+    return [...(this.options.bus.problems?.() ?? []), ...this.relay.problems(), ...consumers, ...missing];
   }
 
   /** Resolves when no service of this process without a broker has work left. Work moves between them, so it needs two quiet rounds. */
