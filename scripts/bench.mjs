@@ -11,7 +11,7 @@ const SUITES = {
   'tail-delay': 'the delay of the other messages, at 40 a second',
   delay: 'from the commit to the handler, at 20 messages a second',
   ordered: 'in the order of 1,000 subjects',
-  backlog: 'waiting messages, and ten times as many',
+  backlog: 'waiting messages, ten times as many, and a million',
   held: 'an ordered consumer that holds 100,000 events',
   lifecycle: 'from POST /api/orders to the delivered order and its voucher',
   place: 'POST /api/orders alone',

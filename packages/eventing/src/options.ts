@@ -38,9 +38,13 @@ export interface EventingOptions<Tx, Events extends EventSchemas | undefined> ex
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
-/** Patterns by `SERVICE` or `SERVICE.CONSUMER`. */
+/** Patterns by `SERVICE` or `SERVICE.CONSUMER`. `ordered` and `exchange` are those of the consumer. */
 export type Subscribers = Readonly<
-  Record<string, readonly string[] | { readonly patterns: readonly string[]; readonly ordered?: boolean | undefined }>
+  Record<
+    string,
+    | readonly string[]
+    | { readonly patterns: readonly string[]; readonly ordered?: boolean | undefined; readonly exchange?: string | undefined }
+  >
 >;
 
 const dayMs = 86_400_000;
@@ -99,11 +103,13 @@ export const withSubscribers = (topology: Topology, subscribers: Subscribers = {
   subscriberQueues('subscribers', subscribers);
   const services = new Map(Object.entries(topology.services));
   const ordered = [...(topology.ordered ?? [])];
+  const exchanges = new Map(Object.entries(topology.exchanges ?? {}));
   for (const [name, queue] of Object.entries(subscribers)) {
+    if ('patterns' in queue && queue.exchange !== undefined) exchanges.set(name, queue.exchange);
     services.set(name, [...(services.get(name) ?? []), ...('patterns' in queue ? queue.patterns : queue)]);
     if ('patterns' in queue && queue.ordered) ordered.push(name);
   }
-  return { ...topology, services: Object.fromEntries(services), ordered };
+  return { ...topology, services: Object.fromEntries(services), ordered, exchanges: Object.fromEntries(exchanges) };
 };
 
 /** Throws an error that refuses the options, or returns one that is only reported. */
@@ -193,7 +199,7 @@ const subscriberQueues: Check = (option, value) => {
     aName(path, service);
     if (consumer.length > 0) consumerName(path, consumer.join('.'));
     const hasOptions = typeof queue === 'object' && queue !== null && 'patterns' in queue;
-    if (hasOptions) only({ patterns: anything, ordered: flag })(path, queue);
+    if (hasOptions) only({ patterns: anything, ordered: flag, exchange: checkText })(path, queue);
     patterns(path, hasOptions ? queue.patterns : queue);
   }
 };

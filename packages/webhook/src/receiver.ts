@@ -5,7 +5,6 @@ import { Webhook } from 'standardwebhooks';
 /** The server at WEBHOOK_URL. Errors leave out the URL, because it may contain a secret. */
 export class Receiver {
   private readonly signer: Webhook;
-  private readonly open = new Set<AbortController>();
 
   constructor(
     private readonly url: string,
@@ -16,19 +15,9 @@ export class Receiver {
 
   /** Rejects unless the status of the response is 2xx. */
   async post(event: CloudEvent, signal: AbortSignal): Promise<void> {
-    const request = new AbortController();
-    this.open.add(request);
-    try {
-      const status = await this.send(event, AbortSignal.any([signal, request.signal]));
-      if (status >= 400) throw new Error(`WEBHOOK_URL answered ${status}`);
-      if (status >= 300) throw new Error(`WEBHOOK_URL answered ${status}. Redirects are not followed: set the final address`);
-    } finally {
-      this.open.delete(request);
-    }
-  }
-
-  abortRequests(): void {
-    for (const request of this.open) request.abort(new Error('the webhook service stopped'));
+    const status = await this.send(event, signal);
+    if (status >= 400) throw new Error(`WEBHOOK_URL answered ${status}`);
+    if (status >= 300) throw new Error(`WEBHOOK_URL answered ${status}. Redirects are not followed: set the final address`);
   }
 
   private async send(event: CloudEvent, signal: AbortSignal): Promise<number> {

@@ -72,10 +72,7 @@ export const createWebhookService = async (options: WebhookServiceOptions): Prom
         consumer: async () => ((await eventing.status()).attached ? 'ok' : 'not attached'),
       }),
     attach: async () => void (await eventing.start()),
-    drain: async () => {
-      const late = setTimeout(() => receiver.abortRequests(), longestDrainMs);
-      await eventing.stop().finally(() => clearTimeout(late));
-    },
+    drain: () => eventing.stop({ timeoutMs: longestDrainMs }),
     close: () => database.close(),
   };
 };

@@ -8,7 +8,7 @@ import { EventBus, type Problem, RefusedEvent, type Receiver, type Subscription 
 import { inPublishSpan } from '../../core/tracing.js';
 import { messageOf } from './connect.js';
 import { Connection, RenewableChannel, type Session, withRenewable } from './connection.js';
-import { RabbitMqConsumer } from './consumer.js';
+import { RabbitMqReceiver } from './receiver.js';
 import { Declaration, untilRouted } from './declaration.js';
 import { type EncodedMessage, encodeWith, withoutData } from './encode.js';
 import { propertiesOf } from './messages.js';
@@ -45,7 +45,7 @@ export class RabbitMqEventBus extends EventBus {
   private readonly declaration: Declaration;
   private readonly publishing: Connection;
   private readonly publisher: Publisher;
-  private readonly consumers = new Set<RabbitMqConsumer>();
+  private readonly consumers = new Set<RabbitMqReceiver>();
   private consuming: Connection | undefined;
   private readonly closing = new AbortController();
   /** Counts waiting messages. */
@@ -138,7 +138,7 @@ export class RabbitMqEventBus extends EventBus {
       await untilRouted(session.model);
     }
     const connection = (this.consuming ??= this.connect('consumer', openChannel));
-    const consumer = new RabbitMqConsumer(subscription, { connection, publisher, declaration, onError });
+    const consumer = new RabbitMqReceiver(subscription, { connection, publisher, declaration, onError });
     this.consumers.add(consumer);
     return consumer;
   }

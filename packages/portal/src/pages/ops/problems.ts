@@ -68,7 +68,7 @@ export const problemsOf = (state: SystemState): readonly Problem[] => {
       .map(({ service, pending, lagSeconds }) =>
         urgent(
           `The ${namedServices(service)} publishes its events late`,
-          `${counted(pending, 'event waits', 'events wait')}, the oldest for ${duration(lagSeconds * 1_000)}. Check the service and the broker.`,
+          `${counted(pending, 'event waits', 'events wait')}, the oldest for ${duration(lagSeconds * 1_000)}. Check the errors of the service.`,
           'queues',
         ),
       ),

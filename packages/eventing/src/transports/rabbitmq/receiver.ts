@@ -40,7 +40,7 @@ const mostAside = 200;
  * Hands the messages of a queue to a processor, in batches or one by one. Then acknowledges, requeues, retries or parks each message as the
  * processor decided. Opens a new channel when one is lost.
  */
-export class RabbitMqConsumer implements Receiver {
+export class RabbitMqReceiver implements Receiver {
   refusal: Error | undefined;
   private readonly stopping = new AbortController();
   private readonly draining = new AbortController();
