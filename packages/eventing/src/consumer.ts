@@ -30,7 +30,7 @@ export interface HandlingOptions {
   readonly retry?: RetryOptions | undefined;
   /** Aborts `signal`, rolls back, and counts as a failed attempt. Default 60,000; none for the default consumer. */
   readonly timeoutMs?: number | undefined;
-  /** Events that one instance takes ahead: 1 to 20,000. Default: twice what its places hold, and more while events are fast. */
+  /** Events that one instance takes ahead, running ones included: 1 to 20,000. Default: twice what its places hold, and more while events are fast. */
   readonly prefetch?: number | undefined;
 }
 

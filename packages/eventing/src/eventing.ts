@@ -91,7 +91,8 @@ const milliseconds = {
   confirm: 6_000,
   confirmInProcess: 2_000,
   cleanUp: 3_000,
-  close: 15_000,
+  broker: 2_000,
+  close: 10_000,
   look: 3_000,
 };
 /** The retries of the default consumer end after about a minute. So it slows down when all events fail, and does not park its whole queue. */
@@ -110,6 +111,8 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   private readonly log: ServiceLog;
   private readonly reports: Reports;
   private isStopping = false;
+  /** Calls of `stop`. A later one cancels a `start` that still waits for an earlier one. */
+  private stops = 0;
   private local: LocalBus | undefined;
   private runtime: Runtime | undefined;
   private running: Promise<Running> | undefined;
@@ -150,27 +153,28 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     const list = Array.isArray(events) ? (events as readonly NewEvent[]) : [events as NewEvent];
     if (list.length === 0) return;
     const { service } = this.options;
-    for (const event of list) await checkEvent(event, this.schemaOf, this.namespace);
+    const checked = await Promise.all(Array.from(list, (event) => checkEvent(event, this.schemaOf, this.namespace)));
     const metadata = { source: `/${service}`, actor: service, ...this.flow() };
     const time = new Date().toISOString();
-    const rows = list.map(({ type, subject, data }) => ({ id: newId(), type, subject, time, data, metadata }));
+    const rows = checked.map(({ type, subject, data }) => ({ id: newId(), type, subject, time, data, metadata }));
     await appendToOutbox(this.database, tx, service, rows).catch(explainMissingSchema);
     this.notifyAfter(tx, { events: rows.map(({ id }) => ({ id })), nextTimer: Infinity });
   }
 
   /**
-   * Sets a durable timer: the handlers of `type` in this service run at `at`, also after a restart. A timer with the same key is replaced.
+   * Sets a durable timer: the handlers that `eventing.on` has added for `type` run at `at`, also after a restart. A timer with the same key is replaced.
    */
   async schedule<Type extends string>(tx: Tx, timer: NewTimer<Type, DataToPublish<SchemaOf<Events, Type>>>): Promise<void> {
     const { key, at, type, subject, data } = timer as NewTimer;
     checkText('key', key);
     if (!(at instanceof Date) || !(at.getTime() >= firstTime && at.getTime() <= lastTime))
       throw new InvalidValue('at: must be a Date from the year 1970 to 9999');
-    await checkEvent({ type, subject, data }, this.schemaOf, this.namespace);
+    const due = new Date(at);
+    const event = await checkEvent({ type, subject, data }, this.schemaOf, this.namespace);
     await this.handling.deleteOwnTimer(tx, key);
-    const row = { key, id: newId(), due: at, type, subject, data, metadata: this.flow() };
+    const row = { key, id: newId(), due, ...event, metadata: this.flow() };
     await setTimer(this.database, tx, this.options.service, row).catch(explainMissingSchema);
-    this.notifyAfter(tx, { events: [], nextTimer: at.getTime() });
+    this.notifyAfter(tx, { events: [], nextTimer: due.getTime() });
   }
 
   /** Cancels a timer, which then never fires. Resolves with false when there is none or it has fired. */
@@ -211,7 +215,9 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * event. When the broker is not available, resolves after 10 seconds and keeps trying to connect.
    */
   async start(): Promise<EventingStatus> {
+    const { stops } = this;
     if (this.stopped) await this.stopped;
+    if (this.stops !== stops) return this.status();
     const running = (this.running ??= this.run());
     try {
       await running;
@@ -227,11 +233,12 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * after `timeoutMs` are aborted. Their events come again, and that costs no attempt. Calls during a stop resolve with the first.
    */
   stop(options?: StopOptions): Promise<void>;
-  /** An argument that is no object is ignored, so `stop` can be a listener. */
+  /** Other arguments are ignored, such as the name of the signal in `process.on('SIGTERM', eventing.stop.bind(eventing))`. */
   stop(ignored: string | number | boolean | Error | Event | null | undefined): Promise<void>;
   async stop(options?: unknown): Promise<void> {
     const timeoutMs = stopTimeoutOf(options);
     this.isStopping = true;
+    this.stops += 1;
     const stop = async (): Promise<void> => {
       const running = await this.running?.catch(() => undefined);
       this.running = undefined;
@@ -299,7 +306,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     return running;
   }
 
-  /** Each deadline removes one cause of a wait: first handlers, then a database that does not answer. */
+  /** Each deadline removes one cause of a wait: first handlers, then a silent database, then a silent broker. */
   private async finish({ runtime, bus, statements }: Running, timeoutMs: number): Promise<void> {
     const { onError } = this.reports;
     const finish = async (): Promise<void> => {
@@ -315,6 +322,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     });
     await withDeadline(finished, milliseconds.cleanUp, () => undefined);
     statements.close();
+    await withDeadline(finished, milliseconds.broker, () => bus.destroy?.());
     await withDeadline(finished, milliseconds.close, () =>
       onError(new Error('stop() could not close the connections to the broker')),
     );

@@ -96,10 +96,7 @@ const onPool = <Tx extends Database<Tx>>(db: Database<Tx>, pool: Pool): Connecti
           transactions.set(tx, { session });
           try {
             const result = await whileOpen(tx, db, work);
-            session.checkNotRolledBack();
-            // A handler's own COMMIT has committed the record of its event too.
-            if (session.status !== 'I')
-              await run(tx, { text: lastStatement }).catch(session.throwFailure).catch(throwUncommitted);
+            await session.checkCommittable((statement) => run(tx, statement));
             return result;
           } catch (error) {
             // Drizzle would reject with the error of its ROLLBACK, if that fails.

@@ -6,7 +6,7 @@ import {
   type Statement,
   TransactionRequiredError,
 } from '../core/database-client.js';
-import { ended, endedByHandler, ignore, lastStatement, refuse, throwUncommitted } from './failures.js';
+import { ended, endedByHandler, ignore, refuse } from './failures.js';
 import { PgLoan } from './pg-loan.js';
 import { PgSession } from './pg-session.js';
 
@@ -74,10 +74,7 @@ const transact = async <Result>(knex: Knex, session: PgSession, work: (tx: Knex.
     try {
       const result = await work(tx);
       if (transaction.rejection) throw transaction.rejection;
-      session.checkNotRolledBack();
-      // A handler's own COMMIT has committed the record of its event too.
-      if (session.status !== 'I')
-        await run(tx, { text: lastStatement }, session).catch(session.throwFailure).catch(throwUncommitted);
+      await session.checkCommittable((statement) => run(tx, statement, session));
       return result;
     } catch (error) {
       // Knex would reject with the error of its ROLLBACK, if that fails.

@@ -1,6 +1,6 @@
 import type { Client, Pool } from 'pg';
-import { isReadOnly, longestStatementMs } from '../core/database-client.js';
-import { endedByHandler, ignore, rolledBack, spoilsConnection } from './failures.js';
+import { isReadOnly, longestStatementMs, type Statement } from '../core/database-client.js';
+import { endedByHandler, ignore, rolledBack, spoilsConnection, lastStatement, throwUncommitted } from './failures.js';
 
 const rollbackMs = 2_000;
 
@@ -96,6 +96,12 @@ export class PgSession {
   /** Throws if the transaction that a handler had is rolled back. COMMIT succeeds then, and does nothing. */
   checkNotRolledBack(): void {
     if (this.isLent && this.isRolledBack) throw endedByHandler();
+  }
+
+  /** Rejects unless COMMIT would commit, for a client that does not notice. A handler's own COMMIT has committed the record of its event too. */
+  async checkCommittable(run: (statement: Statement) => Promise<unknown>): Promise<void> {
+    this.checkNotRolledBack();
+    if (this.status !== 'I') await run({ text: lastStatement }).catch(this.throwFailure).catch(throwUncommitted);
   }
 
   /** Throws if the COMMIT of another client than `pg` has rolled back, because a statement had failed just before it. */

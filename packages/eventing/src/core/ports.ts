@@ -150,6 +150,8 @@ export abstract class EventBus {
   abstract subscribe(subscription: Subscription): Promise<Receiver>;
   /** Drains the consumers, waits for pending confirms, then closes. */
   abstract close(): Promise<void>;
+  /** Cuts its connections, so that a `close` that waits for a silent server resolves. */
+  destroy?(): void;
 }
 
 /** Records handled messages. The record commits in one transaction with the changes of the handler. */

@@ -74,12 +74,15 @@ const maxBytes = 1024 * 1024;
 /** JSON escapes of NUL and of half a surrogate pair, but not the text of such an escape. */
 const unstorable = /(?<!\\)(?:\\\\)*\\u(?:0000|d[89a-f]..)/;
 
-/** Rejects with InvalidValue unless PostgreSQL can store the event and its data fits the schema of its type. */
+/**
+ * Rejects with InvalidValue unless PostgreSQL can store the event and its data fits the schema of its type. Resolves with a copy of the event as it
+ * was at the call, because the caller may use its objects again.
+ */
 export const checkEvent = async (
   event: { readonly type: string; readonly subject: string; readonly data: object },
   schemaOf: (type: string) => Schema | undefined,
   namespace = shopNamespace,
-): Promise<void> => {
+): Promise<typeof event> => {
   if (!isObject(event)) throw new InvalidValue('event: must be an object with type, subject and data');
   const { type, subject, data } = event;
   checkText('type', type);
@@ -99,6 +102,7 @@ export const checkEvent = async (
     await validate(schema, JSON.parse(json)).catch((error: unknown) => {
       throw error instanceof InvalidValue ? new InvalidValue(`data of ${type}: ${error.message}`) : error;
     });
+  return { type, subject, data: JSON.parse(json) as object };
 };
 
 const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -57,6 +57,11 @@ export class Attempt {
     return this.calls > 0 && this.pausedAt === undefined;
   }
 
+  /** Whether it waits for the database before any handler has begun, or in the `transaction` of one. */
+  get isWaiting(): boolean {
+    return this.begunAt === undefined || this.pausedAt !== undefined;
+  }
+
   /** Whether the broker needs the messages back. */
   get isLate(): boolean {
     return isLate(this.deadline);

@@ -83,7 +83,7 @@ export class HandlerList<Tx> {
       isDetached
         ? this.handleDetached(inbox, attempt)
         : inbox.once(attempt, (fresh, steps) => steps.call((tx) => this.call(attempt, fresh, { tx })));
-    return { decode: (message) => this.decode(message), run: inSpans(run), isDetached };
+    return { decode: (message) => this.decode(message), run: inSpans(run) };
   }
 
   /** Handles timers, and deletes them. */
@@ -197,19 +197,19 @@ export class HandlerList<Tx> {
     const { onError } = this.shared;
     for (const event of attempt.events) {
       const handlers = this.matching(event);
-      const steps = await findSteps(
-        inbox,
-        event,
-        handlers.map(({ pattern }) => pattern),
-      );
-      if (!steps) continue;
-      const checked = await this.prepare(event, handlers);
-      if (steps.length === 0) await recordThroughOutage(inbox, attempt, event, ['']);
-      for (const step of steps) {
-        const prepared = [{ event: checked.event, handlers: handlers.slice(step.index, step.index + 1) }];
-        await handleWithoutTransaction({ inbox, attempt, event, step, onError }, (transaction, afterwards) =>
-          this.call(attempt, [event], { transaction, prepared, afterwards }),
-        );
+      const patterns = handlers.map(({ pattern }) => pattern);
+      // The records are read before each handler, because another instance may have gone on with the event.
+      for (let steps = await findSteps(inbox, event, patterns); steps; steps = await findSteps(inbox, event, patterns)) {
+        const [step] = steps;
+        const checked = await this.prepare(event, handlers);
+        if (!step) await recordThroughOutage(inbox, attempt, event, ['']);
+        else {
+          const prepared = [{ event: checked.event, handlers: handlers.slice(step.index, step.index + 1) }];
+          await handleWithoutTransaction({ inbox, attempt, event, step, onError }, (transaction, afterwards) =>
+            this.call(attempt, [event], { transaction, prepared, afterwards }),
+          );
+        }
+        if (step?.isLast !== false) break;
       }
     }
     return undefined;

@@ -32,8 +32,7 @@ export class Outage {
   }
 
   /** Resolves when it is time for another try. */
-  pauseAfter(error: unknown, signal: AbortSignal): Promise<void> {
-    this.watchdog?.failed(error);
+  pause(signal: AbortSignal): Promise<void> {
     this.failures += 1;
     return pausedFor(pauseBefore(this.failures - 1, 1, pauses), signal);
   }

@@ -28,6 +28,8 @@ interface Taken {
 
 /** Bodies lie outside the heap, but a parsed event can take 20 times their size in it. */
 const mostParsedBytes = 2 * 1024 * 1024;
+/** Larger messages and batches take the room of several places. */
+const bytesOfPlace = 1024 * 1024;
 
 /**
  * Gives the messages of a consumer to its places.
@@ -77,7 +79,8 @@ export class Places implements Hand {
   }
 
   get hasFreePlace(): boolean {
-    return this.occupied < this.options.concurrency && !this.isGathering;
+    const { concurrency } = this.options;
+    return this.occupied < concurrency && this.bytes.inPlaces < concurrency * bytesOfPlace && !this.isGathering;
   }
 
   /** Releases waiting messages, by default all. */
@@ -130,7 +133,7 @@ export class Places implements Hand {
 
   private fill(): void {
     this.isGathering = false;
-    while (this.occupied < this.options.concurrency && this.ready.urgent.length + this.ready.others.length > 0) {
+    while (this.hasFreePlace && this.ready.urgent.length + this.ready.others.length > 0) {
       const taken = this.take();
       this.occupied += 1;
       this.bytes.inPlaces += taken.bytes;

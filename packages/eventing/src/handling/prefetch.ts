@@ -55,9 +55,10 @@ export class Prefetch {
   }
 
   /** Call it every second. */
-  review({ following }: Hand): void {
+  review(hand: Hand): void {
+    this.fillEmptyPlaces(hand);
     if (performance.now() - this.since < aheadMs) return;
-    const needed = this.measured + 2 * following;
+    const needed = this.measured + 2 * hand.following;
     if (needed <= this.value / 2) this.change(needed);
     this.finished = 0;
   }
@@ -73,7 +74,7 @@ export class Prefetch {
 
   /** Up to a quarter of the prefetch can be acknowledgements on their way. */
   private fillEmptyPlaces({ held, following, hasFreePlace }: Hand): void {
-    if (hasFreePlace && following > 0 && held >= 0.75 * this.value) this.grow(2 * this.value);
+    if (hasFreePlace && following > 0 && held >= 0.75 * this.value && held < this.most) this.grow(2 * this.value);
   }
 
   private grow(wanted: number): void {

@@ -1,5 +1,5 @@
 import { pauseBefore, pausedFor } from '../core/background.js';
-import { isLocked, isOutage } from '../core/database-client.js';
+import { ConnectionLost, isLocked, isOutage } from '../core/database-client.js';
 import { type CloudEvent, timerSource } from '../core/event.js';
 import type { Inbox, Message, Outcome, Problem } from '../core/ports.js';
 import { Attempt, type AttemptOptions, HandlerTimeout, stoppingError } from './attempt.js';
@@ -42,8 +42,6 @@ export interface Work {
   readonly onOutcome?: ((outcome: Outcome, event: CloudEvent | undefined) => void) | undefined;
   /** Takes a free place before other work does. Its failures slow nothing down. */
   readonly isUrgent?: boolean;
-  /** Its handlers hold no connection, so they go on during an outage. */
-  readonly isDetached?: boolean;
 }
 
 /** A message in hand. */
@@ -59,6 +57,7 @@ export interface ReadJob {
   readonly job: Job;
   readonly event: CloudEvent;
   isSuspect?: true;
+  wasTried?: true;
 }
 
 /** The most bytes of the messages of one attempt, unless it has only one. */
@@ -80,6 +79,7 @@ export class Scheduler {
   private readonly attempts = new Map<Attempt, readonly ReadJob[]>();
   private readonly crashes: Crashes;
   private failuresInARow = 0;
+  private onEnd: (() => void) | undefined;
 
   constructor(private readonly options: SchedulerOptions) {
     this.crashes = new Crashes(options.inbox);
@@ -156,10 +156,14 @@ export class Scheduler {
     });
   }
 
-  /** Releases the messages of attempts that depend on the database. The attempts go on: if one commits after all, the inbox removes the repeat. */
+  /** Releases the messages of attempts that wait for the database. These go on: if one commits after all, the inbox removes the repeat. */
   giveBack(): void {
-    for (const [{ isRunning }, jobs] of this.attempts)
-      for (const { job } of jobs) if (!(isRunning && job.work.isDetached)) this.settle(job, release);
+    for (const [{ isWaiting }, jobs] of this.attempts) if (isWaiting) for (const { job } of jobs) this.settle(job, release);
+  }
+
+  /** Resolves when no attempt is left, also none whose messages were given back. Only one call may wait. */
+  async drain(): Promise<void> {
+    while (this.attempts.size > 0) await new Promise<void>((resolve) => (this.onEnd = resolve));
   }
 
   /** At a stop: ends all attempts, which releases their messages. Returns the number of handlers that were running. */
@@ -228,6 +232,7 @@ export class Scheduler {
       const began = performance.now();
       const attempt = this.begin(jobs, job, number);
       try {
+        for (const one of jobs) refresh(one);
         const remaining = await job.work.run(attempt);
         this.end(attempt, began);
         if (remaining?.length) return await this.handleRemaining(jobs, new Set(remaining));
@@ -238,9 +243,13 @@ export class Scheduler {
         // Each half would wait for the lock again.
         else if (isLocked(error)) {
           if (!isAlone) return this.split(jobs, 1);
+          watchdog?.failed(error);
           outcome = afterLock(policy, error);
-        } else if (await this.isOutage(error, attempt, (outage ??= new Outage(watchdog, began))))
+        } else if (await this.isOutage(error, attempt, (outage ??= new Outage(watchdog, began)))) {
           outcome = await this.waitOut(outage, error, job);
+          // Each gets a delay of its own, so that they do not gather again.
+          if (outcome) return void (await Promise.all(jobs.map(async (one) => this.finish([one], afterOutage(policy, error)))));
+        }
         // Each half with the bad event would cost another timeout.
         else if (!isAlone) return this.split(jobs, error instanceof HandlerTimeout ? 1 : Math.ceil(jobs.length / 2));
         else if (permanentReason(error) || number >= policy.immediateTries || isLate(job.deadline)) {
@@ -275,12 +284,17 @@ export class Scheduler {
 
   private end(attempt: Attempt, began: number, error?: unknown): void {
     if (!this.attempts.delete(attempt)) return;
+    // Its handler may still wait for a connection that was lost.
+    if (attempt.isRunning && error instanceof Error) attempt.abandon(error);
     attempt.end(error);
+    this.onEnd?.();
     this.options.onAttempt?.((performance.now() - began) / 1_000);
   }
 
   /** Whether an attempt has failed for want of the database, and not by itself. */
   private async isOutage(error: unknown, attempt: Attempt, outage: Outage): Promise<boolean> {
+    // One event of a batch may be what ends the connection.
+    if (error instanceof ConnectionLost && attempt.events.length > 1) return (await this.options.watchdog?.canWork()) !== true;
     if (isOutage(error)) return outage.explains(error);
     if (attempt.hasFailedByItself || attempt.events.length > 1 || permanentReason(error)) return false;
     return (await this.options.watchdog?.canWork()) === false;
@@ -289,8 +303,9 @@ export class Scheduler {
   /** Resolves with undefined when it is time for another try. A message that fails while others can be handled is put off, and holds no place. */
   private async waitOut(outage: Outage, error: unknown, job: Job): Promise<Failed | undefined> {
     if (this.isOver(job)) return undefined;
+    this.options.watchdog?.failed(error);
     if (await outage.isOfThisStep()) return afterOutage(this.options.policy, error);
-    await outage.pauseAfter(error, job.deadline.signal);
+    await outage.pause(job.deadline.signal);
     return undefined;
   }
 
@@ -309,3 +324,9 @@ export class Scheduler {
     return forgetting.length > 0 ? Promise.all(forgetting).then(() => undefined) : undefined;
   }
 }
+
+/** A handler may have changed the data of its event. The rollback does not undo that, so every further attempt reads the message again. */
+const refresh = (one: ReadJob): void => {
+  if (one.wasTried) Object.assign(one.event, { data: one.job.work.decode(one.job.message).data });
+  one.wasTried = true;
+};

@@ -32,7 +32,10 @@ export class Watchdog {
   /** Since when each queue or table has had work that did not arrive here. */
   private readonly backlogs = new Map<string, number>();
   private failure: { readonly error: unknown; readonly at: number } | undefined;
+  /** When work in hand last failed for want of the database. */
+  private failedAt = -Infinity;
   private isProbing = false;
+  private hasProbeFailed = false;
 
   constructor(private readonly options: WatchdogOptions) {}
 
@@ -40,8 +43,9 @@ export class Watchdog {
   readonly canWork: (_?: void) => Promise<boolean> = gathered(async (callers: readonly void[]) => {
     const works = await this.options.probe().then(
       () => true,
-      (error: unknown) => this.failed(error),
+      (error: unknown) => this.note(error),
     );
+    this.hasProbeFailed = !works;
     if (works) this.workedAt = performance.now();
     return callers.map(() => works === true);
   });
@@ -50,14 +54,23 @@ export class Watchdog {
   begin(): void {
     if (this.options.isBusy() || this.isSuspended || this.hasJustFailed) return;
     this.waitingSince = this.workedAt = performance.now();
+    this.hasProbeFailed = false;
   }
 
   /** Work has finished, or was put off on purpose. */
   progress(): void {
     this.progressAt = this.workedAt = performance.now();
+    this.hasProbeFailed = false;
   }
 
+  /** Work in hand could not be done, and not by the fault of its handler. */
   failed(error: unknown): void {
+    this.failedAt = performance.now();
+    this.note(error);
+  }
+
+  /** Keeps an error, which explains a stall if there is one. */
+  note(error: unknown): void {
     this.failure = { error, at: performance.now() };
   }
 
@@ -74,7 +87,7 @@ export class Watchdog {
     const wasSuspended = this.isSuspended;
     const isQuiet = (wasSuspended || isBusy()) && quietMs > milliseconds.quiet;
     // After a pause of this process, the database has not been asked yet.
-    this.isSuspended = isQuiet && quietMs > longestOutageMs && (wasSuspended || this.isProbing || this.hasJustFailed);
+    this.isSuspended = isQuiet && quietMs > longestOutageMs && (wasSuspended || this.isProbing || this.hasProbeFailed);
     if (isQuiet && !this.isProbing) {
       this.isProbing = true;
       void this.canWork().then(() => (this.isProbing = false));
@@ -99,13 +112,12 @@ export class Watchdog {
 
   /** Messages that an outage has put off come again within this time. */
   private get hasJustFailed(): boolean {
-    const { at = -Infinity } = this.failure ?? {};
-    return at > this.progressAt && at > this.waitingSince && performance.now() - at < longestOutageMs;
+    return this.failedAt > this.progressAt && performance.now() - this.failedAt < longestOutageMs;
   }
 
   private get lastError(): string {
     const { failure } = this;
     if (failure && failure.at > this.progressAt) return `Last error: ${messageOf(failure.error)}`;
-    return 'There was no error. Check that the database answers, that the pool has free connections, and that no other instance hangs.';
+    return 'There was no error. Check that the database answers, that the pool and maxTransactions have room, and that no other instance hangs.';
   }
 }

@@ -71,8 +71,14 @@ export const handleWithoutTransaction = async <Tx>(
     return result;
   };
   const transaction: Transaction<Tx> = (work) => {
-    if (state.committing ?? state.hasReturned)
-      return Promise.reject(new Error('A handler can call transaction() at most once, and only before it returns'));
+    if (state.committing ?? state.hasReturned) {
+      const error = new Error(
+        `A handler can call transaction() at most once, and only before it returns: ${event.type} ${event.id}`,
+      );
+      // The event may count as handled without this work, and nothing may await the rejection.
+      if (!state.committing) onError(error);
+      return Promise.reject(error);
+    }
     const committing = (state.committing = commit(work));
     committing.catch(() => undefined); // awaited after the handler
     return committing;
@@ -111,7 +117,8 @@ const throughOutage = async <Result>(attempt: Attempt, step: () => Promise<Resul
         if (attempt.reason ?? (attempt.isLate || !isOutage(error))) throw error;
         outage ??= new Outage(attempt.options.watchdog);
         if (!(await outage.explains(error))) throw new Error(String(error), { cause: error });
-        await outage.pauseAfter(error, attempt.signal);
+        attempt.options.watchdog?.failed(error);
+        await outage.pause(attempt.signal);
       }
     }
   } finally {

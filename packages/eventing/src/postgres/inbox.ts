@@ -22,7 +22,12 @@ export class TransactionInbox<Tx> {
     return this.transactions.run(attempt, async (steps) => {
       // While its handler runs, the row of a timer changes: the claim is renewed.
       if (events[0]?.source === timerSource) await steps.query(readCommitted);
-      const added = await steps.query<Key>(this.insert(events.map((event) => recordOf(event, numberOf(event)))));
+      const added = await steps.query<Key>(
+        this.insert(
+          events.map((event) => recordOf(event, numberOf(event))),
+          attempt,
+        ),
+      );
       if (added.length > 0) await work(added.length === events.length ? events : firstWithKeys(events, added), steps);
       return undefined;
     });
@@ -36,7 +41,7 @@ export class TransactionInbox<Tx> {
     work: (tx: Tx) => Result | PromiseLike<Result>,
   ): Promise<Result | undefined> {
     return this.transactions.run(attempt, async (steps) => {
-      const added = await steps.query(this.insert(recordsOf(attempt, event, suffixes)));
+      const added = await steps.query(this.insert(recordsOf(attempt, event, suffixes), attempt));
       return added.length === suffixes.length ? steps.call(work) : undefined;
     });
   }
@@ -70,9 +75,9 @@ export class TransactionInbox<Tx> {
   );
 
   /** A list of values is faster to plan. Records are inserted in one order, which prevents deadlocks. */
-  private insert(records: readonly InboxRecord[]): Statement {
+  private insert(records: readonly InboxRecord[], attempt?: Attempt): Statement {
     const into = 'insert into eventing.inbox (service, source, id, event_time, tries)';
-    const unlessThere = 'on conflict do nothing returning source, id, pg_current_xact_id()::text as xid';
+    const unlessThere = `on conflict do nothing returning source, id, pg_current_xact_id()::text as xid${limitsOf(attempt?.options.timeoutMs)}`;
     const [first, second, third] = records;
     const row = (id: string): string =>
       `($1::text, $2::text, ${id}::text, to_timestamp($3::text::float8 / 1000), $4::text::integer)`;
@@ -94,6 +99,17 @@ export class TransactionInbox<Tx> {
     };
   }
 }
+
+/**
+ * SQL: after `timeoutMs`, the library ends the transaction. Where it cannot, because the pool is full or the instance is cut off, PostgreSQL does so
+ * a little later, and frees its locks. Limits that the service has set stay.
+ */
+const limitsOf = (timeoutMs: number | undefined): string => {
+  if (timeoutMs === undefined) return '';
+  const limit = (name: string): string =>
+    `case when current_setting('${name}') = '0' then set_config('${name}', '${timeoutMs + 5_000}', true) end`;
+  return `, concat(${limit('statement_timeout')}, ${limit('idle_in_transaction_session_timeout')}) as limits`;
+};
 
 /** Rejects unless the database accepts changes of the inbox from this process. Changes nothing. */
 export const probeInbox = (database: Queryable): Promise<unknown> =>

@@ -25,6 +25,7 @@ interface OrderedQueueOptions extends Pick<Work, 'decode' | 'onOutcome'> {
   readonly process: Processor;
   /** The most subjects that this instance claims now. */
   readonly capacity: () => number;
+  readonly hasFreePlace: () => boolean;
   readonly watchdog: Watchdog;
   /** Stores a dead letter. */
   readonly park: (message: Message, failure: Failure, signal: AbortSignal) => Promise<void>;
@@ -140,8 +141,9 @@ export class OrderedQueue {
     for (let misses = 0; !this.stopping.signal.aborted; misses += 1) {
       const capacity = this.options.capacity();
       const room = capacity - this.claims.size + Math.min(this.parking, mostParking);
-      // Half of the capacity fills all places. So this waits until one statement can claim many.
-      const hasRoom = capacity > 0 && room >= capacity / 2 && this.claimedBytes < mostBytes.claimed;
+      // While all places are busy, this waits until one statement can claim many.
+      const isWorthIt = room >= capacity / 2 || (room > 0 && this.options.hasFreePlace());
+      const hasRoom = capacity > 0 && isWorthIt && this.claimedBytes < mostBytes.claimed;
       const { claims, next } = hasRoom ? await claimSubjects(database, consumer, room, claimMs) : { claims: [], next: Infinity };
       for (const claimed of claims) {
         const bytes = claimed.message?.body.length ?? 0;
@@ -186,7 +188,7 @@ export class OrderedQueue {
   }
 
   private readonly onError = (error: unknown): void => {
-    this.options.watchdog.failed(error);
+    this.options.watchdog.note(error);
     this.options.onError(error);
   };
 

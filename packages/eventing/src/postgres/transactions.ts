@@ -63,7 +63,7 @@ export class Transactions<Tx> {
   /** Rejects with DatabaseUnavailable unless the failure is the handler's own, or the attempt was abandoned. */
   async run<Result>(attempt: Attempt, work: Work<Tx, Result>): Promise<Result> {
     const mark = this.free.pop() ?? (await new Promise<string>((resolve) => this.waiting.push(resolve)));
-    const transaction = new WatchedTransaction(this.client, mark, attempt);
+    const transaction = new WatchedTransaction(this.client, this.database, mark, attempt);
     try {
       attempt.check();
       if (this.unended.length > 0) await this.endUnended();
@@ -80,8 +80,8 @@ export class Transactions<Tx> {
 
   /** Ends a failed transaction, and resolves with the error of its attempt. */
   private async judge(transaction: WatchedTransaction<Tx>, attempt: Attempt, error: unknown): Promise<unknown> {
-    const { phase, silence, failure, handlerMs } = transaction;
-    const wasBusy = transaction.isGivenUp && (await this.end(transaction));
+    const { phase, silence, failure, handlerMs, loss } = transaction;
+    const wasBusy = (transaction.isGivenUp || loss !== undefined) && (await this.end(transaction));
     if (attempt.reason) return attempt.reason;
     // A statement that the failed handler has left running holds up the rollback. That is no silence.
     if (silence && !(failure && wasBusy)) {
@@ -90,9 +90,11 @@ export class Transactions<Tx> {
     }
     if (phase === 'before') return asOutage(error);
     const cause = failure ? failure.error : error;
-    const isLost = phase === 'commit' ? !isRefusedCommit(cause) : transaction.loss !== undefined && !silence;
-    const own = isLost ? await this.findLimit(handlerMs, transaction.loss ?? cause) : cause;
-    if (isLost && !own) return new ConnectionLost(handlerMs, sqlStateOf(cause) ? cause : (transaction.loss ?? cause));
+    // A client with a timeout for statements gives up on a connection that still works for the handler.
+    const isSlowStatement = wasBusy && /timeout/i.test(messageOf(loss));
+    const isLost = phase === 'commit' ? !isRefusedCommit(cause) : loss !== undefined && !silence && !isSlowStatement;
+    const own = isLost ? await this.findLimit(handlerMs, loss ?? cause) : cause;
+    if (isLost && !own) return new ConnectionLost(handlerMs, sqlStateOf(cause) ? cause : (loss ?? cause));
     attempt.hasFailedByItself = true;
     // Drizzle has only the SQL in its message.
     const hidesReason = phase === 'commit' && !isLost && !String(own).includes(messageOf(own));
@@ -178,6 +180,7 @@ class WatchedTransaction<Tx> implements Steps<Tx> {
 
   constructor(
     private readonly client: DatabaseClient<Tx>,
+    private readonly database: Queryable,
     private readonly mark: string,
     private readonly attempt: Attempt,
   ) {}
@@ -205,7 +208,7 @@ class WatchedTransaction<Tx> implements Steps<Tx> {
         );
       this.attempt.onAbandon((reason) => void this.giveUp(reason));
       this.deadline = setTimeout(() => {
-        if (this.phase !== 'handler') void this.giveUp((this.silence = noAnswer()));
+        void (this.phase === 'handler' ? this.checkOnServer() : this.giveUp((this.silence = noAnswer())));
       }, longestStatementMs);
     });
   }
@@ -286,6 +289,19 @@ class WatchedTransaction<Tx> implements Steps<Tx> {
       (error: unknown) =>
         error instanceof TransactionRequiredError || sqlStateOf(error) === inFailedTransaction ? undefined : error,
     );
+  }
+
+  /** After a failover without a closed socket, a handler would wait for its statement until TCP gives up. */
+  private async checkOnServer(): Promise<void> {
+    const { attempt } = this;
+    const [row] = await this.database
+      .query<{ status: string | null }>({ text: 'select pg_xact_status($1::text::xid8) as status', values: [this.xid] })
+      .catch(() => []);
+    if (this.phase !== 'handler' || this.isGivenUp || !this.reject) return;
+    if (row?.status !== 'aborted') return void this.deadline?.refresh();
+    this.handlerMs = performance.now() - (attempt.begunAt ?? 0);
+    this.loss = new Error('PostgreSQL has ended the transaction');
+    await this.giveUp(this.loss as Error);
   }
 
   private async giveUp(reason: Error): Promise<void> {

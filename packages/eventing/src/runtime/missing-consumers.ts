@@ -1,10 +1,11 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { withDeadline } from '../core/background.js';
 import type { EventBus, Problem } from '../core/ports.js';
 import type { ServiceLog } from '../outbox/log.js';
 import { findUnclaimedSubject } from '../postgres/held-events.js';
 
 /** A deploy takes a while, and a claim of a process that has ended lasts 9 seconds. */
-const milliseconds = { unclaimed: 15_000, broker: 1_000, withoutQueue: 60_000 };
+const milliseconds = { unclaimed: 15_000, broker: 1_000, again: 300, withoutQueue: 60_000 };
 
 /** Finds events that are stored for a consumer of a service that no instance runs, such as after it was renamed. */
 export class MissingConsumers {
@@ -28,12 +29,15 @@ export class MissingConsumers {
     const others = known.filter(({ consumer }) => !this.running.includes(consumer));
     const problems = others.map(async ({ consumer, ordered }) => {
       const queue = `${this.namespace}.${consumer}`;
-      const advice = 'Start an instance that has this consumer, until they are handled.';
+      const advice =
+        'Start an instance that has this consumer, until they are handled. If a new consumer has the same handlers, it may have handled some already.';
       if (Number(ordered) === 1 && (await this.hasStoredEvents(consumer)))
         return `Events wait in the database for the ordered consumer ${consumer}, which no instance runs. ${advice}`;
-      const waiting = await this.countInQueue(consumer);
+      // A consumer leaves its queue for a moment when it changes its prefetch.
+      const waiting =
+        (await this.countInQueue(consumer)) && (await sleep(milliseconds.again).then(() => this.countInQueue(consumer)));
       if (waiting === 0) return undefined;
-      return `Events in the queue ${queue}: ${waiting}. No instance runs their consumer. ${advice} If you no longer need them, delete the queue.`;
+      return `Events in the queue ${queue}: ${waiting}. No instance runs their consumer. ${advice} If it is gone for good, delete the queue.`;
     });
     return (await Promise.all(problems)).flatMap((message) => (message ? { code: 'consumer_missing', message } : []));
   }

@@ -57,6 +57,7 @@ export class RunningConsumer {
   private readonly ordered: OrderedQueue | undefined;
   private receiver: Receiver | undefined;
   private checking: NodeJS.Timeout | undefined;
+  private drained: Promise<void> | undefined;
   private lastInQueue = 0;
 
   constructor(
@@ -99,6 +100,7 @@ export class RunningConsumer {
         consumer: name,
         process,
         capacity,
+        hasFreePlace: () => this.places?.hasFreePlace === true,
         park: this.park,
         watchdog,
         onError,
@@ -139,6 +141,7 @@ export class RunningConsumer {
   async drain(): Promise<void> {
     clearInterval(this.checking);
     await Promise.all([this.receiver?.drain(), this.ordered?.drain()]);
+    await (this.drained ??= this.scheduler.drain());
   }
 
   /** Returns the number of handlers that it has aborted. */

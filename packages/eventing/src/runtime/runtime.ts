@@ -80,7 +80,7 @@ export class Runtime {
     const firing = this.consumers.find(({ timers }) => timers);
     const timers = firing?.timers ? { ...firing.timers, parksRejected: true } : options.timers;
     const onTimersError = (error: unknown): void => {
-      firing?.watchdog.failed(error);
+      firing?.watchdog.note(error);
       options.onError(error, 'timers');
     };
     this.timers = timers && new Timers({ ...timers, log, policy, onFailure: options.onTimerFailure, onError: onTimersError });

@@ -194,6 +194,55 @@ for (const transport of transports)
       expect(calls).to.deep.equal(['first', 'second', 'second']);
     });
 
+    it('pass unchanged data to every attempt, and to both halves of a batch', async () => {
+      const eventing = services.open().on('thing.*', async (event, tx, { attempt }) => {
+        Object.assign(event.data as object, { text: `${textOf(event)} alone` });
+        if (attempt === 1) throw new Error('not yet');
+        await writeEffect(event, tx);
+      });
+      eventing.consumer('search', { retry: noRetry }).onBatch('thing.*', async (events, tx) => {
+        for (const event of events)
+          await writeEffect({ data: Object.assign(event.data as object, { text: `${textOf(event)}!` }) }, tx);
+        if (events.length > 1) throw new Error('too many');
+      });
+      await eventing.start();
+      await services.publish(eventing, ['a', 'b']);
+      await eventing.idle();
+      expect(await services.effects()).to.have.members(['a alone', 'b alone', 'a!', 'b!']);
+    });
+
+    it('get events and timers as they were when they were passed', async () => {
+      const eventing = services.open().on('thing.*', writeEffect);
+      await eventing.start();
+      const event = { type: 'thing.made', subject: 's', data: { text: 'a' } };
+      await services.database.transaction(async (tx) => {
+        const list = [event];
+        const publishing = eventing.publish(tx, list);
+        [list.length, event.data.text] = [0, 'b'];
+        await publishing;
+        const scheduling = eventing.schedule(tx, { ...event, key: 'k', at: new Date() });
+        event.data.text = 'c';
+        await scheduling;
+      });
+      await eventing.idle();
+      expect(await services.effects()).to.have.members(['a', 'b']);
+    });
+
+    it('fill every place of an ordered consumer whose prefetch is its concurrency', async () => {
+      const begun = new Arrivals<string>();
+      const { open, opened } = gate();
+      const eventing = services.open();
+      eventing
+        .consumer('stock', { ordered: true, concurrency: 3, prefetch: 3 })
+        .on('thing.*', (event) => (begun.add(event.subject), opened));
+      await eventing.start();
+      await services.publish(eventing, ['a', 'b']);
+      await begun.count(2);
+      await services.publish(eventing, ['c']);
+      expect(await begun.count(3)).to.have.members(['a', 'b', 'c']);
+      open();
+    });
+
     it('pass a repeated event to a batch once', async () => {
       const eventing = services.open({ encode: (event) => ({ body: JSON.stringify({ ...event, id: textOf(event) }) }) });
       const seen: string[] = [];

@@ -96,7 +96,8 @@ describe('A deploy', () => {
     const stopping = eventing.stop();
     expect(await eventing.status()).to.include({ ready: false });
     expect(await eventing.start()).to.include({ ready: true });
-    await stopping;
+    await Promise.all([stopping, eventing.stop(), eventing.start(), eventing.stop()]);
+    expect(await eventing.status()).to.include({ ready: false });
   });
 
   it('names the events that wait for a renamed consumer, in its queue and in the database', async () => {

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
-import { withChannel } from '../../src/testing/index.js';
+import { TcpProxy, withChannel } from '../../src/testing/index.js';
 import { gate, Services, subjects, writeEffect } from '../support/services.js';
 import { until } from '../support/test-log.js';
 
@@ -57,7 +57,8 @@ const outages: Record<string, (services: Services) => Promise<void>> = {
     await eventing.on('thing.*', (event, tx, { attempt }) => (attempts.push(attempt), writeEffect(event, tx))).start();
     await services.pool.query('alter table eventing.inbox add constraint closed check (false)');
     await services.publish(eventing, ['a']);
-    expect(await problemOf(eventing, 'stalled')).to.include('"closed"');
+    const stall = await problemOf(eventing, 'stalled');
+    expect(stall, stall).to.include('"closed"');
     expect(services.errors.all.join()).to.include('it is tried again in');
     await services.pool.query('alter table eventing.inbox drop constraint closed');
     await services.effects(1);
@@ -83,6 +84,126 @@ const outages: Record<string, (services: Services) => Promise<void>> = {
     expect(await services.deadLetters('shop', 1)).to.deep.equal(['a exhausted']);
   },
 
+  "a statement that outlasts the client's timeout counts, and is cancelled": async (services) => {
+    const pool = new pg.Pool({ connectionString: services.url, query_timeout: 4_000 });
+    const eventing = services.open({ database: fromPg(pool), retry: noRetry });
+    let calls = 0;
+    await eventing.on('thing.*', (_event, tx) => ((calls += 1), tx.query('select pg_sleep(600)'))).start();
+    await services.publish(eventing, ['a']);
+    expect(await services.deadLetters('shop', 1)).to.deep.equal(['a exhausted']);
+    expect(calls).to.equal(1);
+    const running = `select from pg_stat_activity where datname = current_database() and query = 'select pg_sleep(600)' and state = 'active'`;
+    await until(async () => (await services.pool.query(running)).rowCount === 0);
+    await eventing.stop();
+    await pool.end();
+  },
+
+  'the failure of a slow handler that fills the pool counts': async (services) => {
+    const pool = new pg.Pool({ connectionString: services.url, max: 1 });
+    const [eventing, publisher] = [
+      services.open({ database: fromPg(pool), retry: noRetry }),
+      services.open({ service: 'other' }),
+    ];
+    let calls = 0;
+    await eventing
+      .on('thing.*', (_event, tx) => ((calls += 1), tx.query('select pg_sleep(18), 1 / (0 * random())::integer')))
+      .start();
+    await publisher.start();
+    await services.publish(publisher, ['a']);
+    expect(await services.deadLetters('shop', 1)).to.deep.equal(['a exhausted']);
+    expect(calls).to.equal(1);
+    await eventing.stop();
+    await pool.end();
+  },
+
+  'an inbox that stays locked shows as stalled': async (services) => {
+    const pool = new pg.Pool({ connectionString: services.url, lock_timeout: 200 });
+    const eventing = services.open({ database: fromPg(pool) }).on('thing.*', writeEffect);
+    await eventing.start();
+    await services.database.transaction(async (tx) => {
+      await tx.query('lock table eventing.inbox in share mode');
+      await services.publish(eventing, ['a']);
+      expect(await problemOf(eventing, 'stalled')).to.include('lock timeout');
+    });
+    expect(await services.effects(1)).to.deep.equal(['a']);
+    await eventing.stop();
+    await pool.end();
+  },
+
+  'stop() ends a transaction() that waits for the database, also after its event was given back': async (services) => {
+    const signals: AbortSignal[] = [];
+    const eventing = services.open();
+    eventing.consumer('labels', { transaction: false }).on('thing.*', async (event, { signal, transaction }) => {
+      signals.push(signal);
+      await services.pool.query('alter table eventing.inbox rename to away');
+      await transaction((tx) => writeEffect(event, tx));
+    });
+    await eventing.start();
+    await services.publish(eventing, ['a']);
+    await problemOf(eventing, 'consumer_detached', 'has given back');
+    await eventing.stop({ timeoutMs: 1_000 });
+    expect(signals.map(({ aborted }) => aborted)).to.deep.equal([true]);
+  },
+
+  'a batch is split when one of its events ends the connection': async (services) => {
+    const eventing = services.open();
+    eventing.consumer('search', { concurrency: 1 }).onBatch('thing.*', async (events, tx) => {
+      for (const event of events) await writeEffect(event, tx);
+      if (events.some(({ subject }) => subject === 'bad')) await tx.query('select pg_terminate_backend(pg_backend_pid())');
+    });
+    await eventing.start();
+    await services.publish(eventing, [...subjects(8), 'bad']);
+    expect(await services.effects(8)).to.have.members(subjects(8));
+  },
+
+  'a handler whose server has gone without a word runs again, and that costs no attempt': async (services) => {
+    const proxy = await TcpProxy.listen(Number(new URL(services.url).port), () => {
+      let isSilent = false;
+      return {
+        async *fromClient(bytes) {
+          if (bytes.includes('fail over')) isSilent = true;
+          await (isSilent ? gate().opened : undefined);
+          yield bytes;
+        },
+        fromServer: (bytes) => (isSilent ? [] : [bytes]),
+      };
+    });
+    const pool = new pg.Pool({ connectionString: Object.assign(new URL(services.url), { port: proxy.port }).href });
+    const attempts: number[] = [];
+    const eventing = services.open({ database: fromPg(pool), retry: noRetry }).on('thing.*', async (event, tx, { attempt }) => {
+      if (attempts.push(attempt) > 1) return writeEffect(event, tx);
+      // The server forgets the transaction, and the client hears nothing of it.
+      await tx.query('select 1 / 0').catch(() => undefined);
+      return tx.query(`select 'fail over'`);
+    });
+    await eventing.start();
+    await services.publish(eventing, ['a']);
+    expect(await services.effects(1)).to.deep.equal(['a']);
+    expect(attempts).to.deep.equal([1, 1]);
+    await eventing.stop();
+    await Promise.all([pool.end(), proxy.close()]);
+  },
+
+  'PostgreSQL ends the statement of a timeout when the pool has no connection to cancel it': async (services) => {
+    const pool = new pg.Pool({ connectionString: services.url, max: 2 });
+    const eventing = services.open({ database: fromPg(pool), retry: noRetry, timeoutMs: 2_000 });
+    const requests = gate();
+    let waiting: Promise<unknown> | undefined;
+    eventing.on('thing.*', async (_event, tx) => {
+      await tx.query('select pg_advisory_xact_lock(1)');
+      waiting = Promise.all([1, 2, 3].map(() => pool.query('select pg_advisory_xact_lock(1)')));
+      requests.open();
+      await tx.query('select pg_sleep(600)');
+    });
+    await eventing.start();
+    await services.publish(eventing, ['a']);
+    await requests.opened;
+    await waiting;
+    expect(await services.deadLetters('shop', 1)).to.deep.equal(['a exhausted']);
+    await eventing.stop();
+    await pool.end();
+  },
+
   'a full dead-letter queue shows as a problem, and other events go on': async (services) => {
     const queue = `${services.namespace}.shop.dlq`;
     const full = { 'x-queue-type': 'classic', 'x-max-length': 0, 'x-overflow': 'reject-publish' };
@@ -96,7 +217,7 @@ const outages: Record<string, (services: Services) => Promise<void>> = {
     expect(await services.effects(1)).to.deep.equal(['good']);
   },
 
-  'stop() leaves nothing that keeps the process alive, also when the database hangs': async (services) => {
+  'stop() leaves nothing that keeps the process alive, also when its servers hang': async (services) => {
     const program = fileURLToPath(new URL('../support/stopping-program.js', import.meta.url));
     const env = { DATABASE_URL: services.url, AMQP_URL: services.broker, NAMESPACE: services.namespace };
     const child = spawn(process.execPath, [program], { env, stdio: ['ignore', 'pipe', 'inherit'] });

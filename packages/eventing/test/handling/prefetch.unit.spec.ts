@@ -53,6 +53,12 @@ describe('Prefetch', () => {
     expect(prefetch.value).to.equal(200);
   });
 
+  it('also grows when a place becomes free without an event, as after a timer', () => {
+    const { prefetch } = build();
+    prefetch.review({ held: 12, following: 11, hasFreePlace: true });
+    expect(prefetch.value).to.equal(24);
+  });
+
   it('takes 64 MiB of large events', () => {
     const { prefetch, work } = build({ batchSize: 100 });
     prefetch.arrived(1024 * 1024, busy);

@@ -69,6 +69,16 @@ describe('Watchdog', () => {
     expect([watchdog.isSuspended, codes()]).to.deep.equal([false, ['stalled']]);
   });
 
+  it('does not take a failed poll of an idle consumer for work that waits', async () => {
+    const { watchdog, pass, receive, codes } = watch(works);
+    await pass(100);
+    watchdog.note(new Error('the server restarts'));
+    expect(codes()).to.deep.equal([]);
+    receive();
+    await pass(2);
+    expect([watchdog.isSuspended, codes()]).to.deep.equal([false, []]);
+  });
+
   it('does not take a pause of its process for an outage', async () => {
     const { watchdog, pass, receive } = watch(works);
     receive();

@@ -150,6 +150,11 @@ export class RabbitMqEventBus extends EventBus {
     await Promise.all([this.publishing.close(), this.consuming?.close()]);
   }
 
+  override destroy(): void {
+    this.publishing.destroy();
+    this.consuming?.destroy();
+  }
+
   private readonly onError = (error: unknown): void => this.options.onError?.(error);
 
   private publicationOf(event: CloudEvent, attributes: CloudEvent): Publication {

@@ -30,6 +30,7 @@ export class Connection {
   private readonly events = new EventEmitter().setMaxListeners(0);
   private readonly running: Promise<void>;
   private session: Session | undefined;
+  private socket: AbortController | undefined;
   private attempts: number;
   private isBlocked = false;
   private lastError: unknown;
@@ -77,8 +78,14 @@ export class Connection {
     await this.running;
   }
 
+  /** Closes the socket without waiting for the broker. That ends every wait for an answer. */
+  destroy(): void {
+    this.closing.abort();
+    this.socket?.abort();
+  }
+
   private async run(): Promise<void> {
-    const socket = new AbortController();
+    const socket = (this.socket = new AbortController());
     const model = await this.connect(socket);
     writeTogether(model);
     const session = { model, lost: this.watch(model) };
