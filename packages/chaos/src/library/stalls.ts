@@ -32,7 +32,7 @@ export const checkStalls = (history: History, deliveries: readonly Delivery[]): 
       if (witnesses.length === 0) return [];
       const about = `${consumer} ${waiting.event.key}`;
       const waited = `waited ${Math.round((to - at) / 1_000)} seconds while no handler of its consumer ran`;
-      if (!statuses.some(({ problems }) => problems.some((problem) => canExplainStall(history, problem))))
+      if (!statuses.some((status) => status.problems.some((problem) => canExplain(history, waiting, status, problem))))
         return [{ kind: 'hidden', about, problem: `${waited}, and no status() had a problem for it`, at }];
       const faults = history.faults.filter(({ began, ended }) => began < to && ended > at);
       const faulty = new Set(faults.flatMap(({ instances }) => instances));
@@ -75,11 +75,14 @@ const removedConsumers = ({ versions }: History): readonly string[] =>
     .flatMap(({ consumers }) => consumers.map(({ name }) => name))
     .filter((name) => !versions.at(-1)?.consumers.some((consumer) => consumer.name === name));
 
-/** Some problems last for the rest of a run. They must not hide a stall. */
-const canExplainStall = (history: History, problem: Problem): boolean =>
-  problem.code === 'stalled' ||
-  (!['held_subjects', 'timers_failing'].includes(problem.code) &&
-    !removedConsumers(history).some((name) => names(problem, name)));
+/** A problem of other work must not hide a stall. Some last for the rest of a run. */
+const canExplain = (history: History, { event }: Delivery, { process }: Status, problem: Problem): boolean => {
+  const { code } = problem;
+  if (code === 'held_subjects' || code === 'timers_failing') return false;
+  if (code === 'timers_late') return event.due !== null;
+  if (code === 'no_relay' || code === 'relay_behind') return process.startsWith(event.source);
+  return code === 'stalled' || !removedConsumers(history).some((name) => names(problem, name));
+};
 
 /** At rest, stored events wait for an operator: behind a dead letter, or for a consumer that is gone. */
 export const checkStoredEvents = ({ storing, statuses, now }: History): readonly Violation[] => {

@@ -209,8 +209,10 @@ describe('checks of the library', () => {
     });
 
     it('is not explained by a problem of other work', () => {
-      const held = [{ code: 'held_subjects', message: 'ledger.books holds the subject b.' }];
-      expect(found({ ...stall, statuses: statuses('ledger-1#1', held) })).to.deep.equal(['hidden: books e1']);
+      for (const code of ['held_subjects', 'timers_late', 'no_relay'])
+        expect(found({ ...stall, statuses: statuses('ledger-1#1', [{ code, message: '' }]) }), code).to.deep.equal([
+          'hidden: books e1',
+        ]);
     });
 
     it('need not show while handlers run, before a timer is due, after a restart, or on a machine that is too slow to tell', () => {
