@@ -155,7 +155,7 @@ export class Runtime {
     const looking = Promise.all([this.missing.problems().catch(() => []), ...this.consumers.map((one) => one.lookForBacklog())]);
     const [missing] = await withDeadline(looking, longestLookMs, () => [[]] as const);
     const consumers = this.consumers.flatMap((consumer) => consumer.problems());
-    return [...(this.options.bus.problems?.() ?? []), ...this.relay.problems(), ...consumers, ...missing];
+    return [...(this.options.bus.problems?.() ?? []), ...consumers, ...this.relay.problems(), ...missing];
   }
 
   /** Resolves when no service of this process without a broker has work left. Work moves between them, so it needs two quiet rounds. */

@@ -161,12 +161,13 @@ export class RabbitMqEventBus extends EventBus {
     const { exchange } = this.declaration;
     const { encode, onUnrouted: report } = this.options;
     const { type: routingKey, subject } = event;
-    const onUnrouted = report && (() => report(attributes));
+    const json = encodeEvent(event);
+    const onUnrouted = report && (() => report({ ...attributes, data: (JSON.parse(json.toString()) as CloudEvent).data }));
     const options = propertiesOf(event);
     options.mandatory = report !== undefined;
     try {
       const encoded = encodeWith(encode, event);
-      if (encoded === undefined) return { exchange, routingKey, body: encodeEvent(event), options, subject, onUnrouted };
+      if (encoded === undefined) return { exchange, routingKey, body: json, options, subject, onUnrouted };
       delete options.contentType;
       if (encoded.exchange) this.declaration.checkRoute(event.type, encoded.exchange, encoded.routingKey ?? routingKey);
       return {

@@ -1,4 +1,5 @@
 import type { Options } from 'amqplib';
+import { messageOf } from '../../core/database-client.js';
 import type { CloudEvent } from '../../core/event.js';
 import { checkProperties } from './fields.js';
 
@@ -30,7 +31,11 @@ export const encodeWith = (
   for (const [name, value] of Object.entries<unknown>({ exchange: exchange ?? '', routingKey: routingKey ?? '' }))
     if (typeof value !== 'string' || Buffer.byteLength(value) > 255)
       throw new TypeError(`${name}: must be text of at most 255 bytes`);
-  if (message.properties) checkProperties(message.properties);
+  try {
+    if (message.properties) checkProperties(message.properties);
+  } catch (cause) {
+    throw new TypeError(`AMQP cannot carry the message: ${messageOf(cause)}`, { cause });
+  }
   return { ...message, body: Buffer.from(body) };
 };
 
