@@ -143,6 +143,7 @@ const secondsPerByte = { unit: 0.1, int: 1, e2e: 3, long: 3, versions: 1 };
 const slowJobs = new Set([
   'long bench',
   'long chaos',
+  'long chaos/library',
   'long chaos/matrix',
   'long chaos/releases',
   'long payment-core',

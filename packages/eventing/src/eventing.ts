@@ -255,7 +255,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       withDeadline(new MissingConsumers(log, this.namespace).problems(), milliseconds.look, () => []).catch(() => []);
     const [{ relay, problems }, own] = await Promise.all([
       readStoredStatus(log, policyOf(this.options)),
-      runtime?.problems() ?? missing(),
+      runtime?.findProblems() ?? missing(),
     ]);
     const { pending = 0, lagSeconds = 0 } = relay ?? {};
     const all = [...own, ...problems];

@@ -103,7 +103,12 @@ const endWithProcess = (
   guard(directory, { keep });
   process.once('exit', () => {
     for (const { killNow } of nodes) killNow();
-    if (!keep) rmSync(directory, { recursive: true, force: true, maxRetries: 10 });
+    try {
+      if (!keep) rmSync(directory, { recursive: true, force: true, maxRetries: 10 });
+    } catch (error) {
+      // A node that has not ended yet can still write. `guard` deletes the rest.
+      if ((error as NodeJS.ErrnoException).code !== 'ENOTEMPTY') throw error;
+    }
   });
 };
 

@@ -1,10 +1,17 @@
 import { withChannel } from '@ordermill/eventing/testing';
 import type { PrivateRabbitmq } from '@ordermill/testbed';
 import { consumerService, type PlannedFault } from './faults.js';
-import type { DeadLetter } from './history.js';
 import { defaultConsumer, type EventData } from './instance/settings.js';
 
 export const namespace = 'chaos';
+
+export interface DeadLetter {
+  readonly consumer: string;
+  readonly key: string;
+  readonly reason: string;
+  readonly error: string;
+  readonly at: number;
+}
 
 /** What a run needs from the transport. */
 export interface Broker {

@@ -1,5 +1,6 @@
 import { publisher } from './faults.js';
-import type { DeadLetter, Effect, History, Sent } from './history.js';
+import type { DeadLetter } from './broker.js';
+import type { Effect, History, Sent } from './history.js';
 import { handlersFor, type PlannedConsumer } from './instance/settings.js';
 
 /** An event or timer that has certainly reached a consumer. */

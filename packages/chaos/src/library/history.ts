@@ -1,5 +1,5 @@
 import type { Problem } from '@ordermill/eventing';
-import { fullNameOf } from './broker.js';
+import { type DeadLetter, fullNameOf } from './broker.js';
 import type { PastFault } from './faults.js';
 import { type JournalLine, readJournal } from './instance/journal.js';
 import type { Process } from './instances.js';
@@ -56,14 +56,6 @@ export interface Effect {
   readonly call: string;
   /** Written through a `tx` whose attempt had failed or ended. */
   readonly isLate: boolean;
-  readonly at: number;
-}
-
-export interface DeadLetter {
-  readonly consumer: string;
-  readonly key: string;
-  readonly reason: string;
-  readonly error: string;
   readonly at: number;
 }
 

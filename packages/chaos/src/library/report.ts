@@ -1,5 +1,5 @@
 import { clock, tableOf } from '../report.js';
-import { type Violation, violationKinds } from './checks.js';
+import { type Violation, violationKinds } from './violations.js';
 import { groupBy } from './deliveries.js';
 import type { PastFault } from './faults.js';
 import type { History } from './history.js';

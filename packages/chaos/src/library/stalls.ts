@@ -1,6 +1,6 @@
 import type { Problem } from '@ordermill/eventing';
 import { fullNameOf } from './broker.js';
-import type { Violation } from './checks.js';
+import type { Violation } from './violations.js';
 import { type Delivery, groupBy, isOpen } from './deliveries.js';
 import { publisher } from './faults.js';
 import type { History, Status } from './history.js';

@@ -2,7 +2,8 @@ import type { Problem } from '@ordermill/eventing';
 import { expect } from 'chai';
 import { checkHistory } from '../../src/library/checks.js';
 import type { PastFault } from '../../src/library/faults.js';
-import type { Call, DeadLetter, Effect, History, Sent, Status } from '../../src/library/history.js';
+import type { DeadLetter } from '../../src/library/broker.js';
+import type { Call, Effect, History, Sent, Status } from '../../src/library/history.js';
 import type { PlannedConsumer } from '../../src/library/instance/settings.js';
 import type { Process } from '../../src/library/instances.js';
 

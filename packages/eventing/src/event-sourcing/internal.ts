@@ -21,8 +21,7 @@ export { ConcurrencyConflict, longestQuery, translateError } from './database.js
 export { storedColumns } from './streams.js';
 export { toRecords, upsertRows } from './views.js';
 export { DatabaseUnavailable, type Queryable, type Statement } from '../core/database-client.js';
-export { workOf } from '../handling/processor.js';
-export { crashKeysOf } from '../handling/crashes.js';
+export { crashKeyOf, crashKeysOf } from '../handling/crashes.js';
 export { forgetTries } from '../postgres/inbox.js';
 export { schemaVersions } from '../postgres/schema.js';
 export { discardRefusedEvent, listRefusedEvents, type StoredRefusal } from '../outbox/refused-events.js';

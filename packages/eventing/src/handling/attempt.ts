@@ -41,7 +41,7 @@ export class Attempt {
     readonly events: readonly CloudEvent[],
     /** Counts from 1 over all deliveries of an event. */
     readonly numberOf: (event: CloudEvent) => number,
-    private readonly deadline: Deadline,
+    readonly deadline: Deadline,
     readonly options: AttemptOptions,
   ) {}
 

@@ -15,7 +15,7 @@ export class Crashes {
   constructor(private readonly counts: Pick<Inbox, 'countTry' | 'forgetTries'>) {}
 
   count(eventId: string, body: Uint8Array): Promise<number> {
-    return this.counts.countTry(crashKeysOf(eventId, body)[0]);
+    return this.counts.countTry(crashKeyOf(eventId, body));
   }
 
   countAlone(eventId: string, body: Uint8Array): Promise<number> {
@@ -37,6 +37,8 @@ export const crashKeysOf = (eventId: string, body: Uint8Array): readonly [Uint8A
   const alone = Buffer.concat([Buffer.from(eventId), body, Buffer.from('\0')]);
   return [alone.subarray(0, -1), alone];
 };
+
+export const crashKeyOf = (eventId: string, body: Uint8Array): Uint8Array => crashKeysOf(eventId, body)[0];
 
 /** How long other messages and other suspects wait for a suspect that hangs. */
 const milliseconds = { others: 2_000, suspects: 60_000 };

@@ -44,6 +44,8 @@ type Means<Tx> =
       readonly afterwards: (hasThrown: boolean) => Promise<unknown> | undefined;
     };
 
+export const timersWork: Omit<Work, 'run'> = { decode: ({ body }) => decodeEnvelope({}, body), isUrgent: true };
+
 /** The handlers of one consumer. Those that match an event run in the order in which they were added. */
 export class HandlerList<Tx> {
   private readonly handlers: Handler[] = [];
@@ -93,7 +95,7 @@ export class HandlerList<Tx> {
         for (const timer of timers)
           await this.shared.handling.fire(steps, timer, (firing) => this.call(attempt, [timer], { tx: firing.tx, firing }));
       });
-    return { decode: ({ body }) => decodeEnvelope({}, body), run: inSpans(run), isUrgent: true };
+    return { ...timersWork, run: inSpans(run) };
   }
 
   private add(pattern: string, handle: unknown, takesBatches: boolean): this {

@@ -65,7 +65,7 @@ export const afterError = (policy: RetryPolicy, error: unknown, attempts: number
 const short = { least: 100, most: 14_500, otherwise: 5_000 };
 
 /** A delay of less than 15 seconds. It is one of the policy where that has one, because only those have a retry queue. */
-export const shortDelay = ({ delays, jitter }: Pick<RetryPolicy, 'delays' | 'jitter'>): Delay => {
+const shortDelay = ({ delays, jitter }: Pick<RetryPolicy, 'delays' | 'jitter'>): Delay => {
   const fitting = delays.filter((delay) => delay >= short.least && delay * (1 + jitter) <= short.most);
   return varied(fitting.length > 0 ? Math.max(...fitting) : short.otherwise, jitter, Math.random());
 };

@@ -77,7 +77,7 @@ export class TransactionInbox<Tx> {
   /** A list of values is faster to plan. Records are inserted in one order, which prevents deadlocks. */
   private insert(records: readonly InboxRecord[], attempt?: Attempt): Statement {
     const into = 'insert into eventing.inbox (service, source, id, event_time, tries)';
-    const unlessThere = `on conflict do nothing returning source, id, pg_current_xact_id()::text as xid${limitsOf(attempt?.options.timeoutMs)}`;
+    const unlessThere = `on conflict do nothing returning pg_current_xact_id()::text as xid${limitsOf(attempt?.options.timeoutMs)}`;
     const [first, second, third] = records;
     const row = (id: string): string =>
       `($1::text, $2::text, ${id}::text, to_timestamp($3::text::float8 / 1000), $4::text::integer)`;
@@ -94,7 +94,7 @@ export class TransactionInbox<Tx> {
     return {
       text: `${into} select $1::text, source, id, to_timestamp(time / 1000), tries
              from json_to_recordset($2::text::json) as record (source text, id text, time float8, tries integer)
-             order by source, id ${unlessThere}`,
+             order by source, id ${unlessThere}, source, id`,
       values: [this.consumer, JSON.stringify(records.map(({ source, id, time, tries }) => ({ source, id, time, tries })))],
     };
   }

@@ -47,7 +47,7 @@ export interface TimersOptions {
 }
 
 /** Timers whose handlers take the places of a consumer. `process` also deletes each timer that it has handled. */
-interface ScheduledTimersOptions extends Omit<TimersOptions, 'inbox' | 'begin' | 'handle' | 'isSlow'> {
+interface ScheduledTimersOptions extends Omit<TimersOptions, 'inbox' | 'begin' | 'handle'> {
   readonly process: Processor;
   /** While this many timers are in hand, no others are claimed. */
   readonly maxSlow: number;
@@ -147,7 +147,7 @@ export class Timers {
     const isFull = this.slow.size >= this.maxSlow;
     // The end of a timer in hand wakes `run`.
     if ('process' in options && (isFull || options.isPaused?.())) return true;
-    const isSlow = 'process' in options ? (): boolean => true : options.isSlow;
+    const isSlow = options.isSlow ?? ('process' in options ? (): boolean => true : undefined);
     const except = isFull ? [...new Set([...this.slow.keys()].flat().map(({ type }) => type))] : [];
     const limit = isSlow ? maxClaimed.slow : maxClaimed.fast;
     const began = performance.now();

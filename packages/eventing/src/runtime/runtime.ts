@@ -13,8 +13,9 @@ import { expiriesOfService, type Expiry, Retention } from '../outbox/retention.j
 import { type Sample, Sampler } from '../postgres/samples.js';
 import { hasDueTimers } from '../postgres/timer-rows.js';
 import { Timers, type TimersOptions } from '../postgres/timers.js';
+import { type ConsumerShape, definitionOf } from './consumer-shapes.js';
 import { MissingConsumers } from './missing-consumers.js';
-import { type ConsumerDefinition, RunningConsumer } from './running-consumer.js';
+import { RunningConsumer } from './running-consumer.js';
 import { addGauges, counterOf, exportMetrics, type GaugeName, type Labels, type Reading } from './metrics.js';
 import { readStoredStatus } from './status.js';
 
@@ -23,7 +24,7 @@ export interface RuntimeOptions {
   readonly namespace: string;
   /** The caller closes it after `drain`. */
   readonly bus: EventBus;
-  readonly consumers: readonly ConsumerDefinition[];
+  readonly consumers: readonly ConsumerShape[];
   /** Timers on the batched store. On the service's own client, a consumer has `timers`. */
   readonly timers?: Pick<TimersOptions, 'inbox' | 'begin' | 'handle' | 'isSlow'> | undefined;
   /** The retries of timers. */
@@ -69,7 +70,7 @@ export class Runtime {
     this.log = log;
     log.onCommit(() => (this.commits += 1));
     this.relay = new Relay({ log, bus, onError: errorsOf('relay') });
-    this.consumers = options.consumers.map((definition) => {
+    this.consumers = options.consumers.map(definitionOf).map((definition) => {
       const onFailure = (outcome: Failed, event: CloudEvent | undefined): void => {
         this.sampler.count(definition.name, 'failed');
         if (outcome.type === 'park') this.sampler.count(definition.name, 'parked');
@@ -150,12 +151,17 @@ export class Runtime {
     this.sampler.count(this.log.service, 'unrouted');
   }
 
-  /** The problems that only this process knows. `readStoredStatus` has the others. Never rejects. */
-  async problems(): Promise<readonly Problem[]> {
+  /** The problems that this process knows without asking a server. */
+  problems(): readonly Problem[] {
+    const consumers = this.consumers.flatMap((consumer) => consumer.problems());
+    return [...(this.options.bus.problems?.() ?? []), ...consumers, ...this.relay.problems()];
+  }
+
+  /** As `problems`, after a look for work that waits elsewhere. `readStoredStatus` has the others. Never rejects. */
+  async findProblems(): Promise<readonly Problem[]> {
     const looking = Promise.all([this.missing.problems().catch(() => []), ...this.consumers.map((one) => one.lookForBacklog())]);
     const [missing] = await withDeadline(looking, longestLookMs, () => [[]] as const);
-    const consumers = this.consumers.flatMap((consumer) => consumer.problems());
-    return [...(this.options.bus.problems?.() ?? []), ...consumers, ...this.relay.problems(), ...missing];
+    return [...this.problems(), ...missing];
   }
 
   /** Resolves when no service of this process without a broker has work left. Work moves between them, so it needs two quiet rounds. */
@@ -210,7 +216,7 @@ export class Runtime {
     };
     const [{ relay, timers, problems }, own] = await Promise.all([
       readStoredStatus(this.log, this.options.policy),
-      this.problems(),
+      this.findProblems(),
     ]);
     add('ordermill_relay_lag_seconds', relay?.lagSeconds);
     add('ordermill_relay_pending_events', relay?.pending);

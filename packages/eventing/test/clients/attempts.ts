@@ -7,7 +7,7 @@ import { createEventing } from '../../src/index.js';
 import { migrateDatabase } from '../../src/postgres/schema.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
 import { until } from '../support/test-log.js';
-import type { Service } from './behaviour.js';
+import type { Service } from './service.js';
 import { failureOf } from './loans.js';
 
 export type Connect = (url: string) => Service<unknown> | Promise<Service<unknown>>;

@@ -14,29 +14,7 @@ import { Arrivals } from '../../src/testing/in-memory.js';
 import { TcpProxy } from '../../src/testing/tcp-proxy.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
 import { lendsTransactions } from './loans.js';
-
-/** A service with its own database client, which has at most two connections. */
-export interface Service<Tx> {
-  readonly database: DatabaseClient<Tx>;
-  /** Opens a transaction as the service does. */
-  readonly begin: (work: (tx: Tx) => Promise<void>) => Promise<unknown>;
-  /** Opens a nested transaction. */
-  readonly nest: (tx: Tx, work: (tx: Tx) => Promise<void>) => Promise<unknown>;
-  /** Inserts a note with the client's own API. */
-  readonly insert: (tx: Tx, id: number) => PromiseLike<unknown>;
-  /** Returns a function that inserts a note. It uses a builder or repository that is made now. */
-  readonly prepare: (tx: Tx, id: number) => () => PromiseLike<unknown>;
-  /** Runs SQL with the client's own API. */
-  readonly run: (tx: Tx, text: string) => PromiseLike<unknown>;
-  /** Values that are not open transactions, by name. */
-  readonly others: Readonly<Record<string, unknown>>;
-  /** False when the client passes a connection as the transaction. It may then belong to another transaction. */
-  readonly knowsItsOwner?: boolean;
-  readonly close: () => Promise<unknown>;
-}
-
-/** Lets TypeScript infer the type of transactions from `database`. */
-export const serviceOf = <Tx>(service: Service<Tx>): Service<Tx> => service;
+import type { Service } from './service.js';
 
 const insertNote = (id: number, text: string | null = 'written by eventing') => ({
   text: `with written as (insert into note (id, text) values ($1::integer, $2::text) returning id) select id from written`,

@@ -8,7 +8,8 @@ import { testServerUrl } from '../../src/testing/test-database.js';
 import * as services from '../support/client-services.js';
 import { Services, writeEffect } from '../support/services.js';
 import { until } from '../support/test-log.js';
-import { behavesAsDatabaseClient, type Service } from './behaviour.js';
+import { behavesAsDatabaseClient } from './behaviour.js';
+import type { Service } from './service.js';
 
 const module = new URL('../support/client-services.js', import.meta.url).href;
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import type pg from 'pg';
 import { type DatabaseClient, TransactionRequiredError } from '../../src/core/database-client.js';
-import type { Service } from './behaviour.js';
+import type { Service } from './service.js';
 
 /** Runs a handler as eventing does: on a lent transaction, after the record of its event. That record is the note 0. */
 export const handle = <Tx, Result>(

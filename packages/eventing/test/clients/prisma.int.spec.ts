@@ -6,7 +6,8 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { outlastsPrisma, play, scenarios } from './attempts.js';
-import { behavesAsDatabaseClient, type Service } from './behaviour.js';
+import { behavesAsDatabaseClient } from './behaviour.js';
+import type { Service } from './service.js';
 
 const files = {
   'package.json': JSON.stringify({ type: 'module' }),

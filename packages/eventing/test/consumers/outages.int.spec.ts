@@ -226,12 +226,20 @@ const outages: Record<string, (services: Services) => Promise<void>> = {
   },
 };
 
+const runAndClose = async (test: (services: Services) => Promise<void>, services: Services): Promise<void> => {
+  try {
+    await test(services);
+  } finally {
+    await services.close();
+  }
+};
+
 describe('Outages @long', () => {
   const results = new Map<string, Promise<void>>();
   before(async function () {
     for (const [name, test] of Object.entries(outages)) {
       const services = await Services.create(this, 'on RabbitMQ');
-      const result = test(services).finally(() => services.close());
+      const result = runAndClose(test, services);
       result.catch(() => undefined); // awaited by its test
       results.set(name, result);
     }

@@ -1,5 +1,5 @@
 import { createEventing } from '../../src/index.js';
-import type { Service } from '../clients/behaviour.js';
+import type { Service } from '../clients/service.js';
 
 // A service that publishes and handles an event with the database client of MODULE. ACT says where the process kills itself.
 const { DATABASE_URL = '', MODULE = '', NAME = '', ACT } = process.env;

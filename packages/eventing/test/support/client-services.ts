@@ -12,7 +12,7 @@ import { fromKnex } from '../../src/clients/knex.js';
 import { fromKysely } from '../../src/clients/kysely.js';
 import { fromPg } from '../../src/clients/pg.js';
 import { fromTypeOrm } from '../../src/clients/typeorm.js';
-import { serviceOf } from '../clients/behaviour.js';
+import { serviceOf } from '../clients/service.js';
 
 interface Note {
   id: number;

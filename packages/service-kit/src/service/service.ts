@@ -9,7 +9,7 @@ import {
   IdempotentResponses,
   PostgresUnitOfWork,
 } from '@ordermill/eventing/event-sourcing';
-import { Runtime, type RuntimeOptions, workOf } from '@ordermill/eventing/internal';
+import { Runtime, type RuntimeOptions } from '@ordermill/eventing/internal';
 import type { Logger } from 'pino';
 import { type Environment, readEnvironment } from '../config/environment.js';
 import { Rebuilder } from '../views/rebuilder.js';
@@ -153,9 +153,7 @@ const runtimeOptions = (
     namespace,
     bus,
     policy,
-    consumers: [
-      { name, patterns: services[name] ?? [], policy, inbox: store.inbox, events: workOf({ catalog, handle, ...store }) },
-    ],
+    consumers: [{ name, patterns: services[name] ?? [], policy, catalog, handle, ...store }],
     ...(Object.keys(timers).length > 0 && {
       timers: {
         inbox: unitOfWork,

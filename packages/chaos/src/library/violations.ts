@@ -1,0 +1,19 @@
+export const violationKinds = {
+  lost: 'effects that are missing',
+  repeated: 'effects that happened twice',
+  'late write': 'writes after the end of an attempt',
+  'repeated call': 'handlers that an outage called again and again',
+  disorder: 'effects out of order',
+  'dead letter': "dead letters without the handler's own failures",
+  hidden: 'work that waited while status() showed nothing',
+  blocked: 'work that waited although an instance was healthy',
+  crash: 'processes that ended by themselves, or did not stop',
+} as const;
+
+export interface Violation {
+  readonly kind: keyof typeof violationKinds;
+  readonly about: string;
+  readonly problem: string;
+  /** Milliseconds since 1970. */
+  readonly at: number;
+}
