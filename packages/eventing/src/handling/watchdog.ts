@@ -74,10 +74,10 @@ export class Watchdog {
     this.failure = { error, at: performance.now() };
   }
 
-  /** Work has waited in `source` for `ms` milliseconds at least. Undefined: none waits. */
+  /** Work has waited in `source` for `ms` milliseconds. 0: a queue does not tell, so it counts from the first look. Undefined: none waits. */
   sawBacklog(source: string, ms: number | undefined): void {
     if (ms === undefined) this.backlogs.delete(source);
-    else this.backlogs.set(source, Math.min(this.backlogs.get(source) ?? Infinity, performance.now() - ms));
+    else if (ms > 0 || !this.backlogs.has(source)) this.backlogs.set(source, performance.now() - ms);
   }
 
   /** Call it every second. */

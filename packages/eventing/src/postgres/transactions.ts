@@ -192,9 +192,11 @@ class WatchedTransaction<Tx> implements Steps<Tx> {
         this.reject = undefined;
         clearTimeout(this.deadline);
       };
+      // An adapter for an earlier release may pass its arguments on to a client.
+      const options = this.client.lend && startsWithQueryIn;
       this.reject = reject;
       this.ended = this.client
-        .transaction((tx) => this.within(tx, work), startsWithQueryIn)
+        .transaction((tx) => this.within(tx, work), options)
         .then(
           (result) => {
             end();

@@ -39,7 +39,7 @@ describe('A deploy', () => {
     ] as const;
     for (const [before, after, effects] of deploys)
       for (const isOld of [false, true])
-        it(`commits each once, from ${before} to ${after}${isOld ? ', with the records of dc502a1' : ''}`, async () => {
+        it(`commits each once, from ${before} to ${after}${isOld ? ', with the records of dc502a1' : ''}${before === 'a!' ? '' : ' @long'}`, async () => {
           const hanging = gate();
           const first = await run(before, hanging.open);
           await services.publish(first, ['x']);
@@ -163,7 +163,7 @@ describe('A deploy', () => {
       open();
     });
 
-  it('keeps the order of a subject in one instance while its prefetch grows', async () => {
+  it('keeps the order of a subject in one instance while its prefetch grows @long', async () => {
     const seen = new Arrivals<string>();
     const eventing = services.open({ subscribers: { 'shop.fast': ['thing.*'] } });
     await eventing.start();

@@ -94,6 +94,9 @@ describe('Watchdog', () => {
     expect(codes()).to.deep.equal([]);
     await pass(1);
     expect(codes()).to.deep.equal(['stalled']);
+    watchdog.sawBacklog('timers', 5);
+    expect(codes()).to.deep.equal([]);
+    await pass(30);
     watchdog.sawBacklog('timers', undefined);
     expect(codes()).to.deep.equal([]);
   });
