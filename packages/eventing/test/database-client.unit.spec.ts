@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { type DatabaseClient, isConnectionError, isOutage } from '../src/core/database-client.js';
+import { type DatabaseClient, isConnectionError, isOutage, messageOf } from '../src/core/database-client.js';
 import { Attempt } from '../src/handling/attempt.js';
 import { Transactions } from '../src/postgres/transactions.js';
 import { testEvent } from '../src/testing/conformance/fixtures.js';
@@ -36,6 +36,13 @@ describe('A failed connection to the database', () => {
       .run(attempt, () => Promise.resolve())
       .catch((reason: unknown) => reason);
     expect(isOutage(error)).to.equal(true);
+  });
+
+  it('is named without the SQL that clients add', () => {
+    const reason = 'cannot execute INSERT in a read-only transaction';
+    const ofKnex = failure(`/* eventing 1 */ insert into eventing.inbox\n select now() - interval '1 s' - ${reason}`);
+    const ofDrizzle = new Error('Failed query: insert into eventing.inbox', { cause: failure(reason) });
+    expect([ofKnex, ofDrizzle].map(messageOf)).to.deep.equal([reason, reason]);
   });
 
   it('is not confused with a failed statement', () => {

@@ -176,10 +176,10 @@ const chainOf = (error: unknown, depth = 0): readonly Readonly<Record<string, un
   return [fields, ...chainOf(inner, depth + 1)];
 };
 
-/** The message of the driver or the server. Some clients put only the SQL into their own. */
+/** The message of the driver or the server. Some clients put only the SQL into their own, and Knex puts it in front. */
 export const messageOf = (error: unknown): string => {
   const messages = chainOf(error).flatMap(({ message, code }) => [message, code].find(isText) ?? []);
-  return messages.at(-1) ?? String(error);
+  return messages.at(-1)?.replace(/^\s*(\/\*|with|select|insert|update|delete) .* - /s, '') ?? String(error);
 };
 
 /** The codes of an error and of those that it wraps. */

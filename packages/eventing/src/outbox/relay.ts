@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { keepRunning, pausedFor } from '../core/background.js';
+import { messageOf } from '../core/database-client.js';
 import type { EventBus, Problem } from '../core/ports.js';
 import { readMark } from './log-mark.js';
 import { LogSignal } from './log-signal.js';
@@ -77,7 +78,7 @@ export class Relay {
     const ms = performance.now() - this.progressAt;
     if (ms < milliseconds.stalled || this.stopping.signal.aborted) return [];
     if (bus.problems?.().some(({ code }) => code !== 'topology_incomplete')) return [];
-    const why = this.lastError === undefined ? 'It waits for an answer.' : `Last error: ${describe(this.lastError)}`;
+    const why = this.lastError === undefined ? 'It waits for an answer.' : `Last error: ${messageOf(this.lastError)}`;
     const message = `The publishing of ${log.service} has made no progress for ${Math.round(ms / 1_000)} seconds. ${why}`;
     return [{ code: 'stalled', message }];
   }
@@ -139,10 +140,3 @@ export class Relay {
     this.options.onError?.(error);
   };
 }
-
-/** Some clients hide the message of PostgreSQL in the cause. */
-const describe = (error: unknown): string => {
-  if (!(error instanceof Error)) return String(error);
-  const message = error.message.slice(0, 200);
-  return error.cause instanceof Error ? `${message} (${error.cause.message.slice(0, 200)})` : message;
-};
