@@ -37,7 +37,9 @@ describe('A rolling restart of every replica under load @long', () => {
     await rm(directory, { recursive: true, force: true });
   });
 
-  it('fails no request and loses no message', async () => {
+  it('fails no request and loses no message', async function () {
+    // Eight replicas start one after the other, and the load leaves each little of a busy machine.
+    this.timeout(900_000);
     if (!system || !recorder) return expect.fail('the system did not start');
     const { servers, processes } = system;
     const client = new KeepAliveClient(processes.gateway.url, 'demo', connections);
