@@ -19,6 +19,7 @@ const write = (name: string, text: string): void => {
 
 write('package.json', '{ "type": "commonjs" }\n');
 for (const name of readdirSync(modules, { recursive: true, encoding: 'utf8' })) {
-  if (/\.c?js$/.test(name) && name !== 'cli.js')
+  // The command, and the entries for the shop and for tests, are ES modules only.
+  if (/\.c?js$/.test(name) && !/^(cli\.js|event-sourcing|testing)/.test(name))
     write(name, ts.transpileModule(readFileSync(join(modules, name), 'utf8'), { compilerOptions }).outputText);
 }
