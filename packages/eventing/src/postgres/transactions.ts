@@ -83,7 +83,7 @@ export class Transactions<Tx> {
     const { phase, silence, failure, handlerMs, loss } = transaction;
     const wasBusy = (transaction.isGivenUp || loss !== undefined) && (await this.end(transaction));
     if (attempt.reason) return attempt.reason;
-    // A statement that the failed handler has left running holds up the rollback. That is no silence.
+    // A statement that the failed handler has left running holds up the rollback, although its connection works.
     if (silence && !(failure && wasBusy)) {
       this.onError(silence);
       return silence;
