@@ -55,6 +55,11 @@ export class PgSession {
     return !this.isSpoiled && !this.lost;
   }
 
+  /** `pg` reports an error at once. `status` is out of date until the rest of the answer has arrived. */
+  private get isAnswered(): boolean {
+    return (this.client as { readonly readyForQuery?: boolean }).readyForQuery === true;
+  }
+
   /** Closes the connection unless `answered` is called in time, so that the pool can open another. */
   expectAnswer(ms: number | undefined): void {
     if (ms === undefined) return;
@@ -113,7 +118,7 @@ export class PgSession {
   async recover(error: unknown): Promise<void> {
     // It still waits if BEGIN has failed.
     if (this.isWaiting || isReadOnly(error)) this.close();
-    if (!this.isUsable || this.status === 'I') return;
+    if (!this.isUsable || (this.status === 'I' && this.isAnswered)) return;
     this.expectAnswer(longestStatementMs);
     await this.client.query('rollback').catch(() => this.close());
     this.answered();
@@ -121,8 +126,7 @@ export class PgSession {
 
   /** Keeps the connection if its handler can send no more, no statement runs, and the rollback is answered soon. */
   abandon(ended: Promise<void>): void {
-    const { readyForQuery } = this.client as { readonly readyForQuery?: boolean };
-    if (!this.isLent || !readyForQuery) return this.close();
+    if (!this.isLent || !this.isAnswered) return this.close();
     const timeout = setTimeout(() => this.close(), rollbackMs).unref();
     void ended.then(() => clearTimeout(timeout));
   }

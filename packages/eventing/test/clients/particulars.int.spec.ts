@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import { drizzle } from 'drizzle-orm/node-postgres';
 import { integer, pgTable } from 'drizzle-orm/pg-core';
@@ -11,6 +12,7 @@ import { fromKnex } from '../../src/clients/knex.js';
 import { fromPg } from '../../src/clients/pg.js';
 import { fromTypeOrm } from '../../src/clients/typeorm.js';
 import { TransactionRequiredError } from '../../src/core/database-client.js';
+import { TcpProxy } from '../../src/testing/tcp-proxy.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
 import { failureOf, handle } from './loans.js';
 
@@ -43,6 +45,27 @@ describe('the transaction of a handler', () => {
         await tx.query(insert(3));
       });
       expect(await notes()).to.deep.equal([0, 1, 2, 3]);
+    });
+
+    it('is rolled back when its first statement fails, and the end of that answer is late', async () => {
+      const failedTransaction = Buffer.from('Z\0\0\0\x05E');
+      const proxy = await TcpProxy.listen(Number(url.port), () => ({
+        async *fromServer(bytes) {
+          const end = bytes.indexOf(failedTransaction);
+          if (end < 0) return yield bytes;
+          yield bytes.subarray(0, end);
+          await sleep(50);
+          return yield bytes.subarray(end);
+        },
+      }));
+      const slow = new pg.Pool({ connectionString: Object.assign(new URL(url), { port: proxy.port }).href, max: 1 });
+      const database = fromPg(slow);
+      const statement = { text: 'select 1 / $1::text::integer', values: ['0'] };
+      await failureOf(database.transaction((tx) => database.queryIn(tx, statement), { startsWithQueryIn: true }));
+      const next = await slow.query('select 1 as one').then(({ rows }) => rows, String);
+      await slow.end();
+      await proxy.close();
+      expect(next).to.deep.equal([{ one: 1 }]);
     });
 
     it('cannot be released or ended, and keeps no wrapper of the handler', async () => {
