@@ -141,7 +141,7 @@ const eventing = [
     to: { path: '^packages/eventing/src/event-sourcing/' },
   },
   {
-    name: 'eventing-depends-only-on-amqplib',
+    name: 'eventing-depends-only-on-amqplib-and-croner',
     comment:
       'Only the database adapters and the entry for event-sourced services may import database clients, including their types. Only tracing.ts and its loader import OpenTelemetry, which is optional.',
     from: {
@@ -150,7 +150,7 @@ const eventing = [
     },
     to: {
       path: ['(?:^|/)node_modules/', '^packages/eventing/'],
-      pathNot: [npm('amqplib', '@types/amqplib'), '^packages/eventing/src/(?!event-sourcing/|testing/)'],
+      pathNot: [npm('amqplib', '@types/amqplib', 'croner'), '^packages/eventing/src/(?!event-sourcing/|testing/)'],
     },
   },
 ];

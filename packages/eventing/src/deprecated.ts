@@ -75,7 +75,7 @@ export {
 export {
   /** @deprecated Use `PostgresDeadLetterStore` of `@ordermill/eventing/event-sourcing`. */
   PostgresDeadLetterStore as PostgresParking,
-} from './postgres/inbox.js';
+} from './postgres/dead-letters.js';
 export {
   /** @deprecated Use `formatCursor` of `@ordermill/eventing/event-sourcing`. */
   formatCursor,

@@ -19,7 +19,6 @@ import { HandlerList, type HandlerService } from './handling/handlers.js';
 import { Handling } from './handling/handling.js';
 import { LocalBus } from './transports/in-process/local-bus.js';
 import {
-  brokerUrlsOf,
   checkConsumer,
   checkOptions,
   defaults,
@@ -27,21 +26,17 @@ import {
   policyOf,
   type StopOptions,
   stopTimeoutOf,
-  withSubscribers,
 } from './options.js';
 import { checkNoneHeld } from './postgres/held-subjects.js';
-import { crashCounts, PostgresDeadLetterStore, TransactionInbox } from './postgres/inbox.js';
+import { PostgresDeadLetterStore } from './postgres/dead-letters.js';
 import type { ServiceLog, Written } from './outbox/log.js';
 import { appendToOutbox } from './outbox/outbox.js';
-import { publishedEvents } from './outbox/retention.js';
-import { checkSchema, explainMissingSchema, migrateDatabase, readSchemaVersion, schemaVersions } from './postgres/schema.js';
+import { explainMissingSchema } from './postgres/schema.js';
 import { causationOf, deleteTimer, setTimer } from './postgres/timer-rows.js';
-import { Transactions } from './postgres/transactions.js';
-import { RabbitMqEventBus } from './transports/rabbitmq/bus.js';
-import { Runtime } from './runtime/runtime.js';
+import { assemble, type BusOptions, prepareSchema } from './runtime/assembly.js';
+import type { Runtime } from './runtime/runtime.js';
 import { unlessTimersAreFake } from './runtime/fake-timers.js';
 import { MissingConsumers } from './runtime/missing-consumers.js';
-import type { ConsumerDefinition } from './runtime/running-consumer.js';
 import { Reports } from './runtime/reports.js';
 import { readStoredStatus } from './runtime/status.js';
 
@@ -88,15 +83,11 @@ type EventToPublish<Events extends Schemas, Type extends string> = Events extend
 const milliseconds = {
   attach: 10_000,
   poll: 20,
-  confirm: 6_000,
-  confirmInProcess: 2_000,
   cleanUp: 3_000,
   broker: 2_000,
   close: 10_000,
   look: 3_000,
 };
-/** The retries of the default consumer end after about a minute. So it slows down when all events fail, and does not park its whole queue. */
-const throttleAfter = 100;
 const [firstTime, lastTime] = [0, Date.parse('9999-12-31T00:00:00Z')];
 
 /** What `createEventing` returns. The class is exported as a token for dependency injection. */
@@ -201,7 +192,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   consumer(name: string, options?: ConsumerOptions & { readonly transaction?: true | undefined }): EventConsumer<Tx, Events>;
   consumer(name: string, options?: ConsumerOptions): EventConsumer<Tx, Events> | EventConsumerWithoutTransaction<Tx, Events> {
     this.checkStopped();
-    checkConsumer(name, options ?? {});
+    checkConsumer(name, options ?? {}, this.options);
     const fullName = `${this.options.service}.${name}`;
     if (this.consumers.some((other) => other.name === fullName))
       throw new InvalidValue(`name: the consumer "${name}" exists already; add handlers to what the first call has returned`);
@@ -266,8 +257,8 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /**
-   * For tests without a broker. Resolves when all committed events, the events that they caused and all due timers have been handled or parked,
-   * in all services of the process.
+   * For tests without RabbitMQ. Resolves when all committed events, the events that they caused and all due timers have been handled or parked,
+   * in all services of the process. With `broker: 'postgres'`: in all running services of the database and namespace.
    */
   async idle(): Promise<void> {
     const running = await this.running;
@@ -282,12 +273,21 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       this.reports.onError(
         new Error('broker is empty, so events reach only services in this process. Is its environment variable set?'),
       );
-    await this.prepareSchema();
+    await prepareSchema(this.database, this.options.migrate !== false);
     for (const { name, options } of this.consumers.slice(1))
       if (!options.ordered) await checkNoneHeld(withDeadlines(this.database), name);
     const statements = (this.statements = closable(this.database));
-    const bus = this.openBus();
-    const runtime = (this.runtime = this.assemble(bus));
+    const { bus, runtime } = assemble({
+      options: this.options,
+      namespace: this.namespace,
+      log: { ...this.log, database: statements },
+      consumers: this.consumers,
+      reports: this.reports,
+      busOptions: this.busOptions(),
+      joinProcess: () => this.local ?? this.joinProcess(),
+      isStopping: () => this.isStopping,
+    });
+    [this.runtime, this.local] = [runtime, undefined];
     const running = { bus, runtime, statements };
     try {
       await runtime.attach();
@@ -296,12 +296,11 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       // `connected`: RabbitMQ now routes events to the queues.
       while (!(runtime.attached && bus.connected) && !runtime.refusal && !isOver()) await sleep(milliseconds.poll);
       if (runtime.refusal) throw runtime.refusal;
+      await runtime.register();
     } catch (error) {
       await this.finish(running, defaults.stopMs);
       throw error;
     }
-    // Only operators need it, so the service starts without it too.
-    await runtime.register().catch(this.reports.onError);
     runtime.start();
     return running;
   }
@@ -328,75 +327,6 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     );
   }
 
-  private assemble(bus: EventBus): Runtime {
-    const { namespace, options, reports } = this;
-    const log = { ...this.log, database: this.statements };
-    const { eventsMs = defaults.eventsMs, inboxMs = defaults.inboxMs } = options.retention ?? {};
-    const consumers = this.consumers.filter(({ patterns }) => patterns.length > 0);
-    const places = consumers.map(({ options: { transaction = true, concurrency = 0 } }) => (transaction ? concurrency : 0));
-    const limit = options.maxTransactions ?? Math.max(defaults.concurrency, ...places);
-    const database = withDeadlines(this.statements);
-    const transactions = new Transactions(this.database, database, limit, reports.onError);
-    return new Runtime({
-      log,
-      namespace,
-      bus,
-      consumers: consumers.map((consumer) => this.definitionOf(consumer, database, transactions)),
-      policy: policyOf(options),
-      inboxMs,
-      expiries: [publishedEvents(log.service, eventsMs)],
-      longestConfirmMs: options.broker ? milliseconds.confirm : milliseconds.confirmInProcess,
-      onFailure: reports.onFailure,
-      onTimerFailure: reports.onTimerFailure,
-      // While services of this process stop, they refuse events. These are published after the next start.
-      onError: (error, part) => void ((part === 'relay' && this.isStopping) || reports.onError(error)),
-    });
-  }
-
-  private definitionOf(handlers: HandlerList<Tx>, database: Queryable, transactions: Transactions<Tx>): ConsumerDefinition {
-    const { name, patterns, options, batchSize } = handlers;
-    const { concurrency = defaults.concurrency, ordered = false, exchange, prefetch } = options;
-    const inbox = new TransactionInbox(database, transactions, name);
-    const isDefault = name === this.options.service;
-    return {
-      name,
-      patterns,
-      policy: policyOf(options),
-      inbox: crashCounts(database, name),
-      events: handlers.events(inbox),
-      timers: isDefault ? handlers.timers(inbox) : undefined,
-      places: { concurrency, batchSize, prefetch },
-      ordered,
-      exchange,
-      timeoutMs: options.timeoutMs ?? (isDefault ? undefined : defaults.timeoutMs),
-      throttleAfter: isDefault && !options.retry ? throttleAfter : Infinity,
-    };
-  }
-
-  private async prepareSchema(): Promise<void> {
-    const database = withDeadlines(this.database);
-    const version = await readSchemaVersion((statement) => database.query(statement));
-    if (version >= schemaVersions.length) return checkSchema((statement) => database.query(statement));
-    if (this.options.migrate === false)
-      throw new Error(
-        `The schema eventing has version ${version}, and ${schemaVersions.length} is needed. Run: npx @ordermill/eventing migrate`,
-      );
-    await migrateDatabase(this.database);
-  }
-
-  private openBus(): EventBus {
-    const { service, subscribers, tls } = this.options;
-    const urls = brokerUrlsOf(this.options);
-    if (!urls) {
-      const bus = this.local ?? this.joinProcess();
-      this.local = undefined;
-      return bus;
-    }
-    // Each consumer declares its own retry queues.
-    const topology = withSubscribers({ namespace: this.namespace, services: {}, retryDelays: [] }, subscribers);
-    return new RabbitMqEventBus({ urls, tls, topology, name: service, ...this.busOptions() });
-  }
-
   /** From now on, other services of this process wait for this one to start before they publish events that it handles. */
   private joinProcess(): LocalBus {
     const { namespace, consumers } = this;
@@ -410,7 +340,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     });
   }
 
-  private busOptions() {
+  private busOptions(): BusOptions {
     const { encode, broker, reportUnrouted = true } = this.options;
     const onUnrouted = (event: CloudEvent): void => {
       this.runtime?.countUnrouted();

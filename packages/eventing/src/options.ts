@@ -13,7 +13,7 @@ export interface EventingOptions<Tx, Events extends EventSchemas | undefined> ex
   readonly service: string;
   /** The service's own client, such as `fromPg(pool)`. */
   readonly database: DatabaseClient<Tx>;
-  /** URL of RabbitMQ, or several of a cluster, as a list or with commas between them. Without it events travel within the process. */
+  /** `'postgres'` for queues in the service's database. Or the URL of RabbitMQ, or several of a cluster, as a list or with commas between them. Without it events travel within the process. */
   readonly broker?: string | readonly string[] | undefined;
   /** Node's TLS options, for `amqps://`. */
   readonly tls?: TlsOptions | undefined;
@@ -67,13 +67,16 @@ export const checkOptions = <Tx>(options: EventingOptions<Tx, EventSchemas | und
     throw new InvalidValue('database: must be fromPg(pool), fromTypeOrm(dataSource) or the like');
   if (brokerUrlsOf(options)?.some((url) => options.tls && !/^amqps:/i.test(url)))
     throw new InvalidValue('tls: needs a broker URL that begins with amqps://');
+  for (const [name, queue] of Object.entries(options.subscribers ?? {}))
+    if ('patterns' in queue) checkExchange(`subscribers.${name}.exchange`, options, queue);
   return reported;
 };
 
 /** Throws InvalidValue for a bad name, and for a bad or unknown option. */
-export const checkConsumer = (name: string, options: ConsumerOptions): void => {
+export const checkConsumer = (name: string, options: ConsumerOptions, service: BrokerOption = {}): void => {
   consumerName('name', name);
   only(consumerChecks)('', options);
+  checkExchange('exchange', service, options);
 };
 
 export interface StopOptions {
@@ -88,9 +91,22 @@ export const stopTimeoutOf = (options: unknown): number => {
   return timeoutMs;
 };
 
-/** Undefined when events travel within the process. */
-export const brokerUrlsOf = ({ broker }: Pick<EventingOptions<unknown, undefined>, 'broker'>): readonly string[] | undefined =>
-  broker ? parseBrokerUrls(broker) : undefined;
+type BrokerOption = Pick<EventingOptions<unknown, undefined>, 'broker'>;
+
+export const transportOf = ({ broker }: BrokerOption): 'process' | 'postgres' | 'rabbitmq' => {
+  if (!broker) return 'process';
+  return broker === 'postgres' ? broker : 'rabbitmq';
+};
+
+/** Undefined without RabbitMQ. */
+export const brokerUrlsOf = ({ broker }: BrokerOption): readonly string[] | undefined =>
+  broker && broker !== 'postgres' ? parseBrokerUrls(broker) : undefined;
+
+/** Throws InvalidValue for an exchange where there is none. */
+const checkExchange = (option: string, options: BrokerOption, { exchange }: { readonly exchange?: string | undefined }): void => {
+  if (exchange !== undefined && transportOf(options) === 'postgres')
+    throw new InvalidValue(`${option}: needs RabbitMQ, and broker is 'postgres'`);
+};
 
 export const policyOf = ({ retry }: HandlingOptions): RetryPolicy => ({
   ...defaultRetryPolicy,

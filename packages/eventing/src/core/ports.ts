@@ -137,9 +137,9 @@ export abstract class EventBus {
 
   /**
    * Resolves when the bus has stored the event. After a rejection, publish the event again: inboxes detect repeats. `again` says that another
-   * process may have published it before.
+   * process may have published it before. `copiedTo` has the ids of queues in the database that have the event already.
    */
-  abstract publish(event: CloudEvent, again?: boolean): Promise<void>;
+  abstract publish(event: CloudEvent, again?: boolean, copiedTo?: readonly string[]): Promise<void>;
   /** As `publish`, but to one service only, whatever its patterns. Also rejects when the service has no queue. */
   abstract send(service: string, event: CloudEvent, again?: boolean): Promise<void>;
   /** Counts the messages that wait for a service. Rejects when the service has no queue. */
@@ -182,7 +182,7 @@ export abstract class Inbox {
 
 /** Stores dead letters of the in-process bus. RabbitMQ has a queue for them. */
 export abstract class DeadLetterStore {
-  abstract park(service: string, body: Uint8Array, failure: Failure, firstFailedAt: Date): Promise<void>;
+  abstract park(service: string, body: Uint8Array, failure: Failure, firstFailedAt: Date, envelope?: Envelope): Promise<void>;
 }
 
 /** `Map.groupBy`, which is missing in Node 20. */

@@ -11,7 +11,7 @@ export {
 } from '../core/event.js';
 export { InProcessEventBus } from '../transports/in-process/bus.js';
 export { EventBus, type Failure, Inbox, type Message, type Processor, type Receiver as Consumer } from '../core/ports.js';
-export { PostgresDeadLetterStore } from '../postgres/inbox.js';
+export { PostgresDeadLetterStore } from '../postgres/dead-letters.js';
 export {
   beginning,
   cursorAt,

@@ -44,6 +44,8 @@ export interface LogPage {
   readonly changed: number;
   /** How many new rows of all services were seen, up to about 5,000. Zero within a long read. */
   readonly seen: number;
+  /** The value of `beside`. */
+  readonly beside: string;
 }
 
 interface LogQuery {
@@ -54,6 +56,8 @@ interface LogQuery {
   readonly skipsInternal?: boolean;
   /** An update for the same round trip. */
   readonly also?: { readonly name: string; readonly update: (parameter: Parameter) => string };
+  /** SQL for a text that is read with the same snapshot. */
+  readonly beside?: ((parameter: Parameter) => string) | undefined;
   /** Asked between the statements of a long search. When it returns false, the page is empty and reaches no further. */
   readonly goesOn?: () => boolean;
 }
@@ -69,6 +73,7 @@ interface Row extends EventRow {
   /** Within a long read: the last position that was looked at, unless the log ends before. */
   readonly edge: string | null;
   readonly changed: number | string;
+  readonly beside?: string;
   readonly transaction_id: string;
   /** Null when there is no entry. */
   readonly position: string | null;
@@ -84,11 +89,29 @@ export const readLog = async (database: Queryable, query: LogQuery): Promise<Log
   const { service, after, limit, also, goesOn = () => true } = query;
   const { text, values } = statementOf((parameter) => selectPage(query, parameter));
   const rows = await database.query<Row>({ name: nameOf(also?.name ?? 'read-log', text), text, values });
-  const { snapshot = '', origin = '', newest, seen = 0, found = 0, wanted = 0, edge = null, changed = 0 } = rows[0] ?? {};
+  const {
+    snapshot = '',
+    origin = '',
+    newest,
+    seen = 0,
+    found = 0,
+    wanted = 0,
+    edge = null,
+    changed = 0,
+    beside = '',
+  } = rows[0] ?? {};
   const mark = after.next ?? { snapshot, origin, newest: newest ?? after.last.newest };
   const entries = rows.flatMap((row) => (row.position === null ? [] : toEntry(row, row.position)));
   const within = (position?: string): Checkpoint => (position === undefined ? after : { last: after.last, next: mark, position });
-  const page = { entries, mark, origin, found: Math.min(Number(found), limit), seen: Number(seen), changed: Number(changed) };
+  const page = {
+    entries,
+    mark,
+    origin,
+    found: Math.min(Number(found), limit),
+    seen: Number(seen),
+    changed: Number(changed),
+    beside,
+  };
   if (limit === 0) return { ...page, reached: after };
   if (page.seen >= maxSorted)
     return { ...page, found: 0, reached: within(await beforeNew(database, { service, mark: after.last, next: mark, goesOn })) };
@@ -96,7 +119,7 @@ export const readLog = async (database: Queryable, query: LogQuery): Promise<Log
   return { ...page, reached: edge !== null && BigInt(edge) < BigInt(mark.newest) ? within(edge) : checkpointAt(mark) };
 };
 
-const selectPage = ({ service, after, limit, skipsInternal = false, also }: LogQuery, parameter: Parameter): string => {
+const selectPage = ({ service, after, limit, skipsInternal = false, also, beside }: LogQuery, parameter: Parameter): string => {
   const most = `${parameter(limit)}::integer`;
   const isWanted = skipsInternal ? 'not internal' : 'true';
   const sorted = (): string => `
@@ -117,7 +140,8 @@ const selectPage = ({ service, after, limit, skipsInternal = false, also }: LogQ
                   order by position desc limit 1)::text`;
   return `${also ? `with also as (${also.update(parameter)} returning 1)` : ''}
           select pg_current_snapshot()::text as snapshot, ${currentOrigin} as origin, ${newer} as newest, seen, found, edge,
-            coalesce(cardinality(positions), 0) as wanted, ${also ? '(select count(*)::integer from also)' : '0'} as changed, entry.*
+            coalesce(cardinality(positions), 0) as wanted, ${also ? '(select count(*)::integer from also)' : '0'} as changed,
+            ${beside ? `${beside(parameter)} as beside,` : ''} entry.*
           from (${after.next ? walked(after.next, parameter(after.position)) : sorted()} offset 0) page
           left join lateral (${pageAt(`positions[1:case when seen < ${maxSorted} then ${most} else 0 end]`)}) entry on true
           order by entry.position::bigint`;

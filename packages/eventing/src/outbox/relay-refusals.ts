@@ -1,7 +1,7 @@
 import { pauseBefore } from '../core/background.js';
 import { withoutNul } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
-import { type EventBus, groupBy, RefusedEvent } from '../core/ports.js';
+import { groupBy, RefusedEvent } from '../core/ports.js';
 import type { LogEntry } from './log.js';
 import { pageAt } from './log-scan.js';
 import { type EventRow, toCloudEvent } from './outbox.js';
@@ -53,7 +53,7 @@ export class Refusals {
 
   constructor(
     private readonly lease: Lease,
-    private readonly bus: EventBus,
+    private readonly publish: (event: CloudEvent) => Promise<void>,
     private readonly onError: (error: unknown) => void,
   ) {}
 
@@ -132,7 +132,7 @@ export class Refusals {
     for (const row of rows) {
       const event = row.event && toCloudEvent(row.event);
       try {
-        if (event) await this.bus.publish(event, true);
+        if (event) await this.publish(event);
         published.push(row.position);
       } catch (error) {
         if (!event || !(error instanceof RefusedEvent)) throw error;

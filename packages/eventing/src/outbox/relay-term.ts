@@ -1,5 +1,7 @@
 import { withDeadline } from '../core/background.js';
+import type { CloudEvent } from '../core/event.js';
 import { type EventBus, RefusedEvent } from '../core/ports.js';
+import type { Copied, PostgresBus } from '../transports/postgres/bus.js';
 import { isLater } from './log-cursor.js';
 import { type Checkpoint, type Parameter, readMark } from './log-mark.js';
 import type { LogSignal } from './log-signal.js';
@@ -10,6 +12,7 @@ import { Refusals } from './relay-refusals.js';
 interface TermOptions {
   readonly lease: Lease;
   readonly bus: EventBus;
+  readonly tables?: PostgresBus | undefined;
   readonly signal: LogSignal;
   /** Milliseconds until the relay must have stopped; Infinity while it runs. */
   readonly timeLeft: () => number;
@@ -54,7 +57,7 @@ export class Term {
     const { lease, bus, onError } = options;
     this.read = this.written = lease.start;
     this.prefix = new ConfirmedPrefix(lease.start);
-    this.refusals = new Refusals(lease, bus, onError);
+    this.refusals = new Refusals(lease, (event) => this.publishAgain(event), onError);
     this.awaitsHandlers = 'confirmsWhenHandled' in bus;
   }
 
@@ -90,9 +93,10 @@ export class Term {
       await this.refusals.store();
       if (room > 0) {
         const held = await this.refusals.holdLater(page.entries);
+        const copied = this.failures.length === 0 ? await this.copy(page, held) : undefined;
         if (this.failures.length > 0) return; // a failed event must be published before later ones of its subject
         const wasWithin = this.read.next !== undefined;
-        this.publish(page, held);
+        this.publish(page, held, copied);
         if (this.prefix.span === 0) onProgress();
         if (isLast && !this.read.next) return;
         if (wasWithin || this.read.next) continue;
@@ -134,6 +138,7 @@ export class Term {
       after: this.read,
       limit,
       skipsInternal: true,
+      beside: this.options.tables?.revision,
       goesOn: () => timeLeft() > 0,
       ...(isDue ? { also } : {}),
     };
@@ -148,11 +153,41 @@ export class Term {
     return page;
   }
 
-  private publish({ entries, mark, reached, found, seen }: LogPage, held: ReadonlySet<string>): void {
+  /** Fills the queues in the database, before a broker gets the events. Where nothing else is open, the checkpoint moves in the same transaction. */
+  private async copy(page: LogPage, held: ReadonlySet<string>): Promise<ReadonlyMap<LogEntry, Copied | undefined> | undefined> {
+    const { lease, bus, tables, onProgress } = this.options;
+    if (!tables) return undefined;
+    const entries = page.entries.filter(({ position, event }) => !held.has(position) && !this.refusals.unstoredOf(event.subject));
+    if (entries.length === 0) return undefined;
+    const mayPass = bus === tables && this.prefix.span === 0 && entries.length + held.size === page.entries.length;
+    const fenceOf = (isWhole: boolean) => (parameter: Parameter) =>
+      lease.renewal(parameter, mayPass && isWhole ? page.reached : undefined);
+    const events = entries.map(({ event }) => event);
+    const copied = await tables.copy(events, page.beside, fenceOf);
+    if (!copied) throw new LeaseLost();
+    if (mayPass && !copied.some((one) => one instanceof RefusedEvent)) {
+      [this.written, this.renewedAt] = [page.reached, performance.now()];
+      onProgress();
+    }
+    return new Map(entries.map((entry, index) => [entry, copied[index]]));
+  }
+
+  private async publishAgain(event: CloudEvent): Promise<void> {
+    const { bus, tables } = this.options;
+    const [copied] = (await tables?.copy([event])) ?? [];
+    if (copied instanceof RefusedEvent) throw copied;
+    if (bus !== tables) await bus.publish(event, true, copied);
+  }
+
+  private publish(
+    { entries, mark, reached, found, seen }: LogPage,
+    held: ReadonlySet<string>,
+    copied: ReadonlyMap<LogEntry, Copied | undefined> | undefined,
+  ): void {
     for (const entry of entries) {
       const confirm = this.prefix.add({ last: this.read.last, next: mark, position: entry.position });
       if (held.has(entry.position)) confirm();
-      else this.publishOne(entry, confirm);
+      else this.publishOne(entry, confirm, copied?.get(entry));
     }
     // The checkpoint also passes events of other services in this database. Otherwise the next start would read them again.
     this.unstoredRows += seen;
@@ -166,17 +201,18 @@ export class Term {
   }
 
   /** No callback keeps `event`: its parsed data can take much more memory than `bytes`. */
-  private publishOne({ position, event, bytes }: LogEntry, confirm: () => void): void {
-    const { bus, signal } = this.options;
+  private publishOne({ position, event, bytes }: LogEntry, confirm: () => void, copied: Copied | undefined): void {
+    const { bus, tables, signal } = this.options;
     const { id, type, subject } = event;
     const hold = (error: unknown): void => {
       if (!(error instanceof RefusedEvent)) throw error;
       this.refusals.add({ position, event: { id, type, subject }, error, onStored: confirm });
       signal.notify();
     };
-    const refusal = this.refusals.unstoredOf(subject);
-    if (refusal) return hold(refusal);
-    const publishing = bus.publish(event, BigInt(position) <= this.inherited).then(confirm, hold);
+    const outcome = this.refusals.unstoredOf(subject) ?? copied;
+    if (outcome instanceof RefusedEvent) return hold(outcome);
+    if (bus === tables) return confirm();
+    const publishing = bus.publish(event, BigInt(position) <= this.inherited, outcome).then(confirm, hold);
     this.subjects.set(subject, (this.subjects.get(subject) ?? 0) + 1);
     this.heldBytes += bytes;
     this.track(publishing, () => this.release(subject, bytes));

@@ -10,10 +10,13 @@ import { Lease, LeaseLost, leaseMs, newLeaderName } from './relay-lease.js';
 import { type Backlog, readRelayStatus } from './relay-status.js';
 import { Term } from './relay-term.js';
 import { explainMissingSchema } from '../postgres/schema.js';
+import type { PostgresBus } from '../transports/postgres/bus.js';
 
 export interface RelayOptions {
   readonly log: ServiceLog;
   readonly bus: EventBus;
+  /** Fills the queues in the database. It can be `bus` itself. */
+  readonly tables?: PostgresBus | undefined;
   /** Called with every failure. The relay continues. */
   readonly onError?: (error: unknown) => void;
 }
@@ -30,8 +33,9 @@ const milliseconds = { leadRetry: 1_000, poll: 50, drain: leaseMs + 250, stalled
  * process that reaches the broker leads. A leader that lost its lease without noticing can only repeat events that its successor publishes too.
  */
 export class Relay {
+  /** Its name as a leader. */
+  readonly id = newLeaderName();
   private readonly signal = new LogSignal();
-  private readonly id = newLeaderName();
   private running: Promise<void> | undefined;
   private readonly stopping = new AbortController();
   private deadline = Infinity;
@@ -107,7 +111,7 @@ export class Relay {
 
   /** Publishes for one term. Resolves with false when another process leads. */
   private async lead(): Promise<boolean> {
-    const { log, bus } = this.options;
+    const { log, bus, tables } = this.options;
     const lease = await Lease.take(log, this.id);
     if (!lease) {
       this.onProgress();
@@ -117,7 +121,7 @@ export class Relay {
     let isLost = false;
     try {
       const { signal, timeLeft, onProgress, onError } = this;
-      await new Term({ lease, bus, signal, timeLeft, onProgress, onError }).run();
+      await new Term({ lease, bus, tables, signal, timeLeft, onProgress, onError }).run();
     } catch (error) {
       isLost = error instanceof LeaseLost;
       if (!isLost) throw error;

@@ -1,15 +1,17 @@
 import type { Queryable } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import { groupBy, type Message } from '../core/ports.js';
+import { claimMark } from './claim-loop.js';
 import { hashOf, storable } from './inbox.js';
+import { after, base64Of, envelopeOf, type MessageRow, mostClaimedBytes, toMessage, unflushed } from './stored-messages.js';
 
 // The tables of ordered consumers. Only the first event of a subject can be claimed, and every change locks the row of the subject.
 // `due` is the time of the next attempt, the end of a claim, or infinity while a dead letter holds the subject.
 // Statements on several subjects lock them in one order.
 
 export interface Arrival {
-  readonly message: Message;
-  readonly event: CloudEvent;
+  readonly message: Pick<Message, 'body' | 'envelope' | 'earlier'>;
+  readonly event: Pick<CloudEvent, 'id' | 'type' | 'source' | 'subject'>;
 }
 
 /** The first event of a subject. Changes take effect only while the subject has this `claim`. */
@@ -20,11 +22,7 @@ export interface Claimed {
   readonly message: Message | undefined;
 }
 
-const after = (parameter: string): string => `now() + ${parameter}::text::float8 * interval '1 millisecond'`;
 const afresh = 'due = now(), claim = null, rounds = 0, error = null, first_failed_at = null, letter_id = null';
-/** A lost change only repeats an event, so it need not wait for the disk. */
-const unflushed = `set_config('synchronous_commit', 'off', true)`;
-const mostClaimedBytes = 8 * 1024 * 1024;
 const areClaimed = 'id = any ($1::text::uuid[]) and claim = any ($2::text::uuid[])';
 
 const valuesOf = (claims: readonly Claimed[]): readonly string[] => [
@@ -34,12 +32,11 @@ const valuesOf = (claims: readonly Claimed[]): readonly string[] => [
 
 /** An entry of an index has at most 2,700 bytes. */
 const keyOf = (text: string): string => storable(text.length > 320 ? `${text.slice(0, 255)} ${hashOf(text)}` : text);
-const base64Of = (body: Uint8Array): string => Buffer.from(body.buffer, body.byteOffset, body.length).toString('base64');
-const envelopeOf = ({ envelope, earlier }: Partial<Message>): string => JSON.stringify({ envelope, earlier });
 
-/** Adds events behind those of their subjects. */
-export const holdEvents = async (database: Queryable, consumer: string, arrivals: readonly Arrival[]): Promise<void> => {
-  const rows = arrivals.map(({ event: { source, subject, id, type }, message }) => ({
+/** The JSON for `holdRows`. */
+export const heldRowsOf = (arrivals: readonly (Arrival & { readonly consumer: string })[]): string => {
+  const rows = arrivals.map(({ consumer, event: { source, subject, id, type }, message }) => ({
+    consumer,
     source: keyOf(source),
     subject: keyOf(subject),
     id: storable(id),
@@ -47,33 +44,34 @@ export const holdEvents = async (database: Queryable, consumer: string, arrivals
     body: base64Of(message.body),
     envelope: envelopeOf(message),
   }));
-  const subjects = [...groupBy(rows, ({ source, subject }) => `${source}\0${subject}`).values()];
-  await database.query({
-    text: `with event as (
-             select * from json_to_recordset($2::text::json)
-               as event (source text, subject text, id text, type text, body text, envelope text, followers integer)),
-           held as (
-             insert into eventing.held_subjects as held (consumer, source, subject, tail)
-             select $1::text, source, subject, count(*) from event group by source, subject order by source, subject
-             on conflict (consumer, source, subject) do update set tail = held.tail + excluded.tail
-             returning id, source, subject, tail)
-           insert into eventing.held_events (subject_id, position, event_id, type, body, envelope)
-           select held.id, tail - followers, event.id, type, decode(body, 'base64'), envelope from event join held using (source, subject)`,
-    values: [
-      consumer,
-      JSON.stringify(subjects.flatMap((all) => all.map((row, index) => ({ followers: all.length - 1 - index, ...row })))),
-    ],
-  });
+  const subjects = [...groupBy(rows, ({ consumer, source, subject }) => `${consumer}\0${source}\0${subject}`).values()];
+  return JSON.stringify(subjects.flatMap((all) => all.map((row, index) => ({ followers: all.length - 1 - index, ...row }))));
 };
 
-interface ClaimedRow {
+/** SQL: `with` queries that add the events of `heldRowsOf` behind those of their subjects, if they meet a condition. */
+export const holdRows = (json: string, condition = 'true'): string => `
+  event as (
+    select * from json_to_recordset(${json}::text::json)
+      as event (consumer text, source text, subject text, id text, type text, body text, envelope text, followers integer) where ${condition}),
+  held as (
+    insert into eventing.held_subjects as held (consumer, source, subject, tail)
+    select consumer, source, subject, count(*) from event group by consumer, source, subject order by consumer, source, subject
+    on conflict (consumer, source, subject) do update set tail = held.tail + excluded.tail
+    returning id, consumer, source, subject, tail),
+  appended as (
+    insert into eventing.held_events (subject_id, position, event_id, type, body, envelope)
+    select held.id, tail - followers, event.id, type, decode(body, 'base64'), envelope from event join held using (consumer, source, subject))`;
+
+export const holdEvents = async (database: Queryable, consumer: string, arrivals: readonly Arrival[]): Promise<void> => {
+  const rows = heldRowsOf(arrivals.map((arrival) => ({ consumer, ...arrival })));
+  await database.query({ text: `with ${holdRows('$1')} select 1 as one`, values: [rows] });
+};
+
+interface ClaimedRow extends Omit<MessageRow, 'body'> {
   readonly id: string | null;
   readonly claim: string;
-  readonly rounds: number | string;
-  readonly failed: number | string | null;
-  readonly reclaimed: number | string;
   readonly body: string | null;
-  readonly envelope: string;
+  readonly found: number | string;
   readonly next: number | string | null;
 }
 
@@ -86,7 +84,7 @@ export const claimSubjects = async (
 ): Promise<{ readonly claims: readonly Claimed[]; readonly next: number }> => {
   // A limit that the planner cannot see makes it follow the index. Without statistics it would sort all subjects.
   const rows = await database.query<ClaimedRow>({
-    text: `with found as (
+    text: `with ${claimMark} found as (
              select id, claim, head, due from eventing.held_subjects where consumer = $1::text and due <= now()
              order by due limit (select $2::integer) for update skip locked),
            chosen as (
@@ -98,8 +96,8 @@ export const claimSubjects = async (
              update eventing.held_subjects set claim = gen_random_uuid(), due = ${after('$3')}
              where id = any (array(select id from chosen)) returning id, claim, head, rounds, first_failed_at)
            select id::text as id, claim::text as claim, rounds, (extract(epoch from first_failed_at) * 1000)::float8 as failed,
-             (id = any (array(select id from chosen where claim is not null)))::integer as reclaimed, body, envelope, next, setting
-           from (select ${unflushed} as setting, (
+             (id = any (array(select id from chosen where claim is not null)))::integer as reclaimed, body, envelope, found, next, setting
+           from (select ${unflushed} as setting, (select count(*)::integer from found) as found, (
              select ceil(extract(epoch from due - now()) * 1000)::float8 from eventing.held_subjects
              where consumer = $1::text and due > now() and due < now() + interval '2 seconds' order by due limit 1) as next) soonest
            left join claimed on true
@@ -108,27 +106,12 @@ export const claimSubjects = async (
              where subject_id = claimed.id and position = claimed.head offset 0) event on true`,
     values: [consumer, limit, `${ms}`],
   });
-  const claims = rows.flatMap((row) => (row.id === null ? [] : { id: row.id, claim: row.claim, message: messageOf(row) }));
-  return { claims, next: Number(rows[0]?.next ?? Infinity) };
+  const claims = rows.flatMap(({ id, claim, body, ...row }) =>
+    id === null ? [] : { id, claim, message: body === null ? undefined : toMessage({ ...row, body }) },
+  );
+  const found = Number(rows[0]?.found);
+  return { claims, next: found === limit || found > claims.length ? 0 : Number(rows[0]?.next ?? Infinity) };
 };
-
-const messageOf = (row: ClaimedRow): Message | undefined => {
-  if (row.body === null) return undefined;
-  const reviver = row.envelope.includes('"Buffer"') ? reviveBuffer : undefined;
-  const { envelope, earlier } = JSON.parse(row.envelope, reviver) as Partial<Message>;
-  return {
-    body: Buffer.from(row.body, 'base64'),
-    failedDeliveries: Number(row.rounds),
-    redelivered: Number(row.reclaimed) === 1,
-    envelope,
-    earlier: earlier && { ...earlier, firstFailedAt: new Date(earlier.firstFailedAt) },
-    ...(row.failed !== null && { firstFailedAt: new Date(Number(row.failed)) }),
-  };
-};
-
-/** A header can be bytes. */
-const reviveBuffer = (_name: string, value: { type?: unknown; data?: unknown } | null): unknown =>
-  value?.type === 'Buffer' && Array.isArray(value.data) ? Buffer.from(value.data as number[]) : value;
 
 export const renewClaims = async (database: Queryable, claims: readonly Claimed[], ms: number): Promise<void> => {
   await database.query({
@@ -190,16 +173,6 @@ export const postponeClaims = async (database: Queryable, changes: readonly Post
   });
   const ids = new Set(changed.map(({ id }) => id));
   return changes.map(({ id }) => ids.has(id));
-};
-
-/** Milliseconds for which a subject has waited for an instance to claim it. Undefined when none waits. */
-export const findUnclaimedSubject = async (database: Queryable, consumer: string): Promise<number | undefined> => {
-  const [row] = await database.query<{ ms: number | string }>({
-    text: `select (extract(epoch from now() - due) * 1000)::float8 as ms from eventing.held_subjects
-           where consumer = $1::text and due <= now() order by due limit 1`,
-    values: [consumer],
-  });
-  return row && Number(row.ms);
 };
 
 const isHeldByLetter = 'consumer = $1::text and letter_id = $2::text::uuid and error is not null';

@@ -77,12 +77,6 @@ export const countWaitingEvents = async (database: Queryable, consumer: string):
   return Number(row?.events);
 };
 
-/** Whether an event will be handled without an operator. */
-export const hasOpenSubjects = async (database: Queryable, consumer: string): Promise<boolean> => {
-  const text = `select 1 as found from eventing.held_subjects where consumer = $1::text and due < 'infinity' limit 1`;
-  return (await database.query({ text, values: [consumer] })).length > 0;
-};
-
 /** A consumer that turns `ordered` off would never handle the events in these tables. */
 export const checkNoneHeld = async (database: Queryable, consumer: string): Promise<void> => {
   const text = 'select 1 as found from eventing.held_subjects where consumer = $1::text limit 1';

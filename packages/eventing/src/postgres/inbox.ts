@@ -1,9 +1,8 @@
 import { createHash } from 'node:crypto';
-import { identityOf } from '../core/codec.js';
-import { type Queryable, readCommitted, type Statement, throwOutage, withoutNul } from '../core/database-client.js';
+import { type Queryable, readCommitted, type Statement, throwOutage } from '../core/database-client.js';
 import { type CloudEvent, timerSource } from '../core/event.js';
 import { gathered } from '../core/gathered.js';
-import { DeadLetterStore, type Failure, groupBy, type Inbox } from '../core/ports.js';
+import { groupBy, type Inbox } from '../core/ports.js';
 import type { Attempt } from '../handling/attempt.js';
 import type { Steps, Transactions } from './transactions.js';
 
@@ -184,24 +183,3 @@ export const crashCounts = (database: Queryable, service: string): Pick<Inbox, '
 export const forgetTries = async (database: Queryable, service: string, body: Uint8Array): Promise<void> => {
   await forgetAll(database, service, [hashOf(body)]);
 };
-
-/** Stores dead letters of the in-process bus in the database of the service that could not handle them. */
-export class PostgresDeadLetterStore extends DeadLetterStore {
-  constructor(private readonly databaseOf: (service: string) => Queryable) {
-    super();
-  }
-
-  override async park(service: string, body: Uint8Array, failure: Failure, firstFailedAt: Date): Promise<void> {
-    const { reason, error, stack, tries, event, letterId = null } = failure;
-    const { type, subject, eventId } = event ? { ...event, eventId: event.id } : identityOf(body);
-    const texts = [type, subject, eventId, reason, error, stack].map((text) => (text === null ? null : withoutNul(text)));
-    await this.databaseOf(service).query({
-      text: `insert into eventing.dead_letters
-               (service, body, tries, first_failed_at, type, subject, event_id, reason, error, stack, letter_id)
-             select $1::text, decode($2::text, 'hex'), $3::text::integer, to_timestamp($4::text::float8 / 1000),
-               $5::text, $6::text, $7::text, $8::text, $9::text, $10::text, coalesce($11::text::uuid, gen_random_uuid())
-             on conflict (letter_id) do nothing`,
-      values: [service, Buffer.from(body).toString('hex'), `${tries}`, `${firstFailedAt.getTime()}`, ...texts, letterId],
-    });
-  }
-}

@@ -245,6 +245,46 @@ export const schemaVersions: readonly (readonly string[])[] = [
     end $$`,
     'create trigger keep_refused before delete on eventing.event_log for each row execute function eventing.keep_refused()',
   ],
+  [
+    // Subscriptions to the events of this database, see transports/postgres/queues.ts. Not in eventing.consumers, which version 3 overwrites.
+    `create table eventing.queues (
+      consumer text primary key,
+      id uuid not null default gen_random_uuid(),
+      namespace text not null,
+      patterns text[] not null,
+      ordered boolean not null,
+      has_broker boolean not null,
+      revision uuid not null default gen_random_uuid()
+    )`,
+    // Messages that wait for one consumer, see jobs.ts. A claim changes no column of an index.
+    `create table eventing.jobs (
+      id uuid primary key default gen_random_uuid(),
+      consumer text not null,
+      due timestamptz not null default now(),
+      claim uuid,
+      claimed_until timestamptz,
+      rounds integer not null default 0,
+      error text,
+      first_failed_at timestamptz,
+      event_id text not null,
+      type text not null,
+      subject text not null,
+      body bytea not null,
+      envelope text not null
+    )`,
+    'create index jobs_due on eventing.jobs (consumer, due, id)',
+    // The running instances of services that use createEventing, see presence.ts.
+    `create table eventing.instances (
+      id text primary key,
+      service text not null,
+      namespace text not null,
+      process text not null,
+      transport text not null,
+      consumers jsonb not null,
+      seen_at timestamptz not null default now()
+    )`,
+    'alter table eventing.dead_letters add column envelope text',
+  ],
 ];
 
 /** The version of the schema in a database; 0 when there is none. */

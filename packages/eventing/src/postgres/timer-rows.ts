@@ -2,7 +2,9 @@ import { type DatabaseClient, isOpen, type Queryable, withoutNul, writeIn } from
 import { type CloudEvent, timerSource } from '../core/event.js';
 import type { RetryPolicy } from '../handling/retries.js';
 import type { ServiceLog } from '../outbox/log.js';
+import type { Parameter } from '../outbox/log-mark.js';
 import type { EventMetadata } from '../outbox/outbox.js';
+import { claimMark } from './claim-loop.js';
 
 /** A search for recent timers leaves out those that have been due for longer. */
 export const recentMs = 2_000;
@@ -45,7 +47,10 @@ export const findUnclaimedTimer = async ({ database, service }: ServiceLog): Pro
 };
 
 /** Whether a timer is due, or waits for one of the delays of `policy`. */
-export const hasDueTimers = async ({ database, service }: ServiceLog, { delays }: RetryPolicy): Promise<boolean> => {
+export const hasDueTimers = async (
+  { database, service }: Pick<ServiceLog, 'database' | 'service'>,
+  { delays }: RetryPolicy,
+): Promise<boolean> => {
   const rows = await database.query({
     text: `select key from eventing.timers
            where service = $1::text and (due <= now() or (due < 'infinity' and rounds between 1 and $2::integer)) limit 1`,
@@ -95,8 +100,12 @@ interface Claim {
   readonly onlyRecent: boolean;
 }
 
-/** Shows a claim in `pg_stat_activity`. */
-export const claimMark = '/* eventing claims timers */';
+const isRecent = `due > now() - interval '${recentMs} milliseconds'`;
+
+/** SQL: when the first timer without a claim is due. */
+export const firstDueTimer = (service: string, parameter: Parameter, onlyRecent: boolean): string =>
+  `select due from eventing.timers where service = ${parameter(service)}::text ${onlyRecent ? `and ${isRecent}` : ''}
+     and (claimed_until is null or claimed_until < now()) order by due limit 1`;
 
 /**
  * Claims due timers, and finds the milliseconds until the next one. The claim commits before the handler starts, so that it survives a crash:
@@ -108,7 +117,7 @@ export const claimTimers = async (
   { ms, limit, except, onlyRecent }: Claim,
 ): Promise<{ readonly timers: readonly DueTimer[]; readonly next: number; readonly hasMore: boolean }> => {
   // The index has the rows of finished timers until the next vacuum. To read all of them each time would take long.
-  const recent = onlyRecent ? `and due > now() - interval '${recentMs} milliseconds'` : '';
+  const recent = onlyRecent ? `and ${isRecent}` : '';
   const rows = await database.query<Row>({
     name: onlyRecent ? 'claim-timers-recent' : 'claim-timers',
     text: `with ${claimMark} found as (

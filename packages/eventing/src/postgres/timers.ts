@@ -1,15 +1,15 @@
-import { Signal } from '../core/background.js';
 import { decodeEnvelope } from '../core/codec.js';
 import { type CloudEvent, dataSchemaOf, timerSource } from '../core/event.js';
 import type { Failure, Inbox, Message, Outcome, Processor } from '../core/ports.js';
 import { createProcessor } from '../handling/processor.js';
 import type { RetryPolicy } from '../handling/retries.js';
 import type { ServiceLog } from '../outbox/log.js';
-import { endSilentStatements } from './silent-statements.js';
+import type { Parameter } from '../outbox/log-mark.js';
+import { ClaimLoop, type Source } from './claim-loop.js';
 import {
-  claimMark,
   claimTimers,
   type DueTimer,
+  firstDueTimer,
   parkTimer,
   postponeTimer,
   readTimersStatus,
@@ -44,6 +44,8 @@ export interface TimersOptions {
   readonly onFailure?: (failure: Failure, timer: { readonly key: string; readonly failedDeliveries: number }) => void;
   /** Called when the timers cannot be read; they are tried again. */
   readonly onError?: (error: unknown) => void;
+  /** Shared with other work of the service. Default: a loop of its own. */
+  readonly loop?: ClaimLoop;
 }
 
 /** Timers whose handlers take the places of a consumer. `process` also deletes each timer that it has handled. */
@@ -55,98 +57,98 @@ interface ScheduledTimersOptions extends Omit<TimersOptions, 'inbox' | 'begin' |
   readonly isPaused?: () => boolean;
 }
 
-const milliseconds = { longestWait: 1_000, uncommitted: 50, fullSearch: 500, retry: 1_000, claim: 3_500 };
+const milliseconds = { uncommitted: 50, fullSearch: 500, retry: 1_000, claim: 3_500 };
 // All slow timers of one claim run in parallel. While `maxSlow` or more run, no others of their types are claimed.
 const maxClaimed = { slow: 50, fast: 500 };
-/** A claim whose result has not arrived after this many times its duration is ended. By default, its process has given it up by then. */
-const silentAfterClaims = 6;
 
 /** Fires the durable timers of one service. Several processes can do this at the same time. */
-export class Timers {
-  private readonly signal = new Signal();
+export class Timers implements Source {
+  readonly claimMs: number;
+  private readonly loop: ClaimLoop;
   private readonly stopping = new AbortController();
   private readonly process: Processor;
   private readonly maxSlow: number;
   /** Groups of slow timers that are being fired. */
   private readonly slow = new Map<readonly DueTimer[], Promise<void>>();
   private reclaimed: Promise<void> | undefined;
-  private running: Promise<void> | undefined;
-  /** When the next timer is due, as far as this process knows, in milliseconds since 1970. */
-  private nextAt = Infinity;
+  private isStarted = false;
+  private drained: Promise<void> | undefined;
+  /** When the first of the timers that this process has set is due, in milliseconds since 1970. */
+  private expectedAt = Infinity;
   /** When the next search for all due timers may begin. In between, only recent ones are searched. */
   private searchAllAt = -Infinity;
   /** As `searchAllAt`, for a search that must pass over the due timers of busy types. */
   private searchPastBusyAt = -Infinity;
   private readonly claimed = new Set<DueTimer>();
-  private renewal: NodeJS.Timeout | undefined;
-  private checkedClaimsAt = performance.now();
 
   constructor(private readonly options: TimersOptions | ScheduledTimersOptions) {
-    options.log.onCommit(({ nextTimer }) => this.expect(nextTimer));
+    this.claimMs = options.claimMs ?? milliseconds.claim;
+    this.loop = options.loop ?? new ClaimLoop(options.log.database, this.onError);
+    options.log.onCommit(({ nextTimer }) => {
+      this.expectedAt = Math.min(this.expectedAt, nextTimer);
+      this.expect(nextTimer);
+    });
     this.process = 'process' in options ? options.process : processorOf(options);
     this.maxSlow = 'process' in options ? options.maxSlow : 4;
   }
 
   start(): void {
-    this.running ??= this.run();
+    if (!this.isStarted && !this.stopping.signal.aborted) this.loop.add(this);
+    this.isStarted = true;
   }
 
   /** Claims no more timers, and finishes those that are being handled. */
   async drain(): Promise<void> {
     this.stopping.abort();
-    this.signal.notify();
-    await this.running;
-    await Promise.all(this.slow.values());
+    await (this.drained ??= this.loop.remove(this, () => Promise.all(this.slow.values())));
   }
 
   status(): Promise<TimersStatus> {
     return readTimersStatus(this.options.log, this.options.policy);
   }
 
-  private async run(): Promise<void> {
-    while (!this.stopping.signal.aborted) {
-      const isExpecting = this.nextAt <= Date.now();
-      if (isExpecting) this.nextAt = Infinity;
-      let wait = milliseconds.longestWait;
-      try {
-        // The transaction that has set the expected timer may not have committed yet.
-        if (!(await this.fireDue()) && isExpecting) wait = milliseconds.uncommitted;
-        await this.endSilentClaims();
-      } catch (error) {
-        this.options.onError?.(error);
-      }
-      await this.signal.wait(Math.min(this.nextAt - Date.now(), wait));
-    }
-  }
-
-  /** A claim that waits for its process locks its timers, and all other claims skip them. */
-  private async endSilentClaims(): Promise<void> {
-    const { log, claimMs = milliseconds.claim } = this.options;
-    const ms = silentAfterClaims * claimMs;
-    if (performance.now() - this.checkedClaimsAt < ms) return;
-    this.checkedClaimsAt = performance.now();
-    await endSilentStatements(log.database, {
-      text: `strpos(query, $1::text) > 0 and query_start < now() - $2::text::float8 * interval '1 millisecond'`,
-      values: [claimMark, `${ms}`],
-    });
-  }
-
-  /** Wakes `run` at this time, in milliseconds since 1970. */
-  private expect(at: number): void {
-    // Half of the time, because the clock of the database may differ.
-    if (at < Date.now() - recentMs / 2) this.searchAllAt = -Infinity;
-    if (at >= this.nextAt) return;
-    this.nextAt = at;
-    this.signal.notify();
-  }
-
-  /** Resolves with false when no timer was due. */
-  private async fireDue(): Promise<boolean> {
+  get hasRoom(): boolean {
     const { options } = this;
-    const { log, claimMs: ms = milliseconds.claim } = options;
+    return !('process' in options) || (this.slow.size < this.maxSlow && options.isPaused?.() !== true);
+  }
+
+  firstDue(parameter: Parameter, isThorough: boolean): string {
+    return firstDueTimer(this.options.log.service, parameter, !isThorough);
+  }
+
+  found(_due: number, inMs: number): void {
+    // Half of the time, because the clock of the database may differ.
+    if (inMs < -recentMs / 2) this.searchAllAt = -Infinity;
+  }
+
+  async claim(): Promise<number> {
+    const isExpecting = this.expectedAt <= Date.now();
+    if (isExpecting) this.expectedAt = Infinity;
+    const { hasFired, nextAt } = await this.fireDue();
+    // The transaction that has set the expected timer may not have committed yet.
+    return Math.min(
+      Math.min(nextAt, this.expectedAt) - Date.now(),
+      isExpecting && !hasFired ? milliseconds.uncommitted : Infinity,
+    );
+  }
+
+  async renew(): Promise<void> {
+    if (this.claimed.size > 0) await renewTimers(this.options.log.database, [...this.claimed], this.claimMs);
+  }
+
+  readonly onError = (error: unknown): void => this.options.onError?.(error);
+
+  /** Claims again at this time, in milliseconds since 1970. */
+  private expect(at: number): void {
+    this.found(at, at - Date.now());
+    this.loop.expect(this, at - Date.now());
+  }
+
+  /** `nextAt` is when the next timer is due, in milliseconds since 1970. */
+  private async fireDue(): Promise<{ readonly hasFired: boolean; readonly nextAt: number }> {
+    const { options, claimMs: ms } = this;
+    const { log } = options;
     const isFull = this.slow.size >= this.maxSlow;
-    // The end of a timer in hand wakes `run`.
-    if ('process' in options && (isFull || options.isPaused?.())) return true;
     const isSlow = options.isSlow ?? ('process' in options ? (): boolean => true : undefined);
     const except = isFull ? [...new Set([...this.slow.keys()].flat().map(({ type }) => type))] : [];
     const limit = isSlow ? maxClaimed.slow : maxClaimed.fast;
@@ -159,24 +161,25 @@ export class Timers {
     if (!onlyRecent && isFull) this.searchPastBusyAt = began + (hasMore ? 0 : milliseconds.fullSearch + pause);
     if (hasMore) this.searchAllAt = -Infinity;
     else if (!onlyRecent && Number.isFinite(this.searchAllAt)) this.searchAllAt += pause;
-    this.nextAt = Math.min(this.nextAt, Date.now() + (hasMore ? 0 : next));
+    const nextAt = Date.now() + (hasMore ? 0 : next);
     const slow = timers.filter(({ type }) => isSlow?.(type));
     for (const timer of slow) if (!timer.reclaimed) void this.fireBeside([timer]);
     // A reclaimed timer may have crashed a process. So that it harms no other, these are fired one by one.
     const reclaimed = slow.filter((timer) => timer.reclaimed);
     if (reclaimed.length > 0) this.reclaimed = this.fireBeside(reclaimed, this.reclaimed);
     await this.fire(timers.filter((timer) => !slow.includes(timer)));
-    return timers.length > 0;
+    return { hasFired: timers.length > 0, nextAt };
   }
 
   /** Fires slow timers while others are claimed. Never rejects. */
   private fireBeside(timers: readonly DueTimer[], after?: Promise<void>): Promise<void> {
     const firing = this.fire(timers, after)
-      .catch((error: unknown) => this.options.onError?.(error))
+      .catch(this.onError)
       .finally(() => {
         const wasFull = this.slow.size >= this.maxSlow;
         this.slow.delete(timers);
         if (wasFull && this.slow.size < this.maxSlow) this.expect(0); // others of these types may be due
+        this.loop.wake();
       });
     this.slow.set(timers, firing);
     return firing;
@@ -184,25 +187,14 @@ export class Timers {
 
   private async fire(timers: readonly DueTimer[], after?: Promise<void>): Promise<void> {
     if (timers.length === 0) return;
-    const { claimMs = milliseconds.claim } = this.options;
     for (const timer of timers) this.claimed.add(timer);
-    // A handler may take longer than a claim lasts.
-    this.renewal ??= setInterval(() => void this.renew(claimMs), claimMs / 3);
     try {
       await after;
       const outcomes = await this.process(timers.map(toMessage), this.stopping.signal);
       await Promise.all(timers.map((timer, index) => this.settle(timer, outcomes[index])));
     } finally {
       for (const timer of timers) this.claimed.delete(timer);
-      if (this.claimed.size === 0) {
-        clearInterval(this.renewal);
-        this.renewal = undefined;
-      }
     }
-  }
-
-  private async renew(ms: number): Promise<void> {
-    await renewTimers(this.options.log.database, [...this.claimed], ms).catch((error: unknown) => this.options.onError?.(error));
   }
 
   private async settle(timer: DueTimer, outcome: Outcome | undefined): Promise<void> {

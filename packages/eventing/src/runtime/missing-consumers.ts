@@ -2,7 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { withDeadline } from '../core/background.js';
 import type { EventBus, Problem } from '../core/ports.js';
 import type { ServiceLog } from '../outbox/log.js';
-import { findUnclaimedSubject } from '../postgres/held-events.js';
+import { type Backlog, readBacklogs } from '../postgres/backlogs.js';
+import { problemsWithoutBroker, readInstances } from './presence.js';
 
 /** A deploy takes a while, and a claim of a process that has ended lasts 9 seconds. */
 const milliseconds = { unclaimed: 15_000, broker: 1_000, again: 300, withoutQueue: 60_000 };
@@ -21,31 +22,36 @@ export class MissingConsumers {
   ) {}
 
   async problems(): Promise<readonly Problem[]> {
-    const known = await this.log.database.query<{ consumer: string; ordered: number | string }>({
-      text: `select consumer, ordered::integer as ordered from eventing.consumers
-             where service = $1::text and namespace = $2::text order by started_at desc limit 100`,
-      values: [this.log.service, this.namespace],
+    const { database, service } = this.log;
+    const known = await database.query<{ consumer: string }>({
+      text: `(select consumer from eventing.consumers where service = $1::text and namespace = $2::text order by started_at desc limit 100)
+             union select consumer from eventing.queues where split_part(consumer, '.', 1) = $1::text and namespace = $2::text`,
+      values: [service, this.namespace],
     });
-    const others = known.filter(({ consumer }) => !this.running.includes(consumer));
-    const problems = others.map(async ({ consumer, ordered }) => {
+    const instances = (await readInstances(database, this.namespace)).filter((instance) => instance.service === service);
+    const others = known.map(({ consumer }) => consumer).filter((consumer) => !this.running.includes(consumer));
+    const backlogs = others.length > 0 ? await readBacklogs(database, others) : [];
+    const problems = others.map(async (consumer, index) => {
+      const isRun = instances.some(({ consumers }) => Object.hasOwn(consumers, consumer));
       const queue = `${this.namespace}.${consumer}`;
       const advice =
         'Start an instance that has this consumer, until they are handled. If a new consumer has the same handlers, it may have handled some already.';
-      if (Number(ordered) === 1 && (await this.hasStoredEvents(consumer)))
-        return `Events wait in the database for the ordered consumer ${consumer}, which no instance runs. ${advice}`;
+      if (!isRun && (await this.hasStoredEvents(consumer, backlogs[index])))
+        return `Events wait in the database for the consumer ${consumer}, which no instance runs. ${advice} If it is gone for good, run: npx @ordermill/eventing consumers remove ${consumer}`;
       // A consumer leaves its queue for a moment when it changes its prefetch.
       const waiting =
         (await this.countInQueue(consumer)) && (await sleep(milliseconds.again).then(() => this.countInQueue(consumer)));
       if (waiting === 0) return undefined;
       return `Events in the queue ${queue}: ${waiting}. No instance runs their consumer. ${advice} If it is gone for good, delete the queue.`;
     });
-    return (await Promise.all(problems)).flatMap((message) => (message ? { code: 'consumer_missing', message } : []));
+    const missing = (await Promise.all(problems)).flatMap((message) => (message ? { code: 'consumer_missing', message } : []));
+    return [...missing, ...problemsWithoutBroker(instances)];
   }
 
-  private async hasStoredEvents(consumer: string): Promise<boolean> {
+  private async hasStoredEvents(consumer: string, backlog: Backlog | undefined): Promise<boolean> {
     const { database } = this.log;
-    if (((await findUnclaimedSubject(database, consumer)) ?? 0) < milliseconds.unclaimed) return false;
-    // An instance that works off a backlog has claims, which end within seconds.
+    if ((backlog?.unclaimedMs ?? 0) < milliseconds.unclaimed) return false;
+    // An instance of schema version 3 shows only by its claims, which end within seconds.
     const text = `select 1 as found from eventing.held_subjects
                   where consumer = $1::text and due > now() and due < now() + interval '10 seconds' and claim is not null limit 1`;
     return (await database.query({ text, values: [consumer] })).length === 0;

@@ -4,15 +4,19 @@ import type { EventBus, Inbox, Problem, Processor, Receiver, Subscription } from
 import { Places } from '../handling/places.js';
 import { Prefetch, type PrefetchOptions } from '../handling/prefetch.js';
 import { batchesThrottleAfter, processorOfBatches } from '../handling/processor.js';
-import type { Failed, RetryPolicy } from '../handling/retries.js';
+import { done, type Failed, release, type RetryPolicy } from '../handling/retries.js';
 import { Scheduler, type Work } from '../handling/scheduler.js';
 import { Watchdog } from '../handling/watchdog.js';
 import type { ServiceLog } from '../outbox/log.js';
-import { findUnclaimedSubject } from '../postgres/held-events.js';
-import { countWaitingEvents, hasOpenSubjects } from '../postgres/held-subjects.js';
+import type { Backlog } from '../postgres/backlogs.js';
+import type { ClaimLoop } from '../postgres/claim-loop.js';
+import { storeDeadLetter } from '../postgres/dead-letters.js';
 import { probeInbox } from '../postgres/inbox.js';
+import { type Job, Jobs } from '../postgres/jobs.js';
 import { OrderedQueue } from '../postgres/ordered-queue.js';
+import { TableQueue } from '../postgres/table-queue.js';
 import { findUnclaimedTimer } from '../postgres/timer-rows.js';
+import { isCopiedTo } from '../transports/rabbitmq/messages.js';
 import { counterOf, type Labels, recordDuration } from './metrics.js';
 
 export interface ConsumerDefinition {
@@ -34,7 +38,14 @@ export interface ConsumerDefinition {
 
 interface Surroundings {
   readonly log: ServiceLog;
-  readonly bus: EventBus;
+  /** Undefined when all events come through the tables. */
+  readonly bus: EventBus | undefined;
+  readonly loop: ClaimLoop;
+  /** Whether relays fill its tables. Then an instance with other options can have made them ordered. */
+  readonly isFilled: boolean;
+  /** The id of its queue in the database. */
+  readonly queueId: () => string | undefined;
+  readonly readBacklog: (consumer: string) => Promise<Backlog>;
   readonly onFailure: (outcome: Failed, event: CloudEvent | undefined) => void;
   readonly onError: (error: unknown) => void;
 }
@@ -42,7 +53,7 @@ interface Surroundings {
 const batchSize = 200;
 const milliseconds = { broker: 1_000, check: 1_000 };
 
-/** Connects the queue of a consumer to its handlers. */
+/** Connects a consumer's handlers to its queue on the bus, and to its tables. */
 export class RunningConsumer {
   readonly labels: Labels;
   /** Present when timers take the places of this consumer. */
@@ -55,6 +66,7 @@ export class RunningConsumer {
   private readonly prefetch: Prefetch | undefined;
   private readonly places: Places | undefined;
   private readonly ordered: OrderedQueue | undefined;
+  private readonly jobs: TableQueue<Job>;
   private receiver: Receiver | undefined;
   private checking: NodeJS.Timeout | undefined;
   private drained: Promise<void> | undefined;
@@ -65,7 +77,7 @@ export class RunningConsumer {
     private readonly surroundings: Surroundings,
   ) {
     const { name, places, timers, throttleAfter = batchesThrottleAfter } = definition;
-    const { log, onFailure, onError } = surroundings;
+    const { log, loop, isFilled, onFailure, onError } = surroundings;
     const { service, database } = log;
     this.labels = name === service ? { service } : { service, consumer: name };
     const counter = (outcome: string) => counterOf('ordermill_messages_total', { ...this.labels, outcome });
@@ -83,34 +95,23 @@ export class RunningConsumer {
     const scheduler = new Scheduler({ ...definition, throttleAfter, concurrency: places?.concurrency ?? 1, watchdog, onAttempt });
     const events = { ...definition.events, onOutcome };
     [this.watchdog, this.scheduler] = [watchdog, scheduler];
-    if (!places) {
-      this.process = processorOfBatches(scheduler, events);
-      return;
-    }
-    this.prefetch = new Prefetch(places, this.regulate);
-    this.places = new Places({ ...places, scheduler, prefetch: this.prefetch, onError });
-    const process = this.places.processorOf(events);
+    this.prefetch = places && new Prefetch(places, this.regulate);
+    const own = places && this.prefetch && new Places({ ...places, scheduler, prefetch: this.prefetch, onError });
+    const process = own?.processorOf(events) ?? processorOfBatches(scheduler, events);
     const isPaused = (): boolean => watchdog.isSuspended;
-    this.timers = timers && { process: this.places.processorOf(timers), maxSlow: places.concurrency, isPaused };
-    if (definition.ordered) {
-      const capacity = (): number => this.limit;
-      this.ordered = new OrderedQueue({
-        ...events,
-        database,
-        consumer: name,
-        process,
-        capacity,
-        hasFreePlace: () => this.places?.hasFreePlace === true,
-        park: this.park,
-        watchdog,
-        onError,
-      });
-    }
-    this.process = this.ordered?.receive ?? process;
+    const hasFreePlace = own && ((): boolean => own.hasFreePlace);
+    const reading = { loop, process, capacity: () => this.limit, hasFreePlace, watchdog, onError };
+    this.places = own;
+    this.timers = own && timers && { process: own.processorOf(timers), maxSlow: places.concurrency, isPaused };
+    this.jobs = new TableQueue(new Jobs(database, name), reading);
+    if (own && (definition.ordered === true || (isFilled && name !== service)))
+      this.ordered = new OrderedQueue({ ...events, ...reading, database, consumer: name, park: this.park });
+    this.process = this.withoutCopies(definition.ordered && this.ordered ? this.ordered.receive : process);
   }
 
   get attached(): boolean {
-    return (this.receiver?.attached ?? false) && !this.watchdog.isSuspended;
+    const isReceiving = this.surroundings.bus ? this.receiver?.attached === true : this.jobs.attached;
+    return isReceiving && !this.watchdog.isSuspended;
   }
 
   get refusal(): Error | undefined {
@@ -130,17 +131,23 @@ export class RunningConsumer {
       ...(this.prefetch && !ordered && { prefetch: this.prefetch.value }),
     };
     this.checking ??= setInterval(() => this.check(), milliseconds.check).unref();
-    this.receiver = await this.surroundings.bus.subscribe(subscription);
+    this.receiver = await this.surroundings.bus?.subscribe(subscription);
     this.regulate();
   }
 
   start(): void {
-    this.ordered?.start();
+    this.jobs.start();
+    this.ordered?.queue.start();
+  }
+
+  /** Messages that are due now were added to its tables. */
+  expect(): void {
+    (this.definition.ordered && this.ordered ? this.ordered.queue : this.jobs).expect();
   }
 
   async drain(): Promise<void> {
     clearInterval(this.checking);
-    await Promise.all([this.receiver?.drain(), this.ordered?.drain()]);
+    await Promise.all([this.receiver?.drain(), this.jobs.drain(), this.ordered?.queue.drain()]);
     await (this.drained ??= this.scheduler.drain());
   }
 
@@ -152,24 +159,28 @@ export class RunningConsumer {
   /** Counts the messages that wait for a place. Resolves with null when the broker does not answer within a second. */
   waiting(): Promise<number | null> {
     const { name } = this.definition;
-    const count = async (): Promise<number> =>
-      (await this.inQueue()) + (this.ordered ? await countWaitingEvents(this.surroundings.log.database, name) : 0);
+    const count = async (): Promise<number> => {
+      const [inQueue, { waiting }] = await Promise.all([this.inQueue(), this.surroundings.readBacklog(name)]);
+      return inQueue + waiting;
+    };
     return withDeadline(count(), milliseconds.broker, () => null).catch(() => null);
   }
 
-  async isIdle(): Promise<boolean> {
-    if (this.ordered && (await hasOpenSubjects(this.surroundings.log.database, this.definition.name))) return false;
+  get isIdle(): boolean {
     return this.places?.isIdle ?? true;
   }
 
   /** Tells the watchdog about work that waits and does not arrive. Never rejects. */
   async lookForBacklog(): Promise<void> {
-    const { log } = this.surroundings;
+    const { log, readBacklog } = this.surroundings;
     const look = async (source: string, ms: Promise<number | undefined> | undefined): Promise<void> =>
       this.watchdog.sawBacklog(source, await ms?.catch(() => undefined));
     await Promise.all([
       withDeadline(this.inQueue(), milliseconds.broker, () => undefined).catch(() => undefined),
-      look('table', this.ordered && findUnclaimedSubject(log.database, this.definition.name)),
+      look(
+        'table',
+        readBacklog(this.definition.name).then(({ unclaimedMs }) => unclaimedMs),
+      ),
       look('timers', this.timers && findUnclaimedTimer(log)),
     ]);
   }
@@ -187,12 +198,12 @@ export class RunningConsumer {
   }
 
   private get limit(): number {
-    return this.watchdog.isSuspended ? 0 : (this.prefetch?.value ?? 2 * batchSize);
+    return this.watchdog.isSuspended ? 0 : (this.prefetch?.value ?? batchSize);
   }
 
   /** A queue that gets shorter is read by another instance. */
   private async inQueue(): Promise<number> {
-    const count = await this.surroundings.bus.waiting(this.definition.name);
+    const count = (await this.surroundings.bus?.waiting(this.definition.name)) ?? 0;
     this.watchdog.sawBacklog('queue', count > 0 && count >= this.lastInQueue ? 0 : undefined);
     return (this.lastInQueue = count);
   }
@@ -205,15 +216,27 @@ export class RunningConsumer {
   /** Applies a change of the prefetch, or of the suspension. */
   private readonly regulate = (): void => {
     const { isSuspended } = this.watchdog;
-    this.receiver?.limit?.(this.ordered && !isSuspended ? 2 * batchSize : this.limit);
-    this.ordered?.wake();
+    this.receiver?.limit?.((this.definition.ordered || !this.places) && !isSuspended ? 2 * batchSize : this.limit);
+    this.surroundings.loop.wake();
     if (!isSuspended) return;
     this.scheduler.giveBack();
     this.places?.release();
   };
 
+  /** While a consumer changes to RabbitMQ, a message can say that the tables have it too. Two instances must not handle both at once. */
+  private withoutCopies(process: Processor): Processor {
+    return (messages, signal) => {
+      const queue = this.surroundings.queueId();
+      if (!messages.some((message) => isCopiedTo(message, queue))) return process(messages, signal);
+      const fresh = messages.filter((message) => !isCopiedTo(message, queue));
+      return process(fresh, signal).then((outcomes) =>
+        messages.map((message) => (fresh.includes(message) ? (outcomes[fresh.indexOf(message)] ?? release) : done)),
+      );
+    };
+  }
+
   private readonly park: NonNullable<Receiver['park']> = async (message, failure, signal) => {
-    if (!this.receiver?.park) throw new Error('this bus cannot store dead letters of an ordered consumer');
-    await this.receiver.park(message, failure, signal);
+    if (this.receiver?.park) await this.receiver.park(message, failure, signal);
+    else await storeDeadLetter(this.surroundings.log.database, this.definition.name, message, failure);
   };
 }

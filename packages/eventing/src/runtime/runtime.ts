@@ -1,20 +1,23 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { withDeadline } from '../core/background.js';
 import { withDeadlines } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
+import { gathered } from '../core/gathered.js';
 import { type EventBus, groupBy, type Problem } from '../core/ports.js';
 import type { Failed, RetryPolicy } from '../handling/retries.js';
 import { LocalBus } from '../transports/in-process/local-bus.js';
+import type { PostgresBus } from '../transports/postgres/bus.js';
+import { readBacklogs } from '../postgres/backlogs.js';
+import { ClaimLoop } from '../postgres/claim-loop.js';
 import { countHeld } from '../postgres/held-subjects.js';
 import type { ServiceLog } from '../outbox/log.js';
-import { listRefusedEvents } from '../outbox/refused-events.js';
 import { Relay } from '../outbox/relay.js';
 import { expiriesOfService, type Expiry, Retention } from '../outbox/retention.js';
 import { type Sample, Sampler } from '../postgres/samples.js';
-import { hasDueTimers } from '../postgres/timer-rows.js';
 import { Timers, type TimersOptions } from '../postgres/timers.js';
 import { type ConsumerShape, definitionOf } from './consumer-shapes.js';
+import { hasNoStoredWork, lookAtNamespace, type Quiet, untilQuiet } from './idle.js';
 import { MissingConsumers } from './missing-consumers.js';
+import { Presence, type PresenceOptions } from './presence.js';
 import { RunningConsumer } from './running-consumer.js';
 import { addGauges, counterOf, exportMetrics, type GaugeName, type Labels, type Reading } from './metrics.js';
 import { readStoredStatus } from './status.js';
@@ -24,6 +27,10 @@ export interface RuntimeOptions {
   readonly namespace: string;
   /** The caller closes it after `drain`. */
   readonly bus: EventBus;
+  /** Fills the queues in the database. It can be `bus` itself. */
+  readonly tables?: PostgresBus | undefined;
+  /** With it, other instances know of this one. */
+  readonly presence?: Pick<PresenceOptions, 'transport' | 'subscribers'>;
   readonly consumers: readonly ConsumerShape[];
   /** Timers on the batched store. On the service's own client, a consumer has `timers`. */
   readonly timers?: Pick<TimersOptions, 'inbox' | 'begin' | 'handle' | 'isSlow'> | undefined;
@@ -54,12 +61,14 @@ export class Runtime {
   private readonly retention: Retention;
   private readonly sampler: Sampler;
   private readonly missing: MissingConsumers;
+  private readonly presence: Presence | undefined;
   private readonly unrouted: Reading;
   private commits = 0;
+  private isRunning = false;
   private removeGauges: (() => void) | undefined;
 
   constructor(private readonly options: RuntimeOptions) {
-    const { bus, policy, inboxMs } = options;
+    const { bus, tables, namespace, policy, inboxMs } = options;
     const { service, database } = options.log;
     const log: ServiceLog = {
       service,
@@ -69,24 +78,49 @@ export class Runtime {
     const errorsOf = (part: Parameters<RuntimeOptions['onError']>[1]) => (error: unknown) => options.onError(error, part);
     this.log = log;
     log.onCommit(() => (this.commits += 1));
-    this.relay = new Relay({ log, bus, onError: errorsOf('relay') });
+    this.relay = new Relay({ log, bus, tables, onError: errorsOf('relay') });
+    const loop = new ClaimLoop(log.database, (error) => {
+      for (const { watchdog } of this.consumers) watchdog.note(error);
+      options.onError(error, 'timers');
+    });
+    const readBacklog = gathered((consumers: readonly string[]) => readBacklogs(log.database, consumers));
+    const shared = { log, bus: bus === tables ? undefined : bus, loop, isFilled: tables !== undefined, readBacklog };
     this.consumers = options.consumers.map(definitionOf).map((definition) => {
       const onFailure = (outcome: Failed, event: CloudEvent | undefined): void => {
         this.sampler.count(definition.name, 'failed');
         if (outcome.type === 'park') this.sampler.count(definition.name, 'parked');
         options.onFailure(outcome, event, definition.name);
       };
-      return new RunningConsumer(definition, { log, bus, onFailure, onError: errorsOf('consumer') });
+      const queueId = (): string | undefined => this.presence?.queues.get(definition.name);
+      return new RunningConsumer(definition, { ...shared, queueId, onFailure, onError: errorsOf('consumer') });
     });
+    if (tables) tables.onCopied = (names) => this.expect(names);
+    this.presence =
+      options.presence &&
+      new Presence({
+        ...options.presence,
+        log,
+        namespace,
+        id: this.relay.id,
+        consumers: options.consumers.map(({ name, patterns, ordered, exchange }) => ({
+          consumer: name,
+          patterns,
+          ordered,
+          exchange,
+        })),
+        isBound: () => this.attached && bus.connected,
+        onError: errorsOf('samples'),
+      });
     const firing = this.consumers.find(({ timers }) => timers);
     const timers = firing?.timers ? { ...firing.timers, parksRejected: true } : options.timers;
     const onTimersError = (error: unknown): void => {
       firing?.watchdog.note(error);
       options.onError(error, 'timers');
     };
-    this.timers = timers && new Timers({ ...timers, log, policy, onFailure: options.onTimerFailure, onError: onTimersError });
+    this.timers =
+      timers && new Timers({ ...timers, log, loop, policy, onFailure: options.onTimerFailure, onError: onTimersError });
     const names = options.consumers.map(({ name }) => name);
-    this.missing = new MissingConsumers(log, options.namespace, names, bus);
+    this.missing = new MissingConsumers(log, namespace, names, bus);
     const others = [...options.expiries, ...expiriesOfService(service, inboxMs)];
     this.retention = new Retention({ log, inboxMs, others, onError: errorsOf('retention') });
     this.sampler = new Sampler({ log, read: () => this.readSamples(), onError: errorsOf('samples') });
@@ -123,22 +157,25 @@ export class Runtime {
   async attach(): Promise<void> {
     exportMetrics();
     this.removeGauges ??= addGauges(() => this.readGauges());
+    if (this.presence) await this.presence.begin();
     await Promise.all(this.consumers.map((consumer) => consumer.attach()));
   }
 
   /** Starts timers and publishing. */
   start(): void {
-    for (const part of [this.relay, this.retention, this.sampler, this.timers, ...this.consumers]) part?.start();
+    for (const part of [this.relay, this.retention, this.sampler, this.timers, this.presence, ...this.consumers]) part?.start();
+    this.isRunning = true;
     if (this.options.bus instanceof LocalBus) local.add(this);
   }
 
   /** Finishes the messages and timers in progress, and publishes what their handlers have committed. */
   async drain(): Promise<void> {
     local.delete(this);
+    this.isRunning = false;
     this.removeGauges?.();
     await Promise.all([this.timers?.drain(), this.retention.drain(), ...this.consumers.map((consumer) => consumer.drain())]);
     await withDeadline(this.relay.drain(), this.options.longestConfirmMs, () => undefined);
-    await this.sampler.drain();
+    await Promise.all([this.sampler.drain(), this.presence?.drain()]);
   }
 
   /** Aborts the handlers that keep `drain` from resolving. Returns their number. */
@@ -164,20 +201,28 @@ export class Runtime {
     return [...this.problems(), ...missing];
   }
 
-  /** Resolves when no service of this process without a broker has work left. Work moves between them, so it needs two quiet rounds. */
-  async idle(): Promise<void> {
-    for (let quietAt: number | undefined; ;) {
-      if (!local.has(this))
-        throw new Error('idle() needs a service that runs without a broker: call start() first, and leave out `broker`');
-      // Another test may have closed the client of a service that it did not stop.
-      const states = await Promise.all(
-        [...local].map((other) => (other === this ? this.isIdle() : other.isIdle().catch(() => true))),
+  /** Resolves when no work is left: in the services of this process without a broker, or in those that share its tables. */
+  idle(): Promise<void> {
+    const { bus, tables, namespace, policy } = this.options;
+    return untilQuiet(async () => {
+      if (local.has(this)) return this.lookAtProcess();
+      if (bus === tables && this.isRunning) return lookAtNamespace(this.log.database, namespace, policy);
+      throw new Error(
+        "idle() needs a service that runs without a broker: call start() first, and leave out `broker` or set it to 'postgres'",
       );
-      const revision = [...local].reduce((sum, runtime) => sum + runtime.revision, 0);
-      if (states.every(Boolean) && quietAt === revision) return;
-      quietAt = states.every(Boolean) ? revision : undefined;
-      if (quietAt === undefined) await sleep(10);
-    }
+    });
+  }
+
+  private expect(names: ReadonlySet<string>): void {
+    for (const consumer of this.consumers) if (names.has(consumer.definition.name)) consumer.expect();
+  }
+
+  private async lookAtProcess(): Promise<Quiet> {
+    // Another test may have closed the client of a service that it did not stop.
+    const states = await Promise.all(
+      [...local].map((other) => (other === this ? this.isIdle() : other.isIdle().catch(() => true))),
+    );
+    return { isIdle: states.every(Boolean), revision: `${[...local].reduce((sum, runtime) => sum + runtime.revision, 0)}` };
   }
 
   private get revision(): number {
@@ -185,13 +230,10 @@ export class Runtime {
   }
 
   private async isIdle(): Promise<boolean> {
-    if ((await this.relay.status()).pending > 0) {
-      const [refused] = await listRefusedEvents(this.log.database, this.log.service, 1);
-      if (refused) throw new Error(`${refused.type} ${refused.id} cannot be published: ${refused.error}`);
-      return false;
-    }
-    if (this.timers && (await hasDueTimers(this.log, this.options.policy))) return false;
-    return (await Promise.all(this.consumers.map((consumer) => consumer.isIdle()))).every(Boolean);
+    const { database, service } = this.log;
+    const consumers = this.consumers.map(({ definition }) => definition.name);
+    const isStoredIdle = await hasNoStoredWork(database, { service, consumers, timers: this.timers && this.options.policy });
+    return isStoredIdle && this.consumers.every(({ isIdle }) => isIdle);
   }
 
   private async readSamples(): Promise<readonly Sample[]> {

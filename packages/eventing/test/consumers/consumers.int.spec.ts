@@ -95,8 +95,9 @@ for (const transport of transports)
 
     for (const ordered of [false, true])
       it(`read a format of their own, with its routing key and headers after a retry (ordered: ${ordered})`, async () => {
-        const exchange = `${services.namespace}.legacy`;
-        if (services.broker) await withChannel(services.broker, (channel) => channel.assertExchange(exchange, 'topic'));
+        const legacy = `${services.namespace}.legacy`;
+        const exchange = transport === 'on PostgreSQL' ? undefined : legacy;
+        if (services.broker) await withChannel(services.broker, (channel) => channel.assertExchange(legacy, 'topic'));
         const headers = { tenant: 'north', bytes: Buffer.from([0, 255]) };
         const eventing = services.open({
           encode: (event) => ({ exchange, routingKey: 'old.key', body: textOf(event), properties: { headers } }),

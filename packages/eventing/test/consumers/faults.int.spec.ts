@@ -125,7 +125,7 @@ describe('A service that waits @long', () => {
       'into eventing.inbox',
       'begin\0',
       'commit\0',
-      'eventing claims timers',
+      'eventing claims',
       'delete from eventing.timers',
       'into eventing.held',
     ];

@@ -75,7 +75,7 @@ for (const transport of transports)
         const instances = [0, 1].map(() => {
           const instance = services.open({
             service: 'depot',
-            broker: proxy && urlThrough(proxy, { url: services.broker ?? '' }),
+            broker: proxy ? urlThrough(proxy, { url: services.broker ?? '' }) : services.transport,
           });
           if (mode === 'on') instance.consumer('stock', options).on('thing.*', handle);
           else if (mode === 'onBatch')
@@ -123,7 +123,8 @@ for (const transport of transports)
         }
       });
 
-    if (transport !== 'on RabbitMQ') {
+    if (transport === 'on PostgreSQL') return;
+    if (transport === 'within a process') {
       it('ignores the repeat of a discarded event, which would take effect after later ones', async () => {
         const eventing = services.open({ encode: (event) => ({ body: JSON.stringify({ ...event, id: textOf(event) }) }) });
         const bad = new Set(['a0']);

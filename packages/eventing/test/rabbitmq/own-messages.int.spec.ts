@@ -172,7 +172,7 @@ describe('Messages in a format of your own', () => {
 
   for (const transport of transports)
     it(`take no more memory than their bytes while they wait, ${transport} @long`, async function () {
-      const { broker, namespace, url, pool } = (services = await Services.create(this, transport));
+      const { transport: broker, namespace, url, pool } = (services = await Services.create(this, transport));
       const eventing = services.open();
       await eventing.start();
       await eventing.stop();

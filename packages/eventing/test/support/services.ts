@@ -6,7 +6,7 @@ import { Arrivals, testServerUrl, withChannel } from '../../src/testing/index.js
 import { peek, privateRabbitmq } from './rabbitmq.js';
 import { until } from './test-log.js';
 
-export const transports = ['within a process', 'on RabbitMQ'] as const;
+export const transports = ['within a process', 'on PostgreSQL', 'on RabbitMQ'] as const;
 
 /** A database and a namespace for services that record their effects in a table. */
 export class Services {
@@ -17,12 +17,17 @@ export class Services {
   readonly errors = new Arrivals<string>();
   private readonly opened: { stop(): Promise<void> }[] = [];
 
-  private constructor(readonly broker: string | undefined) {}
+  private constructor(
+    /** The URL of RabbitMQ. */
+    readonly broker: string | undefined,
+    /** The option `broker`. */
+    readonly transport: string | undefined,
+  ) {}
 
   static async create(test: Mocha.Context, transport: (typeof transports)[number] = 'within a process'): Promise<Services> {
     const broker = transport === 'on RabbitMQ' ? (process.env['TEST_AMQP_URL'] ?? (await privateRabbitmq(test)).url) : undefined;
     if (broker === '') throw new Error('TEST_AMQP_URL is empty');
-    const services = new Services(broker);
+    const services = new Services(broker, transport === 'on PostgreSQL' ? 'postgres' : broker);
     const server = new pg.Client(testServerUrl());
     await server.connect();
     await server.query(`create database ${services.namespace}`);
@@ -32,7 +37,7 @@ export class Services {
   }
 
   open(options: Partial<EventingOptions<pg.PoolClient, undefined>> = {}) {
-    const { namespace, database, broker } = this;
+    const { namespace, database, transport: broker } = this;
     const onError = (error: unknown) => this.errors.add(String(error));
     const eventing = createEventing({ service: 'shop', namespace, database, broker, onError, ...options });
     this.opened.push(eventing);

@@ -146,12 +146,12 @@ class InProcessReceiver implements Receiver, QueueReader {
     this.options.queue.detach(this);
   }
 
-  async park({ body, earlier, firstFailedAt = new Date() }: Message, failure: Failure): Promise<void> {
+  async park({ body, envelope, earlier, firstFailedAt = new Date() }: Message, failure: Failure): Promise<void> {
     const { queue, deadLetters } = this.options;
     const tries = (earlier?.tries ?? 0) + failure.tries;
     const table = 'eventing.dead_letters';
     try {
-      await deadLetters.park(queue.service, body, { ...failure, tries }, earlier?.firstFailedAt ?? firstFailedAt);
+      await deadLetters.park(queue.service, body, { ...failure, tries }, earlier?.firstFailedAt ?? firstFailedAt, envelope);
       this.refused.accepted(table);
     } catch (error) {
       this.refused.add(table, error);

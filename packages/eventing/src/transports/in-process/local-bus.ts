@@ -1,10 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { encodeEvent } from '../../core/codec.js';
 import type { CloudEvent } from '../../core/event.js';
 import { type DeadLetterStore, type Envelope, RefusedEvent, type Receiver, type Subscription } from '../../core/ports.js';
 import type { RabbitMqOptions } from '../rabbitmq/bus.js';
-import { encodeWith, withoutData } from '../rabbitmq/encode.js';
-import { propertiesOf } from '../rabbitmq/messages.js';
+import { withoutData } from '../rabbitmq/encode.js';
+import { type RoutedMessage, routedMessageOf } from '../routed-message.js';
 import { announceChange, awaitService, isAwaited, type LocalService, nextChange, stopAwaiting } from './absences.js';
 import { InProcessEventBus } from './bus.js';
 import type { InProcessQueue } from './queue.js';
@@ -13,11 +12,6 @@ interface LocalOptions extends Pick<RabbitMqOptions, 'encode' | 'onUnrouted' | '
   readonly namespace: string;
   /** The service of `createEventing`. Undefined for a shop, whose services share a bus. */
   readonly service?: LocalService;
-}
-
-interface LocalMessage {
-  readonly body: Uint8Array;
-  readonly envelope: Envelope;
 }
 
 const restartMs = 2_000;
@@ -55,19 +49,19 @@ export class LocalBus extends InProcessEventBus {
 
   /** Events of one subject wait for each other, which keeps their order. When one is refused, those that wait for it are too. */
   override publish(event: CloudEvent, again = false): Promise<void> {
-    return this.publishInTurn(withoutData(event), this.messageOf(event), again);
+    return this.publishInTurn(withoutData(event), routedMessageOf(event, this.exchange, this.local.encode), again);
   }
 
-  private async publishInTurn(event: CloudEvent, encoded: LocalMessage | RefusedEvent, again: boolean): Promise<void> {
+  private async publishInTurn(event: CloudEvent, encoded: RoutedMessage | RefusedEvent, again: boolean): Promise<void> {
     const { subject } = event;
-    const take = async (): Promise<LocalMessage> => {
+    const take = async (): Promise<RoutedMessage> => {
       if (encoded instanceof RefusedEvent) throw encoded;
       await this.untilPresent(event, encoded.envelope, again);
       return encoded;
     };
     const turn = this.turns.get(subject)?.then(take) ?? take();
     this.turns.set(subject, turn);
-    let message: LocalMessage;
+    let message: RoutedMessage;
     try {
       message = await turn;
     } finally {
@@ -106,24 +100,6 @@ export class LocalBus extends InProcessEventBus {
   /** Through the bus of a shop, operators also reach the other services of its namespace. */
   protected override find(service: string): InProcessQueue | undefined {
     return super.find(service) ?? namespaces.get(this.local.namespace)?.get(service);
-  }
-
-  private messageOf(event: CloudEvent): LocalMessage | RefusedEvent {
-    try {
-      const encoded = encodeWith(this.local.encode, event);
-      const properties = propertiesOf(event);
-      if (encoded) delete properties.contentType;
-      return {
-        body: encoded?.body ?? encodeEvent(event),
-        envelope: {
-          exchange: encoded?.exchange ?? this.exchange,
-          routingKey: encoded?.routingKey ?? event.type,
-          properties: Object.assign(properties, encoded?.properties),
-        },
-      };
-    } catch (error) {
-      return new RefusedEvent(`encode has failed: ${String(error)}`, { cause: error });
-    }
   }
 
   /** Waits for services that handle the event and are starting or stopping. */

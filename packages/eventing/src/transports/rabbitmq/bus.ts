@@ -11,7 +11,7 @@ import { Connection, RenewableChannel, type Session, withRenewable } from './con
 import { RabbitMqReceiver } from './receiver.js';
 import { Declaration, untilRouted } from './declaration.js';
 import { type EncodedMessage, encodeWith, withoutData } from './encode.js';
-import { propertiesOf } from './messages.js';
+import { markAsCopied, propertiesOf } from './messages.js';
 import { type Publication, Publisher } from './publisher.js';
 import { recoveryMs } from './recovery.js';
 import { hasReplyCode, replyCodes, type Topology } from './topology.js';
@@ -100,9 +100,10 @@ export class RabbitMqEventBus extends EventBus {
    * Waits for a connection and for room in the window. Rejects with RefusedEvent when the broker or `encode` refuses the event, or an earlier one of
    * its subject that is still here. Rejects with another error when the confirm is lost.
    */
-  override publish(event: CloudEvent): Promise<void> {
+  override publish(event: CloudEvent, _again?: boolean, copiedTo: readonly string[] = []): Promise<void> {
     const attributes = withoutData(event);
     const publication = this.publicationOf(event, attributes);
+    if (copiedTo.length > 0) markAsCopied(publication.options, copiedTo);
     return inPublishSpan(attributes, publication, () => this.publisher.publish(publication));
   }
 

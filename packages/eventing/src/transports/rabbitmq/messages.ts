@@ -15,6 +15,17 @@ export const propertiesOf = ({ id, type, correlationid, time }: CloudEvent): Opt
     timestamp: Math.floor(Date.parse(time) / 1000),
   });
 
+/** Names the queues in the database that have the event too, so that their consumers do not handle it twice at once. It needs no other queue. */
+export const markAsCopied = (options: Options.Publish, queues: readonly string[]): void => {
+  options.headers = { ...(options.headers as Headers | undefined), 'x-ordermill-copied-to': queues.slice(0, 200).join() };
+  options.mandatory = false;
+};
+
+export const isCopiedTo = ({ envelope }: Message, queue: string | undefined): boolean => {
+  const queues = envelope?.properties.headers?.['x-ordermill-copied-to'];
+  return queue !== undefined && typeof queues === 'string' && queues.includes(queue);
+};
+
 type Copied = Readonly<Partial<Record<keyof MessageProperties, unknown>>>;
 
 /** The AMQP properties of a copy. Any publisher may have sent the original. */

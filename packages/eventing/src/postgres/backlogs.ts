@@ -1,0 +1,38 @@
+import type { Queryable } from '../core/database-client.js';
+import { isUnclaimed } from './jobs.js';
+
+/** What waits for a consumer in eventing.jobs and in the tables of ordered consumers. */
+export interface Backlog {
+  /** Messages that are due, and wait for a free place. Counted up to 100,000 jobs and 5,000 subjects. */
+  readonly waiting: number;
+  /** Milliseconds for which the first of them has waited for an instance to claim it. Undefined when none waits. */
+  readonly unclaimedMs: number | undefined;
+}
+
+/** One for each consumer, in one statement. */
+export const readBacklogs = async (database: Queryable, consumers: readonly string[]): Promise<readonly Backlog[]> => {
+  const dueJobs = `eventing.jobs where consumer = name and due <= now() and ${isUnclaimed} order by due`;
+  const rows = await database.query<{ waiting: number | string; ms: number | string | null }>({
+    text: `select ((select count(*) from (select from ${dueJobs} limit 100000) job) + (
+               select coalesce(sum(tail - head + 1), 0)
+               from (select head, tail from eventing.held_subjects where consumer = name and error is null limit 5000) held))::float8 as waiting,
+             (extract(epoch from now() - least(
+               (select greatest(due, claimed_until) from ${dueJobs} limit 1),
+               (select due from eventing.held_subjects where consumer = name and due <= now() order by due limit 1))) * 1000)::float8 as ms
+           from json_array_elements_text($1::text::json) with ordinality consumers (name, place) order by place`,
+    values: [JSON.stringify(consumers)],
+  });
+  return rows.map(({ waiting, ms }) => ({ waiting: Number(waiting), unclaimedMs: ms === null ? undefined : Number(ms) }));
+};
+
+/** Whether one of the consumers has a message that is due, or that will be tried again without an operator. */
+export const hasOpenWork = async (database: Queryable, consumers: readonly string[]): Promise<boolean> => {
+  const isOwn = 'consumer in (select json_array_elements_text($1::text::json))';
+  const rows = await database.query({
+    text: `select 1 as found
+           where exists (select from eventing.jobs where ${isOwn} and (due <= now() or error is not null))
+              or exists (select from eventing.held_subjects where ${isOwn} and due < 'infinity')`,
+    values: [JSON.stringify(consumers)],
+  });
+  return rows.length > 0;
+};

@@ -1,0 +1,43 @@
+import type { Message } from '../core/ports.js';
+
+// Tables keep a message as its body and the JSON column `envelope`.
+
+/** SQL: the time that lies the milliseconds of a parameter or column after now. */
+export const after = (ms: string): string => `now() + ${ms}::text::float8 * interval '1 millisecond'`;
+
+/** SQL. A lost change only repeats an event, so it need not wait for the disk. */
+export const unflushed = `set_config('synchronous_commit', 'off', true)`;
+
+export const mostClaimedBytes = 8 * 1024 * 1024;
+
+export const base64Of = (body: Uint8Array): string => Buffer.from(body.buffer, body.byteOffset, body.length).toString('base64');
+
+export const envelopeOf = ({ envelope, earlier }: Partial<Message>): string => JSON.stringify({ envelope, earlier });
+
+export interface MessageRow {
+  /** Base64. */
+  readonly body: string;
+  readonly envelope: string;
+  readonly rounds: number | string;
+  /** The first failure, in milliseconds since 1970. */
+  readonly failed: number | string | null;
+  /** 1 when an earlier claim has expired. */
+  readonly reclaimed: number | string;
+}
+
+export const toMessage = (row: MessageRow): Message => {
+  const reviver = row.envelope.includes('"Buffer"') ? reviveBuffer : undefined;
+  const { envelope, earlier } = JSON.parse(row.envelope, reviver) as Partial<Message>;
+  return {
+    body: Buffer.from(row.body, 'base64'),
+    failedDeliveries: Number(row.rounds),
+    redelivered: Number(row.reclaimed) === 1,
+    envelope,
+    earlier: earlier && { ...earlier, firstFailedAt: new Date(earlier.firstFailedAt) },
+    ...(row.failed !== null && { firstFailedAt: new Date(Number(row.failed)) }),
+  };
+};
+
+/** A header can be bytes. */
+const reviveBuffer = (_name: string, value: { type?: unknown; data?: unknown } | null): unknown =>
+  value?.type === 'Buffer' && Array.isArray(value.data) ? Buffer.from(value.data as number[]) : value;

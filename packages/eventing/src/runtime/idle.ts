@@ -1,0 +1,54 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Queryable } from '../core/database-client.js';
+import { groupBy } from '../core/ports.js';
+import type { RetryPolicy } from '../handling/retries.js';
+import { readMark } from '../outbox/log-mark.js';
+import { listRefusedEvents } from '../outbox/refused-events.js';
+import { readRelayStatus } from '../outbox/relay-status.js';
+import { hasOpenWork } from '../postgres/backlogs.js';
+import { hasDueTimers } from '../postgres/timer-rows.js';
+import { readInstances } from './presence.js';
+
+/** Whether no work is left. `revision` changes whenever work has been done. */
+export interface Quiet {
+  readonly isIdle: boolean;
+  readonly revision: string;
+}
+
+/** Work moves between services while they are looked at, so this needs two quiet looks with one revision. */
+export const untilQuiet = async (look: () => Promise<Quiet>): Promise<void> => {
+  for (let quietAt: string | undefined; ;) {
+    const { isIdle, revision } = await look();
+    if (isIdle && quietAt === revision) return;
+    quietAt = isIdle ? revision : undefined;
+    if (!isIdle) await sleep(10);
+  }
+};
+
+interface Service {
+  readonly service: string;
+  readonly consumers: readonly string[];
+  /** Undefined when no instance fires its timers. */
+  readonly timers: RetryPolicy | undefined;
+}
+
+/** Whether the database has no work for a service. Rejects when an event cannot be published. */
+export const hasNoStoredWork = async (database: Queryable, { service, consumers, timers }: Service): Promise<boolean> => {
+  if ((await readRelayStatus(database, service)).pending > 0) {
+    const [refused] = await listRefusedEvents(database, service, 1);
+    if (refused) throw new Error(`${refused.type} ${refused.id} cannot be published: ${refused.error}`);
+    return false;
+  }
+  if (timers && (await hasDueTimers({ database, service }, timers))) return false;
+  return !(await hasOpenWork(database, consumers));
+};
+
+/** Looks at the running services of a namespace, in all processes. */
+export const lookAtNamespace = async (database: Queryable, namespace: string, policy: RetryPolicy): Promise<Quiet> => {
+  const services = [...groupBy(await readInstances(database, namespace), ({ service }) => service)];
+  const states = services.map(([service, instances]) => {
+    const consumers = instances.flatMap((instance) => Object.keys(instance.consumers));
+    return hasNoStoredWork(database, { service, consumers, timers: consumers.includes(service) ? policy : undefined });
+  });
+  return { isIdle: (await Promise.all(states)).every(Boolean), revision: (await readMark(database)).newest };
+};
