@@ -11,6 +11,7 @@ import {
   schemaVersions,
   statementsAfter,
 } from './postgres/schema.js';
+import { listConsumers, removeSubscription } from './transports/postgres/subscriptions.js';
 
 const help = `Manages the schema "eventing" of a service that uses @ordermill/eventing.
 
@@ -23,6 +24,9 @@ Commands
   republish      publishes events again, after a restore or when they reached no queue; services ignore those that they have handled
   refused        lists events that the broker refuses, the oldest 100 of each service
   discard        gives up a refused event, so that later events of its subject leave
+  consumers      lists the consumers that have a queue in this database, their patterns and what waits
+  consumers remove NAME
+                 ends the subscription of the consumer SERVICE or SERVICE.NAME; refuses while events wait
 
 Options
   --url URL      PostgreSQL database of the service, default: DATABASE_URL
@@ -30,6 +34,8 @@ Options
   --since TIME   with republish: the time of the first event, for example 2026-11-30T02:00Z
   --service NAME with republish, refused and discard: only this service, default: all in the database
   --id ID        with discard: the id of the event
+  --pattern P    with consumers remove: only this pattern
+  --force        with consumers remove: also while events wait; without --pattern they are deleted
   -h, --help     prints this help
 
 All commands except sql need the npm package "pg".`;
@@ -122,6 +128,8 @@ const run = async (): Promise<number> => {
       since: { type: 'string' },
       service: { type: 'string' },
       id: { type: 'string' },
+      pattern: { type: 'string' },
+      force: { type: 'boolean' },
       help: { type: 'boolean', short: 'h' },
     },
   });
@@ -129,6 +137,13 @@ const run = async (): Promise<number> => {
   const { url = process.env['DATABASE_URL'], from } = values;
   if (values.help) {
     print(help);
+    return 0;
+  }
+  if (command === 'consumers' && others[0] === 'remove') {
+    const [, name, ...rest] = others;
+    if (!name || rest.length > 0) throw new Error('Name one consumer, for example: consumers remove accounts.mail');
+    const deleted = await withDatabase(url, (database) => removeSubscription(database, name, values));
+    print(values.pattern ? `${name} no longer gets ${values.pattern}.` : `${name} is removed. Deleted events: ${deleted}.`);
     return 0;
   }
   if (others.length > 0) throw new Error(`Unexpected argument "${others.join(' ')}"`);
@@ -167,6 +182,13 @@ const run = async (): Promise<number> => {
       const id = values.id?.trim();
       if (!id) throw new Error('--id must be the id of a refused event');
       await withDatabase(url, (database) => discard(database, values.service, id));
+      return 0;
+    }
+    case 'consumers': {
+      const consumers = await withDatabase(url, listConsumers);
+      if (consumers.length === 0)
+        print('No consumer has a queue in this database. A service with `broker` creates them when it starts.');
+      for (const { consumer, ...details } of consumers) print(`${consumer}: ${JSON.stringify(details)}`);
       return 0;
     }
     case undefined:

@@ -42,7 +42,7 @@ export const bindQueues = async (
            order by consumer
            on conflict (consumer) do update set namespace = excluded.namespace, ordered = ${ordered}, revision = gen_random_uuid(),
              patterns = array(select distinct unnest(queues.patterns || excluded.patterns) order by 1)`,
-    values: [namespace, JSON.stringify(queues.map(({ consumer, patterns, ordered }) => ({ consumer, patterns, ordered })))],
+    values: [namespace, JSON.stringify(queues)],
   });
 };
 
