@@ -1,0 +1,134 @@
+import { once } from 'node:events';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { expect } from 'chai';
+import pg from 'pg';
+import { freePort, ShellCommand, skipWithoutRabbitmq, startRabbitmq } from '../../src/index.js';
+import { eventingTarball } from './support.js';
+
+const guide = await readFile(new URL('../../../../../docs/guides/run-workers.md', import.meta.url), 'utf8');
+const blocks = [...guide.matchAll(/^```(\w+)\n((?:\/\/ (\S+)\n)?[^]*?)^```$/gm)];
+
+const until = async (condition: () => boolean | Promise<boolean>): Promise<void> => {
+  while (!(await condition())) await sleep(50);
+};
+
+describe('guide to workers on PostgreSQL @long', function () {
+  this.timeout(900_000); // installing from npm may take long on the first run
+  const closing: (() => unknown)[] = [];
+  /** The idempotency keys of the requests that the provider has accepted, by recipient. */
+  const mails = new Map<string, string[]>();
+  const provider = { isHanging: false, hanging: 0, refusals: 0 };
+  const accounts: string[] = [];
+  let cwd: string;
+  let env: NodeJS.ProcessEnv;
+  let pool: pg.Pool;
+  let brokerUrl: string;
+
+  const run = (command: string): Promise<void> => new ShellCommand(command, { cwd, env }).succeeded();
+  const start = async (command: string, broker = '') => {
+    expect(guide).to.include(`\`${command}\``);
+    const port = await freePort();
+    const program = new ShellCommand(`exec ${command}`, { cwd, env: { ...env, AMQP_URL: broker, PORT: `${port}` } });
+    closing.unshift(() => program.end('SIGKILL'));
+    await program.printed('Ready');
+    return { program, port };
+  };
+  const signUp = async ({ port }: { port: number }) => {
+    const email = `user-${accounts.length}@example.com`;
+    accounts.push(email);
+    expect((await fetch(`http://127.0.0.1:${port}`, { method: 'POST', body: email })).status).to.equal(201);
+  };
+  const count = async (rows: string) => (await pool.query(`select from ${rows}`)).rowCount ?? 0;
+  const untilMailed = () => until(async () => (await count('account where mails = 0')) === 0);
+
+  before(async function () {
+    skipWithoutRabbitmq(this);
+    cwd = await mkdtemp(join(tmpdir(), 'ordermill-workers-'));
+    closing.unshift(() => rm(cwd, { recursive: true, force: true }));
+    const broker = await startRabbitmq();
+    closing.unshift(broker.kill);
+    brokerUrl = broker.url;
+    const port = await freePort();
+    const server = createServer((request, response) => {
+      void text(request).then(async (email) => {
+        if (provider.refusals-- > 0) return response.writeHead(429, { 'Retry-After': '1' }).end();
+        mails.set(email, [...(mails.get(email) ?? []), String(request.headers['idempotency-key'])]);
+        provider.hanging += Number(provider.isHanging);
+        await until(() => !provider.isHanging);
+        return response.end();
+      });
+    }).listen(port, '127.0.0.1');
+    await once(server, 'listening');
+    closing.unshift(() => server.close().closeAllConnections());
+    env = { DATABASE_URL: await createEmptyDatabase(), MAIL_URL: `http://127.0.0.1:${port}` };
+    pool = new pg.Pool({ connectionString: env['DATABASE_URL'] });
+    closing.unshift(() => pool.end());
+    await run(`npm init --yes && npm install ${await eventingTarball()} pg`);
+    for (const [, language, code = '', file] of blocks)
+      // A night lasts a second here.
+      if (file) await writeFile(join(cwd, file), code.replace('30 2 * * *', '* * * * * *'));
+      else if (language === 'sql') await pool.query(code);
+  });
+  after(async () => {
+    for (const close of closing) await close();
+  });
+
+  it('has every effect once: without workers, with a killed one, and during the change to RabbitMQ', async () => {
+    let web = await start('node web.mjs');
+    for (let n = 0; n < 10; n += 1) await signUp(web);
+    provider.refusals = 1;
+    let workers = [await start('node worker.mjs'), await start('node worker.mjs')];
+    await untilMailed();
+    await until(async () => (await count('eventing.jobs')) === 0);
+    const [command = '', listed = ''] = blocks.find(([, language]) => language === 'console')?.[2]?.split('\n') ?? [];
+    await new ShellCommand(command.slice(2), { cwd, env }).printed(listed);
+
+    // Ten calls at once fill the places of both workers.
+    provider.isHanging = true;
+    for (let n = 0; n < 30; n += 1) await signUp(web);
+    await until(() => provider.hanging === 10);
+    await workers[0]?.program.end('SIGKILL');
+    provider.isHanging = false;
+    await untilMailed();
+    workers = [...workers.slice(1), await start('node worker.mjs')];
+
+    const load = new AbortController();
+    let request = Promise.resolve();
+    const signingUp = (async () => {
+      while (!load.signal.aborted) await (request = signUp(web)).then(() => sleep(120));
+    })();
+    const stop = async ({ program }: typeof web) => {
+      await program.end('SIGTERM');
+      await program.succeeded();
+    };
+    const changeWorker = async (worker: typeof web | undefined) => {
+      await start('node worker.mjs', brokerUrl);
+      if (worker) await stop(worker);
+    };
+    await changeWorker(workers[0]);
+    const old = web;
+    web = await start('node web.mjs', brokerUrl);
+    await request;
+    await stop(old);
+    await changeWorker(workers[1]);
+    await until(async () => (await count(`eventing.queues where consumer = 'accounts.mail' and has_broker`)) === 1);
+    load.abort();
+    await signingUp;
+    await signUp(web);
+    await untilMailed();
+
+    expect(await count('account where mails = 1')).to.equal(accounts.length);
+    expect([...mails.keys()]).to.have.members(accounts);
+    const repeated = [...mails.values()].filter((keys) => keys.length > 1);
+    expect(repeated.map((keys) => [keys.length, new Set(keys).size])).to.deep.equal(Array.from({ length: 5 }, () => [2, 1]));
+    expect(await count('report')).to.be.above(5);
+    expect(await count('report group by planned having count(*) > 1')).to.equal(0);
+    expect(await count('eventing.dead_letters')).to.equal(0);
+  });
+});
