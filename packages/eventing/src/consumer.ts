@@ -22,6 +22,13 @@ export interface RetryOptions {
   readonly delays?: readonly number[] | undefined;
 }
 
+export interface RateLimit {
+  /** Handler calls: 1 to 1,000,000,000. */
+  readonly max: number;
+  /** From 1 millisecond to 31 days. */
+  readonly perMs: number;
+}
+
 /** Options of every consumer. `createEventing` takes them for the default consumer. */
 export interface HandlingOptions {
   /** Handler calls at once in one instance: 1 to 10,000. Default 6. */
@@ -32,6 +39,8 @@ export interface HandlingOptions {
   readonly timeoutMs?: number | undefined;
   /** Events that one instance takes ahead, running ones included: 1 to 20,000. Default: twice what its places hold, and more while events are fast. */
   readonly prefetch?: number | undefined;
+  /** At most `max` handler calls begin in any `perMs`, over all instances, retries included. Other events wait. Default: no limit. */
+  readonly rateLimit?: RateLimit | undefined;
 }
 
 export interface ConsumerOptions extends HandlingOptions {

@@ -21,6 +21,7 @@ import { LocalBus } from './transports/in-process/local-bus.js';
 import {
   checkConsumer,
   checkOptions,
+  checkPause,
   defaults,
   type EventingOptions,
   policyOf,
@@ -31,10 +32,12 @@ import { checkNoneHeld } from './postgres/held-subjects.js';
 import { PostgresDeadLetterStore } from './postgres/dead-letters.js';
 import type { ServiceLog, Written } from './outbox/log.js';
 import { appendToOutbox } from './outbox/outbox.js';
+import { pauseConsumer, type PauseOptions, resumeConsumer } from './postgres/pauses.js';
 import { explainMissingSchema } from './postgres/schema.js';
 import { causationOf, deleteTimer, setTimer } from './postgres/timer-rows.js';
 import { assemble, type BusOptions, prepareSchema } from './runtime/assembly.js';
 import type { Runtime } from './runtime/runtime.js';
+import { findConsumer, shortNameOf } from './runtime/consumer-names.js';
 import { unlessTimersAreFake } from './runtime/fake-timers.js';
 import { MissingConsumers } from './runtime/missing-consumers.js';
 import { Reports } from './runtime/reports.js';
@@ -70,6 +73,8 @@ export interface EventingStatus {
   readonly pending: number;
   /** Age of the oldest of them in seconds. */
   readonly lagSeconds: number;
+  /** The names of the paused consumers. The default consumer has the name of the service. */
+  readonly paused: readonly string[];
   /** Empty only when nothing is stuck, refused or disconnected. */
   readonly problems: readonly Problem[];
 }
@@ -113,7 +118,17 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
 
   constructor(private readonly options: EventingOptions<Tx, Events>) {
     const unknownOptions = checkOptions(options);
-    const { service, database, broker, namespace = defaults.namespace, concurrency, retry, timeoutMs, prefetch } = options;
+    const {
+      service,
+      database,
+      broker,
+      namespace = defaults.namespace,
+      concurrency,
+      retry,
+      timeoutMs,
+      prefetch,
+      rateLimit,
+    } = options;
     this.namespace = namespace;
     this.reports = new Reports(service, options.onError);
     const { onError } = this.reports;
@@ -129,7 +144,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       checkStopped: this.checkStopped,
       onError,
     };
-    this.consumers = [new HandlerList(service, { concurrency, retry, timeoutMs, prefetch }, this.shared)];
+    this.consumers = [new HandlerList(service, { concurrency, retry, timeoutMs, prefetch, rateLimit }, this.shared)];
     if (!broker) this.local = this.joinProcess();
   }
 
@@ -238,13 +253,27 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     await (this.stopped ??= stop().finally(() => (this.stopped = undefined)));
   }
 
+  /**
+   * Pauses the named consumer, or the default one, with its timers and schedules. The pause is stored: it holds for all instances within
+   * 2 seconds, and over restarts. Running calls finish. It replaces an earlier pause. Works without `start`.
+   */
+  async pause(name?: string, options: PauseOptions = {}): Promise<void> {
+    checkPause(options);
+    await this.changePause(name, (database, consumer) => pauseConsumer(database, consumer, options));
+  }
+
+  /** Ends the pause of the named consumer, or of the default one, if it has one. */
+  async resume(name?: string): Promise<void> {
+    await this.changePause(name, resumeConsumer);
+  }
+
   /** Works without `start`, and never rejects: a missing schema or a closed client is a problem. */
   async status(): Promise<EventingStatus> {
     const { runtime, bus } = (await this.running?.catch(() => undefined)) ?? {};
     const log = { ...this.log, database: withDeadlines(this.database) };
     const missing = (): Promise<readonly Problem[]> =>
       withDeadline(new MissingConsumers(log, this.namespace).problems(), milliseconds.look, () => []).catch(() => []);
-    const [{ relay, problems }, own] = await Promise.all([
+    const [{ relay, paused = [], problems }, own] = await Promise.all([
       readStoredStatus(log, policyOf(this.options)),
       runtime?.findProblems() ?? missing(),
     ]);
@@ -253,7 +282,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     const isConnected =
       relay !== undefined && !all.some(({ code }) => code === 'database_unavailable' || code === 'broker_disconnected');
     const ready = bus !== undefined && !this.isStopping && isConnected;
-    return { ready, attached: runtime?.attached ?? false, pending, lagSeconds, problems: all };
+    return { ready, attached: runtime?.attached ?? false, pending, lagSeconds, paused: paused.map(shortNameOf), problems: all };
   }
 
   /**
@@ -264,6 +293,13 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     const running = await this.running;
     if (!running) throw new Error('Call start() before idle()');
     await unlessTimersAreFake(running.runtime.idle());
+  }
+
+  private async changePause(name: unknown, change: (database: Queryable, consumer: string) => Promise<unknown>): Promise<void> {
+    const log = { ...this.log, database: withDeadlines(this.database) };
+    const own = this.consumers.map((consumer) => consumer.name);
+    const consumer = await findConsumer(log, own, name).catch(explainMissingSchema);
+    await change(log.database, consumer).catch(explainMissingSchema);
   }
 
   private async run(): Promise<Running> {

@@ -2,6 +2,8 @@ export { type DatabaseClient, type Loan, type Statement, TransactionRequiredErro
 export type { CloudEvent } from './core/event.js';
 export { createEventing, Eventing, type EventingStatus, type NewEvent, type NewTimer } from './eventing.js';
 export { PermanentError } from './handling/retries.js';
+export { RetryAfter, type RetryAfterOptions } from './handling/retry-after.js';
+export type { PauseOptions } from './postgres/pauses.js';
 export type { MessageProperties, Problem } from './core/ports.js';
 export type {
   BatchContext,
@@ -13,6 +15,7 @@ export type {
   EventSchemas,
   HandlerContext,
   HandlingOptions,
+  RateLimit,
   ReceivedMessage,
   RetryOptions,
 } from './consumer.js';

@@ -91,6 +91,9 @@ export const stopTimeoutOf = (options: unknown): number => {
   return timeoutMs;
 };
 
+/** Throws InvalidValue for a bad or unknown option of `pause`. */
+export const checkPause = (options: unknown): void => void only({ forMs: whole(0, 36_500 * dayMs) })('', options);
+
 type BrokerOption = Pick<EventingOptions<unknown, undefined>, 'broker'>;
 
 export const transportOf = ({ broker }: BrokerOption): 'process' | 'postgres' | 'rabbitmq' => {
@@ -206,6 +209,14 @@ const only =
     if (unknown) throw unknown;
   };
 
+/** As `only`, and no field may be missing. */
+const all =
+  (checks: Checks): Check =>
+  (option, value) => {
+    only(checks)(option, value);
+    for (const [name, check] of Object.entries(checks)) check(`${option}.${name}`, (value as Record<string, unknown>)[name]);
+  };
+
 const subscriberQueues: Check = (option, value) => {
   anObject(option, value);
   const patterns = listOf(1_000, checkText);
@@ -225,6 +236,7 @@ const handlingChecks: Checks<HandlingOptions> = {
   retry: only({ attempts: whole(1, 100), delays: listOf(100, whole(0, 14 * dayMs)) }),
   timeoutMs: whole(1, 14 * dayMs),
   prefetch: whole(1, 20_000),
+  rateLimit: all({ max: whole(1, 1_000_000_000), perMs: whole(1, 31 * dayMs) }),
 };
 
 const consumerChecks: Checks<ConsumerOptions> = {

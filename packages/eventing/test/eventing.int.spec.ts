@@ -85,7 +85,14 @@ for (const transport of ['within a process', 'on RabbitMQ']) {
 
     it('publishes committed events only', async () => {
       const eventing = open().on(`invoice-${unique}.*`, record);
-      expect(await eventing.start()).to.deep.equal({ ready: true, attached: true, pending: 0, lagSeconds: 0, problems: [] });
+      expect(await eventing.start()).to.deep.equal({
+        ready: true,
+        attached: true,
+        pending: 0,
+        lagSeconds: 0,
+        paused: [],
+        problems: [],
+      });
       const failure = new Error('changed my mind');
       const rolledBack = inTransaction(pool, async (tx) => {
         await eventing.publish(tx, event('rolled back'));

@@ -169,7 +169,7 @@ export const throwOutage = (error: unknown): never => {
 };
 
 /** An error and those that it wraps, outermost first. Each client wraps the error of its driver in its own way. */
-const chainOf = (error: unknown, depth = 0): readonly Readonly<Record<string, unknown>>[] => {
+export const chainOf = (error: unknown, depth = 0): readonly Readonly<Record<string, unknown>>[] => {
   if (typeof error !== 'object' || error === null || depth > 6) return [];
   const fields = error as Readonly<Record<string, unknown>>;
   const inner = fields['driverError'] ?? fields['driverAdapterError'] ?? fields['cause'] ?? fields['meta'];

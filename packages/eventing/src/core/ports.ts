@@ -13,6 +13,25 @@ export interface Message {
   readonly envelope?: Envelope | undefined;
   /** Present when an operator has redriven the message. */
   readonly earlier?: EarlierFailures | undefined;
+  /** Present when its last delivery was postponed. */
+  readonly postponed?: Postponed | undefined;
+  /** Since when it has waited in this process, by the clock of `performance.now()`. Default: since it was passed to the processor. */
+  readonly receivedAt?: number;
+}
+
+/** What a postponed delivery passes on to the next one. A counted failure ends it. */
+export interface Postponed {
+  /** Failed attempts since the last delay of the retry policy. */
+  readonly tries: number;
+  /** How often in a row its handler has thrown RetryAfter. */
+  readonly times: number;
+}
+
+/** The message waits in PostgreSQL, and comes again with `postponed`. That is no failure and no crash. */
+export interface Postponement {
+  /** Whole milliseconds. With 0 it keeps its place. */
+  readonly ms: number;
+  readonly postponed: Postponed | undefined;
 }
 
 /** How a message was first published. Retries and redrives keep it. */
@@ -59,7 +78,8 @@ export interface Delay {
 /** What the bus does with a delivered message. `release` returns it to the queue without counting an attempt. */
 export type Outcome =
   | { readonly type: 'done' }
-  | { readonly type: 'release' }
+  /** Every table must follow `postponement`. A bus need not: its consumer moves such a message to eventing.jobs. */
+  | { readonly type: 'release'; readonly postponement?: Postponement }
   /** An `uncounted` delivery adds nothing to `failedDeliveries`. */
   | { readonly type: 'retry'; readonly delay: Delay; readonly failure: Failure; readonly uncounted?: boolean }
   | { readonly type: 'park'; readonly failure: Failure };

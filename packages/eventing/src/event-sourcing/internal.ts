@@ -5,6 +5,7 @@ export { LocalBus } from '../transports/in-process/local-bus.js';
 export { withSubscribers } from '../options.js';
 export { discardHeldEvent, retryHeldEvent } from '../postgres/held-events.js';
 export { countHeld, countWaitingEvents, type HeldCounts, type HeldSubject, listHeldSubjects } from '../postgres/held-subjects.js';
+export { listKnownConsumers, listPauses, type Pause, pauseConsumer, resumeConsumer } from '../postgres/pauses.js';
 export { Runtime, type RuntimeOptions } from '../runtime/runtime.js';
 export { eventingMetrics, onDuration, readMetrics } from '../runtime/metrics.js';
 export { identityOf } from '../core/codec.js';

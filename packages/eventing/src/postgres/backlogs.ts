@@ -1,5 +1,6 @@
 import type { Queryable } from '../core/database-client.js';
 import { isUnclaimed } from './jobs.js';
+import { isPaused } from './pauses.js';
 
 /** What waits for a consumer in eventing.jobs and in the tables of ordered consumers. */
 export interface Backlog {
@@ -25,13 +26,15 @@ export const readBacklogs = async (database: Queryable, consumers: readonly stri
   return rows.map(({ waiting, ms }) => ({ waiting: Number(waiting), unclaimedMs: ms === null ? undefined : Number(ms) }));
 };
 
-/** Whether one of the consumers has a message that is due, or that will be tried again without an operator. */
+/** Whether one of the consumers has a message that is due, or that will be tried again without an operator. Paused and postponed ones do not count. */
 export const hasOpenWork = async (database: Queryable, consumers: readonly string[]): Promise<boolean> => {
   const isOwn = 'consumer in (select json_array_elements_text($1::text::json))';
   const rows = await database.query({
     text: `select 1 as found
-           where exists (select from eventing.jobs where ${isOwn} and (due <= now() or error is not null))
-              or exists (select from eventing.held_subjects where ${isOwn} and due < 'infinity')`,
+           where exists (select from eventing.jobs where ${isOwn} and (due <= now() or error is not null)
+                and (claimed_until > now() or not ${isPaused('jobs.consumer')}))
+              or exists (select from eventing.held_subjects held where ${isOwn} and due < 'infinity' and (
+                (claim is not null and due > now()) or ((due <= now() or error is not null) and not ${isPaused('held.consumer')})))`,
     values: [JSON.stringify(consumers)],
   });
   return rows.length > 0;

@@ -22,7 +22,7 @@ export interface Claimed {
   readonly message: Message | undefined;
 }
 
-const afresh = 'due = now(), claim = null, rounds = 0, error = null, first_failed_at = null, letter_id = null';
+const afresh = 'due = now(), claim = null, rounds = 0, error = null, first_failed_at = null, letter_id = null, postponed = null';
 const areClaimed = 'id = any ($1::text::uuid[]) and claim = any ($2::text::uuid[])';
 
 const valuesOf = (claims: readonly Claimed[]): readonly string[] => [
@@ -94,8 +94,8 @@ export const claimSubjects = async (
              where coalesce(bytes, 0) < ${mostClaimedBytes}),
            claimed as (
              update eventing.held_subjects set claim = gen_random_uuid(), due = ${after('$3')}
-             where id = any (array(select id from chosen)) returning id, claim, head, rounds, first_failed_at)
-           select id::text as id, claim::text as claim, rounds, (extract(epoch from first_failed_at) * 1000)::float8 as failed,
+             where id = any (array(select id from chosen)) returning id, claim, head, rounds, first_failed_at, postponed)
+           select id::text as id, claim::text as claim, rounds, postponed, (extract(epoch from first_failed_at) * 1000)::float8 as failed,
              (id = any (array(select id from chosen where claim is not null)))::integer as reclaimed, body, envelope, found, next, setting
            from (select ${unflushed} as setting, (select count(*)::integer from found) as found, (
              select ceil(extract(epoch from due - now()) * 1000)::float8 from eventing.held_subjects
@@ -142,11 +142,13 @@ export interface Postponement extends Pick<Claimed, 'id' | 'claim'> {
   readonly isCounted?: boolean;
   /** The claim goes on, and names the dead letter that is about to be stored. */
   readonly isParking?: boolean;
+  /** Present when the event was postponed. With `ms`, it no longer waits for a retry. */
+  readonly postponed?: string | null;
 }
 
 /** Resolves for each subject with whether it still had the claim. */
 export const postponeClaims = async (database: Queryable, changes: readonly Postponement[]): Promise<readonly boolean[]> => {
-  const rows = changes.map(({ id, claim, ms, error, isCounted = false, isParking = false }) => {
+  const rows = changes.map(({ id, claim, ms, error, isCounted = false, isParking = false, postponed }) => {
     return {
       id,
       claim,
@@ -154,15 +156,19 @@ export const postponeClaims = async (database: Queryable, changes: readonly Post
       error: error === undefined ? null : storable(error.slice(0, 2_000)),
       rounds: Number(isCounted),
       parking: isParking,
+      resets: postponed !== undefined,
+      postponed,
     };
   });
   const changed = await database.query<{ id: string }>({
     text: `with change as (
              select * from json_to_recordset($1::text::json)
-               as change (id uuid, claim uuid, ms float8, error text, rounds integer, parking boolean)),
+               as change (id uuid, claim uuid, ms float8, error text, rounds integer, parking boolean, resets boolean, postponed text)),
            changed as (
              update eventing.held_subjects held
-             set due = coalesce(${after('ms')}, 'infinity'), rounds = held.rounds + change.rounds, error = coalesce(change.error, held.error),
+             set due = coalesce(${after('ms')}, 'infinity'), rounds = held.rounds + change.rounds,
+               error = case when resets and ms > 0 then null else coalesce(change.error, held.error) end,
+               postponed = case when resets or change.rounds > 0 then change.postponed else held.postponed end,
                first_failed_at = coalesce(first_failed_at, case when change.error is not null then now() end),
                claim = case when parking then held.claim end, letter_id = case when parking or ms is null then held.claim end
              from change where held.id = change.id and held.claim = change.claim and held.id = any (array(

@@ -6,7 +6,7 @@ import type { Parameter } from '../outbox/log-mark.js';
 import { claimMark } from './claim-loop.js';
 import { insertLetters, letterFields, letterOf } from './dead-letters.js';
 import { storable } from './inbox.js';
-import { after, type MessageRow, mostClaimedBytes, toMessage, unflushed } from './stored-messages.js';
+import { after, type MessageRow, mostClaimedBytes, postponedOf, toMessage, unflushed } from './stored-messages.js';
 import type { Settling, Table } from './table-queue.js';
 
 /** A claimed row of eventing.jobs. Changes take effect only while the row has this `claim`. */
@@ -34,6 +34,9 @@ interface Change extends Pick<Job, 'id' | 'claim'> {
   readonly ms?: number;
   readonly error?: string;
   readonly rounds?: number;
+  /** Replaces `postponed`. With `ms`, the job no longer waits for a retry. */
+  readonly resets?: true;
+  readonly postponed?: string | null;
 }
 
 /** A row is visible a little after the time that it has as `due`. A poll finds those that are later still. */
@@ -96,7 +99,7 @@ export class Jobs implements Table<Job> {
                  select id from (select id, sum(bytes) over (order by due, id) - bytes as bytes from found) sized
                  where bytes < ${mostClaimedBytes}))
                returning *)
-             select summary.*, id::text as id, ${microsecondsOf('due')} as due, encode(body, 'base64') as body, envelope, rounds,
+             select summary.*, id::text as id, ${microsecondsOf('due')} as due, encode(body, 'base64') as body, envelope, rounds, postponed,
                (extract(epoch from first_failed_at) * 1000)::float8 as failed,
                (id = any (array(select id from found where reclaimed)))::integer as reclaimed
              from (select ${unflushed} as setting, ${microsecondsOf('now()')} as now, (select count(*)::integer from found) as found, (
@@ -128,7 +131,12 @@ export class Jobs implements Table<Job> {
     const { id, claim } = job;
     if (outcome.type === 'done') return repeat(() => this.complete(job));
     if (outcome.type === 'park') return repeat(() => this.park({ job, failure: outcome.failure }));
-    if (outcome.type === 'release') return repeat(() => this.change({ id, claim })).then(() => this.found(job.due / 1_000));
+    if (outcome.type === 'release') {
+      const { postponement } = outcome;
+      const change = { id, claim, ...(postponement && { resets: true as const, postponed: postponedOf(postponement) }) };
+      if (postponement?.ms) return repeat(() => this.change({ ...change, ms: postponement.ms }));
+      return repeat(() => this.change(change)).then(() => this.found(job.due / 1_000));
+    }
     const error = storable(outcome.failure.error.slice(0, 2_000));
     return repeat(() => this.change({ id, claim, ms: outcome.delay.ms, error, rounds: outcome.uncounted ? 0 : 1 }));
   }
@@ -144,10 +152,12 @@ export class Jobs implements Table<Job> {
   private readonly change = gathered((changes: readonly Change[]) =>
     this.database.query({
       text: `with change as (
-               select * from json_to_recordset($1::text::json) as change (id uuid, claim uuid, ms float8, error text, rounds integer))
+               select * from json_to_recordset($1::text::json)
+                 as change (id uuid, claim uuid, ms float8, error text, rounds integer, resets boolean, postponed text))
              update eventing.jobs
              set claim = null, claimed_until = null, due = coalesce(${after('ms')}, due), rounds = jobs.rounds + coalesce(change.rounds, 0),
-               error = coalesce(change.error, jobs.error),
+               error = case when resets and ms > 0 then null else coalesce(change.error, jobs.error) end,
+               postponed = case when resets or change.rounds > 0 then change.postponed else jobs.postponed end,
                first_failed_at = coalesce(first_failed_at, case when change.error is not null then now() end)
              from change where jobs.id = change.id and jobs.claim = change.claim and jobs.id = any (array(select id from change))`,
       values: [JSON.stringify(changes)],

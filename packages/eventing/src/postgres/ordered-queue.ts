@@ -16,6 +16,7 @@ import {
   renewClaims,
   retryHeldEvent,
 } from './held-events.js';
+import { postponedOf } from './stored-messages.js';
 import { claimMs, type Settling, type Table, TableQueue, type TableQueueOptions } from './table-queue.js';
 
 interface OrderedQueueOptions extends TableQueueOptions, Pick<Work, 'decode' | 'onOutcome'> {
@@ -112,7 +113,9 @@ export class OrderedQueue implements Table<Claimed> {
     const { id, claim, message } = claimed;
     const postpone = (change: Omit<Postponement, 'id' | 'claim'>): Promise<boolean> =>
       repeat(() => this.postpone({ id, claim, ...change }));
-    if (!message || outcome.type === 'release') await postpone({ ms: 0 });
+    if (outcome.type === 'release' && outcome.postponement)
+      await postpone({ ms: outcome.postponement.ms, postponed: postponedOf(outcome.postponement) });
+    else if (!message || outcome.type === 'release') await postpone({ ms: 0 });
     else if (outcome.type === 'done') await repeat(() => this.complete(claimed));
     else if (outcome.type === 'retry')
       await postpone({ ms: outcome.delay.ms, error: outcome.failure.error, isCounted: !outcome.uncounted });

@@ -266,6 +266,7 @@ export const schemaVersions: readonly (readonly string[])[] = [
       rounds integer not null default 0,
       error text,
       first_failed_at timestamptz,
+      postponed text,
       event_id text not null,
       type text not null,
       subject text not null,
@@ -284,6 +285,19 @@ export const schemaVersions: readonly (readonly string[])[] = [
       seen_at timestamptz not null default now()
     )`,
     'alter table eventing.dead_letters add column envelope text',
+    'alter table eventing.held_subjects add column postponed text',
+    // A row whose time has passed means nothing.
+    `create table eventing.pauses (
+      consumer text primary key,
+      since timestamptz not null default now(),
+      until timestamptz not null
+    )`,
+    // The calls that count towards the rate limit of a consumer, see rates.ts.
+    `create table eventing.rates (
+      consumer text primary key,
+      slots jsonb not null,
+      full_until timestamptz
+    )`,
   ],
 ];
 

@@ -1,4 +1,4 @@
-import type { Message } from '../core/ports.js';
+import type { Message, Postponed, Postponement } from '../core/ports.js';
 
 // Tables keep a message as its body and the JSON column `envelope`.
 
@@ -14,6 +14,9 @@ export const base64Of = (body: Uint8Array): string => Buffer.from(body.buffer, b
 
 export const envelopeOf = ({ envelope, earlier }: Partial<Message>): string => JSON.stringify({ envelope, earlier });
 
+/** For the column `postponed`. */
+export const postponedOf = ({ postponed }: Postponement): string | null => (postponed ? JSON.stringify(postponed) : null);
+
 export interface MessageRow {
   /** Base64. */
   readonly body: string;
@@ -23,6 +26,7 @@ export interface MessageRow {
   readonly failed: number | string | null;
   /** 1 when an earlier claim has expired. */
   readonly reclaimed: number | string;
+  readonly postponed?: string | null;
 }
 
 export const toMessage = (row: MessageRow): Message => {
@@ -34,6 +38,7 @@ export const toMessage = (row: MessageRow): Message => {
     redelivered: Number(row.reclaimed) === 1,
     envelope,
     earlier: earlier && { ...earlier, firstFailedAt: new Date(earlier.firstFailedAt) },
+    postponed: row.postponed ? (JSON.parse(row.postponed) as Postponed) : undefined,
     ...(row.failed !== null && { firstFailedAt: new Date(Number(row.failed)) }),
   };
 };

@@ -1,10 +1,13 @@
 import { type DatabaseClient, isOpen, type Queryable, withoutNul, writeIn } from '../core/database-client.js';
 import { type CloudEvent, timerSource } from '../core/event.js';
+import type { Postponed, Postponement } from '../core/ports.js';
 import type { RetryPolicy } from '../handling/retries.js';
 import type { ServiceLog } from '../outbox/log.js';
 import type { Parameter } from '../outbox/log-mark.js';
 import type { EventMetadata } from '../outbox/outbox.js';
 import { claimMark } from './claim-loop.js';
+import { isPaused } from './pauses.js';
+import { after, postponedOf } from './stored-messages.js';
 
 /** A search for recent timers leaves out those that have been due for longer. */
 export const recentMs = 2_000;
@@ -53,7 +56,8 @@ export const hasDueTimers = async (
 ): Promise<boolean> => {
   const rows = await database.query({
     text: `select key from eventing.timers
-           where service = $1::text and (due <= now() or (due < 'infinity' and rounds between 1 and $2::integer)) limit 1`,
+           where service = $1::text and (due <= now() or (due < 'infinity' and error is not null and rounds between 1 and $2::integer))
+             and (claimed_until > now() or not ${isPaused('$1::text')}) limit 1`,
     values: [service, delays.length],
   });
   return rows.length > 0;
@@ -74,7 +78,8 @@ export interface DueTimer extends TimerId {
   readonly due: Date;
   /** JSON. Null in event-sourced services, whose handlers get only the key. */
   readonly data: string | null;
-  readonly metadata: Partial<EventMetadata>;
+  /** No attribute of an event has a name with `_`. */
+  readonly metadata: Partial<EventMetadata> & { readonly _postponed?: Postponed };
   readonly failedDeliveries: number;
   /** Whether an earlier claim has expired. The process that had it may have crashed. */
   readonly reclaimed: boolean;
@@ -187,13 +192,20 @@ export const postponeTimer = async (
   await database.query({
     text: `update eventing.timers
            set rounds = rounds + ${Number(isCounted)}, error = $4::text, claimed_until = null, due = now() + $3::text::float8 * interval '1 millisecond'
+             ${isCounted ? `, metadata = metadata - '_postponed'` : ''}
            where ${isTimer}`,
     values: [key, id, `${ms}`, withoutNul(error.slice(0, 2_000))],
   });
 };
 
-export const releaseTimer = async (database: Queryable, { key, id }: TimerId): Promise<void> => {
-  await database.query({ text: `update eventing.timers set claimed_until = null where ${isTimer}`, values: [key, id] });
+export const releaseTimer = async (database: Queryable, { key, id }: TimerId, postponement?: Postponement): Promise<void> => {
+  await database.query({
+    text: `update eventing.timers
+           set claimed_until = null, due = coalesce(${after('$3')}, due), error = case when $3::text is null then error end,
+             metadata = metadata || jsonb_strip_nulls(jsonb_build_object('_postponed', $4::text::jsonb))
+           where ${isTimer}`,
+    values: [key, id, postponement?.ms ? `${postponement.ms}` : null, postponement ? postponedOf(postponement) : null],
+  });
 };
 
 export interface TimerToSet {

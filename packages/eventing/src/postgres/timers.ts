@@ -46,6 +46,8 @@ export interface TimersOptions {
   readonly onError?: (error: unknown) => void;
   /** Shared with other work of the service. Default: a loop of its own. */
   readonly loop?: ClaimLoop;
+  /** No timers are claimed while this is true. */
+  readonly isPaused?: () => boolean;
 }
 
 /** Timers whose handlers take the places of a consumer. `process` also deletes each timer that it has handled. */
@@ -53,8 +55,6 @@ interface ScheduledTimersOptions extends Omit<TimersOptions, 'inbox' | 'begin' |
   readonly process: Processor;
   /** While this many timers are in hand, no others are claimed. */
   readonly maxSlow: number;
-  /** No timers are claimed while this is true. */
-  readonly isPaused?: () => boolean;
 }
 
 const milliseconds = { uncommitted: 50, fullSearch: 500, retry: 1_000, claim: 3_500 };
@@ -109,7 +109,7 @@ export class Timers implements Source {
 
   get hasRoom(): boolean {
     const { options } = this;
-    return !('process' in options) || (this.slow.size < this.maxSlow && options.isPaused?.() !== true);
+    return options.isPaused?.() !== true && (!('process' in options) || this.slow.size < this.maxSlow);
   }
 
   firstDue(parameter: Parameter, isThorough: boolean): string {
@@ -200,7 +200,10 @@ export class Timers implements Source {
   private async settle(timer: DueTimer, outcome: Outcome | undefined): Promise<void> {
     const { log, policy, parksRejected = false, onFailure } = this.options;
     if (outcome?.type === 'done') return;
-    if (outcome?.type !== 'retry' && outcome?.type !== 'park') return releaseTimer(log.database, timer);
+    if (outcome?.type !== 'retry' && outcome?.type !== 'park') {
+      await releaseTimer(log.database, timer, outcome?.postponement);
+      return outcome?.postponement && this.expect(Date.now() + outcome.postponement.ms);
+    }
     const { reason, error } = outcome.failure;
     const last = Math.max(policy.delays.at(-1) ?? 0, milliseconds.retry);
     if (reason === 'crashed' || (reason === 'rejected' && parksRejected)) await parkTimer(log.database, timer, error);
@@ -223,6 +226,7 @@ const processorOf = (options: TimersOptions): Processor => {
 
 /** The data is not parsed here, because a timer may wait for a place. */
 const toMessage = ({ key, id, type, subject, due, data, metadata, failedDeliveries, reclaimed }: DueTimer): Message => {
+  const { _postponed: postponed, ...flow } = metadata;
   const attributes: Omit<CloudEvent, 'data'> = {
     specversion: '1.0',
     id,
@@ -235,8 +239,8 @@ const toMessage = ({ key, id, type, subject, due, data, metadata, failedDeliveri
     correlationid: id,
     sequence: '0',
     timerkey: key,
-    ...metadata,
+    ...flow,
   };
   const body = Buffer.from(`${JSON.stringify(attributes).slice(0, -1)},"data":${data ?? JSON.stringify({ key })}}`);
-  return { failedDeliveries, redelivered: reclaimed, body };
+  return { failedDeliveries, redelivered: reclaimed, body, postponed };
 };

@@ -4,6 +4,7 @@ import type { RetryPolicy } from '../handling/retries.js';
 import { readHeldProblems } from '../postgres/held-subjects.js';
 import type { ServiceLog } from '../outbox/log.js';
 import { readRelayProblems, readRelayStatus } from '../outbox/relay-status.js';
+import { listPauses } from '../postgres/pauses.js';
 import { explainMissingSchema } from '../postgres/schema.js';
 import { readTimersStatus, type TimersStatus } from '../postgres/timer-rows.js';
 
@@ -12,6 +13,8 @@ export interface StoredStatus {
   /** Absent when it cannot be read. */
   readonly relay?: { readonly pending: number; readonly lagSeconds: number };
   readonly timers?: TimersStatus;
+  /** `SERVICE` or `SERVICE.NAME` of each paused consumer. */
+  readonly paused?: readonly string[];
   readonly problems: readonly Problem[];
 }
 
@@ -26,7 +29,7 @@ export const readStoredStatus = async (log: ServiceLog, policy: RetryPolicy): Pr
   const read = async (): Promise<readonly Problem[]> => {
     known = { relay: await readRelayStatus(database, service) };
     const timers = await readTimersStatus(log, policy);
-    known = { ...known, timers };
+    known = { ...known, timers, paused: (await listPauses(database, service)).map(({ consumer }) => consumer) };
     const problems = [...(await readRelayProblems(database, service)), ...problemsOfTimers(timers)];
     const text = 'select consumer from eventing.consumers where service = $1::text and ordered order by consumer';
     for (const { consumer } of await database.query<{ consumer: string }>({ text, values: [service] }))
