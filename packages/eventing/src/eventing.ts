@@ -35,7 +35,7 @@ import { appendToOutbox } from './outbox/outbox.js';
 import { pauseConsumer, type PauseOptions, resumeConsumer } from './postgres/pauses.js';
 import { explainMissingSchema } from './postgres/schema.js';
 import { causationOf, deleteTimer, setTimer } from './postgres/timer-rows.js';
-import { assemble, type BusOptions, prepareSchema } from './runtime/assembly.js';
+import { assemble, type BusOptions, listenOf, prepareSchema } from './runtime/assembly.js';
 import type { Runtime } from './runtime/runtime.js';
 import { findConsumer, shortNameOf } from './runtime/consumer-names.js';
 import { unlessTimersAreFake } from './runtime/fake-timers.js';
@@ -163,8 +163,8 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     const metadata = { source: `/${service}`, actor: service, ...this.flow() };
     const time = new Date().toISOString();
     const rows = checked.map(({ type, subject, data }) => ({ id: newId(), type, subject, time, data, metadata }));
-    await appendToOutbox(this.database, tx, service, rows).catch(explainMissingSchema);
-    this.notifyAfter(tx, { events: rows.map(({ id }) => ({ id })), nextTimer: Infinity });
+    const transactionId = await appendToOutbox(this.database, tx, service, rows).catch(explainMissingSchema);
+    this.notifyAfter(tx, { events: rows.map(({ id }) => ({ id })), nextTimer: Infinity, transactionId });
   }
 
   /**
@@ -179,8 +179,8 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     const event = await checkEvent({ type, subject, data }, this.schemaOf, this.namespace);
     await this.handling.deleteOwnTimer(tx, key);
     const row = { key, id: newId(), due, ...event, metadata: this.flow() };
-    await setTimer(this.database, tx, this.options.service, row).catch(explainMissingSchema);
-    this.notifyAfter(tx, { events: [], nextTimer: due.getTime() });
+    const transactionId = await setTimer(this.database, tx, this.options.service, row).catch(explainMissingSchema);
+    this.notifyAfter(tx, { events: [], nextTimer: due.getTime(), transactionId });
   }
 
   /** Cancels a timer, which then never fires. Resolves with false when there is none or it has fired. */
@@ -309,6 +309,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       this.reports.onError(
         new Error('broker is empty, so events reach only services in this process. Is its environment variable set?'),
       );
+    const listen = await listenOf(this.options);
     await prepareSchema(this.database, this.options.migrate !== false);
     for (const { name, options } of this.consumers.slice(1))
       if (!options.ordered) await checkNoneHeld(withDeadlines(this.database), name);
@@ -319,6 +320,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       log: { ...this.log, database: statements },
       consumers: this.consumers,
       reports: this.reports,
+      listen,
       busOptions: this.busOptions(),
       joinProcess: () => this.local ?? this.joinProcess(),
       isStopping: () => this.isStopping,
@@ -406,9 +408,9 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /** Where the client does not report the end of a transaction, notifies at once. */
-  private notifyAfter(tx: Tx, { events, nextTimer }: Written): void {
+  private notifyAfter(tx: Tx, { transactionId, ...work }: Written): void {
     const end = this.database.endOf?.(tx);
-    const written = { events, nextTimer, isOpen: end === undefined };
+    const written = end ? work : { ...work, isOpen: true, transactionId };
     const notify = (): void => {
       for (const listener of this.listeners) listener(written);
     };

@@ -1,4 +1,5 @@
 export { type DatabaseClient, type Loan, type Statement, TransactionRequiredError } from './core/database-client.js';
+export type { ConnectionEvents, OwnConnection } from './core/database-client.js';
 export type { CloudEvent } from './core/event.js';
 export { createEventing, Eventing, type EventingStatus, type NewEvent, type NewTimer } from './eventing.js';
 export { PermanentError } from './handling/retries.js';

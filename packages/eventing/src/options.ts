@@ -15,6 +15,8 @@ export interface EventingOptions<Tx, Events extends EventSchemas | undefined> ex
   readonly database: DatabaseClient<Tx>;
   /** `'postgres'` for queues in the service's database. Or the URL of RabbitMQ, or several of a cluster, as a list or with commas between them. Without it events travel within the process. */
   readonly broker?: string | readonly string[] | undefined;
+  /** A URL of the same database without a pooler, for the connection on which processes wake each other. Needs the package `pg`. Default: with `fromPg`, the settings of the pool. False: processes only poll. */
+  readonly listen?: string | false | undefined;
   /** Node's TLS options, for `amqps://`. */
   readonly tls?: TlsOptions | undefined;
   /** The prefix of the exchange and the queues. Default `ordermill`, which reserves the names and types of Ordermill's services. */
@@ -255,6 +257,10 @@ const serviceChecks: Checks<EventingOptions<unknown, undefined>> = {
   events: tolerated(schemas),
   migrate: tolerated(flag),
   onError: tolerated(checkFunction),
+  listen: mustBe(
+    'false, or a URL that begins with postgres://',
+    (value) => value === false || value === '' || (typeof value === 'string' && /^(postgres(ql)?|socket):/i.test(value)),
+  ),
   tls: anObject,
   namespace: (option, value) => {
     aName(option, value);

@@ -145,7 +145,7 @@ export const abandonConnection = (client: unknown, ended: Promise<void>): void =
 };
 
 /** Closes a connection at once. Its statements reject, PostgreSQL rolls back, and the pool replaces it when it is released. */
-const closeConnection = (client: unknown): void => {
+export const closeConnection = (client: unknown): void => {
   const closing = client as
     (Partial<Pick<Client, 'on' | 'end'>> & { readonly connection?: Partial<Client['connection']> }) | undefined;
   // Without a listener, an error of the socket would end the process.

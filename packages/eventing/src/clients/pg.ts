@@ -1,6 +1,7 @@
 import type { Client, Connection, Pool, PoolClient, QueryResult, Submittable } from 'pg';
 import { type DatabaseClient, longestStatementMs, type Statement, TransactionRequiredError } from '../core/database-client.js';
 import { ignore, rolledBack } from './failures.js';
+import { connectionOf } from './pg-connection.js';
 import { PgLoan } from './pg-loan.js';
 import { abandonConnection, listenForErrors, PgSession } from './pg-session.js';
 
@@ -46,7 +47,14 @@ export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
     },
     abandon: abandonConnection,
     endOf,
+    ...ownConnections(pool),
   };
+};
+
+/** Makes a client as the pool does. Its options hide the password, so a copy of them would not do. A stand-in for a pool may have neither. */
+const ownConnections = (pool: Pool): Pick<DatabaseClient, 'openConnection'> => {
+  const { Client, options } = pool as { readonly Client?: new (options: object) => Client; readonly options?: object };
+  return Client && options ? { openConnection: (events) => connectionOf(new Client(options), events) } : {};
 };
 
 const queryIn = (tx: PoolClient, statement: Statement): Promise<never[]> => {

@@ -30,6 +30,23 @@ export interface DatabaseClient<Tx = unknown> extends Queryable {
    * cannot tell. Eventing then polls for them.
    */
   endOf?(tx: Tx): Promise<void> | undefined;
+
+  /** Begins to open a connection outside the pool, on which processes wake each other. Without this member or the option `listen`, they poll. */
+  openConnection?(events: ConnectionEvents): OwnConnection;
+}
+
+export interface ConnectionEvents {
+  readonly onNotification: (payload: string) => void;
+  /** Called when the connection cannot be opened, or is lost. */
+  readonly onError: (error: unknown) => void;
+}
+
+/** Its statements wait until it is open. Eventing sends one at a time. */
+export interface OwnConnection extends Queryable {
+  /** The process id that the server has sent at the login. */
+  readonly processId?: number | undefined;
+  /** Closes it at once, also while it opens or is silent. */
+  close(): void;
 }
 
 /** A transaction in the hands of a handler. */

@@ -9,7 +9,7 @@ const reads = { perDoubling: 2, afterAnother: 4, expecting: 12 };
 const longestGapMs = 50;
 
 /**
- * Tells a reader when to read the log again. Other processes cannot notify it, so it polls. Without events, the pause doubles from 50 ms to
+ * Tells a reader when to read the log again. Wake-ups of other processes can be lost, so it also polls. Without events, the pause doubles from 50 ms to
  * 500 ms. It starts at 1 ms when a transaction of this process is about to commit.
  */
 export class LogSignal extends Signal {

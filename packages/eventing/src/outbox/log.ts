@@ -9,6 +9,8 @@ import { type EventRow, toCloudEvent } from './outbox.js';
 export interface Written {
   /** Whether the transaction is still open, and will most likely commit soon. Default false. */
   readonly isOpen?: boolean;
+  /** The id of the transaction, while it is open. */
+  readonly transactionId?: string | undefined;
   readonly events: readonly { readonly id: string; readonly internal?: boolean }[];
   /** When the first of the timers that were set is due, in milliseconds since 1970; Infinity without timers. */
   readonly nextTimer: number;

@@ -12,16 +12,18 @@ interface OutboxEvent {
 
 /**
  * Appends events to the log in the caller's transaction, in one statement. Until that transaction ends, others that publish for the same
- * subjects wait: a subject is locked before its event gets a position, so that positions are in the order of commits.
+ * subjects wait: a subject is locked before its event gets a position, so that positions are in the order of commits. Resolves with the id of the
+ * transaction.
  */
 export const appendToOutbox = async <Tx>(
   database: DatabaseClient<Tx>,
   tx: Tx,
   service: string,
   events: readonly OutboxEvent[],
-): Promise<void> => {
+): Promise<string | undefined> => {
   const [event] = events;
-  await writeIn(database, tx, event && events.length === 1 ? insertOne(service, event) : insertAll(service, events));
+  const statement = event && events.length === 1 ? insertOne(service, event) : insertAll(service, events);
+  return (await writeIn<{ xid: string }, Tx>(database, tx, statement))[0]?.xid;
 };
 
 /** The adapters do not name statements, so PostgreSQL plans them every time. This one takes half the time of the one for several events. */
@@ -30,7 +32,7 @@ const insertOne = (service: string, { id, type, subject, time, data, metadata }:
     insert into eventing.event_log (service, id, type, schema_version, subject, time, data, metadata)
     select $1::text, $2::text, $3::text, 1, $4::text, $5::text::timestamptz, $6::text::jsonb, $7::text::jsonb
     where ${isOpen} and pg_advisory_xact_lock(hashtextextended($1::text || ' ' || $4::text, 0)) is not null
-    returning 1 as written`,
+    returning transaction_id::text as xid`,
   values: [service, id, type, subject, time, JSON.stringify(data), JSON.stringify(metadata)],
 });
 
@@ -46,7 +48,7 @@ const insertAll = (service: string, events: readonly OutboxEvent[]): Statement =
         insert into eventing.event_log (service, id, type, schema_version, subject, time, data, metadata)
         select $1::text, id, type, 1, subject, time::timestamptz, data, metadata
         from locked, event where subjects > 0 and ${isOpen} order by place returning 1)
-      select count(*)::integer as written from written having count(*) > 0`,
+      select pg_current_xact_id()::text as xid from written having count(*) > 0`,
   values: [service, JSON.stringify(events)],
 });
 

@@ -17,6 +17,8 @@ export interface RelayOptions {
   readonly bus: EventBus;
   /** Fills the queues in the database. It can be `bus` itself. */
   readonly tables?: PostgresBus | undefined;
+  /** Called when this process begins to publish. */
+  readonly onLead?: () => void;
   /** Called with every failure. The relay continues. */
   readonly onError?: (error: unknown) => void;
 }
@@ -50,6 +52,16 @@ export class Relay {
     options.log.onCommit((written) => {
       if (this.isLeader && written.events.some(({ internal }) => !internal)) this.signal.notifyOf(written);
     });
+  }
+
+  /** Whether this process publishes. */
+  get leads(): boolean {
+    return this.isLeader;
+  }
+
+  /** Another process has committed events. */
+  wake(): void {
+    if (this.isLeader) this.signal.notify();
   }
 
   start(): void {
@@ -118,6 +130,7 @@ export class Relay {
       return false;
     }
     this.isLeader = true;
+    this.options.onLead?.();
     let isLost = false;
     try {
       const { signal, timeLeft, onProgress, onError } = this;

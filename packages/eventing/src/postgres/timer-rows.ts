@@ -218,10 +218,15 @@ export interface TimerToSet {
   readonly metadata: object;
 }
 
-/** Sets a timer in the caller's transaction. Replaces a timer with the same key. */
-export const setTimer = async <Tx>(database: DatabaseClient<Tx>, tx: Tx, service: string, timer: TimerToSet): Promise<void> => {
+/** Sets a timer in the caller's transaction. Replaces a timer with the same key. Resolves with the id of the transaction. */
+export const setTimer = async <Tx>(
+  database: DatabaseClient<Tx>,
+  tx: Tx,
+  service: string,
+  timer: TimerToSet,
+): Promise<string | undefined> => {
   const { key, id, due, type, subject, data, metadata } = timer;
-  await writeIn(database, tx, {
+  const [row] = await writeIn<{ xid: string }, Tx>(database, tx, {
     text: `with written as (
              insert into eventing.timers (key, service, id, due, type, subject, data, metadata)
              select $1::text, $2::text, $3::text::uuid, to_timestamp($4::text::float8 / 1000), $5::text, $6::text, $7::text::jsonb, $8::text::jsonb
@@ -229,9 +234,10 @@ export const setTimer = async <Tx>(database: DatabaseClient<Tx>, tx: Tx, service
              on conflict (key, service) do update set id = excluded.id, due = excluded.due, type = excluded.type,
                subject = excluded.subject, data = excluded.data, metadata = excluded.metadata, claimed_until = null, rounds = 0, error = null
              returning 1)
-           select count(*)::integer as written from written having count(*) > 0`,
+           select pg_current_xact_id()::text as xid from written having count(*) > 0`,
     values: [key, service, id, `${due.getTime()}`, type, subject, JSON.stringify(data), JSON.stringify(metadata)],
   });
+  return row?.xid;
 };
 
 /** Finds a timer that waits or is being handled, and the role of the connection. Takes no lock. */

@@ -84,10 +84,7 @@ export class Timers implements Source {
   constructor(private readonly options: TimersOptions | ScheduledTimersOptions) {
     this.claimMs = options.claimMs ?? milliseconds.claim;
     this.loop = options.loop ?? new ClaimLoop(options.log.database, this.onError);
-    options.log.onCommit(({ nextTimer }) => {
-      this.expectedAt = Math.min(this.expectedAt, nextTimer);
-      this.expect(nextTimer);
-    });
+    options.log.onCommit(({ nextTimer }) => this.expectSet(nextTimer));
     this.process = 'process' in options ? options.process : processorOf(options);
     this.maxSlow = 'process' in options ? options.maxSlow : 4;
   }
@@ -101,6 +98,12 @@ export class Timers implements Source {
   async drain(): Promise<void> {
     this.stopping.abort();
     await (this.drained ??= this.loop.remove(this, () => Promise.all(this.slow.values())));
+  }
+
+  /** A timer was set that is due at this time, in milliseconds since 1970. */
+  expectSet(due: number): void {
+    this.expectedAt = Math.min(this.expectedAt, due);
+    this.expect(due);
   }
 
   status(): Promise<TimersStatus> {

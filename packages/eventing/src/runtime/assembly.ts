@@ -1,3 +1,4 @@
+import { connectorOf } from '../clients/pg-connection.js';
 import type { EventSchemas } from '../consumer.js';
 import { type DatabaseClient, type Queryable, withDeadlines } from '../core/database-client.js';
 import type { EventBus } from '../core/ports.js';
@@ -13,7 +14,7 @@ import type { QueueDefinition } from '../transports/postgres/queues.js';
 import { RabbitMqEventBus, type RabbitMqOptions } from '../transports/rabbitmq/bus.js';
 import type { Reports } from './reports.js';
 import type { ConsumerDefinition } from './running-consumer.js';
-import { Runtime } from './runtime.js';
+import { Runtime, type RuntimeOptions } from './runtime.js';
 
 export type BusOptions = Pick<RabbitMqOptions, 'encode' | 'onUnrouted'> & { readonly onError: (error: unknown) => void };
 
@@ -24,6 +25,7 @@ interface Parts<Tx> {
   readonly log: ServiceLog;
   readonly consumers: readonly HandlerList<Tx>[];
   readonly reports: Reports;
+  readonly listen: RuntimeOptions['listen'];
   readonly busOptions: BusOptions;
   /** Opens the bus of a service without `broker`. */
   readonly joinProcess: () => EventBus;
@@ -54,6 +56,7 @@ export const assemble = <Tx>(parts: Parts<Tx>): { readonly bus: EventBus; readon
     namespace,
     bus,
     tables,
+    listen: parts.listen,
     presence: { transport, subscribers: transport === 'postgres' ? queuesOf(options) : [] },
     consumers: consumers.map((consumer) => definitionOf(consumer, log.service, database, transactions)),
     policy: policyOf(options),
@@ -102,6 +105,16 @@ const definitionOf = <Tx>(
     timeoutMs: options.timeoutMs ?? (isDefault ? undefined : defaults.timeoutMs),
     throttleAfter: isDefault && !options.retry ? throttleAfter : Infinity,
   };
+};
+
+/** How the service opens its connection for wake-ups, if at all. */
+export const listenOf = async <Tx>({
+  listen,
+  database,
+}: EventingOptions<Tx, EventSchemas | undefined>): Promise<RuntimeOptions['listen']> => {
+  if (listen) return { connect: await connectorOf(listen), isChosen: true };
+  const connect = database.openConnection?.bind(database);
+  return listen === false || !connect ? undefined : { connect, isChosen: false };
 };
 
 /** Migrates the schema if that is allowed. Rejects when it is behind or damaged. */

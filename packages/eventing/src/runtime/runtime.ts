@@ -9,11 +9,12 @@ import type { PostgresBus } from '../transports/postgres/bus.js';
 import { readBacklogs } from '../postgres/backlogs.js';
 import { ClaimLoop } from '../postgres/claim-loop.js';
 import { countHeld } from '../postgres/held-subjects.js';
-import type { ServiceLog } from '../outbox/log.js';
+import type { ServiceLog, Written } from '../outbox/log.js';
 import { Relay } from '../outbox/relay.js';
 import { expiriesOfService, type Expiry, Retention } from '../outbox/retention.js';
 import { type Sample, Sampler } from '../postgres/samples.js';
 import { Timers, type TimersOptions } from '../postgres/timers.js';
+import { type Wakeup, Wakeups, type WakeupsOptions } from '../postgres/wakeups.js';
 import { type ConsumerShape, definitionOf } from './consumer-shapes.js';
 import { hasNoStoredWork, lookAtNamespace, type Quiet, untilQuiet } from './idle.js';
 import { MissingConsumers } from './missing-consumers.js';
@@ -31,6 +32,8 @@ export interface RuntimeOptions {
   readonly tables?: PostgresBus | undefined;
   /** With it, other instances know of this one. */
   readonly presence?: Pick<PresenceOptions, 'transport' | 'subscribers'>;
+  /** With it, instances wake each other. */
+  readonly listen?: Pick<WakeupsOptions, 'connect' | 'isChosen'> | undefined;
   readonly consumers: readonly ConsumerShape[];
   /** Timers on the batched store. On the service's own client, a consumer has `timers`. */
   readonly timers?: Pick<TimersOptions, 'inbox' | 'begin' | 'handle' | 'isSlow'> | undefined;
@@ -62,6 +65,7 @@ export class Runtime {
   private readonly sampler: Sampler;
   private readonly missing: MissingConsumers;
   private readonly presence: Presence | undefined;
+  private readonly wakeups: Wakeups | undefined;
   private readonly unrouted: Reading;
   private commits = 0;
   private isRunning = false;
@@ -78,7 +82,11 @@ export class Runtime {
     const errorsOf = (part: Parameters<RuntimeOptions['onError']>[1]) => (error: unknown) => options.onError(error, part);
     this.log = log;
     log.onCommit(() => (this.commits += 1));
-    this.relay = new Relay({ log, bus, tables, onError: errorsOf('relay') });
+    this.wakeups =
+      options.listen && new Wakeups({ ...options.listen, service, onWakeup: this.wake, onError: errorsOf('timers') });
+    if (options.consumers.length > 0) this.wakeups?.listen('work');
+    log.onCommit((written) => this.announce(written));
+    this.relay = new Relay({ log, bus, tables, onLead: () => this.wakeups?.listen('log'), onError: errorsOf('relay') });
     const loop = new ClaimLoop(log.database, (error) => {
       for (const { watchdog } of this.consumers) watchdog.note(error);
       options.onError(error, 'timers');
@@ -157,7 +165,7 @@ export class Runtime {
   async attach(): Promise<void> {
     exportMetrics();
     this.removeGauges ??= addGauges(() => this.readGauges());
-    if (this.presence) await this.presence.begin();
+    if (this.presence) await Promise.all([this.presence.begin(), this.wakeups?.start()]);
     await Promise.all(this.consumers.map((consumer) => consumer.attach()));
   }
 
@@ -175,11 +183,12 @@ export class Runtime {
     this.removeGauges?.();
     await Promise.all([this.timers?.drain(), this.retention.drain(), ...this.consumers.map((consumer) => consumer.drain())]);
     await withDeadline(this.relay.drain(), this.options.longestConfirmMs, () => undefined);
-    await Promise.all([this.sampler.drain(), this.presence?.drain()]);
+    await Promise.all([this.sampler.drain(), this.presence?.drain(), this.wakeups?.drain()]);
   }
 
   /** Aborts the handlers that keep `drain` from resolving. Returns their number. */
   abandon(): number {
+    void this.wakeups?.drain();
     return this.consumers.reduce((sum, consumer) => sum + consumer.abandon(), 0);
   }
 
@@ -213,9 +222,28 @@ export class Runtime {
     });
   }
 
+  /** The relay has filled the tables of these consumers. Other instances may have free places, also where this one handles. */
   private expect(names: ReadonlySet<string>): void {
-    for (const consumer of this.consumers) if (names.has(consumer.definition.name)) consumer.expect();
+    for (const name of names) {
+      const wakeup = { kind: 'queue', name, due: Date.now() } as const;
+      this.wake(wakeup);
+      this.wakeups?.send(wakeup);
+    }
   }
+
+  /** Tells other instances of a commit. The leader needs a wake-up only to learn when its transaction has ended. */
+  private announce({ events, nextTimer, transactionId }: Written): void {
+    const { service: name } = this.log;
+    if (events.length > 0 && (!this.relay.leads || transactionId !== undefined))
+      this.wakeups?.send({ kind: 'log', name, due: 0 }, transactionId);
+    this.wakeups?.send({ kind: 'timers', name, due: nextTimer }, transactionId);
+  }
+
+  private readonly wake = ({ kind, name, due }: Wakeup): void => {
+    if (kind === 'log') this.relay.wake();
+    else if (kind === 'timers') this.timers?.expectSet(due);
+    else this.consumers.find(({ definition }) => definition.name === name)?.expect();
+  };
 
   private async lookAtProcess(): Promise<Quiet> {
     // Another test may have closed the client of a service that it did not stop.

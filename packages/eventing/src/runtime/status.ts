@@ -2,6 +2,7 @@ import { withDeadline } from '../core/background.js';
 import type { Problem } from '../core/ports.js';
 import type { RetryPolicy } from '../handling/retries.js';
 import { readHeldProblems } from '../postgres/held-subjects.js';
+import { readOldTransactionProblems } from '../postgres/old-transactions.js';
 import type { ServiceLog } from '../outbox/log.js';
 import { readRelayProblems, readRelayStatus } from '../outbox/relay-status.js';
 import { listPauses } from '../postgres/pauses.js';
@@ -34,7 +35,7 @@ export const readStoredStatus = async (log: ServiceLog, policy: RetryPolicy): Pr
     const text = 'select consumer from eventing.consumers where service = $1::text and ordered order by consumer';
     for (const { consumer } of await database.query<{ consumer: string }>({ text, values: [service] }))
       problems.push(...(await readHeldProblems(database, consumer)));
-    return problems;
+    return [...problems, ...(await readOldTransactionProblems(database))];
   };
   const problems = await withDeadline(read().catch(explain), longestMs, () =>
     unavailable(`no answer within ${longestMs / 1_000} seconds`),

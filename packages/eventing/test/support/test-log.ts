@@ -52,14 +52,14 @@ export class TestLog implements ServiceLog {
     return (await this.pool.query<Row>(text, values)).rows;
   }
 
-  appendIn(tx: pg.PoolClient, ...ids: readonly string[]): Promise<void> {
+  async appendIn(tx: pg.PoolClient, ...ids: readonly string[]): Promise<void> {
     const event = {
       type: 'thing.made',
       time: new Date().toISOString(),
       data: {},
       metadata: { source: '/shop', correlationid: 'c' },
     };
-    return appendToOutbox(
+    await appendToOutbox(
       this.database,
       tx,
       this.service,

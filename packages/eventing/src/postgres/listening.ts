@@ -1,0 +1,70 @@
+import { withDeadline } from '../core/background.js';
+import type { ConnectionEvents, OwnConnection, Queryable, Statement } from '../core/database-client.js';
+
+export type Connect = (events: ConnectionEvents) => OwnConnection;
+
+const answerMs = 5_000;
+/** Which of two connections asks next. It is irregular, so that a pooler that takes its sessions in turn shows too. */
+const turns = [0, 0, 1, 0, 1, 1, 0, 1, 0, 0, 1, 1, 0, 1, 1, 0];
+
+/** A connection outside the pool. It closes at its first failure, and its statements reject then. */
+export class Listening implements Queryable {
+  private readonly connection: OwnConnection;
+  private readonly waiting = new Set<(error: unknown) => void>();
+  private other: Listening | undefined;
+  private failure: unknown;
+
+  constructor(
+    private readonly connect: Connect,
+    private readonly events: ConnectionEvents,
+  ) {
+    this.connection = connect({ ...events, onError: (error) => this.close(error) });
+  }
+
+  async query<Row extends object>(statement: Statement): Promise<Row[]> {
+    this.checkOpen();
+    const answer = new Promise<Row[]>((resolve, reject) => {
+      this.waiting.add(reject);
+      void this.connection
+        .query<Row>(statement)
+        .then(resolve, reject)
+        .finally(() => this.waiting.delete(reject));
+    });
+    return withDeadline(answer, answerMs, () => {
+      throw new Error(`no answer within ${answerMs / 1_000} seconds`);
+    });
+  }
+
+  /**
+   * False behind a pooler in transaction mode. LISTEN would stay in one of its sessions, whose next clients would get the notifications.
+   * A proxy makes up the process id that it sends at the login. Then a second connection shows for a moment whether sessions are shared.
+   */
+  async hasOwnSession(): Promise<boolean> {
+    const own = await backendOf(this);
+    if (own === this.connection.processId) return true;
+    const other = (this.other = new Listening(this.connect, { onNotification: () => undefined, onError: () => undefined }));
+    try {
+      for (const turn of turns) if (((await backendOf(turn === 0 ? this : other)) === own) !== (turn === 0)) return false;
+      return true;
+    } finally {
+      other.close();
+    }
+  }
+
+  /** Throws the reason why it has closed. */
+  checkOpen(): void {
+    if (this.failure !== undefined) throw this.failure;
+  }
+
+  close(reason: unknown = new Error('the connection is closed')): void {
+    if (this.failure !== undefined) return;
+    this.failure = reason;
+    this.connection.close();
+    this.other?.close();
+    for (const reject of this.waiting) reject(reason);
+    this.events.onError(reason);
+  }
+}
+
+const backendOf = async (connection: Queryable): Promise<number> =>
+  Number((await connection.query<{ pid: number | string }>({ text: 'select pg_backend_pid() as pid' }))[0]?.pid);

@@ -1,0 +1,184 @@
+import { createHash, randomUUID } from 'node:crypto';
+import { keepRunning, pausedFor, Signal, withDeadline } from '../core/background.js';
+import { messageOf } from '../core/database-client.js';
+import { type Connect, Listening } from './listening.js';
+
+/** There is work: in the log or the timers of a service, or in the tables of a consumer. */
+export interface Wakeup {
+  readonly kind: 'log' | 'timers' | 'queue';
+  /** `SERVICE`, or for a queue also `SERVICE.NAME`. */
+  readonly name: string;
+  /** In milliseconds since 1970. */
+  readonly due: number;
+}
+
+export interface WakeupsOptions {
+  readonly connect: Connect;
+  /** Whether `connect` comes from the option `listen`. Then a pooler is a mistake, and is reported. */
+  readonly isChosen: boolean;
+  readonly service: string;
+  /** Called with the wake-ups of other instances, and with those of this one that have waited for a transaction. */
+  readonly onWakeup: (wakeup: Wakeup) => void;
+  readonly onError: (error: unknown) => void;
+}
+
+interface Unsent extends Wakeup {
+  /** It is sent when this transaction has ended. */
+  readonly after: string | undefined;
+  /** By the clock of `performance.now()`. */
+  readonly since: number;
+}
+
+/** Only the leader needs to hear of the log, and only instances with handlers of the rest. */
+type Channel = 'log' | 'work';
+
+const milliseconds = { start: 1_000, stop: 500, heartbeat: 10_000, soon: 2_000, transaction: 30_000, look: 100 };
+const gap = { shortest: 5, longest: 50 };
+const mostUnsent = 1_000;
+const reportedFailure = 3;
+
+/**
+ * Tells other processes about work, with NOTIFY on a connection of its own. A NOTIFY in the caller's transaction would make all commits of the
+ * server take turns. Any wake-up may be lost: polls find the work too.
+ */
+export class Wakeups {
+  private readonly id = randomUUID();
+  private readonly stopping = new AbortController();
+  private readonly signal = new Signal();
+  private readonly channels = new Set<Channel>();
+  private readonly unsent = new Map<string, Unsent>();
+  /** Calls of `send` since the last statement that has sent something. */
+  private merged = 0;
+  private connection: Listening | undefined;
+  private running: Promise<void> | undefined;
+  private onSettled: (() => void) | undefined;
+  /** Since the last statement that was sent to wake, or to check the connection. */
+  private failures = 0;
+  private hasReportedPooler = false;
+
+  constructor(private readonly options: WakeupsOptions) {}
+
+  /** Resolves when it listens or has failed, or after a second. */
+  async start(): Promise<void> {
+    if (this.running) return;
+    const settled = new Promise<void>((resolve) => (this.onSettled = resolve));
+    this.running = keepRunning(() => this.serve(), { signal: this.stopping.signal, onError: (error) => this.report(error) });
+    await withDeadline(settled, milliseconds.start, () => undefined);
+  }
+
+  listen(channel: Channel): void {
+    this.channels.add(channel);
+    this.signal.notify();
+  }
+
+  /** `after` is the id of a transaction that may still be open. */
+  send(wakeup: Wakeup, after?: string): void {
+    if (!this.connection || this.unsent.size >= mostUnsent || wakeup.due > Date.now() + milliseconds.soon) return;
+    const key = `${wakeup.kind} ${wakeup.name} ${after}`;
+    const due = Math.min(wakeup.due, this.unsent.get(key)?.due ?? Infinity);
+    this.unsent.set(key, { ...wakeup, due, after, since: performance.now() });
+    this.merged += 1;
+    this.signal.notify();
+  }
+
+  /** Sends what is left, and closes the connection. */
+  async drain(): Promise<void> {
+    this.stopping.abort();
+    this.signal.notify();
+    if (this.running && this.unsent.size > 0) await withDeadline(this.running, milliseconds.stop, () => undefined);
+    this.connection?.close();
+    await this.running;
+  }
+
+  /** Uses one connection until it fails. */
+  private async serve(): Promise<void> {
+    const { signal } = this.stopping;
+    try {
+      const events = { onNotification: (payload: string) => this.receive(payload), onError: () => this.signal.notify() };
+      const connection = (this.connection = new Listening(this.options.connect, events));
+      const mayListen = await connection.hasOwnSession();
+      if (!mayListen) this.reportPooler();
+      const heard = new Set<Channel>();
+      while (!signal.aborted) {
+        for (const channel of this.channels) {
+          if (!mayListen || heard.has(channel)) continue;
+          await connection.query({ text: `listen ${channelOf(channel, this.options.service)}` });
+          heard.add(channel);
+        }
+        this.onSettled?.();
+        const began = performance.now();
+        await this.signal.wait(this.pause());
+        connection.checkOpen();
+        if (this.unsent.size > 0 || performance.now() - began > milliseconds.heartbeat / 2) await this.flush(connection);
+      }
+      if (this.unsent.size > 0) await this.flush(connection);
+    } finally {
+      this.connection?.close();
+      this.connection = undefined;
+      this.unsent.clear();
+      this.onSettled?.();
+    }
+  }
+
+  /** The longer a transaction has been open, the less often it is looked at. */
+  private pause(): number {
+    if (this.unsent.size === 0) return milliseconds.heartbeat;
+    const youngest = Math.max(...[...this.unsent.values()].map(({ since }) => since));
+    return Math.min(milliseconds.look, 1 + (performance.now() - youngest) / 4);
+  }
+
+  /** One statement sends all that is ready. Then follows a pause that grows with the load, so that wake-ups are merged. */
+  private async flush(connection: Listening): Promise<void> {
+    const { merged } = this;
+    const taken = [...this.unsent];
+    this.unsent.clear();
+    const rows = taken.map(([key, { kind, name, due, after }]) => {
+      const [service = name] = name.split('.');
+      // Clocks differ, so the time is sent as a distance.
+      const payload = `${this.id} ${kind} ${name} ${Math.max(0, Math.ceil(due - Date.now()))}`;
+      return { key, after, payload, channel: channelOf(kind === 'log' ? kind : 'work', service) };
+    });
+    const sent = await connection.query<{ key: string }>({
+      text: `select key, pg_notify(channel, payload)::text as sent
+             from json_to_recordset($1::text::json) as wakeup (key text, after xid8, payload text, channel text)
+             where after is null or pg_visible_in_snapshot(after, pg_current_snapshot())`,
+      values: [JSON.stringify(rows)],
+    });
+    this.failures = 0;
+    const keys = new Set(sent.map(({ key }) => key));
+    for (const [key, wakeup] of taken) {
+      if (keys.has(key) && wakeup.after !== undefined) this.options.onWakeup(wakeup);
+      if (!keys.has(key) && performance.now() - wakeup.since < milliseconds.transaction) this.unsent.set(key, wakeup);
+    }
+    if (keys.size === 0) return;
+    this.merged -= merged;
+    await pausedFor(Math.min(gap.longest, Math.max(gap.shortest, 2 * merged)), this.stopping.signal);
+  }
+
+  /** Any role of the database can notify, and later releases may send other kinds. */
+  private receive(payload: string): void {
+    const [, sender, kind, name, ms] = /^(\S+) (log|timers|queue) (\S+) (\d{1,5})$/.exec(payload) ?? [];
+    if (name !== undefined && sender !== this.id)
+      this.options.onWakeup({ kind: kind as Wakeup['kind'], name, due: Date.now() + Number(ms) });
+  }
+
+  /** A connection that is replaced at once is not worth a report. One that stays away gets one. */
+  private report(cause: unknown): void {
+    this.failures += 1;
+    if (this.failures !== reportedFailure) return;
+    const message = `The connection for wake-ups has failed: ${messageOf(cause)}. Until it is back, events wait up to a second for a poll. listen: false turns it off.`;
+    this.options.onError(new Error(message, { cause }));
+  }
+
+  private reportPooler(): void {
+    if (!this.options.isChosen || this.hasReportedPooler) return;
+    this.hasReportedPooler = true;
+    const message =
+      'listen: this URL leads to a pooler in transaction mode, so events wait up to a second for a poll. Give the URL of PostgreSQL itself.';
+    this.options.onError(new Error(message));
+  }
+}
+
+/** A channel has at most 63 bytes, as a service alone may. */
+const channelOf = (channel: Channel, service: string): string =>
+  `eventing_${channel}_${createHash('sha256').update(service).digest('hex').slice(0, 16)}`;

@@ -1,0 +1,238 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect } from 'chai';
+import pg from 'pg';
+import sinon from 'sinon';
+import { fromPg } from '../../src/clients/pg.js';
+import { Signal } from '../../src/core/background.js';
+import { createEventing, type DatabaseClient, type Statement } from '../../src/index.js';
+import { LogSignal } from '../../src/outbox/log-signal.js';
+import { TcpProxy } from '../../src/testing/index.js';
+import { onKnex } from '../support/client-services.js';
+import { pgbouncerProgram, startPgbouncer } from '../support/pgbouncer.js';
+import { Services, subjects, transports, writeEffect } from '../support/services.js';
+import { until } from '../support/test-log.js';
+
+const type = 'thing.made';
+
+/** Its polls for queues and timers find nothing. A follower also never gets the lease. */
+const withoutPolls = <Tx>(database: DatabaseClient<Tx>, role?: 'follower'): DatabaseClient<Tx> => ({
+  ...database,
+  query: (statement) => {
+    if (statement.name?.startsWith('poll')) return Promise.resolve([]);
+    if (role && statement.name === 'lead-relay') return Promise.resolve([{ leader: null, origin: null }] as never[]);
+    return database.query(statement);
+  },
+});
+
+/** Records the statements on the connection for wake-ups, and how often it is opened. */
+const recording = <Tx>(database: DatabaseClient<Tx>) => {
+  const seen = { statements: [] as string[], opened: 0, closed: 0 };
+  const openConnection: DatabaseClient['openConnection'] = (events) => {
+    const connection = database.openConnection?.(events);
+    if (!connection) throw new Error('the client opens no connection');
+    seen.opened += 1;
+    return {
+      query: (statement) => (seen.statements.push(statement.text), connection.query(statement)),
+      get processId() {
+        return connection.processId;
+      },
+      close: () => ((seen.closed += 1), connection.close()),
+    };
+  };
+  return { seen, database: { ...database, openConnection } };
+};
+
+describe('wake-ups @long', () => {
+  let services: Services;
+  const ends: (() => Promise<unknown>)[] = [];
+
+  afterEach(async () => {
+    sinon.restore();
+    await services.close();
+    for (const end of ends.splice(0).toReversed()) await end();
+  });
+
+  const poolOf = (config: pg.PoolConfig): pg.Pool => {
+    const pool = new pg.Pool(config);
+    ends.push(() => pool.end());
+    return pool;
+  };
+
+  /** The sessions that have last run LISTEN. */
+  const listeners = async (): Promise<number[]> => {
+    const text = `select pid from pg_stat_activity where datname = current_database() and query like 'listen %' and state = 'idle'`;
+    return (await services.pool.query<{ pid: number }>(text)).rows.map(({ pid }) => pid);
+  };
+
+  /** Starts the leader of `shop`, which reads its log only when it is woken, and resolves when it waits. */
+  const startLeader = async (): Promise<void> => {
+    const waits = sinon.stub(LogSignal.prototype, 'wait').callsFake(function (this: LogSignal) {
+      return Signal.prototype.wait.call(this, 3_600_000);
+    });
+    const before = await listeners();
+    await services.open().start();
+    await until(async () => waits.called && (await listeners()).length > before.length);
+  };
+
+  const startWorker = async (options: Parameters<Services['open']>[0] = {}) => {
+    const worker = services.open({ service: 'billing', database: withoutPolls(services.database), ...options });
+    await worker.on(type, writeEffect).start();
+    return worker;
+  };
+
+  for (const transport of transports.slice(1))
+    it(`take an event from a follower to the leader and to a handler, ${transport}`, async function () {
+      services = await Services.create(this, transport);
+      await startLeader();
+      await startWorker();
+      const follower = services.open({ database: withoutPolls(services.database, 'follower') });
+      await follower.start();
+      await services.publish(follower, ['a1']);
+      expect(await services.effects(1)).to.deep.equal(['a1']);
+      expect(services.errors.all).to.deep.equal([]);
+    });
+
+  it('wait for the commit of a client that cannot tell it, with `listen`', async function () {
+    services = await Services.create(this, 'on PostgreSQL');
+    await startLeader();
+    await startWorker({ listen: services.url });
+    const knex = onKnex(services.url);
+    const { namespace, url: listen } = services;
+    const database = withoutPolls(knex.database, 'follower');
+    const follower = createEventing({ service: 'shop', namespace, broker: 'postgres', database, listen });
+    ends.push(() => follower.stop().then(() => knex.close()));
+    await follower.start();
+    await database.transaction(async (tx) => {
+      await follower.publish(tx, { type, subject: 'a', data: { text: 'a1' } });
+      await tx.raw('select pg_sleep(0.1)');
+    });
+    expect(await services.effects(1)).to.deep.equal(['a1']);
+  });
+
+  it('fire the timer of an instance without handlers, also without a broker', async function () {
+    services = await Services.create(this);
+    await startWorker({ service: 'shop' });
+    const web = services.open();
+    await web.start();
+    const timer = { key: 'k', at: new Date(Date.now() + 100), type, subject: 'a', data: { text: 'a1' } };
+    await services.database.transaction((tx) => web.schedule(tx, timer));
+    expect(await services.effects(1)).to.deep.equal(['a1']);
+  });
+
+  it('are merged, and come from one connection that exists from start() to stop()', async function () {
+    services = await Services.create(this, 'on PostgreSQL');
+    await startLeader();
+    await startWorker();
+    const { seen, database } = recording(withoutPolls(services.database, 'follower'));
+    const follower = services.open({ database });
+    await follower.status();
+    expect(seen.opened).to.equal(0);
+    await follower.start();
+    await database.transaction(async (tx) => {
+      for (const text of subjects(20)) await follower.publish(tx, { type, subject: text, data: { text } });
+    });
+    await services.effects(20);
+    await follower.stop();
+    expect(seen.statements.filter((text) => text.includes('pg_notify') && text.includes('wakeup'))).to.have.length.within(1, 3);
+    expect(seen).to.include({ opened: 1, closed: 1 });
+  });
+
+  it('open no connection with `listen: false`, and refuse a value that is no URL', async function () {
+    services = await Services.create(this, 'on PostgreSQL');
+    const { seen, database } = recording(services.database);
+    await services.open({ database, listen: false }).start();
+    expect(seen.opened).to.equal(0);
+    for (const listen of [true, 'localhost', 'amqp://localhost'])
+      expect(() => services.open({ listen: listen as string })).to.throw('listen: must be false, or a URL');
+  });
+
+  it('log in as the pool does, and again after the connection was ended', async function () {
+    services = await Services.create(this, 'on PostgreSQL');
+    const { hostname: host, port, username: user, password } = new URL(services.url);
+    const pool = poolOf({ host, port: Number(port), user, database: services.namespace, password: () => password });
+    await startWorker({ database: withoutPolls(fromPg(pool)) });
+    await until(async () => (await listeners()).length === 1);
+    const [first] = await listeners();
+    await services.pool.query('select pg_terminate_backend($1)', [first]);
+    await until(async () => (await listeners()).some((pid) => pid !== first));
+    const shop = services.open();
+    await shop.start();
+    await services.publish(shop, ['a1']);
+    expect(await services.effects(1)).to.deep.equal(['a1']);
+    expect(services.errors.all).to.deep.equal([]);
+  });
+
+  describe('on a faulty connection', () => {
+    const throughProxy = async (test: Mocha.Context) => {
+      services = await Services.create(test, 'on PostgreSQL');
+      const proxy = await TcpProxy.listen(Number(new URL(services.url).port));
+      ends.push(() => proxy.close());
+      const url = Object.assign(new URL(services.url), { port: proxy.port }).href;
+      const { seen, database } = recording(fromPg(poolOf({ connectionString: url })));
+      const worker = services.open({
+        service: 'billing',
+        database: { ...services.database, openConnection: database.openConnection },
+      });
+      return { proxy, seen, worker: worker.on(type, writeEffect) };
+    };
+
+    it('leave the work to polls while it is refused, and report that once', async function () {
+      const { proxy, seen, worker } = await throughProxy(this);
+      proxy.refuse();
+      await worker.start();
+      await services.publish(worker, ['a1']);
+      await services.effects(1);
+      await until(() => seen.closed >= 5);
+      proxy.accept();
+      await until(async () => (await listeners()).length === 1);
+      expect(services.errors.all).to.have.length(1);
+      expect(services.errors.all[0]).to.contain('The connection for wake-ups has failed');
+    });
+
+    it('replace it when it is silent, and stop while the next one hangs', async function () {
+      const { proxy, seen, worker } = await throughProxy(this);
+      await worker.start();
+      await until(async () => (await listeners()).length === 1);
+      proxy.freeze();
+      await services.publish(worker, ['a1']);
+      await services.effects(1);
+      await until(() => seen.opened === 2);
+      await worker.stop();
+      expect(seen.closed).to.equal(seen.opened);
+    });
+  });
+
+  it('do not listen behind PgBouncer in transaction mode, and do in session mode', async function () {
+    services = await Services.create(this, 'on PostgreSQL');
+    if (!pgbouncerProgram) this.skip();
+    const pgbouncer = await startPgbouncer(services.url);
+    ends.push(pgbouncer.stop);
+    const { seen, database } = recording(fromPg(poolOf({ connectionString: pgbouncer.urlOf('transaction') })));
+    const shop = services.open({ database }).on(type, writeEffect);
+    await shop.start();
+    await startWorker({ listen: pgbouncer.urlOf('session') });
+    await until(async () => (await listeners()).length === 1 && seen.closed === 1);
+    await services.publish(shop, ['a1']);
+    expect(await services.effects(2)).to.deep.equal(['a1', 'a1']);
+    expect(seen.statements.filter((text) => text.startsWith('listen'))).to.deep.equal([]);
+    expect(services.errors.all).to.deep.equal([]);
+    await services.open({ service: 'mail', listen: pgbouncer.urlOf('transaction') }).start();
+    await until(() => services.errors.all.length > 0);
+    expect(services.errors.all[0]).to.contain('pooler in transaction mode');
+  });
+
+  it('keep an idle process with 50 consumers at 5 statements a second', async function () {
+    services = await Services.create(this, 'on PostgreSQL');
+    const { seen, database } = recording(services.database);
+    const query = (statement: Statement) => (seen.statements.push(statement.text), database.query<never>(statement));
+    const eventing = services.open({ database: { ...database, query } });
+    for (let n = 0; n < 50; n += 1) eventing.consumer(`c${n}`, { ordered: n % 2 === 0 }).on(type, writeEffect);
+    await eventing.start();
+    const polls = (): number => seen.statements.filter((text) => text.includes('with ordinality first')).length;
+    await until(() => polls() >= 3);
+    const [before, began] = [seen.statements.length, performance.now()];
+    await sleep(5_000);
+    const statements = seen.statements.slice(before);
+    expect(statements.length / ((performance.now() - began) / 1_000), statements.join('\n')).to.be.within(0.1, 5);
+  });
+});
