@@ -410,7 +410,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   /** Where the client does not report the end of a transaction, notifies at once. */
   private notifyAfter(tx: Tx, { transactionId, ...work }: Written): void {
     const end = this.database.endOf?.(tx);
-    const written = end ? work : { ...work, isOpen: true, transactionId };
+    const written = end ? { ...work, isOpen: false } : { ...work, isOpen: true, transactionId };
     const notify = (): void => {
       for (const listener of this.listeners) listener(written);
     };

@@ -12,7 +12,7 @@ export class Listening implements Queryable {
   private readonly connection: OwnConnection;
   private readonly waiting = new Set<(error: unknown) => void>();
   private other: Listening | undefined;
-  private failure: unknown;
+  private failure: Error | undefined;
 
   constructor(
     private readonly connect: Connect,
@@ -58,7 +58,7 @@ export class Listening implements Queryable {
 
   close(reason: unknown = new Error('the connection is closed')): void {
     if (this.failure !== undefined) return;
-    this.failure = reason;
+    this.failure = reason instanceof Error ? reason : new Error(String(reason));
     this.connection.close();
     this.other?.close();
     for (const reject of this.waiting) reject(reason);
