@@ -76,6 +76,18 @@ export interface DecodedEvent {
   readonly time?: string | Date | undefined;
 }
 
+export interface CronOptions {
+  /** Five fields, or six with seconds first. */
+  readonly pattern: string;
+  /** Such as `Europe/Berlin`. Default UTC. */
+  readonly timeZone?: string | undefined;
+  /** What runs after a gap: the last missed time (default), the last 100 in order, or none. */
+  readonly missed?: 'latest' | 'all' | 'skip' | undefined;
+}
+
+/** The run of a schedule. `time` is its planned time, and `type` and `subject` are the name of the schedule. */
+export type CronEvent = CloudEvent<Record<never, never>>;
+
 export interface BatchContext {
   /** Aborted after `timeoutMs`, and when `stop` has waited in vain. Pass it to calls of other systems. */
   readonly signal: AbortSignal;
@@ -106,6 +118,8 @@ export interface EventConsumer<Tx, Events extends Schemas = undefined> {
     type: Type,
     handler: (events: EventToHandle<Events, Type>[], tx: Tx, context: BatchContext) => unknown,
   ): this;
+  /** As `cron` of the service, with the options of this consumer. */
+  cron(name: string, options: CronOptions, handler: (event: CronEvent, tx: Tx, context: HandlerContext) => unknown): this;
 }
 
 /** A consumer with `transaction: false`. */
@@ -115,4 +129,6 @@ export interface EventConsumerWithoutTransaction<Tx, Events extends Schemas = un
     type: Type,
     handler: (event: EventToHandle<Events, Type>, context: ContextWithoutTransaction<Tx>) => unknown,
   ): this;
+  /** As `cron` of the service, with the options of this consumer. */
+  cron(name: string, options: CronOptions, handler: (event: CronEvent, context: ContextWithoutTransaction<Tx>) => unknown): this;
 }

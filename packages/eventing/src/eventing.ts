@@ -1,6 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type {
   ConsumerOptions,
+  CronEvent,
+  CronOptions,
   EventConsumer,
   EventConsumerWithoutTransaction,
   EventSchemas,
@@ -14,13 +16,14 @@ import { closable, type DatabaseClient, type Queryable, withDeadlines } from './
 import { type CloudEvent, newId } from './core/event.js';
 import type { EventBus, Problem } from './core/ports.js';
 import { currentTrace } from './core/tracing.js';
-import { checkEvent, checkText, type InputOf, InvalidValue, type Schema } from './core/validation.js';
+import { checkEvent, type InputOf, InvalidValue, type Schema } from './core/validation.js';
 import { HandlerList, type HandlerService } from './handling/handlers.js';
 import { Handling } from './handling/handling.js';
 import { LocalBus } from './transports/in-process/local-bus.js';
 import {
   checkConsumer,
   checkOptions,
+  checkTimer,
   checkPause,
   defaults,
   type EventingOptions,
@@ -33,8 +36,9 @@ import { PostgresDeadLetterStore } from './postgres/dead-letters.js';
 import type { ServiceLog, Written } from './outbox/log.js';
 import { appendToOutbox } from './outbox/outbox.js';
 import { pauseConsumer, type PauseOptions, resumeConsumer } from './postgres/pauses.js';
+import { setNamedTimer } from './postgres/named-timers.js';
 import { explainMissingSchema } from './postgres/schema.js';
-import { causationOf, deleteTimer, setTimer } from './postgres/timer-rows.js';
+import { cancelTimerIn, causationOf, setTimer } from './postgres/timer-rows.js';
 import { assemble, type BusOptions, listenOf, prepareSchema } from './runtime/assembly.js';
 import type { Runtime } from './runtime/runtime.js';
 import { findConsumer, shortNameOf } from './runtime/consumer-names.js';
@@ -62,6 +66,16 @@ export interface NewTimer<Type extends string = string, Data = object> extends N
   /** Unique within the service: the same key replaces a timer. */
   readonly key: string;
   readonly at: Date;
+  readonly inMs?: undefined;
+  /** The name of a consumer of this service, which may run in another process. Default: the handlers of `eventing.on`. */
+  readonly consumer?: string | undefined;
+}
+
+/** A timer that is due after a delay. */
+export interface NewTimerIn<Type extends string = string, Data = object> extends Omit<NewTimer<Type, Data>, 'at' | 'inMs'> {
+  /** Milliseconds from now. */
+  readonly inMs: number;
+  readonly at?: undefined;
 }
 
 export interface EventingStatus {
@@ -93,7 +107,6 @@ const milliseconds = {
   close: 10_000,
   look: 3_000,
 };
-const [firstTime, lastTime] = [0, Date.parse('9999-12-31T00:00:00Z')];
 
 /** What `createEventing` returns. The class is exported as a token for dependency injection. */
 export class Eventing<Tx, Events extends Schemas = undefined> {
@@ -168,25 +181,30 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /**
-   * Sets a durable timer: the handlers that `eventing.on` has added for `type` run at `at`, also after a restart. A timer with the same key is replaced.
+   * Sets a durable timer: the handlers for `type` run at `at` or after `inMs`, also after a restart. They are those of `consumer`, or else those
+   * that `eventing.on` has added. A timer with the same key is replaced.
    */
-  async schedule<Type extends string>(tx: Tx, timer: NewTimer<Type, DataToPublish<SchemaOf<Events, Type>>>): Promise<void> {
-    const { key, at, type, subject, data } = timer as NewTimer;
-    checkText('key', key);
-    if (!(at instanceof Date) || !(at.getTime() >= firstTime && at.getTime() <= lastTime))
-      throw new InvalidValue('at: must be a Date from the year 1970 to 9999');
-    const due = new Date(at);
+  async schedule<Type extends string>(
+    tx: Tx,
+    timer: NewTimer<Type, DataToPublish<SchemaOf<Events, Type>>> | NewTimerIn<Type, DataToPublish<SchemaOf<Events, Type>>>,
+  ): Promise<void> {
+    const { service } = this.options;
+    const { key, type, subject, data, consumer: name } = timer as NewTimer;
+    const due = checkTimer(timer);
     const event = await checkEvent({ type, subject, data }, this.schemaOf, this.namespace);
     await this.handling.deleteOwnTimer(tx, key);
     const row = { key, id: newId(), due, ...event, metadata: this.flow() };
-    const transactionId = await setTimer(this.database, tx, this.options.service, row).catch(explainMissingSchema);
-    this.notifyAfter(tx, { events: [], nextTimer: due.getTime(), transactionId });
+    const consumer = name && `${service}.${name}`;
+    const transactionId = await (
+      consumer ? setNamedTimer(this.database, tx, { service, consumer }, row) : setTimer(this.database, tx, service, row)
+    ).catch(explainMissingSchema);
+    this.notifyAfter(tx, { events: [], nextTimer: due.getTime(), consumer, transactionId });
   }
 
   /** Cancels a timer, which then never fires. Resolves with false when there is none or it has fired. */
   async cancel(tx: Tx, key: string): Promise<boolean> {
     await this.handling.deleteOwnTimer(tx, key);
-    return deleteTimer(this.database, tx, this.options.service, { key }).catch(explainMissingSchema);
+    return cancelTimerIn(this.database, tx, this.options.service, key).catch(explainMissingSchema);
   }
 
   /**
@@ -199,6 +217,15 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     handler: (event: EventToHandle<Events, Type>, tx: Tx, context: HandlerContext) => unknown,
   ): this {
     this.consumers[0].on(type, handler);
+    return this;
+  }
+
+  /**
+   * Adds a handler that runs at the times of a cron pattern, as one of `on` does for an event. Each planned time takes effect once over all
+   * instances, and the runs of a name never overlap. After its last retry a run is a dead letter, and the schedule goes on.
+   */
+  cron(name: string, options: CronOptions, handler: (event: CronEvent, tx: Tx, context: HandlerContext) => unknown): this {
+    this.consumers[0].cron(name, options, handler);
     return this;
   }
 

@@ -1,7 +1,7 @@
 export { type DatabaseClient, type Loan, type Statement, TransactionRequiredError } from './core/database-client.js';
 export type { ConnectionEvents, OwnConnection } from './core/database-client.js';
 export type { CloudEvent } from './core/event.js';
-export { createEventing, Eventing, type EventingStatus, type NewEvent, type NewTimer } from './eventing.js';
+export { createEventing, Eventing, type EventingStatus, type NewEvent, type NewTimer, type NewTimerIn } from './eventing.js';
 export { PermanentError } from './handling/retries.js';
 export { RetryAfter, type RetryAfterOptions } from './handling/retry-after.js';
 export type { PauseOptions } from './postgres/pauses.js';
@@ -10,6 +10,8 @@ export type {
   BatchContext,
   ConsumerOptions,
   ContextWithoutTransaction,
+  CronEvent,
+  CronOptions,
   DecodedEvent,
   EventConsumer,
   EventConsumerWithoutTransaction,

@@ -1,5 +1,5 @@
 import type { ConnectionOptions as TlsOptions } from 'node:tls';
-import type { ConsumerOptions, EventSchemas, HandlingOptions } from './consumer.js';
+import type { ConsumerOptions, CronOptions, EventSchemas, HandlingOptions } from './consumer.js';
 import type { DatabaseClient } from './core/database-client.js';
 import type { CloudEvent } from './core/event.js';
 import { defaultRetryPolicy, type RetryPolicy } from './handling/retries.js';
@@ -79,6 +79,29 @@ export const checkConsumer = (name: string, options: ConsumerOptions, service: B
   consumerName('name', name);
   only(consumerChecks)('', options);
   checkExchange('exchange', service, options);
+};
+
+/** Throws InvalidValue for a bad name, and for an option that is unknown or has the wrong type. */
+export const checkCron = (name: string, options: CronOptions): void => {
+  checkText('name', name);
+  only(cronChecks)('', options);
+  aPattern('pattern', options.pattern);
+};
+
+const lastTime = Date.parse('9999-12-31T00:00:00Z');
+
+/** When a timer is due. Throws InvalidValue for a bad key, time or consumer. */
+export const checkTimer = ({ key, at, inMs, consumer }: Partial<Record<'key' | 'at' | 'inMs' | 'consumer', unknown>>): Date => {
+  checkText('key', key);
+  if (consumer !== undefined) consumerName('consumer', consumer);
+  if (at !== undefined && inMs !== undefined) throw new InvalidValue('inMs: give either at or inMs, not both');
+  if (inMs === undefined) {
+    if (at instanceof Date && at.getTime() >= 0 && at.getTime() <= lastTime) return new Date(at);
+    throw new InvalidValue('at: must be a Date from the year 1970 to 9999');
+  }
+  const due = typeof inMs === 'number' ? Math.ceil(Date.now() + inMs) : NaN;
+  if (due >= 0 && due <= lastTime) return new Date(due);
+  throw new InvalidValue('inMs: must be a number of milliseconds that ends in the years 1970 to 9999');
 };
 
 export interface StopOptions {
@@ -248,6 +271,14 @@ const consumerChecks: Checks<ConsumerOptions> = {
   ordered: flag,
   exchange: checkText,
   decode: checkFunction,
+};
+
+const aPattern = mustBe('text, such as "30 2 * * *"', (value) => typeof value === 'string');
+
+const cronChecks: Checks<CronOptions> = {
+  pattern: anything,
+  timeZone: checkText,
+  missed: mustBe("'latest', 'all' or 'skip'", (value) => value === 'latest' || value === 'all' || value === 'skip'),
 };
 
 const serviceChecks: Checks<EventingOptions<unknown, undefined>> = {

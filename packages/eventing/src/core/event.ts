@@ -25,6 +25,7 @@ export interface CloudEvent<Data = unknown> {
 }
 
 export const timerSource = '/timers';
+export const scheduleSource = '/schedules';
 
 /** An event as the domain returns it. The envelope is added when it is appended to the log. */
 export interface DomainEvent {

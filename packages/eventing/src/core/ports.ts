@@ -39,6 +39,8 @@ export interface Envelope {
   readonly exchange: string;
   readonly routingKey: string;
   readonly properties: MessageProperties;
+  /** Set for the timer of a named consumer and for the run of a schedule, whose body is always a CloudEvent. No broker delivers it. */
+  readonly kind?: 'timer' | 'schedule';
 }
 
 /** The AMQP properties of a message. */

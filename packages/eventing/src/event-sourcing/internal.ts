@@ -11,7 +11,7 @@ export { eventingMetrics, onDuration, readMetrics } from '../runtime/metrics.js'
 export { identityOf } from '../core/codec.js';
 export { groupBy } from '../core/ports.js';
 export { eventColumns, type EventRow, toPublishedEvent } from '../outbox/outbox.js';
-export { timerSource } from '../core/event.js';
+export { scheduleSource, timerSource } from '../core/event.js';
 export { startSpan } from '../core/tracing.js';
 export { connectToBroker } from '../transports/rabbitmq/connect.js';
 export { parseBrokerUrls } from '../transports/rabbitmq/urls.js';
@@ -28,3 +28,5 @@ export { schemaVersions } from '../postgres/schema.js';
 export { discardRefusedEvent, listRefusedEvents, type StoredRefusal } from '../outbox/refused-events.js';
 export { readRelayProblems, readRelayStatus } from '../outbox/relay-status.js';
 export { isNestedTooDeep, maxNesting } from '../core/validation.js';
+export { listSchedules, runScheduleNow, type StoredSchedule } from '../cron/schedule-rows.js';
+export { cancelTimer, listNamedTimers, runTimerNow, type StoredTimer, type TimerFilter } from '../postgres/stored-timers.js';

@@ -1,14 +1,19 @@
-import type { ConsumerOptions } from '../consumer.js';
+import type { ConsumerOptions, CronOptions } from '../consumer.js';
 import { decodeEnvelope, roundedNumbersIn, UnreadableMessage } from '../core/codec.js';
+import { type Queryable, throwOutage } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
+import { gathered } from '../core/gathered.js';
 import type { Message } from '../core/ports.js';
 import { matchesTopic } from '../core/topics.js';
 import { checkText, InvalidValue, reservedFor, type Schema, validate } from '../core/validation.js';
-import { checkFunction, defaults } from '../options.js';
+import { checkTimes, type ScheduleDefinition } from '../cron/planned-times.js';
+import type { DeclaredSchedule } from '../cron/schedules.js';
+import { checkCron, checkFunction, defaults } from '../options.js';
 import type { TransactionInbox } from '../postgres/inbox.js';
+import { findNamedTimers } from '../postgres/named-timers.js';
 import type { Attempt } from './attempt.js';
 import { decodeWith } from './decode.js';
-import type { Firing, Handling } from './handling.js';
+import { type Firing, type Handling, TimerCancelled } from './handling.js';
 import type { Work } from './scheduler.js';
 import { findSteps, handleWithoutTransaction, recordThroughOutage } from './without-transaction.js';
 
@@ -49,6 +54,7 @@ export const timersWork: Omit<Work, 'run'> = { decode: ({ body }) => decodeEnvel
 /** The handlers of one consumer. Those that match an event run in the order in which they were added. */
 export class HandlerList<Tx> {
   private readonly handlers: Handler[] = [];
+  private readonly crons = new Map<string, { readonly definition: ScheduleDefinition; readonly list: HandlerList<Tx> }>();
   private takesBatches = false;
   private readonly routingKeys = new WeakMap<CloudEvent, string>();
   private readonly reported = new WeakSet<Message>();
@@ -73,6 +79,23 @@ export class HandlerList<Tx> {
     return this.add(type, handler, true);
   }
 
+  cron(name: string, options: CronOptions, handler: unknown): this {
+    this.shared.checkStopped();
+    checkCron(name, options);
+    const { pattern, timeZone = 'UTC', missed = 'latest' } = options;
+    const definition = { pattern, timeZone, missed };
+    checkTimes(definition);
+    if (this.crons.has(name)) throw new InvalidValue(`name: ${this.name} has a schedule "${name}" already`);
+    // A list of its own: no pattern of the consumer matches a run, and no schema applies.
+    const list = new HandlerList(this.name, this.options, { ...this.shared, schemaOf: () => undefined }).on('#', handler);
+    this.crons.set(name, { definition, list });
+    return this;
+  }
+
+  get isEmpty(): boolean {
+    return this.handlers.length === 0 && this.crons.size === 0;
+  }
+
   /** The most events for one call. */
   get batchSize(): number {
     return this.takesBatches ? (this.options.batchSize ?? defaults.batchSize) : 1;
@@ -88,14 +111,38 @@ export class HandlerList<Tx> {
     return { decode: (message) => this.decode(message), run: inSpans(run) };
   }
 
-  /** Handles timers, and deletes them. */
+  /** Handles the timers of the default consumer, and deletes them. */
   timers(inbox: TransactionInbox<Tx>): Work {
-    const run = (attempt: Attempt): Promise<undefined> =>
-      inbox.once(attempt, async (timers, steps) => {
-        for (const timer of timers)
-          await this.shared.handling.fire(steps, timer, (firing) => this.call(attempt, [timer], { tx: firing.tx, firing }));
+    return { ...timersWork, run: inSpans((attempt) => this.fire(inbox, attempt, false)) };
+  }
+
+  /** Handles the timers of a named consumer, but for those that were replaced or cancelled. */
+  namedTimers(inbox: TransactionInbox<Tx>, database: Queryable): Work {
+    const isSet = gathered(async (ids: readonly string[]) => {
+      const found = new Set((await findNamedTimers(database, ids).catch(throwOutage)).map(({ id }) => id));
+      return ids.map((id) => found.has(id));
+    });
+    const run = async (attempt: Attempt): Promise<undefined> => {
+      const [{ id } = { id: '' }, ...others] = attempt.events;
+      if (this.options.transaction === false) return (await isSet(id)) ? this.handleDetached(inbox, attempt) : undefined;
+      return this.fire(inbox, attempt, true).catch(async (error: unknown) => {
+        // A cancellation is no failure. A batch is split, so that the others are handled.
+        if (!(error instanceof TimerCancelled) || others.length > 0 || (await isSet(id))) throw error;
+        return undefined;
       });
+    };
     return { ...timersWork, run: inSpans(run) };
+  }
+
+  /** Each schedule has its own work, so its runs are never part of a batch. */
+  schedules(inbox: TransactionInbox<Tx>): readonly DeclaredSchedule[] {
+    return [...this.crons].map(([name, { definition, list }]) => ({ name, ...definition, work: { ...list.events(inbox), ...timersWork } }));
+  }
+
+  private fire(inbox: TransactionInbox<Tx>, attempt: Attempt, isNamed: boolean): Promise<undefined> {
+    return inbox.once(attempt, (fresh, steps) =>
+      this.shared.handling.fire(steps, fresh, isNamed, (timers, firing) => this.call(attempt, timers, { tx: firing.tx, firing })),
+    );
   }
 
   private add(pattern: string, handle: unknown, takesBatches: boolean): this {
@@ -112,6 +159,9 @@ export class HandlerList<Tx> {
   private decode(message: Message): CloudEvent {
     const { decode, exchange } = this.options;
     const { namespace, onError } = this.shared;
+    // Both have been redriven.
+    if (message.envelope?.kind === 'timer') return timersWork.decode(message);
+    if (message.envelope?.kind === 'schedule') throw new UnreadableMessage('invalid', 'the schedule of this run no longer exists');
     const event = decode ? decodeWith(decode, message, exchange ?? `${namespace}.events`) : decodeEnvelope({}, message.body);
     const { type, id, source } = event;
     const owner = exchange === undefined || exchange === `${namespace}.events` ? reservedFor(type, namespace) : undefined;

@@ -1,22 +1,30 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { DatabaseClient } from '../core/database-client.js';
+import type { DatabaseClient, Queryable } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
+import { type ClaimedTimer, deleteNamedTimers, findNamedTimers } from '../postgres/named-timers.js';
 import { deleteTimer, findTimer, type TimerId, timerOf } from '../postgres/timer-rows.js';
 import type { Steps } from '../postgres/transactions.js';
 
-/** A timer that is being handled. */
+/** Timers that are being handled in one transaction. */
 export interface Firing<Tx> {
   /** As the handler has it. */
   readonly tx: Tx;
-  readonly timer: TimerId;
-  /** Whether its row was deleted in this transaction. */
-  isDeleted: boolean;
+  readonly timers: readonly (TimerId | ClaimedTimer)[];
+  /** Those whose rows were deleted in this transaction. */
+  readonly deleted: Set<TimerId>;
 }
 
 interface Current {
   readonly owner: object;
   readonly event: CloudEvent | undefined;
   readonly firing: Firing<unknown> | undefined;
+}
+
+/** Rolls back what the handler did. The next attempt finds no timer and does nothing. */
+export class TimerCancelled extends Error {
+  constructor() {
+    super('the timer was cancelled while it was handled');
+  }
 }
 
 /** One for all services: in Node.js 20, each that has been used slows down every promise of the process. */
@@ -39,32 +47,40 @@ export class Handling<Tx> {
   }
 
   /**
-   * Runs the handler unless the timer is gone, then deletes the timer. So rows are locked in the same order as by a transaction that changes rows
-   * and then cancels the timer. The opposite order could cause a deadlock.
+   * Runs the handler with the timers that are not gone, then deletes them. So rows are locked in the same order as by a transaction that changes
+   * rows and then cancels a timer. The opposite order could cause a deadlock.
    */
-  async fire(steps: Steps<Tx>, event: CloudEvent, handle: (firing: Firing<Tx>) => Promise<unknown>): Promise<void> {
-    const timer = timerOf(event);
-    const found = await findTimer(steps, timer);
-    if (!found) return;
-    const firing = await steps.call(async (tx) => {
-      const begun: Firing<Tx> = { tx, timer, isDeleted: false };
-      await handle(begun);
-      return begun;
-    });
+  async fire(
+    steps: Steps<Tx>,
+    events: readonly CloudEvent[],
+    isNamed: boolean,
+    handle: (events: readonly CloudEvent[], firing: Firing<Tx>) => Promise<unknown>,
+  ): Promise<void> {
+    const timers = await findTimers(steps, events, isNamed);
+    const [first] = timers;
+    if (!first) return;
+    const ids = new Set(timers.map(({ id }) => id));
+    const deleted = new Set<TimerId>();
+    const found = events.filter(({ id }) => ids.has(id));
+    await steps.call((tx) => handle(found, { tx, timers, deleted }));
     // The handler may have taken a role without rights here. Its deferred triggers still need that role.
-    const role = await switchRole(steps, found.role);
-    // If the handler deleted it in a nested transaction that was rolled back, it is there again.
-    if (firing.isDeleted) await deleteTimer(this.database, steps.tx, this.service, timer);
-    else await this.deleteFired(firing, steps.tx);
-    if (role !== found.role) await switchRole(steps, role);
+    const role = await switchRole(steps, first.role);
+    // If the handler deleted one in a nested transaction that was rolled back, it is there again.
+    await this.delete(steps.tx, [...deleted]);
+    const remaining = timers.filter((timer) => !deleted.has(timer));
+    if (!(await this.delete(steps.tx, remaining))) throw new TimerCancelled();
+    if (role !== first.role) await switchRole(steps, role);
   }
 
-  /** Deletes the timer that is being handled, before its handler sets or cancels a timer with the same key. */
+  /** Deletes a timer that is being handled, before its handler sets or cancels a timer with the same key. */
   async deleteOwnTimer(tx: Tx, key: string): Promise<void> {
     const firing = this.own?.firing as Firing<Tx> | undefined;
-    if (firing?.timer.key !== key || firing.isDeleted) return;
+    const timer = firing?.timers.find((one) => one.key === key);
+    if (!firing || !timer || firing.deleted.has(timer)) return;
     // A nested transaction is another object with the same id.
-    if (tx === firing.tx || (await this.idOf(tx)) === (await this.idOf(firing.tx))) await this.deleteFired(firing, firing.tx);
+    if (tx !== firing.tx && (await this.idOf(tx)) !== (await this.idOf(firing.tx))) return;
+    firing.deleted.add(timer);
+    if (!(await this.delete(firing.tx, [timer]))) throw new TimerCancelled();
   }
 
   private get own(): Current | undefined {
@@ -77,13 +93,32 @@ export class Handling<Tx> {
     return row?.id;
   }
 
-  private async deleteFired(firing: Firing<Tx>, tx: Tx): Promise<void> {
-    firing.isDeleted = true;
-    // The error rolls back what the handler did. The next attempt finds no timer and does nothing.
-    if (!(await deleteTimer(this.database, tx, this.service, firing.timer)))
-      throw new Error('the timer was cancelled while it was handled');
+  /** Resolves with false when one was cancelled. */
+  private async delete(tx: Tx, timers: Firing<Tx>['timers']): Promise<boolean> {
+    const named = timers.filter((timer) => 'claim' in timer);
+    if (named.length > 0) return deleteNamedTimers(this.database, tx, this.service, named);
+    for (const timer of timers) if (!(await deleteTimer(this.database, tx, this.service, timer))) return false;
+    return true;
   }
 }
+
+const findTimers = async (
+  database: Queryable,
+  events: readonly CloudEvent[],
+  isNamed: boolean,
+): Promise<readonly (TimerId & { readonly role: string })[]> => {
+  if (isNamed)
+    return findNamedTimers(
+      database,
+      events.map(({ id }) => id),
+    );
+  const timers = [];
+  for (const timer of events.map(timerOf)) {
+    const found = await findTimer(database, timer);
+    if (found) timers.push({ ...timer, ...found });
+  }
+  return timers;
+};
 
 /** Takes a role until the transaction ends. Resolves with the earlier one. */
 const switchRole = async <Tx>(steps: Steps<Tx>, role: string): Promise<string> => {

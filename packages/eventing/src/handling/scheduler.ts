@@ -253,7 +253,7 @@ export class Scheduler {
         // Each half with the bad event would cost another timeout.
         else if (!isAlone) return this.split(jobs, error instanceof HandlerTimeout ? 1 : Math.ceil(jobs.length / 2));
         else if (permanentReason(error) || number >= policy.immediateTries || isLate(job.deadline)) {
-          outcome = afterError(policy, error, number, job.message, event.source === timerSource);
+          outcome = afterError(policy, error, number, job.message, event.source === timerSource && !job.message.envelope);
           if (outcome.failure.reason === 'exhausted' && !job.work.isUrgent && !isAmongSuccesses) this.failuresInARow += 1;
           watchdog?.progress();
         } else [number, outage] = [number + 1, undefined];

@@ -14,6 +14,8 @@ export interface Written {
   readonly events: readonly { readonly id: string; readonly internal?: boolean }[];
   /** When the first of the timers that were set is due, in milliseconds since 1970; Infinity without timers. */
   readonly nextTimer: number;
+  /** `SERVICE.NAME`, when that timer belongs to a named consumer. */
+  readonly consumer?: string | undefined;
 }
 
 export interface ServiceLog {

@@ -13,6 +13,8 @@ import type { Settling, Table } from './table-queue.js';
 export interface Job {
   readonly id: string;
   readonly claim: string;
+  /** Only a timer has one. */
+  readonly key: string | null;
   /** In microseconds since 1970. */
   readonly due: number;
   readonly message: Message;
@@ -23,6 +25,7 @@ type Cursor = Pick<Job, 'due' | 'id'>;
 
 interface Row extends MessageRow {
   readonly id: string | null;
+  readonly key: string | null;
   readonly due: number | string;
   readonly now: number | string;
   readonly found: number | string;
@@ -45,6 +48,8 @@ const firstId = '00000000-0000-0000-0000-000000000000';
 
 /** SQL */
 export const isUnclaimed = '(claimed_until is null or claimed_until < now())';
+/** SQL. The next poll finds what is due later. */
+const isDueSoon = `due < now() + interval '2 seconds'`;
 const microsecondsOf = (time: string): string => `round(extract(epoch from ${time}) * 1000000)::float8`;
 const timeOf = (microseconds: string): string =>
   `(timestamptz 'epoch' + ${microseconds}::text::float8 * interval '1 microsecond')`;
@@ -66,16 +71,22 @@ export class Jobs implements Table<Job> {
   private cursor: Cursor = { due: 0, id: firstId };
   /** The earliest time that was reported since the last claim began, in microseconds. */
   private reported = Infinity;
+  /** SQL */
+  private readonly isOfKind: string;
 
   constructor(
-    private readonly database: Queryable,
+    protected readonly database: Queryable,
     private readonly consumer: string,
-  ) {}
+    /** Timers are claimed apart, so that they pass a backlog of events. */
+    private readonly areTimers = false,
+  ) {
+    this.isOfKind = areTimers ? 'key is not null' : 'key is null';
+  }
 
   firstDue(parameter: Parameter, isThorough: boolean): string {
     const isRecent = isThorough ? '' : `and due >= ${timeOf(parameter(`${this.cursor.due}`))}`;
     return `select due from eventing.jobs where consumer = ${parameter(this.consumer)}::text ${isRecent} and ${isUnclaimed}
-            order by due limit 1`;
+              and ${this.isOfKind} and ${isDueSoon} order by due limit 1`;
   }
 
   found(due: number): void {
@@ -88,28 +99,28 @@ export class Jobs implements Table<Job> {
     const claim = randomUUID();
     // A limit that the planner cannot see makes it follow the index. Without statistics it would sort all jobs.
     const rows = await this.database.query<Row>({
-      name: 'claim-jobs',
+      name: this.areTimers ? 'claim-named-timers' : 'claim-jobs',
       text: `with ${claimMark} found as (
                select id, due, octet_length(body) as bytes, claim is not null as reclaimed from eventing.jobs
                where consumer = $1::text and (due, id) >= (${timeOf('$5')}, $6::text::uuid) and due <= now() and ${isUnclaimed}
-               order by due, id limit (select $2::integer) for update skip locked),
+                 and ${this.isOfKind} order by due, id limit (select $2::integer) for update skip locked),
              claimed as (
                update eventing.jobs set claim = $4::text::uuid, claimed_until = ${after('$3')}
                where id = any (array(
                  select id from (select id, sum(bytes) over (order by due, id) - bytes as bytes from found) sized
                  where bytes < ${mostClaimedBytes}))
                returning *)
-             select summary.*, id::text as id, ${microsecondsOf('due')} as due, encode(body, 'base64') as body, envelope, rounds, postponed,
+             select summary.*, id::text as id, key, ${microsecondsOf('due')} as due, encode(body, 'base64') as body, envelope, rounds, postponed,
                (extract(epoch from first_failed_at) * 1000)::float8 as failed,
                (id = any (array(select id from found where reclaimed)))::integer as reclaimed
              from (select ${unflushed} as setting, ${microsecondsOf('now()')} as now, (select count(*)::integer from found) as found, (
                select ceil(extract(epoch from due - now()) * 1000)::float8 from eventing.jobs
-               where consumer = $1::text and due > now() and due < now() + interval '2 seconds' order by due limit 1) as next) summary
+               where consumer = $1::text and ${this.isOfKind} and due > now() and ${isDueSoon} order by due limit 1) as next) summary
              left join claimed on true order by claimed.due, claimed.id`,
       values: [this.consumer, limit, `${ms}`, claim, `${this.cursor.due}`, this.cursor.id],
     });
     const claims = rows.flatMap((row) =>
-      row.id === null ? [] : { id: row.id, claim, due: Number(row.due), message: toMessage(row) },
+      row.id === null ? [] : { id: row.id, claim, key: row.key, due: Number(row.due), message: toMessage(row) },
     );
     const found = Number(rows[0]?.found);
     const last = found === limit || found > claims.length ? claims.at(-1) : undefined;
@@ -141,10 +152,15 @@ export class Jobs implements Table<Job> {
     return repeat(() => this.change({ id, claim, ms: outcome.delay.ms, error, rounds: outcome.uncounted ? 0 : 1 }));
   }
 
+  /** SQL. A transaction of the service can lock a timer, and the others of a statement must not wait for it. */
+  private unlessLocked(condition: string): string {
+    return this.areTimers ? `jobs.id = any (array(select id from eventing.jobs where ${condition} for update skip locked))` : condition;
+  }
+
   private readonly complete = gathered((jobs: readonly Job[]) =>
     this.database.query({
-      name: 'complete-jobs',
-      text: `with deleted as (delete from eventing.jobs where ${areClaimed}) select ${unflushed} as setting`,
+      name: this.areTimers ? 'complete-named-timers' : 'complete-jobs',
+      text: `with deleted as (delete from eventing.jobs where ${this.unlessLocked(areClaimed)}) select ${unflushed} as setting`,
       values: valuesOf(jobs),
     }),
   );
@@ -159,14 +175,15 @@ export class Jobs implements Table<Job> {
                error = case when resets and ms > 0 then null else coalesce(change.error, jobs.error) end,
                postponed = case when resets or change.rounds > 0 then change.postponed else jobs.postponed end,
                first_failed_at = coalesce(first_failed_at, case when change.error is not null then now() end)
-             from change where jobs.id = change.id and jobs.claim = change.claim and jobs.id = any (array(select id from change))`,
+             from change where jobs.id = change.id and jobs.claim = change.claim
+               and ${this.unlessLocked('jobs.id = any (array(select id from change))')}`,
       values: [JSON.stringify(changes)],
     }),
   );
 
   private readonly park = gathered((failed: readonly { readonly job: Job; readonly failure: Failure }[]) =>
     this.database.query({
-      text: `with deleted as (delete from eventing.jobs where ${areClaimed} returning id, consumer, body)
+      text: `with deleted as (delete from eventing.jobs where ${this.unlessLocked(areClaimed)} returning id, consumer, body)
              ${insertLetters(`select * from deleted join json_to_recordset($3::text::json) as known (id uuid, ${letterFields}) using (id)`)}`,
       values: [
         ...valuesOf(failed.map(({ job }) => job)),

@@ -271,9 +271,37 @@ export const schemaVersions: readonly (readonly string[])[] = [
       type text not null,
       subject text not null,
       body bytea not null,
-      envelope text not null
+      envelope text not null,
+      service text,
+      key text
     )`,
     'create index jobs_due on eventing.jobs (consumer, due, id)',
+    // Timers of named consumers, see named-timers.ts.
+    'create unique index jobs_key on eventing.jobs (key, service) where key is not null',
+    'create index jobs_timers_due on eventing.jobs (consumer, due, id) where key is not null',
+    // See cron/schedule-rows.ts.
+    `create table eventing.schedules (
+      consumer text not null,
+      name text not null,
+      service text not null,
+      pattern text not null,
+      time_zone text not null,
+      missed text not null,
+      declared_at timestamptz not null default now(),
+      next_run timestamptz not null,
+      runs timestamptz[] not null default '{}',
+      claim uuid,
+      claimed_until timestamptz,
+      retry_at timestamptz,
+      postponed text,
+      rounds integer not null default 0,
+      error text,
+      first_failed_at timestamptz,
+      last_run timestamptz,
+      last_ended_at timestamptz,
+      last_error text,
+      primary key (consumer, name)
+    )`,
     // The running instances of services that use createEventing, see presence.ts.
     `create table eventing.instances (
       id text primary key,
@@ -282,6 +310,7 @@ export const schemaVersions: readonly (readonly string[])[] = [
       process text not null,
       transport text not null,
       consumers jsonb not null,
+      schedules jsonb not null default '{}',
       seen_at timestamptz not null default now()
     )`,
     'alter table eventing.dead_letters add column envelope text',

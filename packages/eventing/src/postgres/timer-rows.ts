@@ -1,5 +1,5 @@
 import { type DatabaseClient, isOpen, type Queryable, withoutNul, writeIn } from '../core/database-client.js';
-import { type CloudEvent, timerSource } from '../core/event.js';
+import { type CloudEvent, dataSchemaOf, timerSource } from '../core/event.js';
 import type { Postponed, Postponement } from '../core/ports.js';
 import type { RetryPolicy } from '../handling/retries.js';
 import type { ServiceLog } from '../outbox/log.js';
@@ -84,6 +84,26 @@ export interface DueTimer extends TimerId {
   /** Whether an earlier claim has expired. The process that had it may have crashed. */
   readonly reclaimed: boolean;
 }
+
+/** The event of a timer as JSON. The data is not parsed here, because a timer may wait for a place. */
+export const bodyOfTimer = (timer: Omit<DueTimer, 'failedDeliveries' | 'reclaimed'>): string => {
+  const { key, id, type, subject, due, data, metadata } = timer;
+  const attributes: Omit<CloudEvent, 'data'> = {
+    specversion: '1.0',
+    id,
+    source: timerSource,
+    type,
+    subject,
+    time: due.toISOString(),
+    datacontenttype: 'application/json',
+    dataschema: dataSchemaOf(type, 1),
+    correlationid: id,
+    sequence: '0',
+    timerkey: key,
+    ...metadata,
+  };
+  return `${JSON.stringify(attributes).slice(0, -1)},"data":${data ?? JSON.stringify({ key })}}`;
+};
 
 interface Row extends Omit<DueTimer, 'key' | 'due' | 'metadata' | 'failedDeliveries'> {
   /** Null when there is no due timer. */
@@ -218,7 +238,7 @@ export interface TimerToSet {
   readonly metadata: object;
 }
 
-/** Sets a timer in the caller's transaction. Replaces a timer with the same key. Resolves with the id of the transaction. */
+/** Sets a timer in the caller's transaction. Replaces a timer with the same key, of any consumer. Resolves with the id of the transaction. */
 export const setTimer = async <Tx>(
   database: DatabaseClient<Tx>,
   tx: Tx,
@@ -227,7 +247,8 @@ export const setTimer = async <Tx>(
 ): Promise<string | undefined> => {
   const { key, id, due, type, subject, data, metadata } = timer;
   const [row] = await writeIn<{ xid: string }, Tx>(database, tx, {
-    text: `with written as (
+    text: `with replaced as (delete from eventing.jobs where ${isOpen} and key = $1::text and service = $2::text),
+           written as (
              insert into eventing.timers (key, service, id, due, type, subject, data, metadata)
              select $1::text, $2::text, $3::text::uuid, to_timestamp($4::text::float8 / 1000), $5::text, $6::text, $7::text::jsonb, $8::text::jsonb
              where ${isOpen}
@@ -246,21 +267,25 @@ export const findTimer = async (database: Queryable, { key, id }: TimerId): Prom
   return (await database.query<{ role: string }>({ text, values: [key, id] }))[0];
 };
 
-/** Deletes a timer in the caller's transaction, by its key, or only while it has the given id. Resolves with false when there is none. */
-export const deleteTimer = async <Tx>(
-  database: DatabaseClient<Tx>,
-  tx: Tx,
-  service: string,
-  { key, id }: { readonly key: string; readonly id?: string },
-): Promise<boolean> => {
+/** Deletes a timer in the caller's transaction, while it has the given id. Resolves with false when there is none. */
+export const deleteTimer = async <Tx>(database: DatabaseClient<Tx>, tx: Tx, service: string, { key, id }: TimerId): Promise<boolean> => {
   const [row] = await writeIn<{ deleted: number }, Tx>(database, tx, {
-    text: `with deleted as (
-             delete from eventing.timers
-             where ${isOpen} and key = $1::text and service = $2::text${id === undefined ? '' : ' and id = $3::text::uuid'} returning 1)
+    text: `with deleted as (delete from eventing.timers where ${isOpen} and ${isTimer} and service = $3::text returning 1)
            select count(*)::integer as deleted from deleted having ${isOpen}`,
-    values: [key, service, ...(id === undefined ? [] : [id])],
+    values: [key, id, service],
   });
   return Number(row?.deleted) === 1;
+};
+
+/** Deletes the timer of any consumer in the caller's transaction. Resolves with false when there is none. */
+export const cancelTimerIn = async <Tx>(database: DatabaseClient<Tx>, tx: Tx, service: string, key: string): Promise<boolean> => {
+  const deleted = (table: string): string => `(delete from ${table} where ${isOpen} and key = $1::text and service = $2::text returning 1)`;
+  const [row] = await writeIn<{ deleted: number }, Tx>(database, tx, {
+    text: `with plain as ${deleted('eventing.timers')}, named as ${deleted('eventing.jobs')}
+           select count(*)::integer as deleted from (table plain union all table named) deleted having ${isOpen}`,
+    values: [key, service],
+  });
+  return Number(row?.deleted) > 0;
 };
 
 /** Text that PostgreSQL reads as an array. */

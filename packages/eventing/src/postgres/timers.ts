@@ -1,5 +1,5 @@
 import { decodeEnvelope } from '../core/codec.js';
-import { type CloudEvent, dataSchemaOf, timerSource } from '../core/event.js';
+import type { CloudEvent } from '../core/event.js';
 import type { Failure, Inbox, Message, Outcome, Processor } from '../core/ports.js';
 import { createProcessor } from '../handling/processor.js';
 import type { RetryPolicy } from '../handling/retries.js';
@@ -7,6 +7,7 @@ import type { ServiceLog } from '../outbox/log.js';
 import type { Parameter } from '../outbox/log-mark.js';
 import { ClaimLoop, type Source } from './claim-loop.js';
 import {
+  bodyOfTimer,
   claimTimers,
   type DueTimer,
   firstDueTimer,
@@ -84,7 +85,7 @@ export class Timers implements Source {
   constructor(private readonly options: TimersOptions | ScheduledTimersOptions) {
     this.claimMs = options.claimMs ?? milliseconds.claim;
     this.loop = options.loop ?? new ClaimLoop(options.log.database, this.onError);
-    options.log.onCommit(({ nextTimer }) => this.expectSet(nextTimer));
+    options.log.onCommit(({ nextTimer, consumer }) => void (consumer === undefined && this.expectSet(nextTimer)));
     this.process = 'process' in options ? options.process : processorOf(options);
     this.maxSlow = 'process' in options ? options.maxSlow : 4;
   }
@@ -227,23 +228,9 @@ const processorOf = (options: TimersOptions): Processor => {
   return createProcessor({ catalog: {}, handle, inbox: options.inbox, policy: options.policy, decode: decodeEnvelope });
 };
 
-/** The data is not parsed here, because a timer may wait for a place. */
-const toMessage = ({ key, id, type, subject, due, data, metadata, failedDeliveries, reclaimed }: DueTimer): Message => {
-  const { _postponed: postponed, ...flow } = metadata;
-  const attributes: Omit<CloudEvent, 'data'> = {
-    specversion: '1.0',
-    id,
-    source: timerSource,
-    type,
-    subject,
-    time: due.toISOString(),
-    datacontenttype: 'application/json',
-    dataschema: dataSchemaOf(type, 1),
-    correlationid: id,
-    sequence: '0',
-    timerkey: key,
-    ...flow,
-  };
-  const body = Buffer.from(`${JSON.stringify(attributes).slice(0, -1)},"data":${data ?? JSON.stringify({ key })}}`);
-  return { failedDeliveries, redelivered: reclaimed, body, postponed };
-};
+const toMessage = ({ metadata: { _postponed: postponed, ...metadata }, ...timer }: DueTimer): Message => ({
+  failedDeliveries: timer.failedDeliveries,
+  redelivered: timer.reclaimed,
+  postponed,
+  body: Buffer.from(bodyOfTimer({ ...timer, metadata })),
+});

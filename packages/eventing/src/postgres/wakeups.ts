@@ -6,7 +6,7 @@ import { type Connect, Listening } from './listening.js';
 /** There is work: in the log or the timers of a service, or in the tables of a consumer. */
 export interface Wakeup {
   readonly kind: 'log' | 'timers' | 'queue';
-  /** `SERVICE`, or for a queue also `SERVICE.NAME`. */
+  /** `SERVICE`, or for a queue and timers also `SERVICE.NAME`. */
   readonly name: string;
   /** In milliseconds since 1970. */
   readonly due: number;

@@ -2,6 +2,7 @@ import { connectorOf } from '../clients/pg-connection.js';
 import type { EventSchemas } from '../consumer.js';
 import { type DatabaseClient, type Queryable, withDeadlines } from '../core/database-client.js';
 import type { EventBus } from '../core/ports.js';
+import { dormantSchedules } from '../cron/schedule-rows.js';
 import type { HandlerList } from '../handling/handlers.js';
 import { brokerUrlsOf, defaults, type EventingOptions, policyOf, transportOf, withSubscribers } from '../options.js';
 import type { ServiceLog } from '../outbox/log.js';
@@ -40,7 +41,7 @@ const throttleAfter = 100;
 export const assemble = <Tx>(parts: Parts<Tx>): { readonly bus: EventBus; readonly runtime: Runtime } => {
   const { options, namespace, log, reports, busOptions } = parts;
   const { eventsMs = defaults.eventsMs, inboxMs = defaults.inboxMs } = options.retention ?? {};
-  const consumers = parts.consumers.filter(({ patterns }) => patterns.length > 0);
+  const consumers = parts.consumers.filter(({ isEmpty }) => !isEmpty);
   const places = consumers.map(({ options: { transaction = true, concurrency = 0 } }) => (transaction ? concurrency : 0));
   const limit = options.maxTransactions ?? Math.max(defaults.concurrency, ...places);
   const database = withDeadlines(log.database);
@@ -61,7 +62,7 @@ export const assemble = <Tx>(parts: Parts<Tx>): { readonly bus: EventBus; readon
     consumers: consumers.map((consumer) => definitionOf(consumer, log.service, database, transactions)),
     policy: policyOf(options),
     inboxMs,
-    expiries: [publishedEvents(log.service, eventsMs)],
+    expiries: [publishedEvents(log.service, eventsMs), dormantSchedules(log.service)],
     longestConfirmMs: tables ? confirmMs.broker : confirmMs.inProcess,
     onFailure: reports.onFailure,
     onTimerFailure: reports.onTimerFailure,
@@ -98,7 +99,9 @@ const definitionOf = <Tx>(
     policy: policyOf(options),
     inbox: crashCounts(database, name),
     events: handlers.events(inbox),
-    timers: isDefault ? handlers.timers(inbox) : undefined,
+    timers: isDefault && patterns.length > 0 ? handlers.timers(inbox) : undefined,
+    namedTimers: isDefault ? undefined : handlers.namedTimers(inbox, database),
+    schedules: handlers.schedules(inbox),
     places: { concurrency, batchSize, prefetch },
     ordered,
     exchange,

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Queryable } from '../core/database-client.js';
 import { groupBy } from '../core/ports.js';
+import { hasOpenRuns } from '../cron/schedule-rows.js';
 import type { RetryPolicy } from '../handling/retries.js';
 import { readMark } from '../outbox/log-mark.js';
 import { listRefusedEvents } from '../outbox/refused-events.js';
@@ -40,7 +41,7 @@ export const hasNoStoredWork = async (database: Queryable, { service, consumers,
     return false;
   }
   if (timers && (await hasDueTimers({ database, service }, timers))) return false;
-  return !(await hasOpenWork(database, consumers));
+  return !(await hasOpenWork(database, consumers)) && !(await hasOpenRuns(database, consumers));
 };
 
 /** Looks at the running services of a namespace, in all processes. */
@@ -48,7 +49,8 @@ export const lookAtNamespace = async (database: Queryable, namespace: string, po
   const services = [...groupBy(await readInstances(database, namespace), ({ service }) => service)];
   const states = services.map(([service, instances]) => {
     const consumers = instances.flatMap((instance) => Object.keys(instance.consumers));
-    return hasNoStoredWork(database, { service, consumers, timers: consumers.includes(service) ? policy : undefined });
+    const firesTimers = instances.some((instance) => Object.hasOwn(instance.consumers, service) && instance.consumers[service]?.length);
+    return hasNoStoredWork(database, { service, consumers, timers: firesTimers ? policy : undefined });
   });
   return { isIdle: (await Promise.all(states)).every(Boolean), revision: (await readMark(database)).newest };
 };

@@ -3,6 +3,7 @@ import { withDeadline } from '../core/background.js';
 import type { EventBus, Problem } from '../core/ports.js';
 import type { ServiceLog } from '../outbox/log.js';
 import { type Backlog, readBacklogs } from '../postgres/backlogs.js';
+import { consumersWithTimers } from '../postgres/stored-timers.js';
 import { problemsWithoutBroker, readInstances } from './presence.js';
 
 /** A deploy takes a while, and a claim of a process that has ended lasts 9 seconds. */
@@ -23,9 +24,13 @@ export class MissingConsumers {
 
   async problems(): Promise<readonly Problem[]> {
     const { database, service } = this.log;
-    const known = await database.query<{ consumer: string }>({
-      text: `(select consumer from eventing.consumers where service = $1::text and namespace = $2::text order by started_at desc limit 100)
-             union select consumer from eventing.queues where split_part(consumer, '.', 1) = $1::text and namespace = $2::text`,
+    const known = await database.query<{ consumer: string; queues: number | string }>({
+      text: `select consumer, count(*) filter (where has_queue)::integer as queues from (
+               (select consumer, patterns <> '[]' as has_queue from eventing.consumers
+                where service = $1::text and namespace = $2::text order by started_at desc limit 100)
+               union all select consumer, true from eventing.queues where split_part(consumer, '.', 1) = $1::text and namespace = $2::text
+               union all select consumer, false from (${consumersWithTimers}) timers where split_part(consumer, '.', 1) = $1::text) known
+             group by consumer`,
       values: [service, this.namespace],
     });
     const instances = (await readInstances(database, this.namespace)).filter((instance) => instance.service === service);
@@ -38,6 +43,7 @@ export class MissingConsumers {
         'Start an instance that has this consumer, until they are handled. If a new consumer has the same handlers, it may have handled some already.';
       if (!isRun && (await this.hasStoredEvents(consumer, backlogs[index])))
         return `Events wait in the database for the consumer ${consumer}, which no instance runs. ${advice} If it is gone for good, run: npx @ordermill/eventing consumers remove ${consumer}`;
+      if (!known.some((one) => one.consumer === consumer && Number(one.queues) > 0)) return undefined;
       // A consumer leaves its queue for a moment when it changes its prefetch.
       const waiting =
         (await this.countInQueue(consumer)) && (await sleep(milliseconds.again).then(() => this.countInQueue(consumer)));

@@ -10,7 +10,10 @@ export interface PresenceOptions {
   /** The name of this instance, which its relay has as a leader. */
   readonly id: string;
   readonly transport: 'process' | 'postgres' | 'rabbitmq';
-  readonly consumers: readonly (QueueDefinition & { readonly exchange?: string | undefined })[];
+  readonly consumers: readonly (QueueDefinition & {
+    readonly exchange?: string | undefined;
+    readonly schedules?: readonly string[] | undefined;
+  })[];
   /** Queues of other services. */
   readonly subscribers?: readonly QueueDefinition[] | undefined;
   /** Whether the broker routes events to all consumers. */
@@ -29,7 +32,7 @@ export interface Instance {
 
 const beatMs = 10_000;
 /** SQL: an instance that has missed three beats has ended. */
-const isAlive = `seen_at > now() - interval '${3 * beatMs} milliseconds'`;
+export const isAlive = `seen_at > now() - interval '${3 * beatMs} milliseconds'`;
 const thisProcess = randomUUID();
 
 /** Tells the other instances that this one runs, and keeps the subscriptions of its consumers in the database. */
@@ -69,18 +72,20 @@ export class Presence {
     const { log, namespace, id, transport, consumers, isBound } = this.options;
     const { database, service } = log;
     const patterns = Object.fromEntries(consumers.map(({ consumer, patterns: own }) => [consumer, own]));
+    const schedules = Object.fromEntries(consumers.map(({ consumer, schedules: names = [] }) => [consumer, names]));
     const [row] = await database.query<{ on_postgres: number | string }>({
       text: `with seen as (
-               insert into eventing.instances (id, service, namespace, process, transport, consumers)
-               values ($1::text, $2::text, $3::text, $4::text, $5::text, $6::text::jsonb) on conflict (id) do update set seen_at = now()),
+               insert into eventing.instances (id, service, namespace, process, transport, consumers, schedules)
+               values ($1::text, $2::text, $3::text, $4::text, $5::text, $6::text::jsonb, $7::text::jsonb)
+               on conflict (id) do update set seen_at = now()),
              expired as (
                delete from eventing.instances where id in (
                  select id from eventing.instances where id <> $1::text and not ${isAlive} for update skip locked))
              select count(*)::integer as on_postgres from eventing.instances
              where service = $2::text and transport = 'postgres' and ${isAlive}`,
-      values: [id, service, namespace, thisProcess, transport, JSON.stringify(patterns)],
+      values: [id, service, namespace, thisProcess, transport, JSON.stringify(patterns), JSON.stringify(schedules)],
     });
-    const queues = consumers.filter(({ exchange = `${namespace}.events` }) => exchange === `${namespace}.events`);
+    const queues = consumers.filter(({ patterns: own, exchange = `${namespace}.events` }) => own.length > 0 && exchange === `${namespace}.events`);
     if (transport === 'process' || queues.length === 0) return;
     await bindQueues(database, queues, { namespace, hasBroker: transport === 'rabbitmq', isStart });
     // While instances of both kinds run, publishers fill the tables, which all of them read.

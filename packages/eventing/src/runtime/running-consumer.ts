@@ -1,6 +1,7 @@
 import { withDeadline } from '../core/background.js';
 import type { CloudEvent } from '../core/event.js';
 import type { EventBus, Inbox, Problem, Processor, Receiver, Subscription } from '../core/ports.js';
+import { type DeclaredSchedule, Schedules } from '../cron/schedules.js';
 import { Places } from '../handling/places.js';
 import { Prefetch, type PrefetchOptions } from '../handling/prefetch.js';
 import { batchesThrottleAfter, processorOfBatches } from '../handling/processor.js';
@@ -13,6 +14,7 @@ import type { ClaimLoop } from '../postgres/claim-loop.js';
 import { storeDeadLetter } from '../postgres/dead-letters.js';
 import { probeInbox } from '../postgres/inbox.js';
 import { type Job, Jobs } from '../postgres/jobs.js';
+import { NamedTimers } from '../postgres/named-timers.js';
 import { OrderedQueue } from '../postgres/ordered-queue.js';
 import { TableQueue } from '../postgres/table-queue.js';
 import { findUnclaimedTimer } from '../postgres/timer-rows.js';
@@ -22,12 +24,17 @@ import { counterOf, type Labels, recordDuration } from './metrics.js';
 export interface ConsumerDefinition {
   /** `SERVICE` or `SERVICE.NAME`. */
   readonly name: string;
+  /** Empty when it has only schedules. Then it needs no queue. */
   readonly patterns: readonly string[];
   readonly policy: RetryPolicy;
   readonly inbox: Pick<Inbox, 'countTry' | 'forgetTries'>;
   readonly events: Work;
   /** Handles a timer and deletes it. Needs `places`. */
   readonly timers?: Work | undefined;
+  /** As `timers`, for a named consumer. */
+  readonly namedTimers?: Work | undefined;
+  /** Need `places`. */
+  readonly schedules?: readonly DeclaredSchedule[];
   /** For handlers that can be slow. Without it, one batch follows the other, as the shop's store needs it. */
   readonly places?: PrefetchOptions;
   readonly ordered?: boolean;
@@ -61,12 +68,14 @@ export class RunningConsumer {
   readonly watchdog: Watchdog;
   /** Grows whenever handlers have run. */
   revision = 0;
+  readonly schedules: Schedules;
   private readonly scheduler: Scheduler;
   private readonly process: Processor;
   private readonly prefetch: Prefetch | undefined;
   private readonly places: Places | undefined;
   private readonly ordered: OrderedQueue | undefined;
   private readonly jobs: TableQueue<Job>;
+  private readonly namedTimers: TableQueue<Job> | undefined;
   private receiver: Receiver | undefined;
   private checking: NodeJS.Timeout | undefined;
   private drained: Promise<void> | undefined;
@@ -76,7 +85,7 @@ export class RunningConsumer {
     readonly definition: ConsumerDefinition,
     private readonly surroundings: Surroundings,
   ) {
-    const { name, places, timers, throttleAfter = batchesThrottleAfter } = definition;
+    const { name, places, timers, namedTimers, schedules: declared = [], throttleAfter = batchesThrottleAfter } = definition;
     const { log, loop, isFilled, onFailure, onError } = surroundings;
     const { service, database } = log;
     this.labels = name === service ? { service } : { service, consumer: name };
@@ -103,14 +112,21 @@ export class RunningConsumer {
     const reading = { loop, process, capacity: () => this.limit, hasFreePlace, watchdog, onError };
     this.places = own;
     this.timers = own && timers && { process: own.processorOf(timers), maxSlow: places.concurrency, isPaused };
-    this.jobs = new TableQueue(new Jobs(database, name), reading);
+    const processorOf = (work: Work): Processor => own?.processorOf({ ...work, onOutcome }) ?? process;
+    this.schedules = new Schedules({ ...reading, database, consumer: name, declared, processorOf });
+    this.jobs = new TableQueue(new Jobs(database, name), { ...reading, process: this.schedules.withRedrives(process) });
+    if (namedTimers) {
+      const table = new NamedTimers(database, service, name, (due) => this.expectTimer(due));
+      this.namedTimers = new TableQueue(table, { ...reading, process: processorOf(namedTimers) });
+      log.onCommit(({ nextTimer, consumer }) => void (consumer === name && this.expectTimer(nextTimer)));
+    }
     if (own && (definition.ordered === true || (isFilled && name !== service)))
       this.ordered = new OrderedQueue({ ...events, ...reading, database, consumer: name, park: this.park });
     this.process = this.withoutCopies(definition.ordered && this.ordered ? this.ordered.receive : process);
   }
 
   get attached(): boolean {
-    const isReceiving = this.surroundings.bus ? this.receiver?.attached === true : this.jobs.attached;
+    const isReceiving = this.bus ? this.receiver?.attached === true : this.jobs.attached;
     return isReceiving && !this.watchdog.isSuspended;
   }
 
@@ -131,12 +147,12 @@ export class RunningConsumer {
       ...(this.prefetch && !ordered && { prefetch: this.prefetch.value }),
     };
     this.checking ??= setInterval(() => this.check(), milliseconds.check).unref();
-    this.receiver = await this.surroundings.bus?.subscribe(subscription);
+    this.receiver = await this.bus?.subscribe(subscription);
     this.regulate();
   }
 
   start(): void {
-    this.jobs.start();
+    for (const part of [this.jobs, this.namedTimers, this.schedules]) part?.start();
     this.ordered?.queue.start();
   }
 
@@ -145,9 +161,15 @@ export class RunningConsumer {
     (this.definition.ordered && this.ordered ? this.ordered.queue : this.jobs).expect();
   }
 
+  /** A timer of this named consumer is due at this time, in milliseconds since 1970. */
+  expectTimer(due: number): void {
+    this.namedTimers?.expect(due);
+  }
+
   async drain(): Promise<void> {
     clearInterval(this.checking);
-    await Promise.all([this.receiver?.drain(), this.jobs.drain(), this.ordered?.queue.drain()]);
+    const parts = [this.receiver, this.jobs, this.namedTimers, this.schedules, this.ordered?.queue];
+    await Promise.all(parts.map(async (part) => part?.drain()));
     await (this.drained ??= this.scheduler.drain());
   }
 
@@ -201,9 +223,13 @@ export class RunningConsumer {
     return this.watchdog.isSuspended ? 0 : (this.prefetch?.value ?? batchSize);
   }
 
+  private get bus(): EventBus | undefined {
+    return this.definition.patterns.length > 0 ? this.surroundings.bus : undefined;
+  }
+
   /** A queue that gets shorter is read by another instance. */
   private async inQueue(): Promise<number> {
-    const count = (await this.surroundings.bus?.waiting(this.definition.name)) ?? 0;
+    const count = (await this.bus?.waiting(this.definition.name)) ?? 0;
     this.watchdog.sawBacklog('queue', count > 0 && count >= this.lastInQueue ? 0 : undefined);
     return (this.lastInQueue = count);
   }

@@ -110,11 +110,12 @@ export class Runtime {
         log,
         namespace,
         id: this.relay.id,
-        consumers: options.consumers.map(({ name, patterns, ordered, exchange }) => ({
+        consumers: this.consumers.map(({ definition: { name, patterns, ordered, exchange, schedules } }) => ({
           consumer: name,
           patterns,
           ordered,
           exchange,
+          schedules: schedules?.map((schedule) => schedule.name),
         })),
         isBound: () => this.attached && bus.connected,
         onError: errorsOf('samples'),
@@ -127,7 +128,7 @@ export class Runtime {
     };
     this.timers =
       timers && new Timers({ ...timers, log, loop, policy, onFailure: options.onTimerFailure, onError: onTimersError });
-    const names = options.consumers.map(({ name }) => name);
+    const names = options.consumers.flatMap(({ name, patterns }) => (patterns.length > 0 ? name : []));
     this.missing = new MissingConsumers(log, namespace, names, bus);
     const others = [...options.expiries, ...expiriesOfService(service, inboxMs)];
     this.retention = new Retention({ log, inboxMs, others, onError: errorsOf('retention') });
@@ -145,9 +146,10 @@ export class Runtime {
     return this.consumers.find(({ refusal }) => refusal)?.refusal;
   }
 
-  /** Stores the consumers for operators. */
+  /** Stores the schedules, and the consumers for operators. */
   async register(): Promise<void> {
     const { database, service } = this.log;
+    await Promise.all(this.consumers.map(({ schedules }) => schedules.declare()));
     const rows = this.options.consumers.map(({ name, patterns, policy: { delays }, ordered = false, exchange }) => {
       return { consumer: name, patterns, delays, ordered, exchange };
     });
@@ -232,17 +234,19 @@ export class Runtime {
   }
 
   /** Tells other instances of a commit. The leader needs a wake-up only to learn when its transaction has ended. */
-  private announce({ events, nextTimer, transactionId }: Written): void {
+  private announce({ events, nextTimer, consumer, transactionId }: Written): void {
     const { service: name } = this.log;
     if (events.length > 0 && (!this.relay.leads || transactionId !== undefined))
       this.wakeups?.send({ kind: 'log', name, due: 0 }, transactionId);
-    this.wakeups?.send({ kind: 'timers', name, due: nextTimer }, transactionId);
+    this.wakeups?.send({ kind: 'timers', name: consumer ?? name, due: nextTimer }, transactionId);
   }
 
   private readonly wake = ({ kind, name, due }: Wakeup): void => {
+    const consumer = this.consumers.find(({ definition }) => definition.name === name);
     if (kind === 'log') this.relay.wake();
-    else if (kind === 'timers') this.timers?.expectSet(due);
-    else this.consumers.find(({ definition }) => definition.name === name)?.expect();
+    else if (kind === 'queue') consumer?.expect();
+    else if (name === this.log.service) this.timers?.expectSet(due);
+    else consumer?.expectTimer(due);
   };
 
   private async lookAtProcess(): Promise<Quiet> {

@@ -1,0 +1,81 @@
+import { decodeEnvelope } from '../core/codec.js';
+import type { Queryable } from '../core/database-client.js';
+import type { Message, Outcome, Processor } from '../core/ports.js';
+import { done, release } from '../handling/retries.js';
+import type { Work } from '../handling/scheduler.js';
+import { TableQueue, type TableQueueOptions } from '../postgres/table-queue.js';
+import { type Run, Runs } from './runs.js';
+import { addRun, declareSchedules, keepSchedules, type NamedSchedule } from './schedule-rows.js';
+
+/** A schedule that this instance declares. */
+export interface DeclaredSchedule extends NamedSchedule {
+  readonly work: Work;
+}
+
+interface SchedulesOptions extends Omit<TableQueueOptions, 'process'> {
+  readonly database: Queryable;
+  readonly consumer: string;
+  readonly declared: readonly DeclaredSchedule[];
+  /** Gives work to the places of the consumer. */
+  readonly processorOf: (work: Work) => Processor;
+}
+
+const keepEachMs = 3_600_000;
+
+/** Runs the schedules of one consumer. Any number of instances can do so at once. */
+export class Schedules {
+  private readonly names: readonly string[];
+  private readonly queue: TableQueue<Run>;
+  private keeping: NodeJS.Timeout | undefined;
+
+  constructor(private readonly options: SchedulesOptions) {
+    const { declared, processorOf } = options;
+    const processors = new Map(declared.map(({ name, work }) => [name, processorOf(work)]));
+    const process = oneByOne((message) => processors.get(message.envelope?.routingKey ?? ''));
+    this.names = [...processors.keys()];
+    const runs = new Runs({ ...options, names: this.names, onEnd: () => this.queue.expect() });
+    this.queue = new TableQueue(runs, { ...options, process });
+  }
+
+  /** From now on, the definitions of this instance hold. */
+  async declare(): Promise<void> {
+    const { database, consumer, declared } = this.options;
+    if (declared.length > 0) await declareSchedules(database, consumer, declared);
+  }
+
+  start(): void {
+    const { database, consumer, onError } = this.options;
+    if (this.names.length === 0 || !this.queue.attached) return;
+    this.queue.start();
+    this.keeping ??= setInterval(() => void keepSchedules(database, consumer, this.names).catch(onError), keepEachMs).unref();
+  }
+
+  drain(): Promise<void> {
+    clearInterval(this.keeping);
+    return this.queue.drain();
+  }
+
+  /**
+   * A redriven run comes back among the consumer's events. It returns to its schedule, so that it overlaps no other run. If the schedule has been
+   * deleted, `process` gets it.
+   */
+  withRedrives(process: Processor): Processor {
+    const { database, consumer } = this.options;
+    const giveBack: Processor = async (messages, signal) => {
+      const { type, time } = decodeEnvelope({}, messages[0]?.body ?? Buffer.alloc(0));
+      if (!(await addRun(database, consumer, type, time))) return process(messages, signal);
+      this.queue.expect();
+      return [done];
+    };
+    const isRun = ({ envelope }: Message): boolean => envelope?.kind === 'schedule';
+    const each = oneByOne((message) => (isRun(message) ? giveBack : process));
+    return (messages, signal) => (messages.some(isRun) ? each : process)(messages, signal);
+  }
+}
+
+const oneByOne =
+  (processorFor: (message: Message) => Processor | undefined): Processor =>
+  (messages, signal) =>
+    Promise.all(
+      messages.map(async (message): Promise<Outcome> => (await processorFor(message)?.([message], signal))?.[0] ?? release),
+    );
