@@ -1,4 +1,4 @@
-import { backlog, held } from './suites/backlog.js';
+import { backlog, held, timers } from './suites/backlog.js';
 import { consume } from './suites/consume.js';
 import { consumerSuites } from './suites/consumers.js';
 import { growth } from './suites/growth.js';
@@ -8,15 +8,20 @@ import { lifecycle } from './suites/lifecycle.js';
 import { place } from './suites/place.js';
 import { publish } from './suites/publish.js';
 import { relay } from './suites/relay.js';
+import { snapshot } from './suites/snapshot.js';
 import { transaction } from './suites/transaction.js';
+import { wake } from './suites/wake.js';
 
 export { updateDocument } from './report.js';
 export { runSuites } from './run.js';
 
 export const suites = {
   ...consumerSuites,
+  wake,
+  snapshot,
   backlog,
   held,
+  timers,
   lifecycle,
   place,
   publish,

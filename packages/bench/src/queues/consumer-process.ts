@@ -13,6 +13,10 @@ export class ConsumerProcess {
     this.exited = once(this.child, 'exit');
   }
 
+  get pid(): number | undefined {
+    return this.child.pid;
+  }
+
   async start(setup: Setup): Promise<void> {
     await this.ask(setup);
   }

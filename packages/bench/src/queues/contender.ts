@@ -6,6 +6,10 @@ export interface Workload {
   /** `io` waits 100 ms. `tail` waits 2 seconds for every 100th message. Both handle 100 messages at a time. */
   readonly handler: 'batch' | 'single' | 'io' | 'tail';
   readonly ordered?: boolean;
+  /** The size of each pool. Default `poolSize`. */
+  readonly connections?: number;
+  /** For Ordermill: the messages are timers of its default consumer, or of a named one. */
+  readonly timers?: 'default' | 'named';
 }
 
 export interface Setup extends Workload {
@@ -13,6 +17,8 @@ export interface Setup extends Workload {
   readonly name: string;
   readonly databaseUrl: string;
   readonly brokerUrl: string;
+  /** For Ordermill: the process handles nothing, and publishes what the producer commits. */
+  readonly leads?: boolean;
 }
 
 export interface Message {

@@ -4,6 +4,7 @@ import { type Contender, poolSize, type Setup } from './contender.js';
 // Loaded late, so that the memory of a process is that of one contender.
 const modules = {
   Ordermill: () => import('./ordermill.js'),
+  'Ordermill on PostgreSQL': () => import('./ordermill.js').then(({ onPostgres }) => ({ contender: onPostgres })),
   'pg-boss': () => import('./pg-boss.js'),
   'graphile-worker': () => import('./graphile-worker.js'),
   'amqplib by hand': () => import('./amqplib.js'),
@@ -14,9 +15,9 @@ export const contenderNames = Object.keys(modules) as readonly ContenderName[];
 export const loadContender = async (name: ContenderName): Promise<Contender> => (await modules[name]()).contender;
 
 /** Opens all connections of a pool, so that none is opened during a measurement. */
-export const openPool = async ({ databaseUrl }: Setup): Promise<pg.Pool> => {
-  const pool = new pg.Pool({ connectionString: databaseUrl, max: poolSize, idleTimeoutMillis: 0 }).on('error', () => undefined);
+export const openPool = async ({ databaseUrl, connections = poolSize }: Setup): Promise<pg.Pool> => {
+  const pool = new pg.Pool({ connectionString: databaseUrl, max: connections, idleTimeoutMillis: 0 }).on('error', () => undefined);
   pool.on('connect', (client) => client.on('error', () => undefined)); // a statement that fails rejects as well
-  for (const client of await Promise.all(Array.from({ length: poolSize }, () => pool.connect()))) client.release();
+  for (const client of await Promise.all(Array.from({ length: connections }, () => pool.connect()))) client.release();
   return pool;
 };

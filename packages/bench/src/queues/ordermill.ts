@@ -1,6 +1,7 @@
 import { type CloudEvent, createEventing, PermanentError } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
-import { batchSize, callOut, concurrency, type Contender, type Message, poolSize, waits, write } from './contender.js';
+import type { Pool } from 'pg';
+import { batchSize, callOut, concurrency, type Contender, type Message, poolSize, type Producer, type Setup, waits, write } from './contender.js';
 
 const type = 'invoice.created';
 
@@ -14,18 +15,21 @@ const onError = (error: unknown): void => {
   if (!String(error).includes('held on purpose')) process.emitWarning(String(error));
 };
 
-export const contender: Contender = {
+const contenderOn = (brokerOf: (setup: Setup) => string): Contender => ({
   consume: async (setup, pool) => {
-    const { name: namespace, brokerUrl: broker, handler, ordered = false } = setup;
+    const { name: namespace, handler, ordered = false, connections = poolSize } = setup;
+    const broker = brokerOf(setup);
+    if (setup.leads) return (await startProducer(namespace, broker, pool)).stop;
     const eventing = createEventing({
       service: 'billing',
       namespace,
       broker,
       database: fromPg(pool),
-      maxTransactions: poolSize - 2,
+      maxTransactions: connections - 2,
       onError,
     });
-    if (waits(setup))
+    if (setup.timers === 'default') eventing.on(type, (event: CloudEvent<Message>, tx) => write(tx, [event.data]));
+    else if (waits(setup))
       eventing
         .consumer('work', { transaction: false, concurrency, ordered })
         .on(type, async (event: CloudEvent<Message>, context) => {
@@ -39,9 +43,25 @@ export const contender: Contender = {
     return () => eventing.stop();
   },
 
-  produce: async ({ name: namespace, brokerUrl: broker }, pool) => {
-    const eventing = createEventing({ service: 'shop', namespace, broker, database: fromPg(pool), onError });
-    await eventing.start();
-    return { add: (tx, data) => eventing.publish(tx, { type, subject: data.subject, data }), stop: () => eventing.stop() };
-  },
+  produce: (setup, pool) =>
+    setup.timers ? Promise.resolve(producerOfTimers(setup, brokerOf(setup), pool)) : startProducer(setup.name, brokerOf(setup), pool),
+});
+
+export const contender = contenderOn(({ brokerUrl }) => brokerUrl);
+export const onPostgres = contenderOn(() => 'postgres');
+
+const startProducer = async (namespace: string, broker: string, pool: Pool): Promise<Producer> => {
+  const eventing = createEventing({ service: 'shop', namespace, broker, database: fromPg(pool), onError });
+  await eventing.start();
+  return { add: (tx, data) => eventing.publish(tx, { type, subject: data.subject, data }), stop: () => eventing.stop() };
+};
+
+/** All its timers are due at the same time, which is now. */
+const producerOfTimers = ({ name: namespace, timers }: Setup, broker: string, pool: Pool): Producer => {
+  const eventing = createEventing({ service: 'billing', namespace, broker, database: fromPg(pool), onError });
+  const timer = { type, at: new Date(), ...(timers === 'named' && { consumer: 'work' }) };
+  return {
+    add: (tx, data) => eventing.schedule(tx, { ...timer, key: `${data.n}`, subject: data.subject, data }),
+    stop: () => eventing.stop(),
+  };
 };

@@ -13,7 +13,7 @@ import { loadContender, openPool } from './contenders.js';
 const producers = 16;
 const orderedSubjects = 1_000;
 /** Before a steady rate, these messages go at once and are not measured. The first statements of each connection read the catalog. */
-const warmUp = 64;
+export const warmUp = 64;
 
 /** The row that a consumer has written for a message. */
 interface Effect {
@@ -66,13 +66,13 @@ export const checkEffects = (workload: Workload, numbers: readonly number[], cou
   }
 };
 
-/** Checks and removes the rows of a consumer that has stopped. */
-export const takeEffects = async ({ setup, pool }: Trial, count: number): Promise<readonly Effect[]> => {
+/** Checks and removes the rows of `count` messages from `first` on. */
+export const takeEffects = async ({ setup, pool }: Trial, count: number, first = 0): Promise<readonly Effect[]> => {
   const { rows } = await pool.query<Effect>('select n, started, written from effects order by place');
   await pool.query('truncate effects');
   checkEffects(
     setup,
-    rows.map(({ n }) => n),
+    rows.map(({ n }) => n - first),
     count,
   );
   return rows;
@@ -114,7 +114,7 @@ export const measureTraffic = async (trial: Trial, consumer: ConsumerProcess, { 
 };
 
 /** Commits a row and a message in each transaction. One producer has all messages of a subject. Resolves with the time of each COMMIT. */
-const commitAll = async (
+export const commitAll = async (
   { setup, pool }: Trial,
   producer: Producer,
   { count, rate = Infinity }: Traffic,

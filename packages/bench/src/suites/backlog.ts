@@ -3,9 +3,10 @@ import { reaches } from '../load.js';
 import { createEvents, publishRaw } from '../messages.js';
 import { ConsumerProcess } from '../queues/consumer-process.js';
 import type { Message, Workload } from '../queues/contender.js';
+import { loadContender } from '../queues/contenders.js';
 import { messageOf, takeEffects, type Trial, untilRows, withTrial } from '../queues/trial.js';
 import { type Bench, compare, type Suite } from '../run.js';
-import { atLeast, atMost, figure, ratios } from '../statistics.js';
+import { atLeast, atMost, type Check, figure, median, ratios } from '../statistics.js';
 
 interface Queue extends Trial {
   readonly consumer: ConsumerProcess;
@@ -63,6 +64,23 @@ export const held: Suite = (bench) => {
   );
 };
 
+/** Timers that are due when the consumer starts, and once ten times as many. */
+export const timers: Suite = async (bench) => {
+  const count = bench.size ?? 10_000;
+  const [few, many] = [count, 10 * count].map((number) => number.toLocaleString('en-US'));
+  const measure = (kind: 'default' | 'named'): Promise<readonly Check[]> =>
+    withQueue(bench, kind, { handler: 'single', timers: kind }, async (queue) => {
+      await workOff(queue, Math.min(count, 1_000)); // until V8 has compiled the code
+      const rates = (await compare(bench, { [kind]: () => workOff(queue, count) }))[kind]?.['messages/s'] ?? [];
+      const once = await workOff(queue, 10 * count);
+      return [
+        figure(`timers/s with ${few} of ${kind === 'named' ? 'a named' : 'the default'} consumer`, rates, 0),
+        atLeast(0.8, `× that rate with ${many}`, [once['messages/s'] / median(rates)]),
+      ];
+    });
+  return [...(await measure('default')), ...(await measure('named'))];
+};
+
 const cost = (what: string, large: Figures, small: Figures) => [
   atLeast(0.8, `× the rate with ${what}`, ratios(large['messages/s'], small['messages/s'])),
   atMost(
@@ -106,6 +124,22 @@ const fill = ({ setup }: Trial, count: number, dataOf: (n: number) => Message): 
     }
   });
 
+const setTimers = async ({ setup, pool }: Trial, count: number): Promise<void> => {
+  const producer = await (await loadContender('Ordermill')).produce(setup, pool);
+  const writers = 4;
+  const setOwn = async (own: number): Promise<void> => {
+    const tx = await pool.connect();
+    try {
+      await tx.query('begin');
+      for (let n = own; n < count; n += writers) await producer.add(tx, messageOf(setup, n));
+      await tx.query('commit');
+    } finally {
+      tx.release();
+    }
+  };
+  await Promise.all(Array.from({ length: writers }, (_, own) => setOwn(own)));
+};
+
 /** Grows with each row of `effects`. Counting a million rows ten times a second would slow the consumer down. */
 const lastPlace = async ({ pool }: Trial): Promise<number> => {
   const text = 'select last_value - (not is_called)::integer as place from effects_place_seq';
@@ -115,7 +149,7 @@ const lastPlace = async ({ pool }: Trial): Promise<number> => {
 /** Measures from the first row to the last. */
 const workOff = async (queue: Queue, count: number) => {
   const { consumer, setup, pool } = queue;
-  await fill(queue, count, (n) => messageOf(setup, n));
+  await (setup.timers ? setTimers(queue, count) : fill(queue, count, (n) => messageOf(setup, n)));
   const before = await lastPlace(queue);
   await consumer.start(setup);
   await consumer.during(reaches(count, () => lastPlace(queue).then((place) => place - before)));

@@ -29,6 +29,7 @@ const throughput =
     return [
       ...contenderNames.map((name) => figure(`messages/s, ${name}`, rateOf(name), 0)),
       atLeast(1, '× the better of pg-boss and graphile-worker', ratios(rateOf('Ordermill'), better)),
+      atLeast(1, "× the same, with `broker: 'postgres'`", ratios(rateOf('Ordermill on PostgreSQL'), better)),
     ];
   };
 
