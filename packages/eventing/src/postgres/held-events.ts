@@ -3,7 +3,7 @@ import type { CloudEvent } from '../core/event.js';
 import { groupBy, type Message } from '../core/ports.js';
 import { claimMark } from './claim-loop.js';
 import { hashOf, storable } from './inbox.js';
-import { after, base64Of, envelopeOf, type MessageRow, mostClaimedBytes, toMessage, unflushed } from './stored-messages.js';
+import { after, areClaimed, base64Of, envelopeOf, type MessageRow, mostClaimedBytes, toMessage, unflushed } from './stored-messages.js';
 
 // The tables of ordered consumers. Only the first event of a subject can be claimed, and every change locks the row of the subject.
 // `due` is the time of the next attempt, the end of a claim, or infinity while a dead letter holds the subject.
@@ -23,7 +23,6 @@ export interface Claimed {
 }
 
 const afresh = 'due = now(), claim = null, rounds = 0, error = null, first_failed_at = null, letter_id = null, postponed = null';
-const areClaimed = 'id = any ($1::text::uuid[]) and claim = any ($2::text::uuid[])';
 
 const valuesOf = (claims: readonly Claimed[]): readonly string[] => [
   `{${claims.map(({ id }) => id).join()}}`,

@@ -5,6 +5,7 @@ import { gathered } from '../core/gathered.js';
 import { groupBy, type Inbox } from '../core/ports.js';
 import type { Attempt } from '../handling/attempt.js';
 import type { Steps, Transactions } from './transactions.js';
+import { arrayIn } from './stored-messages.js';
 
 /** Records handled events with the service's own client. A failure of these statements is an outage. */
 export class TransactionInbox<Tx> {
@@ -169,7 +170,7 @@ const countAll = async (database: Queryable, service: string, hashes: readonly s
 const forgetAll = (database: Queryable, service: string, hashes: readonly string[]): Promise<readonly object[]> =>
   database.query({
     name: 'forget-tries',
-    text: 'delete from eventing.tries where body_hash = any ($1::text::text[]) and service = $2::text',
+    text: `delete from eventing.tries where body_hash = any (${arrayIn('$1', 'text')}) and service = $2::text`,
     values: [`{${[...hashes, ...hashes.map(aloneKeyOf)].join()}}`, service],
   });
 

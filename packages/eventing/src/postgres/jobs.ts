@@ -6,7 +6,7 @@ import type { Parameter } from '../outbox/log-mark.js';
 import { claimMark } from './claim-loop.js';
 import { insertLetters, letterFields, letterOf } from './dead-letters.js';
 import { storable } from './inbox.js';
-import { after, type MessageRow, mostClaimedBytes, postponedOf, toMessage, unflushed } from './stored-messages.js';
+import { after, areClaimed, type MessageRow, mostClaimedBytes, postponedOf, toMessage, unflushed } from './stored-messages.js';
 import type { Settling, Table } from './table-queue.js';
 
 /** A claimed row of eventing.jobs. Changes take effect only while the row has this `claim`. */
@@ -53,7 +53,6 @@ const isDueSoon = `due < now() + interval '2 seconds'`;
 const microsecondsOf = (time: string): string => `round(extract(epoch from ${time}) * 1000000)::float8`;
 const timeOf = (microseconds: string): string =>
   `(timestamptz 'epoch' + ${microseconds}::text::float8 * interval '1 microsecond')`;
-const areClaimed = 'id = any ($1::text::uuid[]) and claim = any ($2::text::uuid[])';
 
 const valuesOf = (jobs: readonly Job[]): readonly string[] => [
   `{${jobs.map(({ id }) => id).join()}}`,

@@ -8,6 +8,12 @@ export const after = (ms: string): string => `now() + ${ms}::text::float8 * inte
 /** SQL. A lost change only repeats an event, so it need not wait for the disk. */
 export const unflushed = `set_config('synchronous_commit', 'off', true)`;
 
+/** SQL: a parameter as an array that is parsed once. With a plain cast, PostgreSQL parses it again for each row that it filters. */
+export const arrayIn = (parameter: string, type: 'uuid' | 'text'): string => `array(select unnest(${parameter}::text::${type}[]))`;
+
+/** SQL: the row has one of the ids in $1, and one of the claims in $2. */
+export const areClaimed = `id = any (${arrayIn('$1', 'uuid')}) and claim = any (${arrayIn('$2', 'uuid')})`;
+
 export const mostClaimedBytes = 8 * 1024 * 1024;
 
 export const base64Of = (body: Uint8Array): string => Buffer.from(body.buffer, body.byteOffset, body.length).toString('base64');

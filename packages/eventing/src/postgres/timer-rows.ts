@@ -6,6 +6,7 @@ import type { ServiceLog } from '../outbox/log.js';
 import type { Parameter } from '../outbox/log-mark.js';
 import type { EventMetadata } from '../outbox/outbox.js';
 import { claimMark } from './claim-loop.js';
+import { arrayIn } from './stored-messages.js';
 import { isPaused } from './pauses.js';
 import { after, postponedOf } from './stored-messages.js';
 
@@ -187,7 +188,8 @@ export const renewTimers = async (database: Queryable, timers: readonly DueTimer
     text: `update eventing.timers set claimed_until = now() + $3::text::float8 * interval '1 millisecond'
            where (key, service) in (
              select key, service from eventing.timers
-             where key = any ($1::text::text[]) and id = any ($2::text::uuid[]) and claimed_until is not null for update skip locked)`,
+             where key = any (${arrayIn('$1', 'text')}) and id = any (${arrayIn('$2', 'uuid')})
+               and claimed_until is not null for update skip locked)`,
     values: [arrayOf(timers.map(({ key }) => key)), arrayOf(timers.map(({ id }) => id)), `${ms}`],
   });
 };
