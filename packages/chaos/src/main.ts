@@ -5,19 +5,22 @@ import { allFaultKinds, type FaultKind, faultKinds } from './faults.js';
 import { faultKinds as libraryFaultKinds } from './library/faults.js';
 import { libraryReportOf } from './library/report.js';
 import { runLibraryChaos } from './library/run.js';
+import { brokerOfSeed } from './library/scenario.js';
+import { type BrokerPlan, brokerPlans } from './library/transports.js';
 import { isFlawless, progressOn, reportOf } from './report.js';
 import { runChaos } from './run.js';
 
 const usage = `Places orders while processes, servers and connections fail. Then looks for lost and repeated effects.
 
 Usage: yarn chaos [--orders N] [--minutes N] [--seed N] [--faults KIND,...] [--json FILE]
-       yarn chaos --library [--minutes N] [--seed N] [--release NAME] [--json FILE]
+       yarn chaos --library [--minutes N] [--seed N] [--broker NAME] [--release NAME] [--json FILE]
 
   --orders N         orders to place, evenly over the time (default 5000)
   --minutes N        length of the run, also fractions (default 3)
   --seed N           repeats the orders and faults of another run (default: a random number, which the report shows)
   --faults KIND,...  only these kinds of faults, or "none" (default: all)
   --library          test @ordermill/eventing in services of its own, and not the shop
+  --broker NAME      with --library: ${Object.keys(brokerPlans).join(', ')} (default: the seed chooses)
   --release NAME     with --library: run on the library of a release, such as dc502a1
   --json FILE        also write the result to FILE
   --help             show this
@@ -35,6 +38,12 @@ their role, and deploys change their consumers. The first run installs Prisma. T
 
 ${Object.entries(libraryFaultKinds)
   .map(([kind, meaning]) => `  ${kind.padEnd(15)}  ${meaning}`)
+  .join('\n')}
+
+Brokers:
+
+${Object.entries(brokerPlans)
+  .map(([name, meaning]) => `  ${name.padEnd(15)}  ${meaning}`)
   .join('\n')}
 
 Exits with 0 when every check has passed, otherwise with 1, and with 130 after Ctrl-C.`;
@@ -69,6 +78,16 @@ const checkRelease = (release: string, library: boolean): void => {
   if (!releases.includes(release)) throw new Error(`--release must be one of ${releases.join(', ')}, not "${release}"`);
 };
 
+const isBrokerPlan = (name: string): name is BrokerPlan => Object.hasOwn(brokerPlans, name);
+
+/** dc502a1 has no queues in PostgreSQL. */
+const brokerOf = (name: string | undefined, seed: number, release: string | undefined): BrokerPlan => {
+  if (name === undefined) return release === 'dc502a1' ? 'rabbitmq' : brokerOfSeed(seed);
+  if (!isBrokerPlan(name)) throw new Error(`--broker must be one of ${Object.keys(brokerPlans).join(', ')}, not "${name}"`);
+  if (release === 'dc502a1' && name !== 'rabbitmq') throw new Error(`--release ${release} needs --broker rabbitmq`);
+  return name;
+};
+
 const whole = { pattern: /^\d+$/, what: 'a whole number' };
 const decimal = { pattern: /^\d+(\.\d+)?$/, what: 'a number' };
 
@@ -80,25 +99,30 @@ const readOptions = () => {
       seed: { type: 'string', default: String(Math.floor(Math.random() * 1_000_000)) },
       faults: { type: 'string' },
       library: { type: 'boolean', default: false },
+      broker: { type: 'string' },
       release: { type: 'string' },
       json: { type: 'string' },
       help: { type: 'boolean', default: false },
     },
   });
-  const { orders = '5000', minutes, seed, faults, library, release, json, help } = values;
+  const { orders = '5000', minutes, faults, library, release, json, help } = values;
   if (library && (values.orders ?? faults) !== undefined) throw new Error('--library takes neither --orders nor --faults');
   if (release !== undefined) checkRelease(release, library);
-  const flags = [library ? '--library' : `--orders ${orders}`, `--minutes ${minutes} --seed ${seed}`];
+  if (!library && values.broker !== undefined) throw new Error('--broker needs --library');
+  const seed = numberOf('seed', values.seed, { ...whole, least: 0, most: 4_294_967_295 });
+  const broker = brokerOf(values.broker, seed, release);
+  const flags = [library ? `--library --broker ${broker}` : `--orders ${orders}`, `--minutes ${minutes} --seed ${seed}`];
   if (faults !== undefined) flags.push(`--faults ${faults}`);
   if (release !== undefined) flags.push(`--release ${release}`);
   return {
     library,
+    broker,
     release,
     help,
     json,
     orders: numberOf('orders', orders, { ...whole, least: 1, most: 1_000_000 }),
     minutes: numberOf('minutes', minutes, { ...decimal, least: 0.1, most: 600 }),
-    seed: numberOf('seed', seed, { ...whole, least: 0, most: 4_294_967_295 }),
+    seed,
     kinds: kindsOf(faults),
     command: `yarn chaos ${flags.join(' ')}`,
   };
@@ -113,7 +137,7 @@ const main = async (signal: AbortSignal): Promise<number> => {
     process.stderr.write(`ordermill: ${error instanceof Error ? error.message : String(error)}\n\n${usage}\n`);
     return 1;
   }
-  const { help, json, command, library, release, ...plan } = options;
+  const { help, json, command, library, broker, release, ...plan } = options;
   if (help) {
     process.stdout.write(`${usage}\n`);
     return 0;
@@ -126,7 +150,7 @@ const main = async (signal: AbortSignal): Promise<number> => {
   const run = { ...plan, progress: progressOn(process.stdout), signal };
   try {
     if (library) {
-      const outcome = await runLibraryChaos({ ...run, release });
+      const outcome = await runLibraryChaos({ ...run, broker, release });
       return finish(libraryReportOf(outcome, command), outcome, outcome.violations.length === 0);
     }
     const outcome = await runChaos(run);

@@ -32,7 +32,7 @@ describe('yarn chaos', () => {
   it('lists its options and every kind of fault', async () => {
     const { code, stdout } = await run('--help');
     expect(code).to.equal(0);
-    for (const word of ['--orders', '--minutes', '--seed', '--faults', '--json', '--library', '--release', ...allFaultKinds])
+    for (const word of ['--orders', '--minutes', '--seed', '--faults', '--json', '--library', '--broker', '--release', ...allFaultKinds])
       expect(stdout).to.include(word);
   });
 
@@ -43,10 +43,12 @@ describe('yarn chaos', () => {
       '--seed=-1': '--seed must be a whole number from 0 to 4294967295, not "-1"',
       '--faults=kill,flood': 'not "flood"',
       '--release=dc502a1': '--release needs --library',
+      '--broker=postgres': '--broker needs --library',
+      '--library --broker=kafka': '--broker must be one of rabbitmq, postgres, change, not "kafka"',
       '--colour': "Unknown option '--colour'",
     };
     for (const [option, message] of Object.entries(wrong)) {
-      const { code, stdout, stderr } = await run(option);
+      const { code, stdout, stderr } = await run(...option.split(' '));
       expect({ code, stdout }, option).to.deep.equal({ code: 1, stdout: '' });
       expect(stderr, option).to.include(message).and.to.include('Usage: yarn chaos');
     }

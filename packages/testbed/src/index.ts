@@ -3,6 +3,7 @@ export { type DockerEngine, startDockerEngine } from './docker-engine.js';
 export { findHelm } from './find-helm.js';
 export { freePort, freePorts, isTaken } from './free-ports.js';
 export { planProcesses, readinessUrl } from './plan.js';
+export { buildPrismaProject, prismaProject } from './prisma.js';
 export { type Environment, type Exit, mainOf, type Program, startProgram, stopPrograms } from './process.js';
 export {
   canStartCluster,

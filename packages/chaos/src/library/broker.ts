@@ -1,5 +1,6 @@
 import { withChannel } from '@ordermill/eventing/testing';
 import type { PrivateRabbitmq } from '@ordermill/testbed';
+import type pg from 'pg';
 import { consumerService, type PlannedFault } from './faults.js';
 import { defaultConsumer, type EventData } from './instance/settings.js';
 
@@ -25,7 +26,33 @@ export interface Broker {
 export const fullNameOf = (consumer: string): string =>
   consumer === defaultConsumer ? consumerService : `${consumerService}.${consumer}`;
 
-export const rabbitmqBroker = ({ url, rabbitmqctl }: PrivateRabbitmq): Broker => ({
+/** A service on RabbitMQ can have dead letters in both places. */
+export const brokerOf = (database: pg.Pool, rabbitmq: PrivateRabbitmq | undefined): Broker => {
+  const brokers = [postgresBroker(database), ...(rabbitmq ? [rabbitmqBroker(rabbitmq)] : [])];
+  return {
+    fill: (queues) => Promise.all(brokers.map(({ fill }) => fill(queues))),
+    free: () => Promise.all(brokers.map(({ free }) => free())),
+    deadLetters: async (consumers) => (await Promise.all(brokers.map(({ deadLetters }) => deadLetters(consumers)))).flat(),
+  };
+};
+
+const keyOf = (body: Buffer): string => (JSON.parse(body.toString()) as { data: EventData }).data.key;
+
+const postgresBroker = (database: pg.Pool): Broker => ({
+  fill: () => database.query('alter table eventing.dead_letters add constraint is_full check (false) not valid'),
+  free: () => database.query('alter table eventing.dead_letters drop constraint is_full'),
+  deadLetters: async (consumers) => {
+    const { rows } = await database.query<{ service: string; body: Buffer; reason: string; error: string; parked_at: Date }>(
+      'select service, body, reason, error, parked_at from eventing.dead_letters order by id',
+    );
+    return rows.map(({ service, body, reason, error, parked_at: at }) => {
+      const consumer = consumers.find((name) => fullNameOf(name) === service) ?? service;
+      return { consumer, key: keyOf(body), reason, error, at: at.getTime() };
+    });
+  },
+});
+
+const rabbitmqBroker = ({ url, rabbitmqctl }: PrivateRabbitmq): Broker => ({
   fill: (queues) => {
     const pattern = queues === 'all' ? `^${namespace}\\.` : '\\.(dlq|retry\\.\\d+)$';
     const policy = JSON.stringify({ 'max-length': 0, overflow: 'reject-publish' });
@@ -46,7 +73,7 @@ const readDeadLetters = (url: string, consumer: string): Promise<readonly DeadLe
       const headers: Readonly<Record<string, unknown>> = message.properties.headers ?? {};
       // Without these headers, RabbitMQ itself has moved the message.
       const { 'x-ordermill-reason': reason = 'delivery limit', 'x-ordermill-error': error = 'none' } = headers;
-      const { key } = (JSON.parse(message.content.toString()) as { data: EventData }).data;
+      const key = keyOf(message.content);
       const at = Date.parse(String(headers['x-ordermill-failed-at']));
       letters.push({ consumer, key, reason: String(reason), error: String(error), at: Number.isNaN(at) ? Date.now() : at });
     }

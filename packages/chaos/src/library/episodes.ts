@@ -1,7 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { consumerInstances, type Episode, type PastFault, type PlannedFault } from './faults.js';
 import type { Instance } from './instances.js';
+import type { Scenario } from './scenario.js';
 import type { LibrarySystem } from './system.js';
+import type { Move } from './transports.js';
 
 interface EpisodeOptions {
   readonly began: number;
@@ -11,33 +13,54 @@ interface EpisodeOptions {
   readonly signal: AbortSignal;
 }
 
-export const runEpisodes = async (
+export const runFaults = async (
   system: LibrarySystem,
-  episodes: readonly Episode[],
+  { episodes, moves }: Pick<Scenario, 'episodes' | 'moves'>,
   options: EpisodeOptions,
 ): Promise<void> => {
-  const { began, onDeploy, onEnd, signal } = options;
-  const record = async (fault: Omit<PastFault, 'began' | 'ended'>, work: () => Promise<unknown>): Promise<void> => {
-    const start = Date.now();
-    await work();
-    onEnd({ ...fault, began: start, ended: Date.now() });
-  };
+  await Promise.all([runEpisodes(system, episodes, options), runMoves(system, moves, options)]);
+};
+
+const runEpisodes = async (system: LibrarySystem, episodes: readonly Episode[], options: EpisodeOptions): Promise<void> => {
+  const { onDeploy, signal } = options;
   let version = 0;
   for (const { at, faults, deploy } of episodes) {
-    await sleep(Math.max(0, began + at - Date.now()), undefined, { signal });
+    await until(at, options);
     const running = faults.map(async (fault) => {
       const { kind, instances, afterMs, queues } = fault;
       await sleep(afterMs, undefined, { signal });
-      await record({ kind, instances, ...(kind === 'full queue' && { detail: queues }) }, () => inject(system, fault, signal));
+      await record({ kind, instances, ...(kind === 'full queue' && { detail: queues }) }, options, () => inject(system, fault, signal));
     });
     if (deploy) {
       const next = (version += 1);
       const fault = { kind: 'deploy', instances: consumerInstances, detail: `version ${next}, ${deploy}` } as const;
       onDeploy(next);
-      running.push(record(fault, () => runDeploy(system, next, deploy, signal)));
+      running.push(record(fault, options, () => runDeploy(system, next, deploy, signal)));
     }
     await Promise.all(running);
   }
+};
+
+const runMoves = async (system: LibrarySystem, moves: readonly Move[], options: EpisodeOptions): Promise<void> => {
+  for (const move of moves) {
+    const { at, service, instances, isRolling } = move;
+    await until(at, options);
+    const fault = { kind: isRolling ? 'rolling change' : 'change', instances, detail: `${service} to RabbitMQ` } as const;
+    await record(fault, options, () => runMove(system, move, options.signal));
+  }
+};
+
+const until = (at: number, { began, signal }: EpisodeOptions): Promise<void> =>
+  sleep(Math.max(0, began + at - Date.now()), undefined, { signal });
+
+const record = async (
+  fault: Omit<PastFault, 'began' | 'ended'>,
+  { onEnd }: EpisodeOptions,
+  work: () => Promise<unknown>,
+): Promise<void> => {
+  const began = Date.now();
+  await work();
+  onEnd({ ...fault, began, ended: Date.now() });
 };
 
 const deployPauseMs = 2_000;
@@ -50,11 +73,31 @@ const runDeploy = async (
 ): Promise<void> => {
   const update = (name: string): Promise<void> => system.instance(name).restart('SIGTERM', { version });
   await sleep(deployPauseMs, undefined, { signal });
-  if (style === 'at once') return void (await Promise.all(consumerInstances.map(update)));
-  for (const name of consumerInstances) {
+  await (style === 'at once' ? Promise.all(consumerInstances.map(update)) : oneByOne(consumerInstances, update, signal));
+};
+
+const runMove = async (system: LibrarySystem, { instances, isRolling }: Move, signal: AbortSignal): Promise<void> => {
+  const move = (name: string, pause?: () => Promise<unknown>): Promise<void> =>
+    system.instance(name).restart('SIGTERM', { transport: 'rabbitmq', ...(pause && { pause }) });
+  if (isRolling) return oneByOne(instances, move, signal);
+  const untilAllHaveEnded = barrierFor(instances.length);
+  await Promise.all(instances.map((name) => move(name, untilAllHaveEnded)));
+};
+
+const oneByOne = async (names: readonly string[], update: (name: string) => Promise<void>, signal: AbortSignal): Promise<void> => {
+  for (const name of names) {
     await update(name);
     await sleep(deployPauseMs, undefined, { signal });
   }
+};
+
+/** All calls resolve with the last one. */
+const barrierFor = (calls: number): (() => Promise<void>) => {
+  const waiting: (() => void)[] = [];
+  return () =>
+    new Promise((resolve) => {
+      if (waiting.push(resolve) === calls) for (const release of waiting) release();
+    });
 };
 
 const inject = async (system: LibrarySystem, fault: PlannedFault, signal: AbortSignal): Promise<void> => {
@@ -66,7 +109,7 @@ const inject = async (system: LibrarySystem, fault: PlannedFault, signal: AbortS
   };
   if (kind === 'full queue') return during(() => system.broker.fill(fault.queues), system.broker.free);
   const hit = (instance: Instance): Promise<void> => {
-    const { role, proxies } = instance;
+    const { role, proxies, brokerProxy } = instance;
     const alterRole = (change: string) => system.database.query(`alter role "${role}" ${change}`);
     const disconnectAfter = (change: string) => async () => {
       await alterRole(change);
@@ -75,24 +118,24 @@ const inject = async (system: LibrarySystem, fault: PlannedFault, signal: AbortS
     switch (kind) {
       case 'killed':
       case 'stopped':
-        return instance.restart(kind === 'killed' ? 'SIGKILL' : 'SIGTERM', { pauseMs: lastingMs });
+        return instance.restart(kind === 'killed' ? 'SIGKILL' : 'SIGTERM', { pause: () => sleep(lastingMs) });
       case 'login refused':
         return during(disconnectAfter('nologin'), () => alterRole('login'));
       case 'read-only':
         return during(disconnectAfter('set default_transaction_read_only = on'), () => alterRole('reset all'));
       case 'database silent':
       case 'broker silent': {
-        const proxy = kind === 'broker silent' ? proxies.broker : proxies.database;
+        const proxy = kind === 'broker silent' ? brokerProxy : proxies.database;
         return during(
           () => proxy.freeze(),
           () => proxy.thaw(),
         );
       }
       case 'broker cut':
-        proxies.broker.refuse();
+        brokerProxy.refuse();
         return during(
-          () => proxies.broker.cut(),
-          () => proxies.broker.accept(),
+          () => brokerProxy.cut(),
+          () => brokerProxy.accept(),
         );
     }
   };

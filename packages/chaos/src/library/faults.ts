@@ -8,7 +8,7 @@ export const faultKinds = {
   'database silent': 'keep these connections open, but pass no data',
   'broker silent': 'the same for the connections to the broker',
   'broker cut': 'reset the connections to the broker, and refuse new ones',
-  'full queue': 'the broker refuses messages for queues that are not empty',
+  'full queue': 'RabbitMQ refuses messages for queues that are not empty, and PostgreSQL refuses dead letters',
 } as const;
 
 export type FaultKind = keyof typeof faultKinds;
@@ -92,7 +92,7 @@ const drawFault = (random: Random, kind: FaultKind, mayHitPublisher: boolean): P
 
 /** Times are milliseconds since 1970. */
 export interface PastFault {
-  readonly kind: FaultKind | 'deploy';
+  readonly kind: FaultKind | 'deploy' | 'change' | 'rolling change';
   readonly instances: readonly string[];
   readonly detail?: string;
   readonly began: number;

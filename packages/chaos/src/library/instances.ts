@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { TcpProxy } from '@ordermill/eventing/testing';
 import { type Program, startProgram } from '@ordermill/testbed';
 import type { ClientName, Settings } from './instance/settings.js';
+import type { Transport } from './transports.js';
 
 /** One process of an instance. Times are milliseconds since 1970. */
 export interface Process {
@@ -20,10 +21,18 @@ export interface Process {
 interface InstanceOptions {
   readonly name: string;
   readonly program: string;
-  readonly proxies: { readonly database: TcpProxy; readonly broker: TcpProxy };
-  readonly settingsOf: (version: number) => Omit<Settings, 'process'>;
+  readonly proxies: { readonly database: TcpProxy; readonly rabbitmq: TcpProxy | undefined };
+  readonly transport: Transport;
+  readonly settingsOf: (version: number, transport: Transport) => Omit<Settings, 'process'>;
   /** Called when a process ends by itself, or does not stop. */
   readonly onError: (process: string, problem: string) => void;
+}
+
+interface Restart {
+  readonly version?: number;
+  readonly transport?: Transport;
+  /** Called when the old process has ended. The new one waits for it. */
+  readonly pause?: () => Promise<unknown>;
 }
 
 /** Far longer than any fault. */
@@ -35,6 +44,7 @@ export class Instance {
   readonly role: string;
   readonly proxies: InstanceOptions['proxies'];
   private version = 0;
+  private transport: Transport;
   private running: Program | undefined;
   private turn: Promise<unknown> = Promise.resolve();
   private isClosed = false;
@@ -42,14 +52,21 @@ export class Instance {
   constructor(private readonly options: InstanceOptions) {
     this.role = options.name;
     this.proxies = options.proxies;
+    this.transport = options.transport;
+  }
+
+  /** On PostgreSQL, faults of the broker hit the connections to the database. */
+  get brokerProxy(): TcpProxy {
+    return (this.transport === 'rabbitmq' && this.proxies.rabbitmq) || this.proxies.database;
   }
 
   /** Resolves when a new process has started. Restarts wait for each other. */
-  restart(signal: 'SIGKILL' | 'SIGTERM', { version, pauseMs = 0 }: { version?: number; pauseMs?: number } = {}): Promise<void> {
+  restart(signal: 'SIGKILL' | 'SIGTERM', { version, transport, pause }: Restart = {}): Promise<void> {
     const restarted = this.turn.then(async () => {
       await this.end(signal);
       this.version = version ?? this.version;
-      await sleep(pauseMs);
+      this.transport = transport ?? this.transport;
+      await pause?.();
       await this.start();
     });
     this.turn = Promise.allSettled([restarted]);
@@ -97,7 +114,7 @@ export class Instance {
     const { name: instance, settingsOf, onError } = this.options;
     const { version } = this;
     const name = `${instance}#${this.processes.length + 1}`;
-    const settings: Settings = { ...settingsOf(version), process: name };
+    const settings: Settings = { ...settingsOf(version, this.transport), process: name };
     const file = join(settings.directory, name);
     writeFileSync(`${file}.json`, JSON.stringify(settings));
     const process: Process = {

@@ -1,7 +1,7 @@
 import { clock, tableOf } from '../report.js';
 import { type Violation, violationKinds } from './violations.js';
 import { groupBy } from './deliveries.js';
-import type { PastFault } from './faults.js';
+import { faultKinds, type PastFault } from './faults.js';
 import type { History } from './history.js';
 
 export interface LibraryOutcome {
@@ -50,7 +50,7 @@ export const describeFault = ({ kind, instances, detail, began, ended }: PastFau
 const rowsOf = ({ history, violations }: LibraryOutcome): readonly (readonly [label: string, value: string])[] => {
   const { sent, calls, effects, deadLetters, faults, processes } = history;
   const timers = sent.filter(({ due }) => due !== null).length;
-  const deploys = faults.filter(({ kind }) => kind === 'deploy').length;
+  const deploys = faults.filter(({ kind }) => !Object.hasOwn(faultKinds, kind)).length;
   return [
     ['events, timers', `${sent.length - timers}, ${timers}`],
     ['calls of handlers, own failures', `${calls.length}, ${calls.filter(({ failure, timeout }) => failure ?? timeout).length}`],

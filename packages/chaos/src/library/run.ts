@@ -9,7 +9,7 @@ import { installPrisma, programFor } from './builds.js';
 import { checkHistory } from './checks.js';
 import type { Violation } from './violations.js';
 import { deliveriesOf, isOpen } from './deliveries.js';
-import { runEpisodes } from './episodes.js';
+import { runFaults } from './episodes.js';
 import type { PastFault } from './faults.js';
 import { type History, readHistory } from './history.js';
 import { addLoad } from './instance/load.js';
@@ -18,11 +18,13 @@ import { describeFault, type LibraryOutcome } from './report.js';
 import { planScenario } from './scenario.js';
 import { checkStoredEvents } from './stalls.js';
 import { startLibrarySystem } from './system.js';
+import type { BrokerPlan } from './transports.js';
 import { longestDelayMs } from './versions.js';
 
 export interface LibraryOptions {
   readonly seed: number;
   readonly minutes: number;
+  readonly broker: BrokerPlan;
   /** Runs on the library of this release. Default: that of this checkout. */
   readonly release?: string | undefined;
   readonly progress: Progress;
@@ -51,16 +53,19 @@ const afterFaultsMs = 3_000;
 
 const runIn = async (
   directory: string,
-  { seed, minutes, release, progress, signal }: LibraryOptions,
+  { seed, minutes, broker, release, progress, signal }: LibraryOptions,
 ): Promise<LibraryOutcome> => {
-  const { durationMs, episodes, versions, eventsIn, backlogBefore } = planScenario(seed, minutes);
+  const scenario = planScenario(seed, minutes, broker);
+  const { durationMs, versions, eventsIn, backlogBefore } = scenario;
   const crashes: Violation[] = [];
   const faults: PastFault[] = [];
   const prisma = await installPrisma(() => progress.print('installing Prisma'));
-  progress.print('starting PostgreSQL, RabbitMQ, a publisher and three instances of a service with consumers');
+  const servers = broker === 'postgres' ? 'PostgreSQL' : 'PostgreSQL, RabbitMQ';
+  progress.print(`starting ${servers}, a publisher and three instances of a service with consumers`);
   const system = await startLibrarySystem({
     directory,
     prisma,
+    broker,
     program: await programFor(release),
     random: createRandom(seed).fork('instances'),
     consumersOf: (version) => (versions[version]?.consumers ?? []).map(forRelease(release)),
@@ -80,7 +85,7 @@ const runIn = async (
       progress.print(describeFault(fault, began));
     };
     try {
-      await runEpisodes(system, episodes, { began, onDeploy, onEnd, signal });
+      await runFaults(system, scenario, { began, onDeploy, onEnd, signal });
       await sleep(Math.max(afterFaultsMs, began + durationMs - Date.now()), undefined, { signal });
     } finally {
       clearInterval(load);

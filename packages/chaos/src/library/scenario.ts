@@ -9,11 +9,13 @@ import {
   type PlannedConsumer,
   type PlannedEvent,
 } from './instance/settings.js';
+import { type BrokerPlan, drawBrokerPlan, type Move, planMoves } from './transports.js';
 import { planVersions, types, type Version } from './versions.js';
 
 export interface Scenario {
   readonly durationMs: number;
   readonly episodes: readonly Episode[];
+  readonly moves: readonly Move[];
   readonly versions: readonly Version[];
   /** The events of a second, while this version is the newest. On a busy machine, faults take longer than planned and the load goes on. */
   readonly eventsIn: (second: number, version: number) => readonly PlannedEvent[];
@@ -21,8 +23,10 @@ export interface Scenario {
   readonly backlogBefore: (version: number) => readonly PlannedEvent[];
 }
 
-/** The same seed and length give the same scenario. */
-export const planScenario = (seed: number, minutes: number): Scenario => {
+export const brokerOfSeed = (seed: number): BrokerPlan => drawBrokerPlan(createRandom(seed).fork('broker'));
+
+/** The same seed and length give the same scenario. The broker changes nothing but the moves. */
+export const planScenario = (seed: number, minutes: number, broker: BrokerPlan = 'rabbitmq'): Scenario => {
   const random = createRandom(seed);
   const durationMs = minutes * 60_000;
   const episodes = planEpisodes(random.fork('faults'), durationMs);
@@ -30,6 +34,7 @@ export const planScenario = (seed: number, minutes: number): Scenario => {
   return {
     durationMs,
     episodes,
+    moves: broker === 'change' ? planMoves(random.fork('moves'), durationMs) : [],
     versions,
     eventsIn: (second, version) =>
       drawSecond(random.fork(`second ${second}`), second, version, versions[version]?.consumers ?? []),

@@ -1,14 +1,15 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { TcpProxy } from '@ordermill/eventing/testing';
-import { startServers } from '@ordermill/testbed';
+import { type PrivatePostgres, type PrivateRabbitmq, startPostgres, startServers } from '@ordermill/testbed';
 import pg from 'pg';
 import type { Random } from '../random.js';
 import { through } from '../system.js';
-import { type Broker, namespace, rabbitmqBroker } from './broker.js';
+import { type Broker, brokerOf, namespace } from './broker.js';
 import { consumerInstances, consumerService, publisher } from './faults.js';
 import { type ClientName, clientNames, type Settings, tables } from './instance/settings.js';
 import { Instance } from './instances.js';
+import type { BrokerPlan, Transport } from './transports.js';
 
 /** Private servers, and instances that reach them through proxies. */
 export interface LibrarySystem {
@@ -22,6 +23,7 @@ export interface LibrarySystem {
 
 interface SystemOptions extends Pick<Settings, 'directory' | 'prisma'> {
   readonly program: string;
+  readonly broker: BrokerPlan;
   readonly random: Random;
   readonly consumersOf: (version: number) => Settings['consumers'];
   readonly onError: (process: string, problem: string) => void;
@@ -29,15 +31,15 @@ interface SystemOptions extends Pick<Settings, 'directory' | 'prisma'> {
 
 /** Starts the servers, but no instance yet. When it rejects, nothing is left running. */
 export const startLibrarySystem = async (options: SystemOptions): Promise<LibrarySystem> => {
-  const { directory, prisma, program, random, consumersOf, onError } = options;
+  const { directory, prisma, program, broker, random, consumersOf, onError } = options;
   await mkdir(join(directory, 'counters'));
-  const servers = await startServers(directory);
+  const servers = await serversFor(broker, directory);
   // A lost connection fails the next query.
   const database = new pg.Pool({ connectionString: servers.database.url }).on('error', () => undefined);
   const instances: Instance[] = [];
   const stop = async (): Promise<void> => {
     await Promise.all(instances.map((instance) => instance.close()));
-    await Promise.all(instances.flatMap(({ proxies }) => [proxies.database.close(), proxies.broker.close()]));
+    await Promise.all(instances.flatMap(({ proxies }) => [proxies.database.close(), proxies.rabbitmq?.close()]));
     await database.end();
     await servers.stop();
   };
@@ -48,26 +50,29 @@ export const startLibrarySystem = async (options: SystemOptions): Promise<Librar
       await database.query(`create role "${name}" superuser login password '${name}'`);
       const proxies = {
         database: await TcpProxy.listen(servers.database.port),
-        broker: await TcpProxy.listen(servers.broker.port),
+        rabbitmq: servers.broker && (await TcpProxy.listen(servers.broker.port)),
       };
       const databaseUrl = Object.assign(new URL(through(proxies.database, servers.database.url)), {
         username: name,
         password: name,
       }).href;
       const service = name === publisher ? publisher : consumerService;
-      const fixed = { service, namespace, databaseUrl, broker: through(proxies.broker, servers.broker.url), prisma, directory };
+      const brokerUrl = proxies.rabbitmq && servers.broker && through(proxies.rabbitmq, servers.broker.url);
+      const fixed = { service, namespace, databaseUrl, prisma, directory };
       const own = random.fork(name);
       let turn = index;
       // Each process takes another client, so that a few restarts use them all.
       const nextClient = (): ClientName => clients[(turn += consumerInstances.length) % clients.length] ?? 'pg';
-      const settingsOf = (version: number) => ({
+      const settingsOf = (version: number, transport: Transport) => ({
         ...fixed,
+        broker: (transport === 'rabbitmq' && brokerUrl) || 'postgres',
         consumers: name === publisher ? [] : consumersOf(version),
         publishesLoad: name === publisher,
         client: nextClient(),
         stopTimeoutMs: own.pick([100, 500, 10_000]),
       });
-      instances.push(new Instance({ name, program, proxies, settingsOf, onError }));
+      const transport = broker === 'change' ? 'postgres' : broker;
+      instances.push(new Instance({ name, program, proxies, transport, settingsOf, onError }));
     }
   } catch (error) {
     await stop();
@@ -78,5 +83,14 @@ export const startLibrarySystem = async (options: SystemOptions): Promise<Librar
     if (!found) throw new Error(`There is no instance ${name}`);
     return found;
   };
-  return { database, broker: rabbitmqBroker(servers.broker), instances, instance, stop };
+  return { database, broker: brokerOf(database, servers.broker), instances, instance, stop };
+};
+
+const serversFor = async (
+  broker: BrokerPlan,
+  directory: string,
+): Promise<{ readonly database: PrivatePostgres; readonly broker?: PrivateRabbitmq; readonly stop: () => Promise<void> }> => {
+  if (broker !== 'postgres') return startServers(directory);
+  const database = await startPostgres(join(directory, 'database'));
+  return { database, stop: database.stop };
 };

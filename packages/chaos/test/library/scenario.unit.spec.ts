@@ -2,7 +2,8 @@ import { expect } from 'chai';
 import { createRandom } from '../../src/random.js';
 import { faultKinds } from '../../src/library/faults.js';
 import { behaviourKinds, handlersFor } from '../../src/library/instance/settings.js';
-import { planScenario } from '../../src/library/scenario.js';
+import { brokerOfSeed, planScenario } from '../../src/library/scenario.js';
+import { brokerPlans } from '../../src/library/transports.js';
 import { changeKinds, planVersions } from '../../src/library/versions.js';
 
 describe('scenario for the library', () => {
@@ -22,6 +23,17 @@ describe('scenario for the library', () => {
     expect(kinds(episodes.flatMap(({ faults }) => faults))).to.have.members(Object.keys(faultKinds));
     expect(kinds(versions.flatMap(({ changes }) => changes))).to.have.members(changeKinds);
     expect(kinds(events.flatMap(({ data }) => Object.values(data.behaviours)))).to.have.members(behaviourKinds);
+  });
+
+  it('has every broker, and changes to RabbitMQ in any order, rolling or not', () => {
+    const seeds = Array.from({ length: 30 }, (_, seed) => seed);
+    const changes = seeds.map((seed) =>
+      planScenario(seed, 1, 'change')
+        .moves.map(({ service, isRolling }) => (isRolling ? `${service} rolling` : service))
+        .join(', '),
+    );
+    expect([...new Set(seeds.map(brokerOfSeed))]).to.have.members(Object.keys(brokerPlans));
+    expect([...new Set(changes)]).to.have.members(['shop, ledger', 'ledger, shop', 'shop, ledger rolling', 'ledger rolling, shop']);
   });
 
   it('has only deploys that the guides allow', () => {

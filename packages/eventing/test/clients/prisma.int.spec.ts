@@ -1,30 +1,19 @@
-import { execFile } from 'node:child_process';
-import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
-import { createRequire } from 'node:module';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import { promisify } from 'node:util';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { buildPrismaProject, prismaProject } from '@ordermill/testbed';
 import { outlastsPrisma, play, scenarios } from './attempts.js';
 import { behavesAsDatabaseClient } from './behaviour.js';
 import type { Service } from './service.js';
 
-const files = {
-  'package.json': JSON.stringify({ type: 'module' }),
-  'prisma.config.ts': `export default { schema: 'schema.prisma' };`,
-  'schema.prisma': `
-    generator client {
-      provider = "prisma-client"
-      output   = "./generated"
-    }
-    datasource db {
-      provider = "postgresql"
-    }
+const models = `
     model note {
       id   Int     @id
       text String?
-    }`,
-  'service.ts': `
+    }`;
+
+const program = `
     import { fromPrisma } from '@ordermill/eventing/prisma';
     import { PrismaPg } from '@prisma/adapter-pg';
     import { type Prisma, PrismaClient } from './generated/client.js';
@@ -46,41 +35,15 @@ const files = {
         others: { prisma },
         close: () => prisma.$disconnect(),
       };
-    };`,
-  'tsconfig.json': JSON.stringify({
-    compilerOptions: { target: 'es2023', module: 'nodenext', strict: true, types: ['node'], outDir: 'dist', rootDir: '.' },
-    files: ['service.ts'],
-  }),
-};
+    };`;
 
-const eventing = fileURLToPath(new URL('../../..', import.meta.url));
-const typescript = createRequire(import.meta.url).resolve('typescript/bin/tsc');
-
-// Prisma is too large for the dependencies of this repository, so this test installs it.
 describe('Prisma client @long', () => {
   let project: string;
 
   before(async function () {
     this.timeout(300_000);
     project = await mkdtemp(join(tmpdir(), 'ordermill-prisma-'));
-    const run = (command: string, ...args: string[]) => promisify(execFile)(command, args, { cwd: project });
-    for (const [name, text] of Object.entries(files)) await writeFile(join(project, name), text);
-    await run(
-      'npm',
-      'install',
-      '--ignore-scripts',
-      '--no-audit',
-      '--no-fund',
-      'prisma@7',
-      '@prisma/client@7',
-      '@prisma/adapter-pg@7',
-      '@types/node@20',
-    );
-    const link = join(project, 'node_modules/@ordermill/eventing');
-    await mkdir(dirname(link), { recursive: true });
-    await symlink(eventing, link);
-    await run(process.execPath, 'node_modules/prisma/build/index.js', 'generate');
-    await run(process.execPath, typescript);
+    await buildPrismaProject(project, prismaProject(program, models));
   });
 
   after(() => rm(project, { recursive: true, force: true }));

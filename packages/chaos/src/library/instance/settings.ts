@@ -10,6 +10,7 @@ export interface Settings {
   readonly namespace: string;
   readonly client: ClientName;
   readonly databaseUrl: string;
+  /** A URL, or `postgres`. */
   readonly broker: string;
   /** The module that creates a Prisma client. */
   readonly prisma: string;
