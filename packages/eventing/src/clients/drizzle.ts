@@ -1,13 +1,6 @@
 import { sql } from 'drizzle-orm';
 import type { Pool } from 'pg';
-import {
-  type DatabaseClient,
-  isReadOnly,
-  type Loan,
-  longestStatementMs,
-  type Statement,
-  TransactionRequiredError,
-} from '../core/database-client.js';
+import { type DatabaseClient, isReadOnly, type Loan, type Statement, TransactionRequiredError } from '../core/database-client.js';
 import { ended, endSession, ignore, lastStatement, refuse, spoilsOpenConnection, throwUncommitted } from './failures.js';
 import { PgLoan } from './pg-loan.js';
 import { abandonConnection, listenForErrors, PgSession } from './pg-session.js';
@@ -89,30 +82,18 @@ const onPool = <Tx extends Database<Tx>>(db: Database<Tx>, pool: Pool): Connecti
   return {
     query: (statement) => withSession((single, session) => session.run(statement.timeoutMs, () => run(single, statement))),
     transaction: (work) =>
-      withSession(async (single, session) => {
-        let failure: { readonly error: unknown } | undefined;
+      withSession((single, session) => {
         const inTransaction = async (tx: Tx) => {
-          session.answered();
           transactions.set(tx, { session });
           try {
             const result = await whileOpen(tx, db, work);
             await session.checkCommittable((statement) => run(tx, statement));
             return result;
-          } catch (error) {
-            // Drizzle would reject with the error of its ROLLBACK, if that fails.
-            failure = { error };
-            throw error;
           } finally {
             transactions.delete(tx);
           }
         };
-        try {
-          session.expectAnswer(longestStatementMs);
-          return await single.transaction(inTransaction);
-        } catch (error) {
-          await session.recover(failure ? failure.error : error);
-          throw failure ? failure.error : error;
-        }
+        return session.transact((begun) => single.transaction(begun), inTransaction);
       }),
   };
 };

@@ -1,11 +1,5 @@
 import type { Knex } from 'knex';
-import {
-  type DatabaseClient,
-  type Loan,
-  longestStatementMs,
-  type Statement,
-  TransactionRequiredError,
-} from '../core/database-client.js';
+import { type DatabaseClient, type Loan, type Statement, TransactionRequiredError } from '../core/database-client.js';
 import { ended, endedByHandler, ignore, refuse } from './failures.js';
 import { PgLoan } from './pg-loan.js';
 import { PgSession } from './pg-session.js';
@@ -64,35 +58,25 @@ const withSession = async <Result>(knex: Knex, use: (session: PgSession) => Prom
   }
 };
 
-const transact = async <Result>(knex: Knex, session: PgSession, work: (tx: Knex.Transaction) => Promise<Result>) => {
+const transact = <Result>(knex: Knex, session: PgSession, work: (tx: Knex.Transaction) => Promise<Result>): Promise<Result> => {
   const transaction: Transaction = { session };
   const inTransaction = async (tx: Knex.Transaction): Promise<Result> => {
-    // Knex calls this also when BEGIN has failed.
-    if (tx.isCompleted()) throw ended();
-    session.answered();
     transactions.set(tx, transaction);
     try {
       const result = await work(tx);
       if (transaction.rejection) throw transaction.rejection;
       await session.checkCommittable((statement) => run(tx, statement, session));
       return result;
-    } catch (error) {
-      // Knex would reject with the error of its ROLLBACK, if that fails.
-      failure = { error };
-      throw error;
     } finally {
       transactions.delete(tx);
     }
   };
-  let failure: { readonly error: unknown } | undefined;
-  try {
-    session.expectAnswer(longestStatementMs);
-    // Without the second option, it resolves after `tx.rollback()`.
-    return await knex.transaction(inTransaction, { connection: session.client, doNotRejectOnRollback: false });
-  } catch (error) {
-    await session.recover(failure ? failure.error : error);
-    throw failure ? failure.error : error;
-  }
+  // Knex calls back also when BEGIN has failed. Without the second option, it resolves after `tx.rollback()`.
+  const options = { connection: session.client, doNotRejectOnRollback: false };
+  return session.transact(
+    (begun) => knex.transaction((tx) => (tx.isCompleted() ? Promise.reject(ended()) : begun(tx)), options),
+    inTransaction,
+  );
 };
 
 /** Builders and nested transactions ask the client of `tx` for their connection, and get the lent one. COMMIT and ROLLBACK do not ask. */

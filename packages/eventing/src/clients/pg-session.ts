@@ -114,6 +114,31 @@ export class PgSession {
     if (this.isLent && this.isRolledBack) throw rolledBack();
   }
 
+  /**
+   * Runs `work` in the transaction of a client that sends BEGIN, COMMIT and ROLLBACK itself. Rejects with the error of `work`, where the client
+   * would reject with that of its ROLLBACK.
+   */
+  async transact<Tx, Result>(
+    transaction: (work: (tx: Tx) => Promise<Result>) => PromiseLike<Result>,
+    work: (tx: Tx) => Promise<Result>,
+  ): Promise<Result> {
+    let failure: { readonly error: unknown } | undefined;
+    try {
+      this.expectAnswer(longestStatementMs);
+      return await transaction((tx) => {
+        this.answered();
+        return work(tx).catch((error: unknown) => {
+          failure = { error };
+          throw error;
+        });
+      });
+    } catch (error) {
+      const cause = failure ? failure.error : error;
+      await this.recover(cause);
+      throw cause;
+    }
+  }
+
   /** Call this when a transaction has failed. Afterwards the connection is outside a transaction, or closed. Never rejects. */
   async recover(error: unknown): Promise<void> {
     // It still waits if BEGIN has failed.
