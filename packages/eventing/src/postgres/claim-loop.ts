@@ -34,6 +34,8 @@ export const claimMark = '/* eventing claims */';
 const pollMs = 1_000;
 /** A thorough poll passes over finished rows that an old transaction keeps. It gets one part in this many of the time. */
 const thoroughShare = 20;
+/** Only a thorough poll finds expired claims. One that has waited for a connection must not put off the next for minutes. */
+const longestThoroughPauseMs = 3_000;
 /** A claim whose result has not arrived after this many times its duration is ended. By default, its process has given it up by then. */
 const silentAfterClaims = 6;
 
@@ -135,7 +137,8 @@ export class ClaimLoop {
       text,
       values,
     });
-    if (isThorough) this.thoroughAt = began + thoroughShare * (performance.now() - began);
+    const ended = performance.now();
+    if (isThorough) this.thoroughAt = Math.min(began + thoroughShare * (ended - began), ended + longestThoroughPauseMs);
     for (const { place, due, ms } of rows) {
       const source = sources[Number(place) - 1];
       source?.found?.(Number(due), Number(ms));

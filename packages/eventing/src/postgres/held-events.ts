@@ -1,6 +1,6 @@
 import type { Queryable } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
-import { groupBy, type Message } from '../core/ports.js';
+import type { Message } from '../core/ports.js';
 import { claimMark } from './claim-loop.js';
 import { hashOf, storable } from './inbox.js';
 import { after, areClaimed, base64Of, envelopeOf, type MessageRow, mostClaimedBytes, toMessage, unflushed } from './stored-messages.js';
@@ -32,26 +32,36 @@ const valuesOf = (claims: readonly Claimed[]): readonly string[] => [
 /** An entry of an index has at most 2,700 bytes. */
 const keyOf = (text: string): string => storable(text.length > 320 ? `${text.slice(0, 255)} ${hashOf(text)}` : text);
 
-/** The JSON for `holdRows`. */
-export const heldRowsOf = (arrivals: readonly (Arrival & { readonly consumer: string })[]): string => {
-  const rows = arrivals.map(({ consumer, event: { source, subject, id, type }, message }) => ({
-    consumer,
-    source: keyOf(source),
-    subject: keyOf(subject),
-    id: storable(id),
-    type: storable(type),
-    body: base64Of(message.body),
-    envelope: envelopeOf(message),
-  }));
-  const subjects = [...groupBy(rows, ({ consumer, source, subject }) => `${consumer}\0${source}\0${subject}`).values()];
-  return JSON.stringify(subjects.flatMap((all) => all.map((row, index) => ({ followers: all.length - 1 - index, ...row }))));
+/** The JSON for `holdRows`. It has each message once, however many consumers get it. */
+export const heldRowsOf = (arrivals: readonly (Arrival & { readonly consumers: readonly string[] })[]): string => {
+  const counts = new Map<string, number>();
+  const countFollowers = (key: string): number => {
+    const count = counts.get(key) ?? 0;
+    counts.set(key, count + 1);
+    return count;
+  };
+  const rows = arrivals.toReversed().map(({ consumers, event, message }) => {
+    const [source, subject] = [keyOf(event.source), keyOf(event.subject)];
+    return {
+      consumers,
+      followers: consumers.map((consumer) => countFollowers(`${consumer}\0${source}\0${subject}`)),
+      source,
+      subject,
+      id: storable(event.id),
+      type: storable(event.type),
+      body: base64Of(message.body),
+      envelope: envelopeOf(message),
+    };
+  });
+  return JSON.stringify(rows.toReversed());
 };
 
 /** SQL: `with` queries that add the events of `heldRowsOf` behind those of their subjects, if they meet a condition. */
 export const holdRows = (json: string, condition = 'true'): string => `
   event as (
-    select * from json_to_recordset(${json}::text::json)
-      as event (consumer text, source text, subject text, id text, type text, body text, envelope text, followers integer) where ${condition}),
+    select copy.*, source, subject, id, type, body, envelope from json_to_recordset(${json}::text::json)
+        as event (consumers text[], followers integer[], source text, subject text, id text, type text, body text, envelope text),
+      unnest(event.consumers, event.followers) copy (consumer, followers) where ${condition}),
   held as (
     insert into eventing.held_subjects as held (consumer, source, subject, tail)
     select consumer, source, subject, count(*) from event group by consumer, source, subject order by consumer, source, subject
@@ -62,7 +72,7 @@ export const holdRows = (json: string, condition = 'true'): string => `
     select held.id, tail - followers, event.id, type, decode(body, 'base64'), envelope from event join held using (consumer, source, subject))`;
 
 export const holdEvents = async (database: Queryable, consumer: string, arrivals: readonly Arrival[]): Promise<void> => {
-  const rows = heldRowsOf(arrivals.map((arrival) => ({ consumer, ...arrival })));
+  const rows = heldRowsOf(arrivals.map((arrival) => ({ consumers: [consumer], ...arrival })));
   await database.query({ text: `with ${holdRows('$1')} select 1 as one`, values: [rows] });
 };
 

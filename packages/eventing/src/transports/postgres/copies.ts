@@ -25,9 +25,10 @@ export const storeCopies = async (database: Queryable, copies: readonly Copy[], 
     const names = { id: storable(id), type: storable(type), subject: storable(subject) };
     return { consumers, ...names, body: base64Of(message.body), envelope: envelopeOf(message) };
   });
-  const held = copies.flatMap(({ event, message, queues }) =>
-    queues.flatMap(({ consumer, ordered }) => (ordered ? { consumer, event, message } : [])),
-  );
+  const held = copies.flatMap(({ event, message, queues }) => {
+    const consumers = queues.flatMap(({ consumer, ordered }) => (ordered ? consumer : []));
+    return consumers.length > 0 ? { consumers, event, message } : [];
+  });
   const consumers = new Set(copies.flatMap(({ queues }) => queues.map(({ consumer }) => consumer)));
   const statement = statementOf((parameter) => {
     const steps = [
