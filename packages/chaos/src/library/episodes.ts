@@ -29,7 +29,9 @@ const runEpisodes = async (system: LibrarySystem, episodes: readonly Episode[], 
     const running = faults.map(async (fault) => {
       const { kind, instances, afterMs, queues } = fault;
       await sleep(afterMs, undefined, { signal });
-      await record({ kind, instances, ...(kind === 'full queue' && { detail: queues }) }, options, () => inject(system, fault, signal));
+      await record({ kind, instances, ...(kind === 'full queue' && { detail: queues }) }, options, () =>
+        inject(system, fault, signal),
+      );
     });
     if (deploy) {
       const next = (version += 1);
@@ -84,7 +86,11 @@ const runMove = async (system: LibrarySystem, { instances, isRolling }: Move, si
   await Promise.all(instances.map((name) => move(name, untilAllHaveEnded)));
 };
 
-const oneByOne = async (names: readonly string[], update: (name: string) => Promise<void>, signal: AbortSignal): Promise<void> => {
+const oneByOne = async (
+  names: readonly string[],
+  update: (name: string) => Promise<void>,
+  signal: AbortSignal,
+): Promise<void> => {
   for (const name of names) {
     await update(name);
     await sleep(deployPauseMs, undefined, { signal });

@@ -87,7 +87,8 @@ export const readHistory = async (
   // Releases up to dc502a1 lack this table.
   const [jobs] = await rowsOf("select from pg_tables where schemaname = 'eventing' and tablename = 'jobs'");
   const held = await rowsOf<{ consumer: string }>(
-    `select distinct consumer from eventing.held_subjects ${jobs ? 'union select consumer from eventing.jobs' : ''}`);
+    `select distinct consumer from eventing.held_subjects ${jobs ? 'union select consumer from eventing.jobs' : ''}`,
+  );
   const storing = consumers.filter((name) => held.some(({ consumer }) => consumer === fullNameOf(name)));
   const journal = readJournal(directory);
   const statuses = journal.filter((line) => line.type === 'status');

@@ -57,7 +57,8 @@ export class Instance {
 
   /** On PostgreSQL, faults of the broker hit the connections to the database. */
   get brokerProxy(): TcpProxy {
-    return (this.transport === 'rabbitmq' && this.proxies.rabbitmq) || this.proxies.database;
+    const { rabbitmq, database } = this.proxies;
+    return rabbitmq && this.transport === 'rabbitmq' ? rabbitmq : database;
   }
 
   /** Resolves when a new process has started. Restarts wait for each other. */

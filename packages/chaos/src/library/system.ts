@@ -39,7 +39,7 @@ export const startLibrarySystem = async (options: SystemOptions): Promise<Librar
   const instances: Instance[] = [];
   const stop = async (): Promise<void> => {
     await Promise.all(instances.map((instance) => instance.close()));
-    await Promise.all(instances.flatMap(({ proxies }) => [proxies.database.close(), proxies.rabbitmq?.close()]));
+    await Promise.all(instances.flatMap(({ proxies }) => [proxies.database.close(), proxies.rabbitmq?.close() ?? Promise.resolve()]));
     await database.end();
     await servers.stop();
   };
@@ -65,7 +65,7 @@ export const startLibrarySystem = async (options: SystemOptions): Promise<Librar
       const nextClient = (): ClientName => clients[(turn += consumerInstances.length) % clients.length] ?? 'pg';
       const settingsOf = (version: number, transport: Transport) => ({
         ...fixed,
-        broker: (transport === 'rabbitmq' && brokerUrl) || 'postgres',
+        broker: brokerUrl && transport === 'rabbitmq' ? brokerUrl : 'postgres',
         consumers: name === publisher ? [] : consumersOf(version),
         publishesLoad: name === publisher,
         client: nextClient(),

@@ -33,7 +33,12 @@ describe('scenario for the library', () => {
         .join(', '),
     );
     expect([...new Set(seeds.map(brokerOfSeed))]).to.have.members(Object.keys(brokerPlans));
-    expect([...new Set(changes)]).to.have.members(['shop, ledger', 'ledger, shop', 'shop, ledger rolling', 'ledger rolling, shop']);
+    expect([...new Set(changes)]).to.have.members([
+      'shop, ledger',
+      'ledger, shop',
+      'shop, ledger rolling',
+      'ledger rolling, shop',
+    ]);
   });
 
   it('has only deploys that the guides allow', () => {

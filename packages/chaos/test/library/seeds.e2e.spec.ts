@@ -6,7 +6,11 @@ import { progressOn } from '../../src/report.js';
 
 describe('yarn chaos --library @long', () => {
   // The first has two deploys among short faults. The second has an outage that is long enough for a stall.
-  for (const [broker, seed, minutes] of [['rabbitmq', 26, 1], ['postgres', 44, 1], ['change', 1, 1]] as const)
+  for (const [broker, seed, minutes] of [
+    ['rabbitmq', 26, 1],
+    ['postgres', 44, 1],
+    ['change', 1, 1],
+  ] as const)
     it(`finds no broken promise with --broker ${broker} and seed ${seed}`, async function () {
       if (broker !== 'postgres') skipWithoutRabbitmq(this);
       this.timeout(900_000);

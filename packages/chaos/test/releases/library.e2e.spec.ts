@@ -34,21 +34,22 @@ describe('createEventing after an update', () => {
     });
 
     /** Starts the same program on any version. It handles its own events. */
-    const start = async (version: string, { hasBugs = false } = {}) => {
+    const start = async (version: string, { hasBugs = false, broker = servers.brokerUrl, patterns = ['invoice.*'] } = {}) => {
       const { createEventing, PermanentError } = (await load(version, '@ordermill/eventing')) as typeof Library;
       const database = ((await load(version, '@ordermill/eventing/pg')) as typeof Pg).fromPg(pool);
       const errors: unknown[] = [];
       const eventing = createEventing({
         service: 'billing',
         database,
-        broker: servers.brokerUrl,
+        broker,
         onError: (error) => void errors.push(error),
       });
-      eventing.on('invoice.*', async ({ subject }, tx) => {
-        await tx.query('insert into effects values ($1, $2)', [subject, version]);
-        if (hasBugs && subject === 'parked') throw new PermanentError('parked');
-        if (hasBugs && subject === 'retried') throw new Error('retried');
-      });
+      for (const pattern of patterns)
+        eventing.on(pattern, async ({ subject }, tx) => {
+          await tx.query('insert into effects values ($1, $2)', [subject, version]);
+          if (hasBugs && subject === 'parked') throw new PermanentError('parked');
+          if (hasBugs && subject === 'retried') throw new Error('retried');
+        });
       instances.push(eventing);
       await eventing.start();
       return {
@@ -111,6 +112,29 @@ describe('createEventing after an update', () => {
         }
         expect(await valuesOf('select distinct version from effects')).to.have.members([release, current]);
       });
+
+    it('keeps its patterns and its schema when dc502a1 starts beside it', async () => {
+      const versions = 'select version from eventing.schema_versions order by version';
+      const later = await start(current, { broker: 'postgres', patterns: ['invoice.*', 'refund.*'] });
+      const migrated = await valuesOf(versions);
+      expect(migrated).to.include(4);
+      await later.eventing.stop();
+
+      const old = await start('dc502a1');
+      await old.publish('old event');
+      await old.schedule('old timer');
+      await untilHandled('old event', 'old timer');
+      await old.eventing.stop();
+      expect(old.errors).to.deep.equal([]);
+      expect(await valuesOf(versions)).to.deep.equal(migrated);
+
+      // No instance that knows the pattern has run since, so none can have subscribed it again.
+      const publisher = await start(current, { broker: 'postgres', patterns: [] });
+      await publisher.publish('new type', 'refund.made');
+      await eventually(async () => expect(await publisher.eventing.status()).to.include({ pending: 0 }));
+      await start(current, { broker: 'postgres', patterns: ['invoice.*', 'refund.*'] });
+      await untilHandled('old event', 'old timer', 'new type');
+    });
 
     for (const release of rollingReleases)
       it(`keeps refused and held events while ${release} publishes and deletes old events${longUnlessNewest(release)}`, () =>
