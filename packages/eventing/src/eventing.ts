@@ -327,6 +327,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     const own = this.consumers.map((consumer) => consumer.name);
     const consumer = await findConsumer(log, own, name).catch(explainMissingSchema);
     await change(log.database, consumer).catch(explainMissingSchema);
+    await this.runtime?.readPause(consumer);
   }
 
   private async run(): Promise<Running> {

@@ -130,6 +130,8 @@ export interface Subscription {
 export interface Receiver {
   /** Whether messages can arrive now: false while a connection is being restored. */
   readonly attached: boolean;
+  /** Whether waiting messages are in the memory of this process, and hold up their publisher. */
+  readonly isInMemory?: boolean;
   /** Why the consumer cannot attach until an operator acts. */
   readonly refusal?: Error | undefined;
   /** Stores a dead letter for a message that was acknowledged before. Rejects when it is not stored. */

@@ -1,6 +1,7 @@
 import { DatabaseUnavailable } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import { type RunningSpan, startHandlingSpan } from '../core/tracing.js';
+import type { Permit } from './rate-limiter.js';
 import { type Deadline, isLate } from './retries.js';
 import type { Watchdog } from './watchdog.js';
 
@@ -17,6 +18,8 @@ export interface AttemptOptions {
   readonly timeoutMs?: number | undefined;
   /** Without it, work is repeated during an outage until its delivery ends. */
   readonly watchdog?: Watchdog | undefined;
+  /** With it, messages can be postponed. `extend` pauses the consumer, and never rejects. */
+  readonly pause?: { readonly isPaused: boolean; extend(ms: number): Promise<void> } | undefined;
 }
 
 /** One try to handle an event, or a batch. Its time runs only while a handler does, not during the steps of the library. */
@@ -29,7 +32,12 @@ export class Attempt {
   isCommitted = false;
   /** The connection has answered after the handler had failed, so the failure is no outage. */
   hasFailedByItself = false;
+  /** Its slots of the rate limit, if the consumer has one. */
+  permit: Permit | undefined;
+  /** Set when a pause or the rate limit has kept handlers from beginning: the number of their calls. That is no failure. */
+  heldBack: number | undefined;
   private calls = 0;
+  private hasEntered = false;
   private controller: AbortController | undefined;
   private readonly listeners: ((reason: Error) => void)[] = [];
   private timeout: NodeJS.Timeout | undefined;
@@ -71,6 +79,19 @@ export class Attempt {
   check(): void {
     if (this.reason) throw this.reason;
     if (this.begunAt === undefined && this.deadline.signal.aborted) throw stoppingError();
+  }
+
+  /** Call it before handlers that commit together. Throws unless all of them may begin. */
+  admit(countCalls: () => number): void {
+    const isPaused = !this.hasEntered && this.options.pause?.isPaused === true;
+    if (isPaused || this.permit?.covers(countCalls()) === false) this.holdBack(countCalls());
+  }
+
+  /** Call it right before each of them. */
+  enter(): void {
+    this.check();
+    if (this.permit?.use() === false) this.holdBack(1);
+    this.hasEntered = true;
   }
 
   /**
@@ -142,6 +163,11 @@ export class Attempt {
   /** Ends the spans, with the error of each event's own handler or else with that of the attempt. */
   end(error?: unknown): void {
     if (this.spans) for (const { span, error: own } of this.spans.values()) span.end({ error: own ?? error });
+  }
+
+  private holdBack(calls: number): never {
+    this.heldBack = calls;
+    throw new Error('the consumer is paused, or has reached its rate limit');
   }
 
   private startClock(endsAt: number, now: number): void {

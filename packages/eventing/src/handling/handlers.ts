@@ -217,10 +217,11 @@ export class HandlerList<Tx> {
         prepared.push(one instanceof Promise ? await one : one);
       }
       try {
+        attempt.admit(() => new Set(prepared.flatMap(({ handlers }) => handlers)).size);
         for (const handler of this.handlers) {
           const own = prepared.filter(({ handlers }) => handlers.includes(handler)).map(({ event }) => ({ ...event }));
           if (own.length === 0) continue;
-          attempt.check();
+          attempt.enter();
           await handler.handle(this.takesBatches ? own : own[0], ...this.argumentsOf(attempt, first, means));
         }
       } catch (error) {

@@ -83,11 +83,18 @@ export class Places implements Hand {
     return this.occupied < concurrency && this.bytes.inPlaces < concurrency * bytesOfPlace && !this.isGathering;
   }
 
-  /** Releases waiting messages, by default all. */
+  /** Whether a message has waited for a place since before this time. */
+  hasWaitedSince(time: number): boolean {
+    for (const list of this.subjects.values()) if (list.some(({ job }) => job.since < time)) return true;
+    return false;
+  }
+
+  /** Returns waiting messages, by default all. */
   release(matches: (job: Job) => boolean = () => true, lists: Iterable<Waiting[]> = this.subjects.values()): void {
+    const { scheduler } = this.options;
     for (const list of lists)
       for (const waiting of list.splice(0))
-        if (matches(waiting.job)) this.options.scheduler.settle(this.leave(waiting), release);
+        if (matches(waiting.job)) scheduler.settle(this.leave(waiting), scheduler.returned(waiting.job));
         else list.push(waiting);
   }
 

@@ -2,6 +2,7 @@ import { inspect } from 'node:util';
 import { UnreadableMessage } from '../core/codec.js';
 import { codeOf } from '../core/database-client.js';
 import type { Delay, Failure, Message, Outcome } from '../core/ports.js';
+import type { RetryAfter } from './retry-after.js';
 
 /** Thrown by a handler when another attempt cannot help: the message becomes a dead letter at once. */
 export class PermanentError extends Error {
@@ -61,6 +62,31 @@ export const afterError = (policy: RetryPolicy, error: unknown, attempts: number
   const delay = uncounted || reason === 'exhausted' ? delayAfter(policy, failed, Math.random()) : undefined;
   return delay ? { type: 'retry', delay, failure, uncounted } : { type: 'park', failure };
 };
+
+/** The RetryAfter in a row that costs an attempt. */
+const mostPostponements = 100;
+
+/** Returns a message that has not begun, or not again after `failed` attempts in this delivery. It keeps its place and its counts. */
+export const givenBack = (message: Message, failed: number): Outcome => {
+  const postponed = failed > 0 ? { tries: triesOf(message) + failed, times: 0 } : message.postponed;
+  return { type: 'release', postponement: { ms: 0, postponed } };
+};
+
+/** What happens to a message whose handler has thrown RetryAfter, after `failed` attempts in this delivery. */
+export const afterRetryAfter = (policy: RetryPolicy, error: RetryAfter, failed: number, message: Message): Outcome => {
+  const times = (failed > 0 ? 0 : (message.postponed?.times ?? 0)) + 1;
+  const isCounted = times >= mostPostponements;
+  const tries = triesOf(message) + failed + Number(isCounted);
+  if (isCounted && tries >= policy.immediateTries) {
+    const cause = new Error(`the handler has thrown RetryAfter ${mostPostponements} times in a row`, { cause: error });
+    return afterError(policy, cause, tries, message);
+  }
+  const postponed = { tries, times: isCounted ? 0 : times };
+  return { type: 'release', postponement: { ms: Math.max(1, Math.ceil(error.ms)), postponed } };
+};
+
+/** The failed attempts that earlier deliveries have passed on, since the last delay of the policy. */
+export const triesOf = ({ postponed }: Message): number => postponed?.tries ?? 0;
 
 const short = { least: 100, most: 14_500, otherwise: 5_000 };
 

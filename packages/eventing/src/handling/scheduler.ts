@@ -5,22 +5,27 @@ import type { Inbox, Message, Outcome, Problem } from '../core/ports.js';
 import { Attempt, type AttemptOptions, HandlerTimeout, stoppingError } from './attempt.js';
 import { Crashes, runAlone, runningSuspect } from './crashes.js';
 import { Outage } from './outage.js';
+import type { Permit, RateLimiter } from './rate-limiter.js';
 import {
   afterError,
   afterLock,
   afterOutage,
+  afterRetryAfter,
   crashed,
   crashesBeforeParking,
   type Deadline,
   done,
   type Failed,
+  givenBack,
   isLate,
   isOver,
   pauses,
   permanentReason,
   release,
   type RetryPolicy,
+  triesOf,
 } from './retries.js';
+import { retryAfterIn } from './retry-after.js';
 
 export interface SchedulerOptions extends AttemptOptions {
   readonly policy: RetryPolicy;
@@ -29,6 +34,7 @@ export interface SchedulerOptions extends AttemptOptions {
   readonly throttleAfter: number;
   /** How many calls of `run` overlap. Default 1. */
   readonly concurrency?: number;
+  readonly limiter?: RateLimiter<readonly ReadJob[]> | undefined;
   /** Called after every attempt. */
   readonly onAttempt?: ((seconds: number) => void) | undefined;
 }
@@ -49,6 +55,8 @@ export interface Job {
   readonly work: Work;
   readonly message: Message;
   readonly deadline: Deadline;
+  /** Since when it has waited in this process, by the clock of `performance.now()`. */
+  readonly since: number;
   /** Undefined once the message is settled. */
   resolve: ((outcome: Outcome) => void) | undefined;
 }
@@ -71,6 +79,8 @@ const slowMs = 60_000;
  * - A batch is tried together, and split when it fails. Only attempts of an event alone count.
  * - A failed event is tried again at once, then after each delay. Then it becomes a dead letter.
  * - Only a handler's own failure counts. During an outage the work is repeated.
+ * - A message is postponed after RetryAfter, during a pause, and when it has waited for too long. A batch is postponed as a whole.
+ * - An attempt begins when it has a slot of the rate limit.
  * - A redelivered message may have crashed a process. See `Crashes`.
  */
 export class Scheduler {
@@ -78,6 +88,7 @@ export class Scheduler {
   held = 0;
   private readonly attempts = new Map<Attempt, readonly ReadJob[]>();
   private readonly crashes: Crashes;
+  private readonly watched = new WeakSet<AbortSignal>();
   private failuresInARow = 0;
   private onEnd: (() => void) | undefined;
 
@@ -98,10 +109,12 @@ export class Scheduler {
       if (open === 0) return resolve(outcomes);
       this.options.watchdog?.begin();
       this.held += open;
+      const now = performance.now();
       const jobOf = (message: Message, index: number): Job => ({
         work,
         message,
         deadline: deadlineOf(message),
+        since: message.receivedAt ?? now,
         resolve: (outcome) => {
           outcomes[index] = outcome;
           open -= 1;
@@ -114,9 +127,10 @@ export class Scheduler {
 
   /** Returns undefined when that has settled the message: it cannot be read, or cannot be handled now. */
   read(job: Job): ReadJob | undefined {
-    let outcome = release;
+    let outcome: Outcome;
     try {
       if (!this.isOver(job)) return { job, event: job.work.decode(job.message) };
+      outcome = this.returned(job);
     } catch (error) {
       outcome = afterError(this.options.policy, error, 1, job.message);
     }
@@ -140,6 +154,12 @@ export class Scheduler {
       resolve({ ...outcome, failure: { ...outcome.failure, event: { id, type, subject } } });
     } else resolve(outcome);
     job.work.onOutcome?.(outcome, event);
+  }
+
+  /** The outcome of a message that this instance does not go on with, after `failed` attempts. The bus gets it back only if it cannot be stored. */
+  returned({ message, deadline }: Job, failed = 0): Outcome {
+    const { pause, watchdog } = this.options;
+    return !pause || deadline.signal.aborted || watchdog?.isSuspended ? release : givenBack(message, failed);
   }
 
   get hasRunningHandler(): boolean {
@@ -175,11 +195,25 @@ export class Scheduler {
   }
 
   private isOver(job: Job): boolean {
-    return !job.resolve || isOver(job.deadline) || this.options.watchdog?.isSuspended === true;
+    const { watchdog, pause } = this.options;
+    return !job.resolve || isOver(job.deadline) || watchdog?.isSuspended === true || pause?.isPaused === true;
+  }
+
+  /** Resolves with undefined when the messages are to be returned. */
+  private waitForSlots(limiter: RateLimiter<readonly ReadJob[]>, jobs: readonly ReadJob[], calls: number): Promise<Permit | undefined> {
+    const signals = jobs.map(({ job }) => job.deadline.signal);
+    if (jobs.some(({ job }) => this.isOver(job))) return Promise.resolve(undefined);
+    for (const signal of signals) {
+      if (this.watched.has(signal)) continue;
+      this.watched.add(signal);
+      signal.addEventListener('abort', () => limiter.cancel((waiting) => waiting.some(({ job }) => job.deadline.signal === signal)));
+    }
+    return limiter.take(jobs, calls);
   }
 
   private async handleCarefully(jobs: readonly ReadJob[]): Promise<void> {
     const { crashes } = this;
+    const { limiter } = this.options;
     while (runningSuspect()) await runningSuspect();
     const counts = await Promise.all(
       jobs.map(async ({ job, event }) =>
@@ -189,16 +223,22 @@ export class Scheduler {
     if (counts.every((count) => typeof count === 'number' && count <= 1)) return this.handle(jobs);
     for (const [index, one] of jobs.entries()) {
       const { job, event } = one;
-      const handleSuspect = async (): Promise<void> => {
+      const handleSuspect = async (permit?: Permit): Promise<void> => {
         one.isSuspect = true;
         const count = await this.count(job, () => crashes.countAlone(event.id, job.message.body));
         if (typeof count !== 'number') return this.finish([one], count);
         // The first counted crash was not alone. The counts stay, because the process may end before the dead letter is stored.
-        return count >= crashesBeforeParking ? this.settle(job, crashed, event) : this.handle([one]);
+        return count >= crashesBeforeParking ? this.settle(job, crashed, event) : this.handle([one], false, permit);
       };
       const count = counts[index] ?? 0;
       if (typeof count !== 'number') await this.finish([one], count);
-      else await (count <= 1 ? this.handle([one]) : runAlone(handleSuspect, job.deadline.signal));
+      else if (count <= 1) await this.handle([one]);
+      else {
+        // A crash while it waits for a slot is not its own.
+        const permit = limiter && (await this.waitForSlots(limiter, [one], 1));
+        if (limiter && !permit) await this.finish([one], this.returned(job));
+        else await runAlone(() => handleSuspect(permit), job.deadline.signal).finally(() => permit?.close());
+      }
     }
   }
 
@@ -212,14 +252,14 @@ export class Scheduler {
         if (outcome) return outcome;
       }
     }
-    return release;
+    return this.returned(job);
   }
 
   /** `isAmongSuccesses`: others of their batch were handled, so their failures do not slow down the consumer. */
-  private async handle(jobs: readonly ReadJob[], isAmongSuccesses = false): Promise<void> {
+  private async handle(jobs: readonly ReadJob[], isAmongSuccesses = false, granted?: Permit): Promise<void> {
     const [first] = jobs;
     if (!first) return;
-    const { policy, throttleAfter, concurrency = 1, watchdog } = this.options;
+    const { policy, throttleAfter, concurrency = 1, watchdog, limiter, pause } = this.options;
     const { job, event } = first;
     const isAlone = jobs.length === 1;
     const excess = Math.floor((this.failuresInARow - throttleAfter) / concurrency);
@@ -227,10 +267,15 @@ export class Scheduler {
     if (excess >= 0) await pausedFor(pauseBefore(excess, 1, pauses), job.deadline.signal);
     let outcome: Outcome | undefined;
     let outage: Outage | undefined;
-    for (let number = 1; !outcome;) {
-      if (this.isOver(job)) return this.finish(jobs, release);
+    for (let number = 1, calls = 1, early = granted; !outcome; early = undefined) {
+      const permit = early ?? (limiter && (await this.waitForSlots(limiter, jobs, calls)));
+      if (this.isOver(job) || (limiter && !permit)) {
+        permit?.close();
+        return this.finishEach(jobs, (one) => this.returned(one, number - 1));
+      }
       const began = performance.now();
       const attempt = this.begin(jobs, job, number);
+      attempt.permit = permit;
       try {
         for (const one of jobs) refresh(one);
         const remaining = await job.work.run(attempt);
@@ -239,7 +284,14 @@ export class Scheduler {
         outcome = done;
       } catch (error) {
         this.end(attempt, began, error);
+        const retryAfter = pause && !permanentReason(error) ? retryAfterIn(error) : undefined;
         if (attempt.isCommitted) outcome = done;
+        else if (attempt.heldBack) calls = Math.max(calls, attempt.heldBack);
+        else if (retryAfter) {
+          if (retryAfter.pauseConsumer) await pause?.extend(retryAfter.ms);
+          watchdog?.progress();
+          return this.finishEach(jobs, ({ message }) => afterRetryAfter(policy, retryAfter, number - 1, message));
+        }
         // Each half would wait for the lock again.
         else if (isLocked(error)) {
           if (!isAlone) return this.split(jobs, 1);
@@ -248,12 +300,13 @@ export class Scheduler {
         } else if (await this.isOutage(error, attempt, (outage ??= new Outage(watchdog, began)))) {
           outcome = await this.waitOut(outage, error, job);
           // Each gets a delay of its own, so that they do not gather again.
-          if (outcome) return void (await Promise.all(jobs.map(async (one) => this.finish([one], afterOutage(policy, error)))));
+          if (outcome) return this.finishEach(jobs, () => afterOutage(policy, error));
         }
         // Each half with the bad event would cost another timeout.
         else if (!isAlone) return this.split(jobs, error instanceof HandlerTimeout ? 1 : Math.ceil(jobs.length / 2));
-        else if (permanentReason(error) || number >= policy.immediateTries || isLate(job.deadline)) {
-          outcome = afterError(policy, error, number, job.message, event.source === timerSource && !job.message.envelope);
+        else if (permanentReason(error) || triesOf(job.message) + number >= policy.immediateTries || isLate(job.deadline)) {
+          const isTimer = event.source === timerSource && !job.message.envelope;
+          outcome = afterError(policy, error, triesOf(job.message) + number, job.message, isTimer);
           if (outcome.failure.reason === 'exhausted' && !job.work.isUrgent && !isAmongSuccesses) this.failuresInARow += 1;
           watchdog?.progress();
         } else [number, outage] = [number + 1, undefined];
@@ -274,7 +327,7 @@ export class Scheduler {
   }
 
   private begin(jobs: readonly ReadJob[], { deadline, message }: Job, number: number): Attempt {
-    const numberOf = ({ failedDeliveries }: Message): number => failedDeliveries * this.options.policy.immediateTries + number;
+    const numberOf = (one: Message): number => one.failedDeliveries * this.options.policy.immediateTries + triesOf(one) + number;
     const numbers = jobs.length > 1 ? new Map(jobs.map(({ job, event }) => [event, numberOf(job.message)])) : undefined;
     const events = jobs.map(({ event }) => event);
     const attempt = new Attempt(events, (event) => numbers?.get(event) ?? numberOf(message), deadline, this.options);
@@ -286,6 +339,7 @@ export class Scheduler {
     if (!this.attempts.delete(attempt)) return;
     // Its handler may still wait for a connection that was lost.
     if (attempt.isRunning && error instanceof Error) attempt.abandon(error);
+    attempt.permit?.close();
     attempt.end(error);
     this.onEnd?.();
     this.options.onAttempt?.((performance.now() - began) / 1_000);
@@ -307,6 +361,10 @@ export class Scheduler {
     if (await outage.isOfThisStep()) return afterOutage(this.options.policy, error);
     await outage.pause(job.deadline.signal);
     return undefined;
+  }
+
+  private async finishEach(jobs: readonly ReadJob[], outcomeOf: (job: Job) => Outcome): Promise<void> {
+    await Promise.all(jobs.map(async (one) => this.finish([one], outcomeOf(one.job))));
   }
 
   /** Returns a promise only when there are counts of crashes to delete. */

@@ -63,6 +63,11 @@ export class Watchdog {
     this.hasProbeFailed = false;
   }
 
+  /** Work waits on purpose. That says nothing about the database. */
+  excuse(): void {
+    this.progressAt = performance.now();
+  }
+
   /** Work in hand could not be done, and not by the fault of its handler. */
   failed(error: unknown): void {
     this.failedAt = performance.now();

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Queryable } from '../core/database-client.js';
 import { gathered } from '../core/gathered.js';
-import type { Failure, Message, Outcome } from '../core/ports.js';
+import type { Failure, Message, Outcome, Receiver } from '../core/ports.js';
 import type { Parameter } from '../outbox/log-mark.js';
 import { claimMark } from './claim-loop.js';
 import { insertLetters, letterFields, letterOf } from './dead-letters.js';
@@ -42,6 +42,14 @@ interface Change extends Pick<Job, 'id' | 'claim'> {
   readonly postponed?: string | null;
 }
 
+/** For a consumer that also gets messages of a bus. */
+interface BesideBus {
+  /** Called after a claim, with the time by which all due jobs are claimed, in milliseconds since 1970. */
+  readonly onClaimed: (time: number) => void;
+  /** Where the broker keeps the dead letters of events. Undefined without one. */
+  readonly broker: () => Pick<Receiver, 'park'> | undefined;
+}
+
 /** A row is visible a little after the time that it has as `due`. A poll finds those that are later still. */
 const lateMicroseconds = 1_000_000;
 const firstId = '00000000-0000-0000-0000-000000000000';
@@ -78,6 +86,7 @@ export class Jobs implements Table<Job> {
     private readonly consumer: string,
     /** Timers are claimed apart, so that they pass a backlog of events. */
     private readonly areTimers = false,
+    private readonly bus?: BesideBus,
   ) {
     this.isOfKind = areTimers ? 'key is not null' : 'key is null';
   }
@@ -95,7 +104,7 @@ export class Jobs implements Table<Job> {
   async claim(limit: number, ms: number): Promise<{ readonly claims: readonly Job[]; readonly next: number }> {
     if (this.reported <= this.cursor.due) this.cursor = { due: this.reported, id: firstId };
     this.reported = Infinity;
-    const claim = randomUUID();
+    const [claim, began] = [randomUUID(), Date.now()];
     // A limit that the planner cannot see makes it follow the index. Without statistics it would sort all jobs.
     const rows = await this.database.query<Row>({
       name: this.areTimers ? 'claim-named-timers' : 'claim-jobs',
@@ -125,6 +134,7 @@ export class Jobs implements Table<Job> {
     const last = found === limit || found > claims.length ? claims.at(-1) : undefined;
     const settled = Number(rows[0]?.now) - lateMicroseconds;
     this.cursor = last && last.due < settled ? { due: last.due, id: last.id } : { due: settled, id: firstId };
+    this.bus?.onClaimed(last ? last.due / 1_000 : began);
     return { claims, next: last ? 0 : Number(rows[0]?.next ?? Infinity) };
   }
 
@@ -137,10 +147,15 @@ export class Jobs implements Table<Job> {
     });
   }
 
-  async settle(job: Job, outcome: Outcome, { repeat }: Settling): Promise<unknown> {
+  async settle(job: Job, outcome: Outcome, { repeat, aside, signal }: Settling): Promise<unknown> {
     const { id, claim } = job;
     if (outcome.type === 'done') return repeat(() => this.complete(job));
-    if (outcome.type === 'park') return repeat(() => this.park({ job, failure: outcome.failure }));
+    if (outcome.type === 'park') {
+      const broker = job.message.envelope?.kind ? undefined : this.bus?.broker();
+      if (!broker?.park) return repeat(() => this.park({ job, failure: outcome.failure }));
+      await aside(repeat(async () => broker.park?.(job.message, outcome.failure, signal)));
+      return repeat(() => this.complete(job));
+    }
     if (outcome.type === 'release') {
       const { postponement } = outcome;
       const change = { id, claim, ...(postponement && { resets: true as const, postponed: postponedOf(postponement) }) };

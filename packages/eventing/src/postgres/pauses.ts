@@ -19,6 +19,17 @@ export interface PauseOptions {
 export const isPaused = (consumer: string): string =>
   `exists (select from eventing.pauses where pauses.consumer = ${consumer} and until > now())`;
 
+/** SQL: when the pause of the consumer that an expression names ends, but at most in a day. Without a pause: now or earlier. */
+export const endOfPause = (consumer: string): string =>
+  `select coalesce((select least(until, now() + interval '1 day') from eventing.pauses where consumer = ${consumer}), now())`;
+
+/** The milliseconds until `endOfPause`. */
+export const readPauseMs = async (database: Queryable, consumer: string): Promise<number> => {
+  const text = `select (extract(epoch from (${endOfPause('$1::text')}) - now()) * 1000)::float8 as ms`;
+  const [row] = await database.query<{ ms: number | string }>({ text, values: [consumer] });
+  return Number(row?.ms ?? 0);
+};
+
 const store = async (database: Queryable, consumer: string, ms: number | undefined, until: string): Promise<void> => {
   await database.query({
     text: `insert into eventing.pauses (consumer, until) values ($1::text, coalesce(${after('$2')}, 'infinity'))

@@ -325,7 +325,7 @@ export const schemaVersions: readonly (readonly string[])[] = [
     `create table eventing.rates (
       consumer text primary key,
       slots jsonb not null,
-      full_until timestamptz
+      used_at timestamptz not null default now()
     )`,
   ],
 ];

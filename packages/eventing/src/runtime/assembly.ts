@@ -90,7 +90,7 @@ const definitionOf = <Tx>(
   transactions: Transactions<Tx>,
 ): ConsumerDefinition => {
   const { name, patterns, options, batchSize } = handlers;
-  const { concurrency = defaults.concurrency, ordered = false, exchange, prefetch } = options;
+  const { concurrency = defaults.concurrency, ordered = false, exchange, prefetch, rateLimit } = options;
   const inbox = new TransactionInbox(database, transactions, name);
   const isDefault = name === service;
   return {
@@ -105,6 +105,7 @@ const definitionOf = <Tx>(
     places: { concurrency, batchSize, prefetch },
     ordered,
     exchange,
+    rateLimit,
     timeoutMs: options.timeoutMs ?? (isDefault ? undefined : defaults.timeoutMs),
     throttleAfter: isDefault && !options.retry ? throttleAfter : Infinity,
   };

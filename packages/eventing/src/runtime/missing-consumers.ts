@@ -3,6 +3,7 @@ import { withDeadline } from '../core/background.js';
 import type { EventBus, Problem } from '../core/ports.js';
 import type { ServiceLog } from '../outbox/log.js';
 import { type Backlog, readBacklogs } from '../postgres/backlogs.js';
+import { listPauses } from '../postgres/pauses.js';
 import { consumersWithTimers } from '../postgres/stored-timers.js';
 import { problemsWithoutBroker, readInstances } from './presence.js';
 
@@ -34,14 +35,16 @@ export class MissingConsumers {
       values: [service, this.namespace],
     });
     const instances = (await readInstances(database, this.namespace)).filter((instance) => instance.service === service);
-    const others = known.map(({ consumer }) => consumer).filter((consumer) => !this.running.includes(consumer));
+    const paused = (await listPauses(database, service)).map(({ consumer }) => consumer);
+    // An instance leaves the queue of the broker alone while it has older events in the database.
+    const present = new Set([...this.running, ...paused, ...instances.flatMap(({ consumers }) => Object.keys(consumers))]);
+    const others = known.map(({ consumer }) => consumer).filter((consumer) => !present.has(consumer));
     const backlogs = others.length > 0 ? await readBacklogs(database, others) : [];
     const problems = others.map(async (consumer, index) => {
-      const isRun = instances.some(({ consumers }) => Object.hasOwn(consumers, consumer));
       const queue = `${this.namespace}.${consumer}`;
       const advice =
         'Start an instance that has this consumer, until they are handled. If a new consumer has the same handlers, it may have handled some already.';
-      if (!isRun && (await this.hasStoredEvents(consumer, backlogs[index])))
+      if (await this.hasStoredEvents(consumer, backlogs[index]))
         return `Events wait in the database for the consumer ${consumer}, which no instance runs. ${advice} If it is gone for good, run: npx @ordermill/eventing consumers remove ${consumer}`;
       if (!known.some((one) => one.consumer === consumer && Number(one.queues) > 0)) return undefined;
       // A consumer leaves its queue for a moment when it changes its prefetch.

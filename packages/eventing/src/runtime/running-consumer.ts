@@ -1,3 +1,4 @@
+import type { RateLimit } from '../consumer.js';
 import { withDeadline } from '../core/background.js';
 import type { CloudEvent } from '../core/event.js';
 import type { EventBus, Inbox, Problem, Processor, Receiver, Subscription } from '../core/ports.js';
@@ -19,6 +20,7 @@ import { OrderedQueue } from '../postgres/ordered-queue.js';
 import { TableQueue } from '../postgres/table-queue.js';
 import { findUnclaimedTimer } from '../postgres/timer-rows.js';
 import { isCopiedTo } from '../transports/rabbitmq/messages.js';
+import { Flow } from './flow.js';
 import { counterOf, type Labels, recordDuration } from './metrics.js';
 
 export interface ConsumerDefinition {
@@ -41,6 +43,8 @@ export interface ConsumerDefinition {
   readonly exchange?: string | undefined;
   readonly timeoutMs?: number | undefined;
   readonly throttleAfter?: number;
+  /** Needs `places`. */
+  readonly rateLimit?: RateLimit | undefined;
 }
 
 interface Surroundings {
@@ -66,6 +70,7 @@ export class RunningConsumer {
   /** Present when timers take the places of this consumer. */
   readonly timers: { readonly process: Processor; readonly maxSlow: number; readonly isPaused: () => boolean } | undefined;
   readonly watchdog: Watchdog;
+  readonly flow: Flow;
   /** Grows whenever handlers have run. */
   revision = 0;
   readonly schedules: Schedules;
@@ -99,22 +104,41 @@ export class RunningConsumer {
       this.revision += 1;
       recordDuration(this.labels, seconds);
     };
-    const isBusy = (): boolean => this.scheduler.held > 0 || this.ordered?.isReceiving === true;
+    const isBusy = (): boolean => this.scheduler.held > 0 || this.flow.overflow.isStoring || this.ordered?.isReceiving === true;
     const watchdog = new Watchdog({ name, probe: () => probeInbox(database), isBusy, onSuspension: this.regulate, onError });
-    const scheduler = new Scheduler({ ...definition, throttleAfter, concurrency: places?.concurrency ?? 1, watchdog, onAttempt });
     const events = { ...definition.events, onOutcome };
+    this.flow = new Flow({
+      database,
+      loop,
+      consumer: name,
+      rateLimit: definition.rateLimit,
+      decode: events.decode,
+      watchdog,
+      places: () => this.places,
+      jobs: () => this.jobs,
+      isInMemory: () => this.receiver?.isInMemory === true,
+      onChange: this.regulate,
+      onError,
+    });
+    const { pause, limiter, overflow } = this.flow;
+    const concurrency = places?.concurrency ?? 1;
+    const scheduler = new Scheduler({ ...definition, throttleAfter, concurrency, watchdog, pause, limiter, onAttempt });
     [this.watchdog, this.scheduler] = [watchdog, scheduler];
     this.prefetch = places && new Prefetch(places, this.regulate);
     const own = places && this.prefetch && new Places({ ...places, scheduler, prefetch: this.prefetch, onError });
     const process = own?.processorOf(events) ?? processorOfBatches(scheduler, events);
-    const isPaused = (): boolean => watchdog.isSuspended;
+    const isPaused = (): boolean => this.limit === 0;
     const hasFreePlace = own && ((): boolean => own.hasFreePlace);
     const reading = { loop, process, capacity: () => this.limit, hasFreePlace, watchdog, onError };
     this.places = own;
     this.timers = own && timers && { process: own.processorOf(timers), maxSlow: places.concurrency, isPaused };
     const processorOf = (work: Work): Processor => own?.processorOf({ ...work, onOutcome }) ?? process;
     this.schedules = new Schedules({ ...reading, database, consumer: name, declared, processorOf });
-    this.jobs = new TableQueue(new Jobs(database, name), { ...reading, process: this.schedules.withRedrives(process) });
+    const jobs = new Jobs(database, name, false, {
+      onClaimed: (time) => overflow.reach(time),
+      broker: () => (this.receiver?.isInMemory ? undefined : this.receiver),
+    });
+    this.jobs = new TableQueue(jobs, { ...reading, process: this.schedules.withRedrives(process) });
     if (namedTimers) {
       const table = new NamedTimers(database, service, name, (due) => this.expectTimer(due));
       this.namedTimers = new TableQueue(table, { ...reading, process: processorOf(namedTimers) });
@@ -122,7 +146,7 @@ export class RunningConsumer {
     }
     if (own && (definition.ordered === true || (isFilled && name !== service)))
       this.ordered = new OrderedQueue({ ...events, ...reading, database, consumer: name, park: this.park });
-    this.process = this.withoutCopies(definition.ordered && this.ordered ? this.ordered.receive : process);
+    this.process = this.withoutCopies(definition.ordered && this.ordered ? this.ordered.receive : overflow.around(process));
   }
 
   get attached(): boolean {
@@ -146,6 +170,7 @@ export class RunningConsumer {
       ...(exchange !== undefined && { exchange }),
       ...(this.prefetch && !ordered && { prefetch: this.prefetch.value }),
     };
+    await this.flow.pause.start();
     this.checking ??= setInterval(() => this.check(), milliseconds.check).unref();
     this.receiver = await this.bus?.subscribe(subscription);
     this.regulate();
@@ -168,9 +193,10 @@ export class RunningConsumer {
 
   async drain(): Promise<void> {
     clearInterval(this.checking);
-    const parts = [this.receiver, this.jobs, this.namedTimers, this.schedules, this.ordered?.queue];
+    const parts = [this.receiver, this.jobs, this.namedTimers, this.schedules, this.ordered?.queue, this.flow.pause];
     await Promise.all(parts.map(async (part) => part?.drain()));
     await (this.drained ??= this.scheduler.drain());
+    await this.flow.limiter?.drain();
   }
 
   /** Returns the number of handlers that it has aborted. */
@@ -220,7 +246,15 @@ export class RunningConsumer {
   }
 
   private get limit(): number {
-    return this.watchdog.isSuspended ? 0 : (this.prefetch?.value ?? batchSize);
+    return this.watchdog.isSuspended || this.flow.pause.isPaused ? 0 : (this.prefetch?.value ?? batchSize);
+  }
+
+  /** A broker keeps the messages that this consumer cannot take. Those in memory, and those of an ordered consumer, go on to the tables. */
+  private get limitOfBus(): number {
+    if (this.watchdog.isSuspended) return 0;
+    if (this.definition.ordered) return 2 * batchSize;
+    if (this.flow.isDiverting) return this.receiver?.isInMemory ? batchSize : 0;
+    return this.prefetch?.value ?? 2 * batchSize;
   }
 
   private get bus(): EventBus | undefined {
@@ -236,17 +270,17 @@ export class RunningConsumer {
 
   private check(): void {
     this.watchdog.check();
+    this.flow.check();
     if (this.places) this.prefetch?.review(this.places);
   }
 
-  /** Applies a change of the prefetch, or of the suspension. */
+  /** Applies a change of the prefetch, the suspension or the flow. */
   private readonly regulate = (): void => {
-    const { isSuspended } = this.watchdog;
-    this.receiver?.limit?.((this.definition.ordered || !this.places) && !isSuspended ? 2 * batchSize : this.limit);
+    this.receiver?.limit?.(this.limitOfBus);
     this.surroundings.loop.wake();
-    if (!isSuspended) return;
+    if (!this.watchdog.isSuspended) return;
     this.scheduler.giveBack();
-    this.places?.release();
+    this.flow.giveBack();
   };
 
   /** While a consumer changes to RabbitMQ, a message can say that the tables have it too. Two instances must not handle both at once. */

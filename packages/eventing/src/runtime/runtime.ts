@@ -121,7 +121,8 @@ export class Runtime {
         onError: errorsOf('samples'),
       });
     const firing = this.consumers.find(({ timers }) => timers);
-    const timers = firing?.timers ? { ...firing.timers, parksRejected: true } : options.timers;
+    const isPaused = (): boolean => this.find(service)?.flow.pause.isPaused === true;
+    const timers = firing?.timers ? { ...firing.timers, parksRejected: true } : options.timers && { ...options.timers, isPaused };
     const onTimersError = (error: unknown): void => {
       firing?.watchdog.note(error);
       options.onError(error, 'timers');
@@ -194,6 +195,11 @@ export class Runtime {
     return this.consumers.reduce((sum, consumer) => sum + consumer.abandon(), 0);
   }
 
+  /** Follows a change of the stored pause at once. Never rejects: the next poll reads it too. */
+  async readPause(consumer: string): Promise<void> {
+    if (this.isRunning) await Promise.allSettled([this.find(consumer)?.flow.pause.refresh()]);
+  }
+
   countUnrouted(): void {
     this.unrouted.value += 1;
     this.sampler.count(this.log.service, 'unrouted');
@@ -248,6 +254,10 @@ export class Runtime {
     else if (name === this.log.service) this.timers?.expectSet(due);
     else consumer?.expectTimer(due);
   };
+
+  private find(name: string): RunningConsumer | undefined {
+    return this.consumers.find(({ definition }) => definition.name === name);
+  }
 
   private async lookAtProcess(): Promise<Quiet> {
     // Another test may have closed the client of a service that it did not stop.

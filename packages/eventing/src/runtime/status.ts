@@ -6,6 +6,7 @@ import { readOldTransactionProblems } from '../postgres/old-transactions.js';
 import type { ServiceLog } from '../outbox/log.js';
 import { readRelayProblems, readRelayStatus } from '../outbox/relay-status.js';
 import { listPauses } from '../postgres/pauses.js';
+import { isRateLimited } from '../postgres/rates.js';
 import { explainMissingSchema } from '../postgres/schema.js';
 import { readTimersStatus, type TimersStatus } from '../postgres/timer-rows.js';
 
@@ -29,8 +30,11 @@ export const readStoredStatus = async (log: ServiceLog, policy: RetryPolicy): Pr
   let known: Omit<StoredStatus, 'problems'> = {};
   const read = async (): Promise<readonly Problem[]> => {
     known = { relay: await readRelayStatus(database, service) };
-    const timers = await readTimersStatus(log, policy);
-    known = { ...known, timers, paused: (await listPauses(database, service)).map(({ consumer }) => consumer) };
+    const paused = (await listPauses(database, service)).map(({ consumer }) => consumer);
+    const stored = await readTimersStatus(log, policy);
+    const areHeldBack = stored.lateSeconds > 0 && (paused.includes(service) || (await isRateLimited(database, service)));
+    const timers = areHeldBack ? { ...stored, lateSeconds: 0 } : stored;
+    known = { ...known, timers, paused };
     const problems = [...(await readRelayProblems(database, service)), ...problemsOfTimers(timers)];
     const text = 'select consumer from eventing.consumers where service = $1::text and ordered order by consumer';
     for (const { consumer } of await database.query<{ consumer: string }>({ text, values: [service] }))

@@ -3,9 +3,10 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import pg from 'pg';
-import { createEventing } from '../../src/index.js';
+import { createEventing, RetryAfter } from '../../src/index.js';
 import { migrateDatabase } from '../../src/postgres/schema.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
+import { expectWithin } from '../flow/support.js';
 import { until } from '../support/test-log.js';
 import type { Service } from './service.js';
 import { failureOf } from './loans.js';
@@ -155,6 +156,30 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     'set default_transaction_read_only = on',
     'reset default_transaction_read_only',
   ),
+  'postpones an event, pauses, and keeps a rate limit': async ({ eventing, service, retry, outcome, notes }) => {
+    const starts: number[] = [];
+    const rateLimit = { max: 1, perMs: 200 };
+    eventing.consumer('c', { retry, rateLimit }).on('note.due', async (_, tx) => {
+      await service.insert(tx, starts.push(performance.now()));
+      if (starts.length === 3) return;
+      await service.nest(tx, () => Promise.reject(new RetryAfter(10, { pauseConsumer: true })));
+    });
+    expect([await outcome(), await notes()]).to.deep.equal(['', [3]]);
+    expectWithin(rateLimit, starts);
+    await eventing.pause('c');
+    expect(await eventing.status()).to.deep.include({ paused: ['c'], problems: [] });
+    await eventing.resume('c');
+  },
+  'postpones a timer and an ordered event': async ({ eventing, service, retry, outcome }) => {
+    const calls = { timer: 0, ordered: 0 };
+    const postponing = (name: keyof typeof calls) => () => {
+      if ((calls[name] += 1) < 3) throw new RetryAfter(10);
+    };
+    eventing.on('note.late', postponing('timer')).consumer('c', { retry, ordered: true }).on('note.due', postponing('ordered'));
+    expect(await outcome()).to.equal('');
+    await service.begin((tx) => eventing.schedule(tx, { key: 'k', at: new Date(), type: 'note.late', subject: 'a', data: {} }));
+    await until(() => calls.timer === 3);
+  },
   'cancels the running statement at a timeout, and refuses the next': async (system) => {
     const { eventing, service, name, column, retry, outcome, notes } = system;
     let late: Promise<unknown> | undefined;

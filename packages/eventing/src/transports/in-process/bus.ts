@@ -100,6 +100,7 @@ interface ReceiverOptions {
 
 /** Handles waiting messages in batches, or one by one. */
 class InProcessReceiver implements Receiver, QueueReader {
+  readonly isInMemory = true;
   private readonly draining = new AbortController();
   private readonly working = new Set<Promise<void>>();
   private readonly refused = new RefusedCopies();

@@ -108,7 +108,7 @@ export class InProcessQueue {
 
   private add(delivery: Delivery): void {
     if (this.consumers.size === 0) return delivery.reject(this.noConsumer());
-    this.waiting.push(delivery);
+    this.waiting.push({ ...delivery, receivedAt: performance.now() });
     this.notify();
   }
 

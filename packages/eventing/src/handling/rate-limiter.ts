@@ -1,0 +1,189 @@
+import type { RateLimit } from '../consumer.js';
+import { pauseBefore, Signal } from '../core/background.js';
+
+/** What an instance tells the others, and asks of them. */
+export interface SlotsRequest {
+  /** Calls that have begun since the last request, the last of them `agoMs` ago. */
+  readonly begun: number;
+  readonly agoMs: number;
+  /** Slots that it keeps. It returns its other ones. */
+  readonly held: number;
+  /** More slots: up to `wanted`, and none unless `least` are free. */
+  readonly wanted: number;
+  readonly least: number;
+  /** For how long it may use its slots. */
+  readonly leaseMs: number;
+}
+
+/** `nextMs`: until another slot is free. `isShared`: another instance holds slots, and may return them sooner. */
+export type Slots = (
+  request: SlotsRequest,
+) => Promise<{ readonly granted: number; readonly nextMs: number; readonly isShared: boolean }>;
+
+interface RateLimiterOptions extends RateLimit {
+  readonly slots: Slots;
+  /** Called when calls must wait for the limit. */
+  readonly onFull: () => void;
+  readonly onError: (error: unknown) => void;
+}
+
+/** The slots of one attempt. */
+export interface Permit {
+  /** Whether it has the slots for this many calls. For more calls than the limit allows, all of its slots are enough. */
+  covers(calls: number): boolean;
+  /** Takes a slot for a call that begins now. False: the slots have expired, so the call must not begin. */
+  use(): boolean;
+  /** Returns the slots that are left. */
+  close(): void;
+}
+
+interface Waiter<Work> {
+  readonly work: Work;
+  readonly calls: number;
+  readonly resolve: (permit: Permit | undefined) => void;
+}
+
+const milliseconds = { lease: 3_000, longestWait: 4_000, shared: 250, report: 100 };
+
+/**
+ * Lets at most `max` calls begin in any `perMs`, over all instances.
+ *
+ * - There are `max` slots. A slot is taken from before its call begins until `perMs` after that, however late the call begins.
+ * - An instance holds a slot by a lease, and reports when it has used it. Without a report, the slot counts as used at the end of the lease.
+ * - Only durations pass between the clock of an instance and that of the database. A delay on the way makes a slot count for longer.
+ */
+export class RateLimiter<Work> {
+  private waiters: Waiter<Work>[] = [];
+  /** The slots that each permit has left. Permits whose lease has expired are missing. */
+  private readonly permits = new Map<Permit, number>();
+  private readonly signal = new Signal();
+  private begun = 0;
+  /** All times are by the clock of `performance.now()`. */
+  private begunAt = 0;
+  private leaseEndsAt = 0;
+  private freeAt = 0;
+  private requestAt = Infinity;
+  private failures = 0;
+  private isDraining = false;
+  private running: Promise<void> | undefined;
+
+  constructor(private readonly options: RateLimiterOptions) {}
+
+  /** The work that waits, in its order. */
+  get waiting(): readonly Work[] {
+    return this.waiters.map(({ work }) => work);
+  }
+
+  /** Waits for the slots of `calls` calls. Resolves with undefined when it is cancelled. */
+  take(work: Work, calls: number): Promise<Permit | undefined> {
+    return new Promise((resolve) => {
+      this.waiters.push({ work, calls: Math.min(calls, this.options.max), resolve });
+      this.plan(this.freeAt - performance.now());
+    });
+  }
+
+  cancel(matches: (work: Work) => boolean): void {
+    for (const waiter of this.waiters.splice(0))
+      if (matches(waiter.work)) waiter.resolve(undefined);
+      else this.waiters.push(waiter);
+  }
+
+  /** Reports what is left to report. Never rejects. */
+  async drain(): Promise<void> {
+    this.isDraining = true;
+    this.signal.notify();
+    await this.running;
+  }
+
+  private plan(ms: number): void {
+    const at = performance.now() + ms;
+    if (at >= this.requestAt) return;
+    this.requestAt = at;
+    this.signal.notify();
+    this.running ??= this.run();
+  }
+
+  private async run(): Promise<void> {
+    for (await Promise.resolve(); this.requestAt < Infinity; ) {
+      const ms = this.requestAt - performance.now();
+      if (ms > 0 && !this.isDraining) await this.signal.wait(Math.ceil(ms));
+      else await this.request();
+    }
+    this.running = undefined;
+  }
+
+  private async request(): Promise<void> {
+    const { slots, max, perMs, onFull, onError } = this.options;
+    const { begun, waiters } = this;
+    const sentAt = performance.now();
+    const wanted = Math.min(max, sum(waiters.map(({ calls }) => calls)));
+    const asked = { begun, agoMs: sentAt - this.begunAt, wanted, least: waiters[0]?.calls ?? 0, leaseMs: milliseconds.lease };
+    this.dropExpired();
+    [this.requestAt, this.begun, this.freeAt] = [Infinity, 0, 0];
+    try {
+      const { granted, nextMs, isShared } = await slots({ ...asked, held: sum(this.permits.values()) });
+      this.dropExpired();
+      [this.leaseEndsAt, this.failures] = [sentAt + milliseconds.lease, 0];
+      this.grant(granted);
+      if (granted < wanted) {
+        const sharedMs = isShared ? Math.min(Math.max(perMs / 4, 5), milliseconds.shared) : Infinity;
+        this.freeAt = performance.now() + Math.min(nextMs, sharedMs, milliseconds.longestWait);
+        onFull();
+      }
+    } catch (error) {
+      this.begun += begun;
+      this.freeAt = performance.now() + pauseBefore((this.failures += 1), 1);
+      onError(error);
+    }
+    if (this.isDraining) return;
+    if (this.waiters.length > 0) this.plan(this.freeAt - performance.now());
+    if (this.permits.size > 0) this.plan(milliseconds.lease / 3);
+  }
+
+  private grant(slots: number): void {
+    let left = slots;
+    for (let [next] = this.waiters; next && next.calls <= left; [next] = this.waiters) {
+      this.waiters.shift();
+      left -= next.calls;
+      next.resolve(this.permitOf(next.calls));
+    }
+    if (left > 0) this.report();
+  }
+
+  private permitOf(calls: number): Permit {
+    const { permits } = this;
+    let left = calls;
+    const permit: Permit = {
+      covers: (needed) => left >= Math.min(needed, this.options.max),
+      use: () => {
+        this.dropExpired();
+        if (left > 0 && !permits.has(permit)) return false;
+        left -= 1;
+        if (left > 0) permits.set(permit, left);
+        else permits.delete(permit);
+        this.begun += 1;
+        // The call has begun by then, also if this process stands still in between.
+        queueMicrotask(() => (this.begunAt = performance.now()));
+        this.begunAt = performance.now();
+        this.report();
+        return true;
+      },
+      close: () => {
+        if (permits.delete(permit)) this.report();
+      },
+    };
+    permits.set(permit, calls);
+    return permit;
+  }
+
+  /** Calls that are reported together count from the last of them. */
+  private report(): void {
+    this.plan(Math.min(this.options.perMs / 100, milliseconds.report));
+  }
+
+  private dropExpired(): void {
+    if (performance.now() >= this.leaseEndsAt) this.permits.clear();
+  }
+}
+
+const sum = (numbers: Iterable<number>): number => [...numbers].reduce((total, number) => total + number, 0);

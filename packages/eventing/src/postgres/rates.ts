@@ -1,0 +1,70 @@
+import type { RateLimit } from '../consumer.js';
+import { type Queryable, sqlStateOf } from '../core/database-client.js';
+import type { Slots, SlotsRequest } from '../handling/rate-limiter.js';
+import { unflushed } from './stored-messages.js';
+
+/** Calls that have begun by the time `at`. With `holder`: calls that this instance may begin until then. They count until `perMs` after it. */
+interface Entry {
+  readonly holder: string | null;
+  /** Milliseconds since 1970, by the clock of the database. */
+  readonly at: number;
+  readonly calls: number;
+}
+
+/** The calls of one part in this many of `perMs` share an entry, so that the row stays small. */
+const parts = 50;
+const now = '(extract(epoch from now()) * 1000)::float8';
+const serializationFailure = '40001';
+
+/** The statement reads only its own row, so it decides on the newest version of it when it has waited for another instance. */
+const textOf = ({ perMs }: RateLimit): string => `
+  update eventing.rates set used_at = now(), slots = (
+    with kept as (
+      select holder, max(at) as at, sum(calls) as calls
+      from (select * from jsonb_to_recordset(slots) as entry (holder text, at float8, calls integer) where holder is distinct from $2::text
+            union all select null, ceil(${now} - $3::text::float8), $4::text::integer) entry
+      where calls > 0 and at > ${now} - $5::text::float8 group by holder, floor(at * ${parts} / $5::text::float8)),
+    free as (select least($6::text::integer, $7::text::integer - $8::text::integer - coalesce(sum(calls), 0)) as calls from kept)
+    select coalesce(jsonb_agg(entry), '[]') from (
+      select * from kept union all
+      select $2::text, ceil(${now} + $9::text::float8), $8::text::integer + case when calls >= $10::text::integer then calls else 0 end
+      from free) entry where calls > 0)
+  where consumer = $1::text
+  returning slots::text as slots, ${now} as now${perMs <= 1_000 ? `, ${unflushed} as setting` : ''}`;
+
+/** The slots of a consumer's rate limit, which all instances share. `holder` names this one. */
+export const slotsOf = (database: Queryable, consumer: string, holder: string, limit: RateLimit): Slots => {
+  const text = textOf(limit);
+  const update = async ({ agoMs, begun, wanted, held, leaseMs, least }: SlotsRequest) => {
+    const values = [consumer, holder, agoMs, begun, limit.perMs, wanted, limit.max, held, leaseMs, least].map(String);
+    for (;;) {
+      try {
+        const [row] = await database.query<{ slots: string; now: number | string }>({ text, values });
+        if (row) return row;
+        await database.query({
+          text: `insert into eventing.rates (consumer, slots) values ($1::text, '[]') on conflict do nothing`,
+          values: [consumer],
+        });
+      } catch (error) {
+        // Where REPEATABLE READ is the default, another instance was first.
+        if (sqlStateOf(error) !== serializationFailure) throw error;
+      }
+    }
+  };
+  return async (request) => {
+    const row = await update(request);
+    const entries = JSON.parse(row.slots) as readonly Entry[];
+    const own = entries.find((entry) => entry.holder === holder);
+    return {
+      granted: (own?.calls ?? 0) - request.held,
+      nextMs: Math.min(...entries.map(({ at }) => at + limit.perMs - Number(row.now))),
+      isShared: entries.some((entry) => entry.holder !== null && entry !== own && entry.at > Number(row.now)),
+    };
+  };
+};
+
+/** Whether an instance has just used the rate limit of a consumer. One that waits for it does so every few seconds. */
+export const isRateLimited = async (database: Queryable, consumer: string): Promise<boolean> => {
+  const text = `select 1 as found from eventing.rates where consumer = $1::text and used_at > now() - interval '30 seconds'`;
+  return (await database.query({ text, values: [consumer] })).length > 0;
+};
