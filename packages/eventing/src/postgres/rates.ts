@@ -16,20 +16,21 @@ const parts = 50;
 const now = '(extract(epoch from now()) * 1000)::float8';
 const serializationFailure = '40001';
 
-/** The statement reads only its own row, so it decides on the newest version of it when it has waited for another instance. */
+/** When `for update` has waited for another instance, it returns the row as that one has left it. A subquery of `set` could see the older one. */
 const textOf = ({ perMs }: RateLimit): string => `
-  update eventing.rates set used_at = now(), slots = (
-    with kept as (
-      select holder, max(at) as at, sum(calls) as calls
-      from (select * from jsonb_to_recordset(slots) as entry (holder text, at float8, calls integer) where holder is distinct from $2::text
-            union all select null, ceil(${now} - $3::text::float8), $4::text::integer) entry
-      where calls > 0 and at > ${now} - $5::text::float8 group by holder, floor(at * ${parts} / $5::text::float8)),
-    free as (select least($6::text::integer, $7::text::integer - $8::text::integer - coalesce(sum(calls), 0)) as calls from kept)
-    select coalesce(jsonb_agg(entry), '[]') from (
-      select * from kept union all
-      select $2::text, ceil(${now} + $9::text::float8), $8::text::integer + case when calls >= $10::text::integer then calls else 0 end
-      from free) entry where calls > 0)
-  where consumer = $1::text
+  with locked as materialized (select slots from eventing.rates where consumer = $1::text for update),
+  kept as (
+    select holder, max(at) as at, sum(calls) as calls from (
+      select entry.* from locked, jsonb_to_recordset(slots) as entry (holder text, at float8, calls integer)
+      where holder is distinct from $2::text
+      union all select null, ceil(${now} - $3::text::float8), $4::text::integer) entry
+    where calls > 0 and at > ${now} - $5::text::float8 group by holder, floor(at * ${parts} / $5::text::float8)),
+  free as (select least($6::text::integer, $7::text::integer - $8::text::integer - coalesce(sum(calls), 0)) as calls from kept),
+  entry as (
+    select * from kept union all
+    select $2::text, ceil(${now} + $9::text::float8), $8::text::integer + case when calls >= $10::text::integer then calls else 0 end from free)
+  update eventing.rates set used_at = now(), slots = (select coalesce(jsonb_agg(entry), '[]') from entry where calls > 0)
+  where consumer = $1::text and exists (select from locked)
   returning slots::text as slots, ${now} as now${perMs <= 1_000 ? `, ${unflushed} as setting` : ''}`;
 
 /** The slots of a consumer's rate limit, which all instances share. `holder` names this one. */

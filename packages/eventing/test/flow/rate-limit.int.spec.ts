@@ -1,5 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
+import pg from 'pg';
+import { fromPg } from '../../src/clients/pg.js';
 import { InvalidValue } from '../../src/index.js';
 import { RateLimiter } from '../../src/handling/rate-limiter.js';
 import { slotsOf } from '../../src/postgres/rates.js';
@@ -78,6 +80,19 @@ describe('a consumer with a rate limit', () => {
     expect([starts.length, services.errors.all]).to.deep.equal([8, []]);
     expectWithin(rateLimit, starts);
   });
+
+  for (const isolation of ['read committed', 'repeatable read'])
+    it(`gives each slot to one of many instances that ask at once, with ${isolation}`, async function () {
+      services = await Services.create(this);
+      await migrateDatabase(services.database);
+      const options = `-c default_transaction_isolation=${isolation.replace(' ', '\\ ')}`;
+      const pool = new pg.Pool({ connectionString: services.url, options, max: 6 });
+      const request = { begun: 0, agoMs: 0, held: 0, wanted: 2, least: 1, leaseMs: 1 };
+      const answers = await Promise.all(
+        subjects(30).map((holder) => slotsOf(fromPg(pool), 'shop', holder, { ...hourly, max: 41 })(request)),
+      ).finally(() => pool.end());
+      expect(answers.reduce((sum, { granted }) => sum + granted, 0)).to.equal(41);
+    });
 
   it('takes over the slots of an instance that has crashed @long', async function () {
     services = await Services.create(this);
