@@ -3,7 +3,7 @@ import { type DatabaseClient, isOpen, type Queryable, writeIn } from '../core/da
 import { gathered } from '../core/gathered.js';
 import type { Outcome } from '../core/ports.js';
 import { type Job, Jobs } from './jobs.js';
-import { after, envelopeOf } from './stored-messages.js';
+import { after, arrayIn, envelopeOf } from './stored-messages.js';
 import type { Settling } from './table-queue.js';
 import { bodyOfTimer, type TimerId, type TimerToSet } from './timer-rows.js';
 
@@ -62,7 +62,7 @@ export const deleteNamedTimers = async <Tx>(
   timers: readonly ClaimedTimer[],
 ): Promise<boolean> => {
   const [row] = await writeIn<{ ids: string }, Tx>(database, tx, {
-    text: `with deleted as (delete from eventing.jobs where ${isOpen} and id = any ($1::text::uuid[]) returning id)
+    text: `with deleted as (delete from eventing.jobs where ${isOpen} and id = any (${arrayIn('$1', 'uuid')}) returning id)
            select coalesce(string_agg(id::text, ','), '') as ids from deleted having ${isOpen}`,
     values: [`{${timers.map(({ id }) => id).join()}}`],
   });
@@ -74,9 +74,10 @@ export const deleteNamedTimers = async <Tx>(
   return (await database.queryIn(tx, { text, values: valuesOf(service, others) })).length === others.length;
 };
 
-/** SQL: the rows that have these keys and claims, whatever their ids. */
+/** SQL: the rows that have these keys and claims, whatever their ids. The array and `coalesce` keep the planner from reading all timers. */
 const withClaims = `json_to_recordset($2::text::json) as timer (key text, claim uuid, was uuid)
-  join eventing.jobs using (key, claim) where service = $1::text`;
+  join eventing.jobs using (key, claim)
+  where jobs.key = any (array(select json_array_elements($2::text::json) ->> 'key')) and coalesce(service = $1::text, false)`;
 
 const valuesOf = (service: string, timers: readonly (Job | ClaimedTimer)[]): readonly string[] => [
   service,
