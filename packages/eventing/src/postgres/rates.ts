@@ -28,10 +28,11 @@ const textOf = ({ perMs }: RateLimit): string => `
   free as (select least($6::text::integer, $7::text::integer - $8::text::integer - coalesce(sum(calls), 0)) as calls from kept),
   entry as (
     select * from kept union all
-    select $2::text, ceil(${now} + $9::text::float8), $8::text::integer + case when calls >= $10::text::integer then calls else 0 end from free)
-  update eventing.rates set used_at = now(), slots = (select coalesce(jsonb_agg(entry), '[]') from entry where calls > 0)
-  where consumer = $1::text and exists (select from locked)
-  returning slots::text as slots, ${now} as now${perMs <= 1_000 ? `, ${unflushed} as setting` : ''}`;
+    select $2::text, ceil(${now} + $9::text::float8), $8::text::integer + case when calls >= $10::text::integer then calls else 0 end from free),
+  updated as (
+    update eventing.rates set used_at = now(), slots = (select coalesce(jsonb_agg(entry), '[]') from entry where calls > 0)
+    where consumer = $1::text and exists (select from locked) returning slots)
+  select slots::text as slots, ${now} as now${perMs <= 1_000 ? `, ${unflushed} as setting` : ''} from updated`;
 
 /** The slots of a consumer's rate limit, which all instances share. `holder` names this one. */
 export const slotsOf = (database: Queryable, consumer: string, holder: string, limit: RateLimit): Slots => {

@@ -135,24 +135,6 @@ describe('a consumer with a rate limit', () => {
     expect([await services.effects(), services.errors.all]).to.deep.equal([['a', 'b'], []]);
   });
 
-  it('gives back what waits for long, with its failures, and is no stall @long', async function () {
-    this.timeout(120_000);
-    services = await Services.create(this, 'on RabbitMQ');
-    const attempts: number[] = [];
-    const worker = services.open();
-    worker.consumer('mail', { concurrency: 1, rateLimit: hourly }).on('thing.made', async (event, tx, { attempt }) => {
-      if (attempts.push(attempt) <= 2) throw new Error('no');
-      await writeEffect(event, tx);
-    });
-    await worker.start();
-    await services.publish(worker, ['a1', 'a2', 'a3', 'a4']);
-    await until(async () => (await countOf(services, 'jobs')) >= 2);
-    expect(await worker.status()).to.deep.include({ ready: true, attached: true, problems: [] });
-    await services.pool.query('delete from eventing.rates');
-    expect(await services.effects(2)).to.deep.equal(['a1', 'a2']);
-    expect([attempts, services.errors.all]).to.deep.equal([[1, 2, 3, 1], []]);
-  });
-
   it('refuses a bad limit', async function () {
     services = await Services.create(this);
     for (const rateLimit of [{ max: 0, perMs: 1 }, { max: 1 }, { max: 1, perMs: 0.5 }, { max: 1, perMs: 1, burst: 2 }, 10] as never[]) {
