@@ -337,7 +337,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       this.reports.onError(
         new Error('broker is empty, so events reach only services in this process. Is its environment variable set?'),
       );
-    const listen = await listenOf(this.options);
+    const listen = listenOf(this.options);
     await prepareSchema(this.database, this.options.migrate !== false);
     for (const { name, options } of this.consumers.slice(1))
       if (!options.ordered) await checkNoneHeld(withDeadlines(this.database), name);

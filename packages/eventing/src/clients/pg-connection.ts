@@ -1,6 +1,6 @@
 import type { Client } from 'pg';
 import type { ConnectionEvents, OwnConnection } from '../core/database-client.js';
-import { InvalidValue } from '../core/validation.js';
+import loadPg from './load-pg.cjs';
 import { closeConnection } from './pg-session.js';
 
 /** Connects a new client of `pg`. */
@@ -20,14 +20,8 @@ export const connectionOf = (client: Client, { onNotification, onError }: Connec
   };
 };
 
-/** For the option `listen`. Rejects with InvalidValue when `pg` cannot be loaded. */
-export const connectorOf = async (connectionString: string): Promise<(events: ConnectionEvents) => OwnConnection> => {
-  try {
-    // Bundlers take an import within `try` as optional. In CommonJS the module has no `default`.
-    const loaded = await import('pg');
-    const pg = 'Client' in loaded ? loaded : (loaded as { default: typeof loaded }).default;
-    return (events) => connectionOf(new pg.Client({ connectionString }), events);
-  } catch (cause) {
-    throw Object.assign(new InvalidValue('listen: needs the package pg. Run: npm install pg'), { cause });
-  }
+/** For the option `listen`. Throws when `pg` cannot be loaded. */
+export const connectorOf = (connectionString: string): ((events: ConnectionEvents) => OwnConnection) => {
+  const pg = loadPg() as { readonly Client: typeof Client };
+  return (events) => connectionOf(new pg.Client({ connectionString }), events);
 };

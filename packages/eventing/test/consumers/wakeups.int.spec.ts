@@ -1,3 +1,4 @@
+import Module from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import pg from 'pg';
@@ -144,6 +145,13 @@ describe('wake-ups @long', () => {
     expect(seen.opened).to.equal(0);
     for (const listen of [true, 'localhost', 'amqp://localhost'])
       expect(() => services.open({ listen: listen as string })).to.throw('listen: must be false, or a URL');
+  });
+
+  it('refuse to start with `listen` when the package pg is missing', async function () {
+    services = await Services.create(this);
+    sinon.stub(Module.prototype, 'require').callThrough().withArgs('pg').throws(new Error("Cannot find module 'pg'"));
+    const error = await services.open({ listen: services.url }).start().catch(String);
+    expect(error).to.equal('Error: listen: needs the package pg. Run: npm install pg');
   });
 
   it('log in as the pool does, and again after the connection was ended', async function () {
