@@ -16,7 +16,10 @@ export const loadContender = async (name: ContenderName): Promise<Contender> => 
 
 /** Opens all connections of a pool, so that none is opened during a measurement. */
 export const openPool = async ({ databaseUrl, connections = poolSize }: Setup): Promise<pg.Pool> => {
-  const pool = new pg.Pool({ connectionString: databaseUrl, max: connections, idleTimeoutMillis: 0 }).on('error', () => undefined);
+  const pool = new pg.Pool({ connectionString: databaseUrl, max: connections, idleTimeoutMillis: 0 }).on(
+    'error',
+    () => undefined,
+  );
   pool.on('connect', (client) => client.on('error', () => undefined)); // a statement that fails rejects as well
   for (const client of await Promise.all(Array.from({ length: connections }, () => pool.connect()))) client.release();
   return pool;

@@ -1,7 +1,18 @@
 import { type CloudEvent, createEventing, PermanentError } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
 import type { Pool } from 'pg';
-import { batchSize, callOut, concurrency, type Contender, type Message, poolSize, type Producer, type Setup, waits, write } from './contender.js';
+import {
+  batchSize,
+  callOut,
+  concurrency,
+  type Contender,
+  type Message,
+  poolSize,
+  type Producer,
+  type Setup,
+  waits,
+  write,
+} from './contender.js';
 
 const type = 'invoice.created';
 
@@ -44,7 +55,9 @@ const contenderOn = (brokerOf: (setup: Setup) => string): Contender => ({
   },
 
   produce: (setup, pool) =>
-    setup.timers ? Promise.resolve(producerOfTimers(setup, brokerOf(setup), pool)) : startProducer(setup.name, brokerOf(setup), pool),
+    setup.timers
+      ? Promise.resolve(producerOfTimers(setup, brokerOf(setup), pool))
+      : startProducer(setup.name, brokerOf(setup), pool),
 });
 
 export const contender = contenderOn(({ brokerUrl }) => brokerUrl);

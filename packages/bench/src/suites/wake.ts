@@ -46,5 +46,11 @@ export const wake: Suite = (bench) =>
       ...names.map((name) => figure(`ms p50 ${when}, ${name}`, ms[name], 1)),
       ...followers.map((name) => atMost(1.5, `× the leader's delay ${when}, ${name}`, ratios(ms[name], ms[leader]))),
     ];
-    return [...checksOf('at 20 a second', each((name) => steady[name].ms)), ...checksOf('after 5 idle seconds', idle)];
+    return [
+      ...checksOf(
+        'at 20 a second',
+        each((name) => steady[name].ms),
+      ),
+      ...checksOf('after 5 idle seconds', idle),
+    ];
   });

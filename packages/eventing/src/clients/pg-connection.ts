@@ -1,5 +1,6 @@
 import type { Client } from 'pg';
 import type { ConnectionEvents, OwnConnection } from '../core/database-client.js';
+// oxlint-disable-next-line import/default -- the rule does not know `export =`
 import loadPg from './load-pg.cjs';
 import { closeConnection } from './pg-session.js';
 

@@ -3,7 +3,16 @@ import type { CloudEvent } from '../core/event.js';
 import type { Message } from '../core/ports.js';
 import { claimMark } from './claim-loop.js';
 import { hashOf, storable } from './inbox.js';
-import { after, areClaimed, base64Of, envelopeOf, type MessageRow, mostClaimedBytes, toMessage, unflushed } from './stored-messages.js';
+import {
+  after,
+  areClaimed,
+  base64Of,
+  envelopeOf,
+  type MessageRow,
+  mostClaimedBytes,
+  toMessage,
+  unflushed,
+} from './stored-messages.js';
 
 // The tables of ordered consumers. Only the first event of a subject can be claimed, and every change locks the row of the subject.
 // `due` is the time of the next attempt, the end of a claim, or infinity while a dead letter holds the subject.

@@ -168,7 +168,9 @@ export class Jobs implements Table<Job> {
 
   /** SQL. A transaction of the service can lock a timer, and the others of a statement must not wait for it. */
   private unlessLocked(condition: string): string {
-    return this.areTimers ? `jobs.id = any (array(select id from eventing.jobs where ${condition} for update skip locked))` : condition;
+    return this.areTimers
+      ? `jobs.id = any (array(select id from eventing.jobs where ${condition} for update skip locked))`
+      : condition;
   }
 
   private readonly complete = gathered((jobs: readonly Job[]) =>

@@ -9,7 +9,8 @@ export const after = (ms: string): string => `now() + ${ms}::text::float8 * inte
 export const unflushed = `set_config('synchronous_commit', 'off', true)`;
 
 /** SQL: a parameter as an array that is parsed once. With a plain cast, PostgreSQL parses it again for each row that it filters. */
-export const arrayIn = (parameter: string, type: 'uuid' | 'text'): string => `array(select unnest(${parameter}::text::${type}[]))`;
+export const arrayIn = (parameter: string, type: 'uuid' | 'text'): string =>
+  `array(select unnest(${parameter}::text::${type}[]))`;
 
 /** SQL: the row has one of the ids in $1, and one of the claims in $2. */
 export const areClaimed = `id = any (${arrayIn('$1', 'uuid')}) and claim = any (${arrayIn('$2', 'uuid')})`;

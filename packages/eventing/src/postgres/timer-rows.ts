@@ -270,7 +270,12 @@ export const findTimer = async (database: Queryable, { key, id }: TimerId): Prom
 };
 
 /** Deletes a timer in the caller's transaction, while it has the given id. Resolves with false when there is none. */
-export const deleteTimer = async <Tx>(database: DatabaseClient<Tx>, tx: Tx, service: string, { key, id }: TimerId): Promise<boolean> => {
+export const deleteTimer = async <Tx>(
+  database: DatabaseClient<Tx>,
+  tx: Tx,
+  service: string,
+  { key, id }: TimerId,
+): Promise<boolean> => {
   const [row] = await writeIn<{ deleted: number }, Tx>(database, tx, {
     text: `with deleted as (delete from eventing.timers where ${isOpen} and ${isTimer} and service = $3::text returning 1)
            select count(*)::integer as deleted from deleted having ${isOpen}`,
@@ -281,7 +286,8 @@ export const deleteTimer = async <Tx>(database: DatabaseClient<Tx>, tx: Tx, serv
 
 /** Deletes the timer of any consumer in the caller's transaction. Resolves with false when there is none. */
 export const cancelTimerIn = async <Tx>(database: DatabaseClient<Tx>, tx: Tx, service: string, key: string): Promise<boolean> => {
-  const deleted = (table: string): string => `(delete from ${table} where ${isOpen} and key = $1::text and service = $2::text returning 1)`;
+  const deleted = (table: string): string =>
+    `(delete from ${table} where ${isOpen} and key = $1::text and service = $2::text returning 1)`;
   const [row] = await writeIn<{ deleted: number }, Tx>(database, tx, {
     text: `with plain as ${deleted('eventing.timers')}, named as ${deleted('eventing.jobs')}
            select count(*)::integer as deleted from (table plain union all table named) deleted having ${isOpen}`,

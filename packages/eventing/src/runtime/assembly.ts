@@ -112,10 +112,7 @@ const definitionOf = <Tx>(
 };
 
 /** How the service opens its connection for wake-ups, if at all. */
-export const listenOf = <Tx>({
-  listen,
-  database,
-}: EventingOptions<Tx, EventSchemas | undefined>): RuntimeOptions['listen'] => {
+export const listenOf = <Tx>({ listen, database }: EventingOptions<Tx, EventSchemas | undefined>): RuntimeOptions['listen'] => {
   if (listen) return { connect: connectorOf(listen), isChosen: true };
   const connect = database.openConnection?.bind(database);
   return listen === false || !connect ? undefined : { connect, isChosen: false };
