@@ -59,3 +59,24 @@ tests:
       - expr: count by (alertname) (ALERTS{alertname=~"RefundsStopped|DisputesOpen"})
         eval_time: 3m
         exp_samples: []
+
+  - interval: 1m
+    input_series:
+      - { series: 'ordermill_consumer_paused{service="billing"}', values: '1x70' }
+      - { series: 'ordermill_consumer_paused{service="billing", consumer="billing.mail"}', values: '0x30 1x40' }
+      - { series: 'ordermill_consumer_paused{service="billing", consumer="billing.reports"}', values: '0x70' }
+      - { series: 'ordermill_consumer_attached{service="billing"}', values: '0x70' }
+      - { series: 'ordermill_relay_lag_seconds{service="billing"}', values: '0x70' }
+      - { series: 'ordermill_timers_late_seconds{service="billing"}', values: '90x70' }
+      - series: 'ordermill_schedule_next_run_timestamp_seconds{service="billing", schedule="paused"}'
+        values: '60x70'
+      - series: 'ordermill_schedule_next_run_timestamp_seconds{service="billing", consumer="billing.reports", schedule="late"}'
+        values: '60x70'
+      - series: 'ordermill_schedule_next_run_timestamp_seconds{service="billing", consumer="billing.reports", schedule="hourly"}'
+        values: '3600x60 7200x10'
+    promql_expr_test:
+      - expr: count by (alertname, consumer, schedule) (ALERTS{alertstate="firing"})
+        eval_time: 68m
+        exp_samples:
+          - { labels: '{alertname="ConsumerPaused"}', value: 1 }
+          - { labels: '{alertname="ScheduleLate", consumer="billing.reports", schedule="late"}', value: 1 }

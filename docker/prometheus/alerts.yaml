@@ -11,7 +11,7 @@ groups:
           description: Read the log of the program, and start it again. Its events wait until then.
 
       - alert: NoEventsReceived
-        expr: max by (service, consumer) (ordermill_consumer_attached) == 0
+        expr: max by (service, consumer) (ordermill_consumer_attached) == 0 unless on (service, consumer) ordermill_consumer_paused == 1
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -60,6 +60,26 @@ groups:
           description: Run `yarn ordermill consumers held` to see what holds them. A redrive or discard of its dead letter frees a subject.
           runbook_url: https://github.com/ordermill/ordermill/blob/main/docs/guides/dead-letters.md#held-subjects
 
+      - alert: ConsumerPaused
+        expr: max by (service, consumer) (ordermill_consumer_paused) == 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.service }}{{ with $labels.consumer }} (consumer {{ . }}){{ end }} has been paused for an hour'
+          description: Its events, timers and schedules wait. Run `yarn ordermill consumers` to see when the pause ends, or resume it.
+          runbook_url: https://github.com/ordermill/ordermill/blob/main/docs/guides/monitor-a-system.md#pause-a-consumer
+
+      - alert: ScheduleLate
+        expr: |
+          time() - max by (service, consumer, schedule) (ordermill_schedule_next_run_timestamp_seconds) > 300
+            unless on (service, consumer) ordermill_consumer_paused == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: The schedule {{ $labels.schedule }} of {{ $labels.service }} is {{ $value | humanizeDuration }} late
+          description: Run `yarn ordermill schedules`. Its last run may not have ended, or its consumer has no free place.
+          runbook_url: https://github.com/ordermill/ordermill/blob/main/docs/guides/monitor-a-system.md#schedules-and-timers
+
       - alert: EventsUnrouted
         expr: sum by (service) (increase(ordermill_unrouted_events_total[10m])) > 0
         labels: { severity: warning }
@@ -94,7 +114,7 @@ groups:
           runbook_url: https://github.com/ordermill/ordermill/blob/main/docs/guides/card-payments.md#disputes
 
       - alert: TimersLate
-        expr: max by (service) (ordermill_timers_late_seconds) > 60
+        expr: max by (service) (ordermill_timers_late_seconds) > 60 unless on (service) ordermill_consumer_paused{consumer=""} == 1
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -107,7 +127,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Timers of {{ $labels.service }} that fail: {{ $value }}'
-          description: The portal shows their errors under Operations, Timers. Fix the cause. Timers that are never due must then be started again.
+          description: Run `yarn ordermill timers --failing` to see their errors. Fix the cause. Timers that are never due must then be started again.
           runbook_url: https://github.com/ordermill/ordermill/blob/main/docs/guides/monitor-a-system.md#start-a-timer-again
 
       - alert: RequestsFail

@@ -56,14 +56,28 @@ export const numberIn = (value: string): number => {
   return /^\d{1,15}(?:[.,]\d{1,6})?$/.test(text) ? Number(text.replace(',', '.')) : NaN;
 };
 
-const minutes: Readonly<Record<string, number>> = { m: 1, h: 60, d: 1_440 };
+const unitMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+/** Undefined for other text than a length of time. */
+const millisecondsIn = (text: string): number | undefined => {
+  if (/^\d+ ?M$/.test(text)) throw new InvalidArgumentError('M can mean minutes or months. Write m for minutes, or d for days.');
+  const [, amount, unit = ''] =
+    /^(\d{1,6}) ?(s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?)$/.exec(text.toLowerCase()) ?? [];
+  return amount === undefined ? undefined : Number(amount) * (unitMs[unit.charAt(0)] ?? 0);
+};
+
+/** Reads a length of time such as `90m`, as milliseconds. */
+export const duration = (value: string): number => {
+  const ms = millisecondsIn(value.trim().replaceAll(/\s+/g, ' '));
+  if (!ms || ms > 14 * 86_400_000) throw new InvalidArgumentError('It must be a time such as 30s, 90m, 12h or 3d, at most 14d.');
+  return ms;
+};
 
 /** Reads a time, or an age such as `90m`, as ISO 8601. */
 export const time = (value: string): string => {
   const text = code(value).replaceAll(/\s+/g, ' ');
-  if (/^\d+ ?M$/.test(text)) throw new InvalidArgumentError('M can mean minutes or months. Write m for minutes, or d for days.');
-  const [, age, unit = ''] = /^(\d{1,6}) ?(m|mins?|minutes?|h|hours?|d|days?)$/.exec(text.toLowerCase()) ?? [];
-  if (age !== undefined) return new Date(Date.now() - Number(age) * (minutes[unit.charAt(0)] ?? 0) * 60_000).toISOString();
+  const age = millisecondsIn(text);
+  if (age !== undefined) return new Date(Date.now() - age).toISOString();
   const day = /^\d{4}-\d{2}-\d{2}/.exec(text)?.[0];
   if (day === undefined || Number.isNaN(Date.parse(text)))
     throw new InvalidArgumentError('It must be a time such as 2026-11-21T08:00:00Z, or an age such as 90m, 12h or 3d.');

@@ -10,7 +10,9 @@ import { addJourneyCommand } from './commands/journey.js';
 import { addKeyCommands } from './commands/keys.js';
 import { addOrderCommands } from './commands/orders.js';
 import { addProjectionCommands } from './commands/projections.js';
+import { addScheduleCommands } from './commands/schedules.js';
 import { addStatusCommand } from './commands/status.js';
+import { addTimerCommands } from './commands/timers.js';
 import { addTopologyCommands } from './commands/topology.js';
 import { addUserCommands } from './commands/users.js';
 import { cleanArguments, code, relaxChoices } from './input.js';
@@ -62,6 +64,8 @@ export const createProgram = (terminal: Terminal): Command => {
   addJourneyCommand(program, session);
   addDeadLetterCommands(program, session);
   addConsumerCommands(program, session);
+  addScheduleCommands(program, session);
+  addTimerCommands(program, session);
   addEventCommands(program, session);
   addProjectionCommands(program, session);
   addUserCommands(program, session);

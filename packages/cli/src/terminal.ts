@@ -43,6 +43,17 @@ export const warnUnavailable = (terminal: Pick<Terminal, 'stderr'>, services: re
   if (services.length > 0) warn(terminal, `No answer from ${services.join(', ')}: the result is incomplete.`);
 };
 
+/** Prints a list of the API as a table, or that it is empty. */
+export const printList = (
+  session: Terminal & { readonly json: boolean },
+  list: { readonly data: readonly unknown[]; readonly unavailable: readonly string[] },
+  what: string,
+  table: readonly string[],
+): void => {
+  warnUnavailable(session, list.unavailable);
+  printResult(session, list, list.data.length > 0 ? table : [`No ${what}.`]);
+};
+
 type Cell = string | number | null;
 
 /** Lines of a table. Columns of numbers are aligned to the right; null is shown as `-`. */

@@ -1,5 +1,6 @@
 export * from './api/checkout.js';
 export * from './api/consumers.js';
+export * from './api/controls.js';
 export * from './api/dead-letters.js';
 export * from './api/events.js';
 export * from './api/fields.js';

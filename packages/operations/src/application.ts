@@ -1,12 +1,15 @@
 import type { SystemProblem } from '@ordermill/contracts';
 import { decodeEnvelope } from '@ordermill/eventing/event-sourcing';
-import type { Broker } from './dead-letters.js';
+import type { Broker, DeadLetters } from './dead-letters.js';
 import type { ServiceDatabase } from './service-database.js';
 
 /** What the console reads. */
 export interface Sources {
   readonly databases: readonly ServiceDatabase[];
-  readonly broker: Broker;
+  /** Undefined without RabbitMQ and without a bus in this process. */
+  readonly broker: Broker | undefined;
+  /** Where dead letters can be: the table, and the broker. */
+  readonly letterStores: readonly DeadLetters[];
   /** Services delete the record of a handled message after this time. */
   readonly inboxMs: number;
 }
@@ -30,6 +33,8 @@ export interface Application {
   remembersAll(consumer: string): boolean;
   /** Throws UnreadableMessage when the consumer cannot read an edited event, and a DomainError when the edit is forbidden. */
   checkEdit(consumer: string, original: Uint8Array, edited: Uint8Array): void;
+  /** Whether the timers of a service must not be cancelled, or run before their time. */
+  protectsTimers(service: string): boolean;
   problemsOf(database: ServiceDatabase): Promise<readonly SystemProblem[]>;
 }
 
@@ -41,5 +46,6 @@ export const anyApplication: Application = {
   isInternal: () => false,
   remembersAll: () => false,
   checkEdit: (_consumer, _original, edited) => void decodeEnvelope({}, edited),
+  protectsTimers: () => false,
   problemsOf: () => Promise.resolve([]),
 };

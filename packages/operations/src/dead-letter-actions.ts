@@ -17,7 +17,9 @@ import {
   type DeadLetter,
   type DeadLetters,
   type DeadLetterSummary,
+  type LetterOutcome,
   type LetterSelection,
+  readLetters,
   serviceOf,
   summaryOf,
   uuidOf,
@@ -28,7 +30,7 @@ import { databasesOf, findByName } from './services.js';
 
 export interface DeadLetterActionsOptions {
   readonly databases: readonly ServiceDatabase[];
-  readonly deadLetters: DeadLetters;
+  readonly letterStores: readonly DeadLetters[];
   readonly application?: Application;
   /** Older letters need `force`: their services may have deleted the record that an event was handled. */
   readonly redriveWindowMs: number;
@@ -85,10 +87,16 @@ export class DeadLetterActions {
   async find(given: string): Promise<DeadLetter> {
     const { database, consumer, id } = await this.placeOf(given);
     let found: DeadLetter | undefined;
-    await this.options.deadLetters.read(consumer, (letter) => {
-      if (letter.id === id) found = letter;
-    });
-    return found ?? heldLetter({ database, consumer }, id);
+    const failures: unknown[] = [];
+    for (const store of this.options.letterStores) {
+      const reading = store.read(consumer, (letter) => {
+        if (letter.id === id) found = letter;
+      });
+      await reading.catch((error: unknown) => failures.push(error));
+      if (found) return found;
+    }
+    if (failures.length > 0) throw failures.at(-1);
+    return heldLetter({ database, consumer }, id);
   }
 
   /** Throws `invalid_event` for a body that the service cannot read, and `source_reserved` for a changed identity. */
@@ -101,8 +109,7 @@ export class DeadLetterActions {
       await prepare(place, letters, edited ? 'edit' : 'redrive', actor);
     };
     const matches = (letter: DeadLetter): boolean => letter.id === id;
-    const { done } = await this.options.deadLetters.redrive(place.consumer, { matches, limit: 1, beforehand }, edited);
-    if (done > 0) return;
+    if (await this.inAnyStore((store) => store.redrive(place.consumer, { matches, limit: 1, beforehand }, edited))) return;
     const held = await heldLetter(place, id);
     await beforehand([held]);
     await retryHeldEvent(place.database, place.consumer, uuidOf(held), edited);
@@ -112,8 +119,8 @@ export class DeadLetterActions {
     const { id, ...place } = await this.placeOf(given);
     const beforehand = (letters: readonly DeadLetter[]): Promise<void> => prepare(place, letters, 'discard', actor);
     const matches = (letter: DeadLetter): boolean => letter.id === id;
-    const { done } = await this.options.deadLetters.discard(place.consumer, { matches, limit: 1, beforehand });
-    if (done === 0) await beforehand([await heldLetter(place, id)]);
+    if (await this.inAnyStore((store) => store.discard(place.consumer, { matches, limit: 1, beforehand }))) return;
+    await beforehand([await heldLetter(place, id)]);
   }
 
   /** Sends at most as many letters as the rate allows in one second, and resolves when the rate allows more. */
@@ -150,18 +157,26 @@ export class DeadLetterActions {
   async read(service: string | undefined, conditions: Conditions, visit: (letter: DeadLetter) => void): Promise<string[]> {
     const matches = matcherOf(conditions);
     const places = await this.placesOf(service, conditions.consumer);
+    let visited = 0;
     const reads = places.map(({ consumer }) =>
-      this.options.deadLetters.read(consumer, (letter) => {
+      readLetters(this.options.letterStores, consumer, (letter) => {
+        visited += 1;
         if (matches(letter)) visit(letter);
       }),
     );
     const results = await Promise.allSettled(reads);
-    if (results.every(({ status }) => status === 'rejected')) await reads[0];
+    if (visited === 0 && results.every(({ status }) => status === 'rejected')) await reads[0];
     // The list of unavailable services cannot say why.
     for (const result of results)
       if (result.status === 'rejected' && result.reason instanceof DomainError && result.reason.code === 'dead_letters_limited')
         throw result.reason;
     return places.flatMap(({ consumer }, index) => (results[index]?.status === 'rejected' ? [consumer] : []));
+  }
+
+  /** Acts in one store after the other, until one has the letter. */
+  private async inAnyStore(act: (store: DeadLetters) => Promise<LetterOutcome>): Promise<boolean> {
+    for (const store of this.options.letterStores) if ((await act(store)).done > 0) return true;
+    return false;
   }
 
   /** The consumers that the conditions `service` and `consumer` select. Throws `invalid_request` for an unknown name. */
@@ -188,25 +203,27 @@ export class DeadLetterActions {
   ) {
     const { actor, matches, onChosen } = selection;
     const total = { matched: 0, done: 0, unavailable: [] as string[], refused: [] as RedriveManyResponse['refused'] };
+    let failure: DomainError | undefined;
     for (const place of places) {
       const beforehand = async (letters: readonly DeadLetter[]): Promise<void> => {
         await prepare(place, letters, action, actor);
         onChosen?.(letters);
       };
-      try {
-        const limit = selection.limit - total.done;
-        const { matched, done } = await this.options.deadLetters[action](place.consumer, { matches, limit, beforehand });
-        total.matched += matched;
-        total.done += done;
-      } catch (error) {
-        // A redrive job waits for a consumer that refuses. That cannot help an invalid request.
-        if (!(error instanceof DomainError) || error.kind === 'invalid' || places.length === 1) throw error;
-        const { kind, code, message: detail } = error;
-        if (kind === 'unavailable') total.unavailable.push(place.consumer);
-        else total.refused.push({ service: place.consumer, code, detail });
-        if (total.unavailable.length === places.length) throw error;
-      }
+      for (const store of this.options.letterStores)
+        try {
+          const limit = selection.limit - total.done;
+          const { matched, done } = await store[action](place.consumer, { matches, limit, beforehand });
+          total.matched += matched;
+          total.done += done;
+        } catch (error) {
+          // A redrive job waits for a consumer that refuses. That cannot help an invalid request.
+          if (!(error instanceof DomainError) || error.kind === 'invalid') throw error;
+          const { kind, code, message: detail } = (failure = error);
+          if (kind !== 'unavailable') total.refused.push({ service: place.consumer, code, detail });
+          else if (!total.unavailable.includes(place.consumer)) total.unavailable.push(place.consumer);
+        }
     }
+    if (failure && total.matched === 0 && (places.length === 1 || total.unavailable.length === places.length)) throw failure;
     return total;
   }
 

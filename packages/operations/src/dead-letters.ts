@@ -16,7 +16,7 @@ export interface DeadLetter {
   readonly tries: number;
   readonly firstFailedAt: Date;
   readonly failedAt: Date;
-  /** As the sender published the message. Only RabbitMQ has them. */
+  /** As the sender published the message. Letters that earlier releases stored in the table lack them. */
   readonly routingKey?: string;
   readonly headers?: Readonly<Record<string, unknown>>;
 }
@@ -62,6 +62,18 @@ export abstract class DeadLetters {
   abstract redrive(service: string, selection: LetterSelection, body?: Uint8Array): Promise<LetterOutcome>;
   abstract discard(service: string, selection: LetterSelection): Promise<LetterOutcome>;
 }
+
+/** Visits the letters of a consumer in all stores. Rejects when one cannot be read, after the others were. */
+export const readLetters = async (
+  stores: readonly DeadLetters[],
+  consumer: string,
+  visit: (letter: DeadLetter) => void,
+): Promise<void> => {
+  const reads = stores.map((store) => store.read(consumer, visit));
+  await Promise.allSettled(reads);
+  // The error of the broker says more.
+  for (const read of reads.toReversed()) await read;
+};
 
 const maxBytes = 64 * 1024 * 1024;
 

@@ -6,14 +6,27 @@ import { type ServiceDatabase, withoutTable } from './service-database.js';
 
 // Events wait in a database in two ways: behind a failed event of an ordered consumer, and behind an event that RabbitMQ refuses.
 
-export const readConsumers = async (database: ServiceDatabase): Promise<readonly ConsumerResponse[]> =>
-  Promise.all(
+export const readConsumers = async (database: ServiceDatabase): Promise<readonly ConsumerResponse[]> => {
+  const pauses = await database.pauses();
+  return Promise.all(
     (await database.consumers()).map(async ({ consumer, patterns, exchange, delays, ordered }) => {
       const { subjects: heldSubjects, events: heldEvents } = await countHeld(database, consumer);
+      const pause = pauses.find((each) => each.consumer === consumer);
       const { service } = database;
-      return { service, consumer, patterns: [...patterns], exchange, delays: [...delays], ordered, heldSubjects, heldEvents };
+      const known = {
+        service,
+        consumer,
+        patterns: [...patterns],
+        exchange,
+        delays: [...delays],
+        ordered,
+        heldSubjects,
+        heldEvents,
+      };
+      return { ...known, ...(pause && { paused: true }), ...(pause?.until && { pausedUntil: pause.until.toISOString() }) };
     }),
   );
+};
 
 type HeldSubject = Omit<Awaited<ReturnType<typeof listHeldSubjects>>[number], 'letterId'> & {
   readonly consumer: string;

@@ -1,11 +1,12 @@
-import { type JourneyEvent, longestHistory, toHistoryEntry } from '@ordermill/contracts';
-import { eventColumns, type EventRow, matchesTopic, toPublishedEvent } from '@ordermill/eventing/internal';
+import type { JourneyEvent } from '@ordermill/contracts';
+import { matchesTopic } from '@ordermill/eventing/internal';
 import { causalOrder, DomainError } from '@ordermill/kernel';
 import type { Application, Sources } from './application.js';
-import { type DeadLetters, type DeadLetterSummary, serviceOf, summaryOf } from './dead-letters.js';
-import { type AuditRow, isOfService, type KnownConsumer, type ServiceDatabase, type Timer } from './service-database.js';
+import { type DeadLetters, type DeadLetterSummary, readLetters, serviceOf, summaryOf } from './dead-letters.js';
+import { findFlow, type Flow, readEvents, type StoredEvent } from './flows.js';
+import { type AuditRow, isOfService, type KnownConsumer, type ServiceDatabase } from './service-database.js';
+import { type FiredTimer, readFiredTimers, readTimersOf, type Timer } from './timers.js';
 
-type StoredEvent = Omit<JourneyEvent, 'internal' | 'deliveries'>;
 type Delivery = Omit<JourneyEvent['deliveries'][number], 'handledAt'> & { readonly handledAt: Date | null };
 
 interface Handled {
@@ -17,31 +18,44 @@ interface Handled {
   readonly tries: number | null;
 }
 
-/** What one service knows about a subject. */
+/** What one service knows about a subject, or a flow. */
 interface Part {
   readonly consumers: readonly KnownConsumer[];
   readonly events: readonly StoredEvent[];
   readonly timers: readonly Timer[];
-  /** Null when they cannot be read. */
-  readonly deadLetters: readonly DeadLetterSummary[] | null;
+  readonly fired: readonly FiredTimer[];
+  readonly deadLetters: readonly DeadLetterSummary[];
+  /** False when the broker cannot be read. */
+  readonly hasAllLetters: boolean;
 }
 
-/** The journey of a subject as it is written or, if there is none, of the subject that it stands for. Throws `order_not_found`. */
-export const findJourney = (given: string, sources: Sources, application: Application): ReturnType<typeof readJourney> =>
-  readJourney(given, sources, application).catch(async (error: unknown) => {
-    const clean = given.trim().replaceAll(/[\p{Pd}\u2212]/gu, '-');
-    const subject = (await application.subjectOf(clean)) ?? (/^[\da-f-]{36}$/i.test(clean) ? clean.toLowerCase() : clean);
-    if (subject === given || !(error instanceof DomainError)) throw error;
-    return readJourney(subject, sources, application);
-  });
+/**
+ * The journey of a subject as it is written. If there is none: of the subject that it stands for, or of the flow that has it as its correlation
+ * id. Throws `order_not_found`.
+ */
+export const findJourney = async (given: string, sources: Sources, application: Application): ReturnType<typeof readJourney> => {
+  let failure: unknown;
+  const read = (flow: Flow): Promise<Awaited<ReturnType<typeof readJourney>> | undefined> =>
+    readJourney(flow, sources, application).catch((error: unknown) => {
+      if (!(error instanceof DomainError)) throw error;
+      failure = error;
+      return undefined;
+    });
+  const asWritten = await read({ subjects: [given] });
+  if (asWritten) return asWritten;
+  const clean = given.trim().replaceAll(/[\p{Pd}\u2212]/gu, '-');
+  const subject = (await application.subjectOf(clean)) ?? (/^[\da-f-]{36}$/i.test(clean) ? clean.toLowerCase() : clean);
+  const ofSubject = subject === given ? undefined : await read({ subjects: [subject] });
+  if (ofSubject) return ofSubject;
+  const flow = await findFlow(sources.databases, [subject, given]);
+  const ofFlow = flow && (await read(flow));
+  if (ofFlow) return ofFlow;
+  throw failure;
+};
 
-/** Collects all events of a subject from the logs of all services, and finds out who has handled each. */
-const readJourney = async (
-  subject: string,
-  { databases, broker: { deadLetters }, inboxMs }: Sources,
-  application: Application,
-) => {
-  const read = await Promise.allSettled(databases.map((database) => readPart(subject, database, deadLetters)));
+/** Collects events from the logs of all services, and finds out who has handled each. */
+const readJourney = async (flow: Flow, { databases, letterStores, inboxMs }: Sources, application: Application) => {
+  const read = await Promise.allSettled(databases.map((database) => readPart(flow, database, letterStores)));
   const parts = new Map<string, Part>();
   read.forEach((outcome, index) => {
     if (outcome.status === 'fulfilled') parts.set(databases[index]?.service ?? '', outcome.value);
@@ -51,8 +65,13 @@ const readJourney = async (
   const all = [...parts.values()];
   const events = causalOrder(uniqueEvents(parts));
   const timers = all.flatMap((part) => part.timers).toSorted((a, b) => a.due.getTime() - b.due.getTime());
-  const letters = all.flatMap((part) => part.deadLetters ?? []).toSorted((a, b) => b.failedAt.getTime() - a.failedAt.getTime());
-  if (events.length + timers.length + letters.length === 0) throw notFound(unavailable);
+  const fired = all.flatMap((part) => part.fired).toSorted((a, b) => a.firedAt.getTime() - b.firedAt.getTime());
+  const ids = new Set<string | null>(events.map(({ id }) => id));
+  const letters = all
+    .flatMap((part) => part.deadLetters)
+    .filter(({ eventId }) => flow.correlationId === undefined || ids.has(eventId))
+    .toSorted((a, b) => b.failedAt.getTime() - a.failedAt.getTime());
+  if (events.length + timers.length + fired.length + letters.length === 0) throw notFound(unavailable);
 
   const reachable = databases.filter(({ service }) => parts.has(service));
   const handled = (await Promise.all(reachable.map((each) => readHandled(each, events)))).flat();
@@ -66,9 +85,9 @@ const readJourney = async (
       return { ...none, status: 'handled', handledAt, latencyMs, tries };
     }
     const part = parts.get(serviceOf(service));
-    const letter = part?.deadLetters?.find((each) => each.service === service && each.eventId === event.id);
+    const letter = part?.deadLetters.find((each) => each.service === service && each.eventId === event.id);
     if (letter) return { ...none, status: 'dead', tries: letter.tries, deadLetterId: letter.id };
-    if (!part?.deadLetters) return { ...none, status: 'unknown' };
+    if (!part?.hasAllLetters) return { ...none, status: 'unknown' };
     if (isDiscarded(event.id, service, audit)) return { ...none, status: 'discarded' };
     const isForgotten = !application.remembersAll(service) && Date.parse(event.time) < Date.now() - inboxMs;
     return { ...none, status: isForgotten ? 'forgotten' : 'waiting' };
@@ -85,7 +104,8 @@ const readJourney = async (
   };
 
   return {
-    orderId: subject,
+    orderId: events[0]?.subject ?? flow.subjects[0],
+    correlationId: flow.correlationId,
     order: application.orderIn(events),
     events: events.map((event) => ({
       ...event,
@@ -93,46 +113,33 @@ const readJourney = async (
       deliveries: recipientsOf(event).map((service) => deliveryOf(event, service)),
     })),
     timers,
+    firedTimers: fired,
     deadLetters: letters,
     operations: audit.toSorted((a: AuditRow, b: AuditRow) => a.at.getTime() - b.at.getTime()),
     unavailable,
   };
 };
 
-const readPart = async (subject: string, database: ServiceDatabase, deadLetters: DeadLetters): Promise<Part> => {
-  const [consumers, events, timers, letters] = await Promise.all([
+const readPart = async (flow: Flow, database: ServiceDatabase, letterStores: readonly DeadLetters[]): Promise<Part> => {
+  const [consumers, events, timers, fired, letters] = await Promise.all([
     database.consumers(),
-    readEvents(database, subject),
-    database.timersOf(subject),
-    readLetters(deadLetters, database, subject).catch(() => null),
+    readEvents(database, flow),
+    readTimersOf(database, flow.subjects),
+    readFiredTimers(database, flow.subjects),
+    readLettersOf(letterStores, database, flow),
   ]);
-  return { consumers, events, timers, deadLetters: letters };
+  return { consumers, events, timers, fired, ...letters };
 };
 
-/** Events of the subject's streams, and its events without a stream. */
-const readEvents = async (database: ServiceDatabase, subject: string): Promise<StoredEvent[]> => {
-  const rows = await database.query<EventRow>({
-    // `offset 0` makes PostgreSQL look up the events. Without statistics, as in a new database, it would read the whole log in order.
-    text: `select ${eventColumns} from (
-             select * from eventing.event_log
-             where service = $1 and (stream = any($2) or (stream is null and subject = $3)) offset 0) event
-           order by position limit $4`,
-    values: [database.service, await database.streamsOf([subject]), subject, longestHistory],
-  });
-  return rows.map(toPublishedEvent).map((event) => ({ ...toHistoryEntry(event), correlationId: event.correlationid }));
-};
-
-const readLetters = async (
-  deadLetters: DeadLetters,
-  database: ServiceDatabase,
-  subject: string,
-): Promise<DeadLetterSummary[]> => {
+const readLettersOf = async (stores: readonly DeadLetters[], database: ServiceDatabase, { subjects }: Flow) => {
   const found: DeadLetterSummary[] = [];
+  let failures = 0;
+  // After a failure, only the first store is asked: a broker that is down takes seconds each time.
   for (const consumer of await database.consumerNames())
-    await deadLetters.read(consumer, (letter) => {
-      if (letter.subject === subject) found.push(summaryOf(letter));
-    });
-  return found.slice(-100);
+    await readLetters(failures === 0 ? stores : stores.slice(0, 1), consumer, (letter) => {
+      if (letter.subject !== null && subjects.includes(letter.subject)) found.push(summaryOf(letter));
+    }).catch(() => (failures += 1));
+  return { deadLetters: found.slice(-100), hasAllLetters: failures === 0 };
 };
 
 export const readHandled = async (
@@ -175,4 +182,8 @@ export const isDiscarded = (eventId: string, consumer: string, audit: readonly A
 const notFound = (unavailable: readonly string[]): DomainError =>
   unavailable.length > 0
     ? new DomainError('unavailable', 'service_unavailable', `No answer from ${unavailable.join(', ')}. Try again in a moment.`)
-    : new DomainError('not-found', 'order_not_found', 'No service has an event of this order or subject.');
+    : new DomainError(
+        'not-found',
+        'order_not_found',
+        'No service has an event with this subject, or a recent one with this correlation id.',
+      );

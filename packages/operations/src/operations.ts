@@ -3,6 +3,7 @@ import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http
 import Router from '@koa/router';
 import {
   consumerOperations,
+  controlOperations,
   type CrashTest,
   crashTestOperations,
   deadLetterOperations,
@@ -29,26 +30,30 @@ import {
 import Koa from 'koa';
 import { Activity } from './activity.js';
 import { anyApplication, type Application, type Sources } from './application.js';
+import { Controls, readSchedules } from './controls.js';
 import { DeadLetterActions } from './dead-letter-actions.js';
 import type { Broker, DeadLetter } from './dead-letters.js';
 import { discardRefused, readConsumers, readHeldSubjects, readRefusedEvents } from './held-events.js';
 import { InMemoryResponses } from './in-memory-responses.js';
+import { InProcessBroker } from './in-process.js';
 import { findJourney } from './journey.js';
 import { onlyFromThisSite, pageRoutes } from './pages.js';
 import { readProblems } from './problems.js';
+import { readQueues } from './queues.js';
 import { RedriveJobs } from './redrive-jobs.js';
-import { type Cursor, projectionNotFound, ServiceDatabase, timerName } from './service-database.js';
-import { databasesOf, readAll, readQueues } from './services.js';
+import { type Cursor, projectionNotFound, ServiceDatabase } from './service-database.js';
+import { databasesOf, readAll } from './services.js';
 import { measurePayments } from './shop/payment-problems.js';
 import { shopApplication, shopNamespace } from './shop/shop.js';
 import { eraseUser, exportUser } from './shop/user-data.js';
-import { WithoutBroker } from './without-broker.js';
+import { TableDeadLetters } from './stored-letters.js';
+import { readTimers, readTimerTotals, timerName } from './timers.js';
 
 export interface OperationsOptions {
   /** The URL of each service's database, by service. */
   readonly databases: Readonly<Record<string, string>>;
-  /** `none` for services that run without RabbitMQ. */
-  readonly broker: Broker | 'none';
+  /** `postgres` or `none` for services that run without RabbitMQ. Both mean the same: the tables are always read. */
+  readonly broker: Broker | 'postgres' | 'none';
   /** As in `createEventing`. Default: that of the broker, or `ordermill`. In another namespace, no service is taken for one of the shop. */
   readonly namespace?: string;
   /** Warnings about the settings of the shop, for the overview. */
@@ -78,7 +83,7 @@ export class Operations {
   /** For a separate HTTP server, with health and metrics. */
   readonly listener: RequestListener;
   private readonly databases: readonly ServiceDatabase[];
-  private readonly broker: Broker;
+  private readonly broker: Broker | undefined;
   private readonly jobs: RedriveJobs;
   private readonly namespace: string;
   private readonly stopMeasuring: () => void;
@@ -87,23 +92,29 @@ export class Operations {
     const { authenticate, warnings = [], pages = false, log = createLogger('warn') } = options;
     const { redriveWindowMs = 14 * dayMs, inboxMs = 30 * dayMs } = options;
     const databaseOf = (service: string): ServiceDatabase => this.databasesOf(service)[0] as ServiceDatabase;
-    const broker: Broker = options.broker === 'none' ? new WithoutBroker(databaseOf) : options.broker;
+    const broker = typeof options.broker === 'string' ? undefined : options.broker;
     this.broker = broker;
-    this.namespace = options.namespace ?? broker.namespace ?? shopNamespace;
-    if (this.namespace !== (broker.namespace ?? this.namespace))
+    this.namespace = options.namespace ?? broker?.namespace ?? shopNamespace;
+    if (this.namespace !== (broker?.namespace ?? this.namespace))
       throw new RangeError(`namespace: the broker has another one. Use new RabbitMqBroker(urls, '${this.namespace}').`);
     this.databases = Object.entries(options.databases).map(([service, url]) => new ServiceDatabase(service, url));
-    const sources = { databases: this.databases, broker, inboxMs };
+    // The bus of this process keeps its dead letters in the same table.
+    const letterStores = [
+      ...(broker instanceof InProcessBroker ? [] : [new TableDeadLetters(databaseOf)]),
+      ...(broker ? [broker.deadLetters] : []),
+    ];
+    const sources = { databases: this.databases, broker, letterStores, inboxMs };
     const isShop = this.namespace === shopNamespace;
     const application = isShop ? shopApplication(this.databases, warnings) : anyApplication;
     this.stopMeasuring = measurePayments(isShop ? this.databases : []);
-    const actions = new DeadLetterActions({ ...sources, deadLetters: broker.deadLetters, application, redriveWindowMs });
+    const actions = new DeadLetterActions({ ...sources, application, redriveWindowMs });
     this.jobs = new RedriveJobs(actions);
     const routes = new Router<PrincipalState>();
     if (pages) routes.use(onlyFromThisSite, pageRoutes().routes());
     routes.use(
       this.deadLetterRoutes(actions).routes(),
-      this.systemRoutes().routes(),
+      this.systemRoutes(application).routes(),
+      this.controlRoutes(new Controls(this.databases, application)).routes(),
       this.consumerRoutes().routes(),
       this.applicationRoutes(sources, application).routes(),
     );
@@ -172,7 +183,7 @@ export class Operations {
     });
   }
 
-  private systemRoutes(): Router<PrincipalState> {
+  private systemRoutes(application: Application): Router<PrincipalState> {
     const { broker } = this;
     const { readOnly = false } = this.options;
     const activities = new Map(this.databases.map((database) => [database, new Activity(database)]));
@@ -203,11 +214,12 @@ export class Operations {
       listTimers: async ({ query: { service, limit, cursor, failing } }) => {
         const after = parseCursor(cursor);
         const { results, unavailable } = await readAll(this.databasesOf(service), async (database) => ({
-          timers: await database.timers(limit + 1, after, failing),
-          totals: await database.timerTotals(),
+          timers: await readTimers(database, limit + 1, after, failing),
+          totals: await readTimerTotals(database),
         }));
         const timers = results
           .flatMap((result) => result.timers)
+          .map((timer) => ({ ...timer, ...(application.protectsTimers(timer.service) && { protected: true }) }))
           .toSorted((a, b) => a.due.getTime() - b.due.getTime() || (timerName(a) < timerName(b) ? -1 : 1));
         const page = pageOf(timers, limit, (timer) => ({ time: timer.due, key: timerName(timer) }));
         return { ...page, totals: results.map(({ totals }) => totals), unavailable };
@@ -226,6 +238,32 @@ export class Operations {
       cancelRebuild: async ({ params, query }) => {
         this.expectWritable();
         return (await databaseWith(this.databasesOf(query.service), params.name)).cancelRebuild(params.name);
+      },
+    });
+  }
+
+  private controlRoutes(controls: Controls): Router<PrincipalState> {
+    return mount(controlOperations, {
+      listSchedules: ({ query }) => this.list(query, readSchedules),
+      pauseConsumer: ({ params, body, user }) => {
+        this.expectWritable();
+        return controls.pause(params.consumer, body.forMs, user.userId);
+      },
+      resumeConsumer: ({ params, user }) => {
+        this.expectWritable();
+        return controls.resume(params.consumer, user.userId);
+      },
+      runSchedule: ({ body, user }) => {
+        this.expectWritable();
+        return controls.runSchedule(body.consumer, body.name, user.userId);
+      },
+      runTimer: ({ body, user }) => {
+        this.expectWritable();
+        return controls.changeTimer('run-timer', body.consumer, body.key, user.userId);
+      },
+      cancelTimer: ({ body, user }) => {
+        this.expectWritable();
+        return controls.changeTimer('cancel-timer', body.consumer, body.key, user.userId);
       },
     });
   }

@@ -9,6 +9,7 @@ export const readProblems = async (database: ServiceDatabase, namespace: string)
   return [
     ...ofRelay.map(({ code, message }): SystemProblem => ({ service, code, severity: 'error', message })),
     ...(await problemsOfConsumers(database, namespace)),
+    ...(await pausedConsumers(database)),
     ...(await unroutedEvents(database)),
   ];
 };
@@ -30,6 +31,14 @@ const problemsOfConsumers = async (database: ServiceDatabase, namespace: string)
   }
   return found;
 };
+
+const pausedConsumers = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> =>
+  (await database.pauses()).map(({ consumer, until }) => ({
+    service: consumer,
+    code: 'consumer_paused',
+    severity: 'warning',
+    message: `Its events, timers and schedules wait, because it is paused until ${until ? `${until.toISOString().slice(0, 19).replace('T', ' ')} UTC` : 'it is resumed'}.`,
+  }));
 
 /** Only a warning: a service may publish types that no other service needs. */
 const unroutedEvents = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {

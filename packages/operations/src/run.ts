@@ -23,7 +23,7 @@ Usage: npx ordermill console --database NAME=URL [--database NAME=URL ...] --bro
   --database NAME=URL  the PostgreSQL database of the service NAME (repeat it for each service)
   --broker URL         RabbitMQ, for example amqp://localhost; commas separate the nodes of a cluster;
                        amqps:// takes the parameters cacertfile, certfile and keyfile;
-                       none for services that run without RabbitMQ
+                       postgres or none for services that run without RabbitMQ
   --namespace NAME     the namespace of the services (default ordermill)
   --port N             the port on this machine (default 8080)
   --read-only          reject all changes
@@ -43,7 +43,9 @@ export const runConsole = (args: readonly string[] = process.argv.slice(2)): Pro
       if (namespaceOf(namespace) !== shopNamespace) throw new ExplainedError('--namespace: needs --database. See --help.');
       return runService({ ...process.env, ...(readOnly && { OPERATIONS_READ_ONLY: 'true' }) }, stopping);
     }
-    const bus = broker?.trim().toLowerCase() === 'none' ? 'none' : new RabbitMqBroker(brokersOf(broker), namespaceOf(namespace));
+    const bus = /^\s*(?:none|postgres)\s*$/i.test(broker ?? '')
+      ? 'none'
+      : new RabbitMqBroker(brokersOf(broker), namespaceOf(namespace));
     await openConsole(
       { databases: databasesOf(database), broker: bus, namespace: namespaceOf(namespace), port: portOf(port.trim()), readOnly },
       stopping,
@@ -70,7 +72,7 @@ const readOptions = (args: readonly string[]) => {
 };
 
 const brokersOf = (option: string | undefined): readonly string[] => {
-  const expected = '--broker: must be the URL of a RabbitMQ server, such as amqp://localhost, or none.';
+  const expected = '--broker: must be the URL of a RabbitMQ server, such as amqp://localhost, or postgres or none.';
   if (option === undefined) throw new ExplainedError(`${expected} See --help.`);
   try {
     return parseBrokerUrls(option);

@@ -1,5 +1,12 @@
-import type { AuditEntry, ProjectionResponse, RelayResponse, TimerResponse, TimerTotals } from '@ordermill/contracts';
-import { type Queryable, readRelayStatus, type Statement, translateError } from '@ordermill/eventing/internal';
+import type { AuditEntry, ProjectionResponse, RelayResponse } from '@ordermill/contracts';
+import {
+  listPauses,
+  type Queryable,
+  readInstances,
+  readRelayStatus,
+  type Statement,
+  translateError,
+} from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import pg from 'pg';
 import { v7 as uuid } from 'uuid';
@@ -11,9 +18,10 @@ export interface Cursor {
 }
 
 /** Rows as JSON shows them, but with dates. */
-type Dated<Row, Names extends keyof Row> = Omit<Row, Names> & { readonly [Name in Names]: Date | Extract<Row[Name], null> };
+export type Dated<Row, Names extends keyof Row> = Omit<Row, Names> & {
+  readonly [Name in Names]: Date | Extract<Row[Name], null>;
+};
 
-export type Timer = Dated<TimerResponse, 'due'>;
 export type AuditRow = Dated<AuditEntry, 'at'>;
 
 /** A consumer as it recorded itself at its last start. */
@@ -32,16 +40,18 @@ const missingTable = '42P01';
 const missingRight = '42501';
 const codeOf = (error: unknown): string | undefined => (error instanceof pg.DatabaseError ? error.code : undefined);
 
-// A Date has milliseconds, so pages are cut at milliseconds too.
-const due = `date_trunc('milliseconds', least(due, timestamptz '9999-12-31T23:59:59.999Z'))`;
-const timerColumns = `key, service, type, subject, ${due} as due, rounds as failures, error`;
-const hasFailed = '(rounds > 0 or not isfinite(due))';
-/** Two services can have a timer with the same key. */
-export const timerName = ({ key, service }: Pick<Timer, 'key' | 'service'>): string => `${key} ${service}`;
-const nameColumn = `(key || ' ' || service) collate "C"`;
-/** `$1` is the service. An entry about a refused event has the `letter_id` `SERVICE.`, because the table has no column for the service. */
-const auditColumns = `id, $1::text as service, at, actor, action, coalesce(nullif(letter_id, $1 || '.'), '') as "letterId", event_id as "eventId", event_type as "eventType"`;
+/**
+ * `$1` is the service. The table has no column for it, so an entry about a refused event has the `letter_id` `SERVICE.`, and one about a consumer,
+ * schedule or timer has `SERVICE:TARGET`. Earlier releases do not list the latter.
+ */
 const ofItsLetters = `starts_with(letter_id, $1 || '.')`;
+const ofItsControls = `starts_with(letter_id, $1 || ':')`;
+const auditColumns = `id, $1::text as service, at, actor, action, event_id as "eventId", event_type as "eventType",
+  case when ${ofItsLetters} and letter_id <> $1 || '.' then letter_id else '' end as "letterId",
+  case when ${ofItsControls} then substr(letter_id, length($1) + 2) end as target`;
+
+type AuditColumns = Omit<AuditRow, 'target'> & { readonly target: string | null };
+const toAuditRow = ({ target, ...row }: AuditColumns): AuditRow => ({ ...row, ...(target !== null && { target }) });
 
 /**
  * Reads and changes the schema `eventing` of one service, while the service runs or not. Rejects with a DomainError `store_unavailable` when
@@ -68,15 +78,27 @@ export class ServiceDatabase implements Queryable {
   }
 
   async query<Row extends object>({ text, values = [] }: Omit<Statement, 'values'> & { readonly values?: readonly unknown[] }) {
+    return (await this.pool.query<Row>(text, [...values]).catch(throwExplained)).rows;
+  }
+
+  /** `work` must use only the connection that it gets, because the pool is small. */
+  async transaction<Result>(work: (tx: Queryable) => Promise<Result>): Promise<Result> {
+    const client = await this.pool.connect().catch(throwExplained);
+    const ignore = (): void => undefined; // shows in the next statement
+    client.on('error', ignore);
+    const query = async <Row extends object>({ text, values = [] }: Statement): Promise<Row[]> =>
+      (await client.query<Row>(text, [...values]).catch(throwExplained)).rows;
+    let isOpen = true;
     try {
-      return (await this.pool.query<Row>(text, [...values])).rows;
-    } catch (error) {
-      const code = codeOf(error);
-      if (code === missingDatabase)
-        throw new DomainError('unavailable', 'store_unavailable', 'the service has not created its database', { cause: error });
-      if (code === missingTable || code === missingRight)
-        throw new DomainError('unavailable', 'store_unavailable', (error as Error).message, { cause: error });
-      throw translateError(error);
+      await query({ text: `begin isolation level read committed; set local lock_timeout = '5s'` });
+      const result = await work({ query });
+      await query({ text: 'commit' });
+      isOpen = false;
+      return result;
+    } finally {
+      // Closing the connection rolls back.
+      client.release(isOpen);
+      if (!isOpen) client.off('error', ignore);
     }
   }
 
@@ -89,6 +111,16 @@ export class ServiceDatabase implements Queryable {
   async columnsOf(table: string): Promise<readonly string[]> {
     const text = 'select attname as name from pg_attribute where attrelid = to_regclass($1) and attnum > 0 and not attisdropped';
     return (await this.query<{ name: string }>({ text, values: [table] })).map(({ name }) => name);
+  }
+
+  /** Whether the schema has version 4, with its queues, schedules and pauses. */
+  async hasJobs(): Promise<boolean> {
+    return (await this.columnsOf('eventing.jobs')).length > 0;
+  }
+
+  /** The consumers that are paused now. */
+  pauses(): ReturnType<typeof listPauses> {
+    return listPauses(this, this.service).catch(withoutTable);
   }
 
   /** Services before version 3 of the schema have recorded none. */
@@ -106,9 +138,19 @@ export class ServiceDatabase implements Queryable {
     return this.consumers().catch(() => this.lastConsumers);
   }
 
-  /** The consumers that can have dead letters. */
+  /** The consumers that can have dead letters. Letters in the table outlast their consumer. */
   async consumerNames(): Promise<readonly string[]> {
-    return [...new Set([this.service, ...(await this.knownConsumers()).map(({ consumer }) => consumer)])];
+    const text = `select service as consumer from eventing.dead_letters where ${isOfService('$1')} group by service order by service`;
+    const [known, withLetters] = await Promise.all([
+      this.knownConsumers(),
+      this.query<{ consumer: string }>({ text, values: [this.service] }).catch(() => []),
+    ]);
+    return [...new Set([this.service, ...[...known, ...withLetters].map(({ consumer }) => consumer)])];
+  }
+
+  /** The running instances. Those of dc502a1 and earlier releases do not show. */
+  async instances(): ReturnType<typeof readInstances> {
+    return (await readInstances(this).catch(withoutTable)).filter(({ service }) => service === this.service);
   }
 
   close(): Promise<void> {
@@ -136,60 +178,36 @@ export class ServiceDatabase implements Queryable {
     return { service: this.service, ...(await readRelayStatus(this, this.service)) };
   }
 
-  /** The next timers after a place, at most `limit`. `failing`: only those that failed. */
-  async timers(limit: number, after: Cursor | undefined, failing = false): Promise<Timer[]> {
-    return this.query({
-      text: `select ${timerColumns} from eventing.timers
-             where service = $1 ${failing ? `and ${hasFailed}` : ''} ${after ? `and (${due}, ${nameColumn}) > ($3, $4)` : ''}
-             order by ${due}, ${nameColumn} limit $2`,
-      values: [this.service, limit, ...(after ? [after.time, after.key] : [])],
-    });
-  }
-
-  async timersOf(subject: string): Promise<Timer[]> {
-    return this.query({
-      text: `select ${timerColumns} from eventing.timers where subject = $1 and service = $2 order by ${due}, key collate "C" limit 100`,
-      values: [subject, this.service],
-    });
-  }
-
-  async timerTotals(): Promise<Dated<TimerTotals, 'nextDue'>> {
-    const [row] = await this.query<Omit<Dated<TimerTotals, 'nextDue'>, 'service'>>({
-      text: `select count(*)::int as waiting, count(*) filter (where due < now())::int as overdue,
-               count(*) filter (where ${hasFailed})::int as failing,
-               min(due) filter (where isfinite(due)) as "nextDue"
-             from eventing.timers where service = $1`,
-      values: [this.service],
-    });
-    return { waiting: 0, overdue: 0, failing: 0, nextDue: null, ...row, service: this.service };
-  }
-
   /** Actions of operators, newest first. */
   async audit(limit: number, after: Cursor | undefined): Promise<AuditRow[]> {
-    return this.queryOptional({
+    const rows = await this.queryOptional<AuditColumns>({
       text: `select ${auditColumns} from eventing.operations
-             where (letter_id is null or ${ofItsLetters}) ${after ? 'and (at, id) < ($3, $4::uuid)' : ''}
+             where (letter_id is null or ${ofItsLetters} or ${ofItsControls}) ${after ? 'and (at, id) < ($3, $4::uuid)' : ''}
              order by at desc, id desc limit $2`,
       values: [this.service, limit, ...(after ? [after.time, after.key] : [])],
     });
+    return rows.map(toAuditRow);
   }
 
   /** Actions of operators on dead letters of these events, oldest first. */
   async auditOf(eventIds: readonly string[]): Promise<AuditRow[]> {
-    return this.queryOptional({
+    const rows = await this.queryOptional<AuditColumns>({
       text: `select ${auditColumns} from eventing.operations where event_id = any($2) and ${ofItsLetters} order by at, id`,
       values: [this.service, eventIds],
     });
+    return rows.map(toAuditRow);
   }
 
-  async record(entries: readonly Omit<AuditRow, 'id' | 'service'>[]): Promise<void> {
-    const rows = entries.map((entry) => ({
+  /** `tx`: the transaction of the action, if it has one. */
+  async record(entries: readonly Omit<AuditRow, 'id' | 'service'>[], tx: Queryable = this): Promise<void> {
+    const rows = entries.map(({ target, ...entry }) => ({
       ...entry,
       id: uuid(),
+      letterId: target === undefined ? entry.letterId : storable(`${this.service}:${target}`),
       eventId: storable(entry.eventId),
       eventType: storable(entry.eventType),
     }));
-    await this.query({
+    await tx.query({
       text: `insert into eventing.operations (id, at, actor, action, letter_id, event_id, event_type)
              select id, at, actor, action, "letterId", "eventId", "eventType"
              from jsonb_to_recordset($1::jsonb) as row (id uuid, at timestamptz, actor text, action text,
@@ -251,6 +269,15 @@ export class ServiceDatabase implements Queryable {
     return found;
   }
 }
+
+const throwExplained = (error: unknown): never => {
+  const code = codeOf(error);
+  if (code === missingDatabase)
+    throw new DomainError('unavailable', 'store_unavailable', 'the service has not created its database', { cause: error });
+  if (code === missingTable || code === missingRight)
+    throw new DomainError('unavailable', 'store_unavailable', (error as Error).message, { cause: error });
+  throw translateError(error);
+};
 
 /** For `catch`: returns no rows when a table does not exist. */
 export const withoutTable = (error: unknown): never[] => {

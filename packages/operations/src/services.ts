@@ -1,7 +1,4 @@
-import type { QueueResponse } from '@ordermill/contracts';
-import { countWaitingEvents } from '@ordermill/eventing/internal';
 import { DomainError, invalidField } from '@ordermill/kernel';
-import type { Broker } from './dead-letters.js';
 import type { ServiceDatabase } from './service-database.js';
 
 /** The database of one service, or of all services. Throws `invalid_request` for an unknown service. */
@@ -16,23 +13,6 @@ export const databasesOf = (databases: readonly ServiceDatabase[], service: stri
 export const findByName = <Item>(items: readonly Item[], name: string, nameOf: (item: Item) => string): Item | undefined => {
   const similar = items.filter((item) => nameOf(item).toLowerCase() === name.toLowerCase());
   return similar.length === 1 ? similar[0] : similar.find((item) => nameOf(item) === name);
-};
-
-/** The queues of all consumers of these services. Their `service` is the consumer. */
-export const readQueues = async (broker: Broker, databases: readonly ServiceDatabase[]): Promise<readonly QueueResponse[]> => {
-  const known = await Promise.all(databases.map((database) => database.knownConsumers()));
-  // The backlog and the retries of an ordered consumer wait in its database. If that is down, other lists say so.
-  const stored = new Map<string, number>();
-  for (const [index, database] of databases.entries())
-    for (const { consumer, ordered } of known[index] ?? [])
-      if (ordered) stored.set(consumer, await countWaitingEvents(database, consumer).catch(() => 0));
-  const delays = new Map(known.flat().map((each) => [each.consumer, each.ordered ? [] : each.delays]));
-  const names = databases.flatMap(({ service }, index) => [service, ...(known[index] ?? []).map(({ consumer }) => consumer)]);
-  const isUnused = (name: string): boolean => !delays.has(name) && names.some((other) => other.startsWith(`${name}.`));
-  return [...(await broker.queues([...new Set(names)], delays))]
-    .filter(([name, queues]) => !isUnused(name) || queues.some(({ ready, consumers }) => ready + consumers > 0))
-    .flatMap(([service, queues]) => queues.map((queue) => ({ service, ...queue })))
-    .map((queue) => (queue.role === 'events' ? { ...queue, ready: queue.ready + (stored.get(queue.service) ?? 0) } : queue));
 };
 
 /** Reads all databases in parallel. Throws `service_unavailable` when none can be reached. */

@@ -9,11 +9,12 @@ import { privateRabbitmq } from './support/rabbitmq.js';
 
 describe('The console on a database with version 2 of the schema', () => {
   let ops: TestConsole;
+  let url: string;
   let close: (() => Promise<void>) | undefined;
 
   before(async function () {
     const broker = new RabbitMqBroker([(await privateRabbitmq(this)).url]);
-    const url = await createEmptyDatabase();
+    url = await createEmptyDatabase();
     const client = new pg.Client(url);
     await client.connect();
     await client.query(`
@@ -32,7 +33,7 @@ describe('The console on a database with version 2 of the schema', () => {
   after(() => close?.());
 
   it('reads all lists, and journeys', async () => {
-    for (const list of ['consumers', 'held-subjects', 'refused-events', 'dead-letters', 'timers', 'projections'])
+    for (const list of ['consumers', 'held-subjects', 'refused-events', 'dead-letters', 'timers', 'schedules', 'projections'])
       expect(await ops.list(`/${list}`), list).to.deep.equal([]);
     expect((await ops.list('/relay'))[0]).to.include({ service: 'billing', pending: 1 });
     expect(await ops.list('/activity')).to.have.length(3);
@@ -41,13 +42,34 @@ describe('The console on a database with version 2 of the schema', () => {
     expect(await ops.call('DELETE', '/dead-letters/billing.00000000-0000-4000-8000-000000000000')).to.include({ status: 404 });
   });
 
+  it('shows a dead letter of the table, and keeps it because no instance would take it', async () => {
+    const client = new pg.Client(url);
+    await client.connect();
+    await client.query(
+      `insert into eventing.dead_letters (service, body, reason, error, stack, tries) values ('billing', 'x', 'rejected', 'no', '', 1)`,
+    );
+    await client.end();
+    const [letter] = await ops.list<{ id: string }>('/dead-letters');
+    expect(await ops.list('/queues')).to.deep.include({
+      service: 'billing',
+      queue: 'billing.dlq',
+      role: 'dead letters',
+      ready: 1,
+      consumers: 0,
+      inDatabase: true,
+    });
+    expect((await ops.call('POST', `/dead-letters/${letter?.id}/redrive`)).body).to.include({ code: 'consumer_not_running' });
+    expect((await ops.call('POST', '/consumers/billing/pause')).body).to.include({ code: 'consumer_not_running' });
+    expect(await ops.call('DELETE', `/dead-letters/${letter?.id}`)).to.include({ status: 204 });
+  });
+
   it('warns of each setting of the shop that is not set in production', async () => {
     const warnings = (await ops.list<SystemProblem>('/problems')).filter(({ severity }) => severity === 'warning');
     expect(warnings.map(({ message }) => /[A-Z_]{5,}/.exec(message)?.[0])).to.deep.equal(['ORDER_PLACEMENT', 'CARD_ENTRY']);
   });
 
   it('answers a text as letterId, and its schema reads the null of an earlier release', async () => {
-    const [entry] = await ops.list('/audit');
+    const entry = (await ops.list('/audit')).at(-1);
     expect(entry).to.include({ action: 'erase', letterId: '' });
     expect(auditEntry.parse({ ...entry, letterId: null })).to.deep.equal(entry);
   });

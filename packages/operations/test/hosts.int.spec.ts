@@ -5,6 +5,7 @@ import { expect } from 'chai';
 import express from 'express';
 import Koa from 'koa';
 import { Operations, RabbitMqBroker } from '../src/index.js';
+import { brokenServer } from './support/broken-server.js';
 
 /** Each application has a body parser, the console, and a page of its own for every other request. */
 const hosts: Readonly<Record<string, (operations: Operations) => RequestListener>> = {
@@ -39,8 +40,8 @@ for (const [name, createHost] of Object.entries(hosts))
 
     before(async () => {
       operations = new Operations({
-        databases: { billing: 'postgres://127.0.0.1:1/billing' },
-        broker: new RabbitMqBroker(['amqp://127.0.0.1:1']),
+        databases: { billing: `postgres://${brokenServer}/billing` },
+        broker: new RabbitMqBroker([`amqp://${brokenServer}`]),
         authenticate: (ctx) => (ctx.get('X-User') === '' ? undefined : { userId: ctx.get('X-User'), roles: ['admin'] }),
         pages: true,
       });

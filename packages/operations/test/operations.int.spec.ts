@@ -6,6 +6,7 @@ import { DeadLetterActions } from '../src/dead-letter-actions.js';
 import { RabbitMqBroker } from '../src/index.js';
 import { ServiceDatabase } from '../src/service-database.js';
 import { exportUser } from '../src/shop/user-data.js';
+import { brokenServer } from './support/broken-server.js';
 import { sentOrder, startOperations } from './support/operated-service.js';
 
 const day = 86_400_000;
@@ -61,6 +62,12 @@ describe('The operations API', () => {
       ['GET', '/refused-events'],
       ['DELETE', '/refused-events/voucher/1'],
       ['GET', '/timers'],
+      ['POST', '/timers/run'],
+      ['POST', '/timers/cancel'],
+      ['GET', '/schedules'],
+      ['POST', '/schedules/run'],
+      ['POST', '/consumers/voucher/pause'],
+      ['POST', '/consumers/voucher/resume'],
       ['GET', '/audit'],
       ['GET', '/activity'],
       ['GET', '/projections'],
@@ -71,6 +78,23 @@ describe('The operations API', () => {
       expect((await system.call(method, path, undefined, 'user')).status, `${method} ${path}`).to.equal(403);
     }
     expect(await idsOf()).to.deep.equal([id]);
+  });
+
+  it('cancels no timer of the shop, and runs one before its time only after a failure', async () => {
+    await system.database.query({
+      text: `insert into eventing.timers (key, id, due, type, subject, metadata, rounds)
+             select key, gen_random_uuid(), due, 'voucher.expiry-due', 'a', '{}', rounds from (values
+               ('waiting', now() + interval '1 day', 0), ('failed', now() + interval '1 day', 1), ('stopped', 'infinity', 0)) timer (key, due, rounds)`,
+    });
+    const change = (act: string, key: string) => system.call('POST', `/timers/${act}`, { consumer: 'voucher', key });
+    for (const key of ['waiting', 'failed', 'stopped'])
+      expect((await change('cancel', key)).body, key).to.include({ code: 'timer_protected' });
+    expect((await change('run', 'waiting')).body).to.include({ code: 'timer_protected' });
+    for (const key of ['failed', 'stopped']) expect(await change('run', key), key).to.include({ status: 204 });
+    const { data, totals } = (await system.call('GET', '/timers?service=voucher')).body;
+    expect(data.map((timer) => timer['protected'])).to.deep.equal([true, true, true]);
+    expect(totals).to.have.nested.property('[0].overdue', 2);
+    expect(await audit()).to.have.length(2);
   });
 
   it('rejects invalid input', async () => {
@@ -109,7 +133,7 @@ describe('The operations API', () => {
   });
 
   it('keeps running when a user is exported while a database is down and another one is not configured', async () => {
-    const order = new ServiceDatabase('order', 'postgres://127.0.0.1:1/ordermill_order');
+    const order = new ServiceDatabase('order', `postgres://${brokenServer}/ordermill_order`);
     const failure = await exportUser('ann', [order]).catch((error: unknown) => error);
     expect(failure).to.have.property('message', 'The database of payment is not configured.');
     await order.relay().catch(() => undefined); // by now the query of the export has failed too
@@ -117,9 +141,9 @@ describe('The operations API', () => {
   });
 
   it('says that RabbitMQ is down when no service can be reached for that reason', async () => {
-    const { deadLetters } = new RabbitMqBroker(['amqp://127.0.0.1:1']);
-    const databases = ['order', 'payment'].map((name) => new ServiceDatabase(name, 'postgres://127.0.0.1:1/none'));
-    const actions = new DeadLetterActions({ databases, deadLetters, redriveWindowMs: day });
+    const { deadLetters } = new RabbitMqBroker([`amqp://${brokenServer}`]);
+    const databases = ['order', 'payment'].map((name) => new ServiceDatabase(name, `postgres://${brokenServer}/none`));
+    const actions = new DeadLetterActions({ databases, letterStores: [deadLetters], redriveWindowMs: day });
     const failure = await actions.redriveMany({ limit: 1, dryRun: false, force: false }, 'ann').catch((error: unknown) => error);
     expect(failure).to.have.property('code', 'broker_unavailable');
   });

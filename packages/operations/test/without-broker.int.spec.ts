@@ -7,7 +7,7 @@ import pg from 'pg';
 import { openConsole } from './support/console.js';
 
 describe('The console for a service without RabbitMQ', () => {
-  it('frees held subjects by a redrive or a discard, and keeps a dead letter that it cannot send', async () => {
+  it('frees held subjects by a redrive or a discard, and redrives other dead letters through the tables @long', async () => {
     const url = await createEmptyDatabase();
     const pool = new pg.Pool({ connectionString: url });
     const database = fromPg(pool);
@@ -19,7 +19,11 @@ describe('The console for a service without RabbitMQ', () => {
       if (broken.delete(subject)) throw new PermanentError('unknown article');
       handled.push(`${subject} ${type}`);
     });
-    eventing.on('stock.added', () => Promise.reject(new PermanentError('no')));
+    let isRepaired = false;
+    eventing.on('stock.added', ({ subject }) => {
+      if (!isRepaired) throw new PermanentError('no');
+      handled.push(`default ${subject}`);
+    });
     const ops = await openConsole({ databases: { depot: url }, broker: 'none', namespace });
     try {
       await eventing.start();
@@ -43,10 +47,15 @@ describe('The console for a service without RabbitMQ', () => {
 
       const letters = await ops.list<{ id: string; service: string }>('/dead-letters');
       expect(letters.map(({ service }) => service)).to.deep.equal(['depot', 'depot']);
-      expect((await ops.call('POST', `/dead-letters/${letters[0]?.id}/redrive`)).body['detail']).to.include('republish');
-      expect(await ops.call('POST', '/dead-letters/redrive', { reason: 'rejected' })).to.include({ status: 400 });
-      expect(await ops.list('/dead-letters')).to.have.length(2);
-      expect(await ops.list('/audit')).to.have.length(2);
+      isRepaired = true;
+      expect((await ops.call('POST', '/dead-letters/redrive', { reason: 'rejected' })).body).to.include({
+        redriven: 2,
+        remaining: 0,
+      });
+      await eventing.idle();
+      expect(handled.filter((text) => text.startsWith('default'))).to.have.members(['default a', 'default b']);
+      expect(await ops.list('/dead-letters')).to.deep.equal([]);
+      expect(await ops.list('/audit')).to.have.length(4);
     } finally {
       await Promise.all([ops.close(), eventing.stop()]);
       await pool.end();

@@ -47,7 +47,7 @@ export const requestMetrics =
     return next();
   };
 
-const labelNames = ['service', 'consumer', 'outcome', 'code'];
+const labelNames = ['service', 'consumer', 'outcome', 'code', 'schedule'];
 const batchDurations = new Histogram({ ...eventingMetrics.histogram, labelNames });
 onDuration((labels, seconds) => batchDurations.observe(labels, seconds));
 

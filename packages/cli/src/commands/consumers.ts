@@ -1,9 +1,9 @@
-import { consumerList, consumerOperations, heldSubjectList, refusedEventList } from '@ordermill/contracts';
+import { consumerList, consumerOperations, controlOperations, heldSubjectList, refusedEventList } from '@ordermill/contracts';
 import type { Command } from 'commander';
 import { z } from 'zod';
 import type { Session } from '../client.js';
-import { code } from '../input.js';
-import { confirm, firstLine, printResult, tableOf, timeText, warn, warnUnavailable, wholeNumber } from '../terminal.js';
+import { code, duration } from '../input.js';
+import { confirm, firstLine, printList, printResult, tableOf, timeText, warn, wholeNumber } from '../terminal.js';
 
 interface ListOptions {
   readonly service?: string;
@@ -13,7 +13,7 @@ interface ListOptions {
 export const addConsumerCommands = (program: Command, connect: () => Session): void => {
   const consumers = program
     .command('consumers')
-    .description('List consumers, and the subjects that ordered consumers hold back.');
+    .description('List, pause and resume consumers, and list the subjects that ordered consumers hold back.');
 
   consumers
     .command('list', { isDefault: true })
@@ -24,6 +24,31 @@ export const addConsumerCommands = (program: Command, connect: () => Session): v
   withLimit(consumers.command('held'))
     .description('List held subjects with the event that holds each. Redrive or discard its dead letter to free a subject.')
     .action((options: ListOptions) => listHeld(connect(), options));
+
+  consumers
+    .command('pause')
+    .argument('<consumer>', 'SERVICE or SERVICE.NAME', code)
+    .description('Pause a consumer in all instances, with its timers and schedules. Its events wait.')
+    .option('--for <time>', 'resume by itself after this time, such as 30s, 90m, 12h or 3d', duration)
+    .action(async (consumer: string, { for: forMs }: { readonly for?: number }) => {
+      const session = connect();
+      await session.client.call(controlOperations.pauseConsumer, z.unknown(), { params: { consumer }, body: { forMs } });
+      const until =
+        forMs === undefined
+          ? `you run: ordermill consumers resume ${consumer}`
+          : timeText(new Date(Date.now() + forMs).toISOString());
+      printResult(session, { consumer, status: 'paused' }, [`Paused ${consumer} until ${until}`]);
+    });
+
+  consumers
+    .command('resume')
+    .argument('<consumer>', 'SERVICE or SERVICE.NAME', code)
+    .description('End the pause of a consumer.')
+    .action(async (consumer: string) => {
+      const session = connect();
+      await session.client.call(controlOperations.resumeConsumer, z.unknown(), { params: { consumer }, body: {} });
+      printResult(session, { consumer, status: 'resumed' }, [`${consumer} is not paused any more.`]);
+    });
 
   const refused = program.command('refused').description('List or discard events that RabbitMQ refuses.');
 
@@ -52,20 +77,23 @@ const withLimit = (command: Command): Command =>
 
 const listConsumers = async (session: Session, query: Pick<ListOptions, 'service'>): Promise<void> => {
   const list = await session.client.call(consumerOperations.listConsumers, consumerList, { query });
-  const rows = list.data.map(({ consumer, patterns, exchange, delays, ordered, heldSubjects, heldEvents }) => [
-    consumer,
-    ordered ? 'yes' : 'no',
-    heldSubjects,
-    heldEvents,
-    delays.length,
-    [...new Set(delays)].map((ms) => `${ms / 1_000} s`).join(', ') || null,
-    `${patterns.join(', ')}${exchange === null ? '' : ` on ${exchange}`}`,
-  ]);
-  print(
+  const rows = list.data.map(
+    ({ consumer, patterns, exchange, delays, ordered, heldSubjects, heldEvents, paused, pausedUntil }) => [
+      consumer,
+      ordered ? 'yes' : 'no',
+      heldSubjects,
+      heldEvents,
+      delays.length,
+      [...new Set(delays)].map((ms) => `${ms / 1_000} s`).join(', ') || null,
+      `${patterns.join(', ')}${exchange === null ? '' : ` on ${exchange}`}`,
+      pausedUntil === undefined ? (paused ? 'yes' : 'no') : `until ${timeText(pausedUntil)}`,
+    ],
+  );
+  printList(
     session,
     list,
     'consumers',
-    tableOf(['CONSUMER', 'ORDERED', 'HELD SUBJECTS', 'HELD EVENTS', 'RETRIES', 'DELAYS', 'PATTERNS'], rows),
+    tableOf(['CONSUMER', 'ORDERED', 'HELD SUBJECTS', 'HELD EVENTS', 'RETRIES', 'DELAYS', 'PATTERNS', 'PAUSED'], rows),
   );
 };
 
@@ -81,7 +109,7 @@ const listHeld = async (session: Session, { service, limit }: ListOptions): Prom
     deadLetterId ?? (nextAttemptAt === null ? 'retry' : `retry at ${timeText(nextAttemptAt)}`),
     firstLine(error),
   ]);
-  print(
+  printList(
     session,
     list,
     'held subjects',
@@ -95,16 +123,6 @@ const listRefused = async (session: Session, { service, limit }: ListOptions): P
     query: { service, limit: String(limit) },
   });
   const rows = list.data.map((event) => [event.service, event.eventId, event.type, event.subject, event.waiting, event.error]);
-  print(session, list, 'refused events', tableOf(['SERVICE', 'EVENT', 'TYPE', 'SUBJECT', 'WAITING', 'ERROR'], rows));
+  printList(session, list, 'refused events', tableOf(['SERVICE', 'EVENT', 'TYPE', 'SUBJECT', 'WAITING', 'ERROR'], rows));
   if (rows.length === limit) warn(session, 'There may be more events: raise --limit.');
-};
-
-const print = (
-  session: Session,
-  list: { readonly data: readonly unknown[]; readonly unavailable: readonly string[] },
-  what: string,
-  table: readonly string[],
-): void => {
-  warnUnavailable(session, list.unavailable);
-  printResult(session, list, list.data.length > 0 ? table : [`No ${what}.`]);
 };

@@ -331,12 +331,12 @@ const log = async (session: Session, { service, limit }: LogOptions): Promise<vo
 
 export const actionTable = (actions: readonly AuditEntry[]): readonly string[] =>
   tableOf(
-    ['TIME', 'OPERATOR', 'ACTION', 'DEAD LETTER', 'TYPE', 'EVENT'],
-    actions.map(({ at, actor, action, letterId, eventType, eventId }) => [
+    ['TIME', 'OPERATOR', 'ACTION', 'ABOUT', 'TYPE', 'EVENT'],
+    actions.map(({ at, actor, action, letterId, target, eventType, eventId }) => [
       timeText(at),
       actor,
       action,
-      letterId || null,
+      target ?? (letterId || null),
       eventType,
       eventId,
     ]),

@@ -1,15 +1,10 @@
-import {
-  type DeliveryResponse,
-  journeyOperations,
-  type JourneyResponse,
-  journeyResponse,
-  type TimerResponse,
-} from '@ordermill/contracts';
+import { type DeliveryResponse, journeyOperations, type JourneyResponse, journeyResponse } from '@ordermill/contracts';
 import type { Command } from 'commander';
 import type { Session } from '../client.js';
-import { firstLine, numberText, printResult, tableOf, timeText, warnUnavailable } from '../terminal.js';
+import { numberText, printResult, tableOf, timeText, warnUnavailable } from '../terminal.js';
 import { actionTable, letterTable } from './dead-letters.js';
 import { numberOf } from './orders.js';
+import { timerTable } from './timers.js';
 
 interface JourneyOptions {
   readonly data?: true;
@@ -18,8 +13,11 @@ interface JourneyOptions {
 export const addJourneyCommand = (program: Command, connect: () => Session): void => {
   program
     .command('journey')
-    .argument('<order>', 'any subject such as A-1, the id of an order, or its short number such as CBF837C7')
-    .summary('Show everything that happened to an order or another subject.')
+    .argument(
+      '<order>',
+      'a subject such as A-1, or a correlation id; in the shop also the short number of an order, such as CBF837C7',
+    )
+    .summary('Show everything that happened to a subject, or in a flow.')
     .description(
       'Show everything that happened to a subject: its events with the services that handled them, its timers, its dead letters and ' +
         'the actions of operators. Times in ms are from the event to its handling.',
@@ -35,21 +33,34 @@ const showJourney = async (session: Session, order: string, { data }: JourneyOpt
 };
 
 const journeyLines = (journey: JourneyResponse, withData: boolean): readonly string[] => {
-  const { orderId, order, events, timers, deadLetters, operations } = journey;
+  const { orderId, order, correlationId, events, timers, firedTimers = [], deadLetters, operations } = journey;
   const summary = order ? `  ${order.userId}  ${order.amount} ${order.currency}  ${order.status}` : '';
+  const isFlow = correlationId !== undefined && !order;
   const rows = events.map((event) => [
     event.time.replace('T', ' '),
     event.type,
+    ...(isFlow ? [event.subject ?? null] : []),
     event.source,
     event.actor,
     event.deliveries.map(deliveryText).join(', '),
   ]);
-  const [head = '', ...lines] = tableOf(['TIME', 'TYPE', 'SOURCE', 'ACTOR', 'HANDLED BY'], rows);
+  const [head = '', ...lines] = tableOf(['TIME', 'TYPE', ...(isFlow ? ['SUBJECT'] : []), 'SOURCE', 'ACTOR', 'HANDLED BY'], rows);
+  const fired = firedTimers.map(({ firedAt, service, consumer = service, type, key }) => [
+    timeText(firedAt),
+    consumer,
+    type,
+    key,
+  ]);
   return [
-    order ? `Order ${numberOf(orderId)}  ${orderId}${summary}` : `Subject ${orderId}`,
+    order
+      ? `Order ${numberOf(orderId)}  ${orderId}${summary}`
+      : isFlow
+        ? `Correlation id ${correlationId}`
+        : `Subject ${orderId}`,
     '',
     head,
     ...lines.flatMap((line, index) => (withData ? [line, ...indentedJson(events[index]?.data)] : [line])),
+    ...section('Fired timers', fired.length, tableOf(['FIRED', 'CONSUMER', 'TYPE', 'KEY'], fired)),
     ...section('Timers', timers.length, timerTable(timers)),
     ...section('Dead letters', deadLetters.length, letterTable(deadLetters)),
     ...section('Actions of operators', operations.length, actionTable(operations)),
@@ -70,12 +81,3 @@ const indentedJson = (value: unknown): readonly string[] =>
 
 const section = (title: string, items: number, table: readonly string[]): readonly string[] =>
   items === 0 ? [] : ['', title, ...table];
-
-const timerTable = (timers: readonly TimerResponse[]): readonly string[] =>
-  tableOf(
-    ['DUE', 'SERVICE', 'TYPE', 'FAILURES', 'ERROR'],
-    timers.map(({ due, service, type, failures, error }) => [dueText(due), service, type, failures, firstLine(error ?? '')]),
-  );
-
-// The API returns the year 9999 for a timer that is not tried again.
-const dueText = (due: string): string => (due.startsWith('9999-') ? 'never' : timeText(due));

@@ -61,6 +61,8 @@ interface ServiceStatus {
   readonly retrying: number | null;
   readonly deadLetters: number | null;
   readonly failingTimers: number | null;
+  /** Absent unless the consumer is paused. */
+  readonly paused?: true;
 }
 
 interface Status {
@@ -121,6 +123,7 @@ const readStatus = async (client: Client): Promise<Status> => {
       retrying: sum('retry', 'ready'),
       deadLetters: sum('dead letters', 'ready'),
       failingTimers: timers?.totals.find((each) => each.service === service)?.failing ?? null,
+      ...(queues?.data.some((queue) => queue.service === service && queue.paused) && { paused: true }),
     };
   });
   // A service without a queue handles no events. It runs while a process publishes its events.
@@ -144,11 +147,11 @@ const problemsOf = (status: ServiceStatus, isUnavailable: boolean): readonly str
   const { service, consumers, lagSeconds, deadLetters, failingTimers } = status;
   const found: string[] = [];
   if (isUnavailable) found.push('its database cannot be reached.');
-  if (consumers === 0) found.push('no instance receives events. Start the service.');
+  if (consumers === 0 && !status.paused) found.push('no instance receives events. Start the service.');
   if (lagSeconds !== null && lagSeconds >= longestLagSeconds)
     found.push(`an event has waited ${Math.round(lagSeconds)} s to be published. Check the service and RabbitMQ.`);
   if (deadLetters) found.push(`${count(deadLetters, 'dead letter')}. See: ordermill dead-letters groups --service ${service}`);
-  if (failingTimers) found.push(`${count(failingTimers, 'timer')} failed. See Operations, Timers in the portal.`);
+  if (failingTimers) found.push(`${count(failingTimers, 'timer')} failed. See: ordermill timers --failing --service ${service}`);
   return found.map((problem) => `${service}: ${problem}`);
 };
 

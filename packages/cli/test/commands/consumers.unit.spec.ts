@@ -11,8 +11,22 @@ describe('ordermill consumers and ordermill refused', () => {
       { data: [{ ...consumer, delays: [500, 60_000, 60_000], ordered: true, heldSubjects: 1, heldEvents: 3 }] },
     ]);
     expect((await api.ordermill(['consumers'])).stdout).to.match(
-      /^shipping.stock +yes +1 +3 +3 +0.5 s, 60 s +stock.\* on legacy$/m,
+      /^shipping.stock +yes +1 +3 +3 +0.5 s, 60 s +stock.\* on legacy +no$/m,
     );
+  });
+
+  it('pauses a consumer, also for a time, and resumes it', async () => {
+    api.answerWith([204]);
+    expect((await api.ordermill(['consumers', 'pause', 'shipping.stock'])).stdout).to.include('consumers resume shipping.stock');
+    await api.ordermill(['consumers', 'pause', 'shipping', '--for', '90 min']);
+    await api.ordermill(['consumers', 'resume', 'shipping']);
+    for (const time of ['0s', '15d', '5', '1M'])
+      expect(await api.ordermill(['consumers', 'pause', 'shipping', '--for', time]), time).to.include({ code: 1 });
+    expect(api.requests.map(({ line, body }) => [line, body])).to.deep.equal([
+      ['POST /api/ops/consumers/shipping.stock/pause', {}],
+      ['POST /api/ops/consumers/shipping/pause', { forMs: 5_400_000 }],
+      ['POST /api/ops/consumers/shipping/resume', {}],
+    ]);
   });
 
   it('lists refused events, and discards one only after a confirmation', async () => {

@@ -20,6 +20,8 @@ export const consumerResponse = z.object({
   ordered: z.boolean(),
   heldSubjects: z.int().meta({ description: 'Subjects whose first event has failed.' }),
   heldEvents: z.int().meta({ description: 'The events of these subjects.' }),
+  paused: z.boolean().optional(),
+  pausedUntil: timestamp.optional().meta({ description: 'The end of a pause that ends by itself.' }),
 });
 export const consumerList = z.object({ data: z.array(consumerResponse), unavailable });
 

@@ -32,7 +32,7 @@ const reasons = [
 
 const consumerPattern = `${serviceNamePattern}(?:\\.${serviceNamePattern})?`;
 const isConsumer = new RegExp(`^${consumerPattern}$`);
-const consumerName = z.string().refine((name) => isConsumer.test(name), 'must be the name of a service, or SERVICE.NAME');
+export const consumerName = z.string().refine((name) => isConsumer.test(name), 'must be the name of a service, or SERVICE.NAME');
 
 const conditions = {
   service: consumerName.optional().meta({ description: 'A service with all its consumers, or one consumer: SERVICE.NAME.' }),
@@ -207,6 +207,7 @@ const unknown = { summary: 'An unknown id', params: { id: unknownDeadLetter }, l
 const unknownJob = { summary: 'An unknown id', params: { id: unknownOrder }, leadsTo: 'redrive_not_found' } as const;
 const brokerProblems = ['broker_unavailable', 'dead_letters_busy', 'dead_letters_limited'] as const;
 const changeProblems = [...brokerProblems, 'read_only'] as const;
+const redriveProblems = [...changeProblems, 'consumer_not_running'] as const;
 
 export const deadLetterOperations = {
   listDeadLetters: defineOperation({
@@ -249,7 +250,7 @@ export const deadLetterOperations = {
       'Sends the oldest first. Name at least one condition, or `all`. With `dryRun` it only counts. `unavailable` and `refused` name services whose dead letters were not sent: try again. To send more than 1,000, start a redrive job.',
     body: redriveManyBody,
     responses: { 200: { description: 'The counts.', body: redriveManyResponse } },
-    problems: changeProblems,
+    problems: redriveProblems,
     examples: {
       count: { summary: 'Count only', body: { service: 'payment', dryRun: true }, leadsTo: 200 },
       slowly: {
@@ -348,7 +349,7 @@ export const deadLetterOperations = {
     body: redriveOneBody,
     bodyOptional: true,
     responses: { 200: { description: 'The dead letter was sent.', body: redriveOneResponse } },
-    problems: ['invalid_event', 'source_reserved', 'dead_letter_not_found', 'redrive_window_passed', ...changeProblems],
+    problems: ['invalid_event', 'source_reserved', 'dead_letter_not_found', 'redrive_window_passed', ...redriveProblems],
     examples: {
       edited: { summary: 'With an invalid event', params: { id: deadLetter }, body: { body: {} }, leadsTo: 'invalid_event' },
       known: { summary: 'One from the list', params: { id: deadLetter }, body: {}, leadsTo: 200 },

@@ -1,6 +1,7 @@
 import * as checkout from './checkout.js';
 import * as consumers from './consumers.js';
 import * as letters from './dead-letters.js';
+import * as controls from './controls.js';
 import * as events from './events.js';
 import { healthOperations, liveResponse, readyResponse } from './health.js';
 import * as journeys from './journeys.js';
@@ -26,6 +27,7 @@ export const operations: Readonly<Record<string, Operation>> = {
   ...letters.deadLetterOperations,
   ...system.systemOperations,
   ...consumers.consumerOperations,
+  ...controls.controlOperations,
   ...system.crashTestOperations,
   ...system.problemOperations,
   ...journeys.journeyOperations,
@@ -87,6 +89,8 @@ export const schemas = {
     Journey: journeys.journeyResponse,
     JourneyEvent: journeys.journeyEvent,
     Delivery: journeys.delivery,
+    Schedule: controls.scheduleResponse,
+    FiredTimer: journeys.firedTimer,
     Timer: system.timerResponse,
     TimerTotals: system.timerTotals,
     Projection: system.projectionResponse,

@@ -21,16 +21,27 @@ export const delivery = z.object({
 });
 
 export const journeyEvent = historyEntry.extend({
+  subject: textLike('A-1').optional(),
   correlationId: textLike('01a1fcaa-8b52-7417-a60b-52b7150fb660'),
   internal: z.boolean().meta({ description: 'Stays in the log of its service.' }),
   deliveries: z.array(delivery),
 });
 
+export const firedTimer = timerResponse.pick({ service: true, consumer: true, key: true, type: true, subject: true }).extend({
+  firedAt: timestamp,
+});
+
 export const journeyResponse = z.object({
-  orderId: textLike('01a1fcaa-8b52-7417-a60b-52b7150fb667'),
+  orderId: textLike('01a1fcaa-8b52-7417-a60b-52b7150fb667').meta({
+    description: 'The subject. Of a flow: that of its first event.',
+  }),
+  correlationId: textLike('01a1fcaa-8b52-7417-a60b-52b7150fb660')
+    .optional()
+    .meta({ description: 'Present when the journey was found by it. Then it has the events of this flow, with any subject.' }),
   order: z.object({ userId, amount: decimal, currency, status: orderStatus }).nullable(),
   events: z.array(journeyEvent).meta({ description: 'Each event follows the one that caused it; otherwise sorted by time.' }),
   timers: z.array(timerResponse),
+  firedTimers: z.array(firedTimer).optional().meta({ description: 'The last 100 of each service, oldest first.' }),
   deadLetters: z.array(deadLetterSummary),
   operations: z.array(auditEntry).meta({ description: 'Actions of operators on dead letters of these events.' }),
   unavailable: z.array(z.string()).default([]),
@@ -38,6 +49,7 @@ export const journeyResponse = z.object({
 
 export type DeliveryStatus = z.infer<typeof deliveryStatus>;
 export type DeliveryResponse = z.infer<typeof delivery>;
+export type FiredTimerResponse = z.infer<typeof firedTimer>;
 export type JourneyEvent = z.infer<typeof journeyEvent>;
 export type JourneyResponse = z.infer<typeof journeyResponse>;
 
@@ -46,7 +58,7 @@ const journeyIdParam = z
   .refine((subject) => subject.length <= 2_000, 'must have at most 2000 characters')
   .meta({
     description:
-      'Any subject of up to 2,000 characters, such as `A-1` or the id of an order, or the short number of an order: `CBF837C7`.',
+      'Any subject of up to 2,000 characters, such as `A-1` or the id of an order, the short number of an order (`CBF837C7`), or a correlation id.',
   });
 
 export const journeyOperations = {

@@ -19,6 +19,9 @@ export const queueResponse = z.object({
   role: z.enum(['events', 'retry', 'dead letters']),
   ready: z.int(),
   consumers: z.int(),
+  inDatabase: z.boolean().optional().meta({ description: 'True for a queue in the tables of the service.' }),
+  paused: z.boolean().optional().meta({ description: 'True while its consumer is paused.' }),
+  postponed: z.int().optional().meta({ description: 'Those of `ready` that a handler has postponed with `RetryAfter`.' }),
 });
 export const queueList = z.object({ data: z.array(queueResponse), unavailable });
 
@@ -42,6 +45,8 @@ export const timerResponse = z.object({
   due: timestamp,
   failures: z.int(),
   error: z.string().nullable(),
+  consumer: textLike('shipping.labels').optional().meta({ description: 'SERVICE.NAME, for a timer of a named consumer.' }),
+  protected: z.boolean().optional().meta({ description: 'True when it cannot be cancelled, or run before its time.' }),
 });
 export const timerTotals = z.object({
   service,
@@ -57,10 +62,15 @@ export const auditEntry = z.object({
   service,
   at: timestamp,
   actor: textLike('admin'),
-  action: z.enum(['redrive', 'edit', 'discard', 'append', 'erase']).meta({
-    description:
-      '`edit`: a redrive with corrected data. `append`: an event that was added over HTTP. `erase`: the personal data of a user.',
-  }),
+  action: z
+    .enum(['redrive', 'edit', 'discard', 'append', 'erase', 'pause', 'resume', 'run-schedule', 'run-timer', 'cancel-timer'])
+    .meta({
+      description:
+        '`edit`: a redrive with corrected data. `append`: an event that was added over HTTP. `erase`: the personal data of a user.',
+    }),
+  target: textLike('shipping.labels')
+    .optional()
+    .meta({ description: 'The consumer, schedule or timer that the action is about.' }),
   // Servers of an earlier release send null in place of the empty text.
   letterId: z
     .string()
@@ -294,7 +304,8 @@ export const problemOperations = {
     ...read,
     path: '/api/ops/problems',
     summary: 'List problems that the lengths of queues do not show',
-    description: 'Problems of relays, held subjects, unrouted events, stopped refunds, open disputes and unset settings.',
+    description:
+      'Problems of relays, held subjects, paused consumers, unrouted events, stopped refunds, open disputes and unset settings.',
     query: systemQuery,
     responses: { 200: { description: 'The problems.', body: systemProblemList } },
     examples,

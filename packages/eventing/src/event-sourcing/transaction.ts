@@ -3,6 +3,7 @@ import type { EntityMetadata, EntitySchema } from 'typeorm';
 import { isLocked, isOutage, nameOf } from '../core/database-client.js';
 import type { DomainEvent } from '../core/event.js';
 import type { EventMetadata } from '../outbox/outbox.js';
+import { recordFired } from '../postgres/fired-timers.js';
 import type { TimerId } from '../postgres/timer-rows.js';
 import type { Database, DatabaseStatement } from './database.js';
 import { toRecords, upsertRows } from './views.js';
@@ -187,6 +188,7 @@ const writeStatement = (transaction: Transaction, { dataSource, service }: Datab
       [insertResponses, inOrder(transaction.responses, ({ id }) => id)],
       ...[...transaction.views].map(([view, rows]) => writeView(dataSource.getMetadata(view), rows)),
       ...transaction.writes,
+      [recordFiredTimers, transaction.firedTimers],
       [deleteFiredTimers, inOrder(transaction.firedTimers, ({ key }) => key)],
       [deleteTimers(service), timers.flatMap(([key, timer]) => (timer ? [] : [key]))],
       [upsertTimers, timers.flatMap(([, timer]) => timer ?? [])],
@@ -228,10 +230,12 @@ const insertEvents = (rows: string): string => `
     select from eventing.event_log known where known.stream = numbered.stream and known.id = numbered.id offset 0)
   order by stream, version`;
 
-const deleteFiredTimers = (rows: string): string => `
-  delete from eventing.timers
+const firedTimers = (rows: string): string => `eventing.timers
   where key = any(array(select timer ->> 'key' from jsonb_array_elements(${rows}) fired (timer)))
     and id = any(array(select (timer ->> 'id')::uuid from jsonb_array_elements(${rows}) fired (timer)))`;
+
+const recordFiredTimers = (rows: string): string => recordFired(firedTimers(rows), 'service');
+const deleteFiredTimers = (rows: string): string => `delete from ${firedTimers(rows)}`;
 
 const deleteTimers =
   (service: string) =>

@@ -145,11 +145,13 @@ const samplesMs = 2 * 86_400_000;
 
 /** The records of the named consumers of a service, and its samples. */
 export const expiriesOfService = (service: string, inboxMs: number): readonly Expiry[] => {
-  const ofNamedConsumers = `starts_with(service, '${service.replaceAll("'", "''")}.')`;
+  const name = `'${service.replaceAll("'", "''")}'`;
+  const ofNamedConsumers = `starts_with(service, ${name} || '.')`;
   const prepare: Expiry['prepare'] = (database, cutoff, signal) => keepRecordsOfHeld(database, service, cutoff, signal);
   return [
     { table: 'eventing.inbox', column: 'handled_at', ms: inboxMs, condition: ofNamedConsumers, prepare },
     { table: 'eventing.tries', column: 'last_at', ms: inboxMs, condition: ofNamedConsumers },
+    { table: 'eventing.fired_timers', column: 'fired_at', ms: inboxMs, condition: `split_part(consumer, '.', 1) = ${name}` },
     { table: 'eventing.samples', column: 'at', ms: samplesMs },
   ];
 };

@@ -49,6 +49,40 @@ export const storeDeadLetter = async (
   });
 };
 
+/**
+ * Moves dead letters of a consumer into eventing.jobs, in their order and in one statement. Resolves with their number. A letter that another
+ * caller has moved or deleted is left out. `edited` replaces the body.
+ */
+export const moveLettersToJobs = async (
+  database: Queryable,
+  consumer: string,
+  letterIds: readonly string[],
+  edited?: Uint8Array,
+): Promise<number> => {
+  const { eventId = null, type = null, subject = null } = edited ? identityOf(edited) : {};
+  // Earlier releases stored no envelope. JSON functions would refuse one that has a NUL, so it is extended as text.
+  const envelope = `coalesce(envelope, case when type is not null then json_build_object('envelope', json_build_object(
+    'exchange', '', 'routingKey', type, 'properties', json_strip_nulls(json_build_object('messageId', event_id, 'type', type))))::text end)`;
+  const earlier = `json_build_object('tries', tries, 'firstFailedAt', floor(extract(epoch from first_failed_at) * 1000), 'letterId', letter_id)`;
+  const rows = await database.query({
+    text: `with moved as (
+             delete from eventing.dead_letters where service = $1::text and letter_id = any ($2::text::uuid[]) returning *)
+           insert into eventing.jobs (consumer, due, event_id, type, subject, body, envelope)
+           select service, now() + row_number() over (order by id) * interval '1 microsecond',
+             coalesce($4::text, event_id, ''), coalesce($5::text, type, ''), coalesce($6::text, subject, ''),
+             coalesce(decode($3::text, 'base64'), body),
+             coalesce(left(nullif(${envelope}, '{}'), -1) || ',', '{') || '"earlier":' || ${earlier}::text || '}'
+           from moved returning 1 as moved`,
+    values: [
+      consumer,
+      `{${letterIds.join()}}`,
+      edited ? base64Of(edited) : null,
+      ...[eventId, type, subject].map((text) => text && storable(text)),
+    ],
+  });
+  return rows.length;
+};
+
 /** Stores dead letters of the in-process bus in the database of the service that could not handle them. */
 export class PostgresDeadLetterStore extends DeadLetterStore {
   constructor(private readonly databaseOf: (service: string) => Queryable) {

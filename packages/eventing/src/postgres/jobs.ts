@@ -5,6 +5,7 @@ import type { Failure, Message, Outcome, Receiver } from '../core/ports.js';
 import type { Parameter } from '../outbox/log-mark.js';
 import { claimMark } from './claim-loop.js';
 import { insertLetters, letterFields, letterOf } from './dead-letters.js';
+import { firedColumns, recordFired } from './fired-timers.js';
 import { storable } from './inbox.js';
 import { after, areClaimed, type MessageRow, mostClaimedBytes, postponedOf, toMessage, unflushed } from './stored-messages.js';
 import type { Settling, Table } from './table-queue.js';
@@ -176,7 +177,10 @@ export class Jobs implements Table<Job> {
   private readonly complete = gathered((jobs: readonly Job[]) =>
     this.database.query({
       name: this.areTimers ? 'complete-named-timers' : 'complete-jobs',
-      text: `with deleted as (delete from eventing.jobs where ${this.unlessLocked(areClaimed)}) select ${unflushed} as setting`,
+      text: this.areTimers
+        ? `with deleted as (delete from eventing.jobs where ${this.unlessLocked(areClaimed)} returning consumer, ${firedColumns}),
+           fired as (${recordFired('deleted', 'consumer')}) select ${unflushed} as setting`
+        : `with deleted as (delete from eventing.jobs where ${areClaimed}) select ${unflushed} as setting`,
       values: valuesOf(jobs),
     }),
   );

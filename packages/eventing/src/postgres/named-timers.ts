@@ -2,6 +2,7 @@ import { pauseBefore, pausedFor } from '../core/background.js';
 import { type DatabaseClient, isOpen, type Queryable, writeIn } from '../core/database-client.js';
 import { gathered } from '../core/gathered.js';
 import type { Outcome } from '../core/ports.js';
+import { firedColumns, recordFired } from './fired-timers.js';
 import { type Job, Jobs } from './jobs.js';
 import { after, arrayIn, envelopeOf } from './stored-messages.js';
 import type { Settling } from './table-queue.js';
@@ -62,7 +63,8 @@ export const deleteNamedTimers = async <Tx>(
   timers: readonly ClaimedTimer[],
 ): Promise<boolean> => {
   const [row] = await writeIn<{ ids: string }, Tx>(database, tx, {
-    text: `with deleted as (delete from eventing.jobs where ${isOpen} and id = any (${arrayIn('$1', 'uuid')}) returning id)
+    text: `with deleted as (delete from eventing.jobs where ${isOpen} and id = any (${arrayIn('$1', 'uuid')}) returning consumer, ${firedColumns}),
+           fired as (${recordFired('deleted', 'consumer')})
            select coalesce(string_agg(id::text, ','), '') as ids from deleted having ${isOpen}`,
     values: [`{${timers.map(({ id }) => id).join()}}`],
   });

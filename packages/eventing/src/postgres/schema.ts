@@ -279,6 +279,18 @@ export const schemaVersions: readonly (readonly string[])[] = [
     // Timers of named consumers, see named-timers.ts.
     'create unique index jobs_key on eventing.jobs (key, service) where key is not null',
     'create index jobs_timers_due on eventing.jobs (consumer, due, id) where key is not null',
+    'create index jobs_timers_subject on eventing.jobs (subject) where key is not null',
+    // For journeys, see fired-timers.ts.
+    `create table eventing.fired_timers (
+      subject text not null,
+      id uuid not null,
+      consumer text not null,
+      key text not null,
+      type text not null,
+      fired_at timestamptz not null default now(),
+      primary key (subject, id)
+    )`,
+    'create index fired_timers_fired_at on eventing.fired_timers (fired_at)',
     // See cron/schedule-rows.ts.
     `create table eventing.schedules (
       consumer text not null,
@@ -302,7 +314,7 @@ export const schemaVersions: readonly (readonly string[])[] = [
       last_error text,
       primary key (consumer, name)
     )`,
-    // The running instances of services that use createEventing, see presence.ts.
+    // The running instances of services, see presence.ts.
     `create table eventing.instances (
       id text primary key,
       service text not null,

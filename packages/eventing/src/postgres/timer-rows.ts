@@ -6,6 +6,7 @@ import type { ServiceLog } from '../outbox/log.js';
 import type { Parameter } from '../outbox/log-mark.js';
 import type { EventMetadata } from '../outbox/outbox.js';
 import { claimMark } from './claim-loop.js';
+import { firedColumns, recordFired } from './fired-timers.js';
 import { arrayIn } from './stored-messages.js';
 import { isPaused } from './pauses.js';
 import { after, postponedOf } from './stored-messages.js';
@@ -269,7 +270,7 @@ export const findTimer = async (database: Queryable, { key, id }: TimerId): Prom
   return (await database.query<{ role: string }>({ text, values: [key, id] }))[0];
 };
 
-/** Deletes a timer in the caller's transaction, while it has the given id. Resolves with false when there is none. */
+/** Deletes a fired timer in the caller's transaction, while it has the given id. Resolves with false when there is none. */
 export const deleteTimer = async <Tx>(
   database: DatabaseClient<Tx>,
   tx: Tx,
@@ -277,7 +278,8 @@ export const deleteTimer = async <Tx>(
   { key, id }: TimerId,
 ): Promise<boolean> => {
   const [row] = await writeIn<{ deleted: number }, Tx>(database, tx, {
-    text: `with deleted as (delete from eventing.timers where ${isOpen} and ${isTimer} and service = $3::text returning 1)
+    text: `with deleted as (delete from eventing.timers where ${isOpen} and ${isTimer} and service = $3::text returning service, ${firedColumns}),
+           fired as (${recordFired('deleted', 'service')})
            select count(*)::integer as deleted from deleted having ${isOpen}`,
     values: [key, id, service],
   });

@@ -1,6 +1,6 @@
 import { findOpenTelemetry } from '../core/tracing.js';
 
-/** The metrics of every service, with their descriptions. All have the label `service`; those of a named consumer also have `consumer`. */
+/** The metrics of every service, with their descriptions. All have the label `service`; those of a named consumer also have `consumer`, and those of a schedule `schedule`. */
 export const eventingMetrics = {
   counters: {
     ordermill_messages_total: 'Handled messages by outcome: done, retry, park or release',
@@ -12,10 +12,16 @@ export const eventingMetrics = {
     ordermill_relay_leading: '1 while this process publishes events',
     ordermill_consumer_attached: '1 while messages can arrive',
     ordermill_queue_messages: 'Messages that wait in the queue of the consumer',
+    ordermill_queue_retrying_messages: 'Messages that wait in the database for a retry',
+    ordermill_queue_postponed_messages: 'Messages that wait because of RetryAfter',
+    ordermill_consumer_paused: '1 while the consumer is paused',
     ordermill_held_subjects: 'Subjects of an ordered consumer whose first event has failed',
     ordermill_held_events: 'Events of these subjects',
     ordermill_timers_late_seconds: 'Time since the oldest waiting timer was due',
     ordermill_timers_failing: 'Timers whose last attempt failed',
+    ordermill_schedule_next_run_timestamp_seconds: 'Time of the next run, unless the schedule is dormant',
+    ordermill_schedule_last_run_timestamp_seconds: 'Planned time of the last run that has ended',
+    ordermill_schedule_dormant: '1 while no running instance declares the schedule',
     ordermill_problems: 'Problems that status() lists, by code',
   },
   histogram: { name: 'ordermill_batch_duration_seconds', help: 'Time to handle one message, or one batch of them' },

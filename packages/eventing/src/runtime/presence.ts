@@ -9,7 +9,8 @@ export interface PresenceOptions {
   readonly namespace: string;
   /** The name of this instance, which its relay has as a leader. */
   readonly id: string;
-  readonly transport: 'process' | 'postgres' | 'rabbitmq';
+  /** `own`: the caller brings its bus, as the shop does. Such an instance only shows that it runs. */
+  readonly transport: 'process' | 'postgres' | 'rabbitmq' | 'own';
   readonly consumers: readonly (QueueDefinition & {
     readonly exchange?: string | undefined;
     readonly schedules?: readonly string[] | undefined;
@@ -46,7 +47,8 @@ export class Presence {
 
   /** Resolves when every publisher on PostgreSQL fills the queues of the consumers. */
   async begin(): Promise<void> {
-    const { log, namespace, subscribers = [] } = this.options;
+    const { log, namespace, transport, subscribers = [] } = this.options;
+    if (transport === 'own') return;
     await this.beat(true);
     await bindQueues(log.database, subscribers, { namespace, hasBroker: false, isStart: false });
   }
@@ -57,7 +59,7 @@ export class Presence {
         .catch(this.options.onError)
         .then(() => (this.beating = undefined)));
     this.timer ??= setInterval(beat, beatMs).unref();
-    if (this.options.transport === 'rabbitmq') beat();
+    if (this.options.transport === 'rabbitmq' || this.options.transport === 'own') beat();
   }
 
   /** Never rejects. A row that stays expires. */
@@ -85,8 +87,10 @@ export class Presence {
              where service = $2::text and transport = 'postgres' and ${isAlive}`,
       values: [id, service, namespace, thisProcess, transport, JSON.stringify(patterns), JSON.stringify(schedules)],
     });
-    const queues = consumers.filter(({ patterns: own, exchange = `${namespace}.events` }) => own.length > 0 && exchange === `${namespace}.events`);
-    if (transport === 'process' || queues.length === 0) return;
+    const queues = consumers.filter(
+      ({ patterns: own, exchange = `${namespace}.events` }) => own.length > 0 && exchange === `${namespace}.events`,
+    );
+    if (transport === 'process' || transport === 'own' || queues.length === 0) return;
     await bindQueues(database, queues, { namespace, hasBroker: transport === 'rabbitmq', isStart });
     // While instances of both kinds run, publishers fill the tables, which all of them read.
     const hasChanged = isBound() && Number(row?.on_postgres) === 0;

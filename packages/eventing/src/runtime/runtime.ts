@@ -2,13 +2,12 @@ import { withDeadline } from '../core/background.js';
 import { withDeadlines } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import { gathered } from '../core/gathered.js';
-import { type EventBus, groupBy, type Problem } from '../core/ports.js';
+import type { EventBus, Problem } from '../core/ports.js';
 import type { Failed, RetryPolicy } from '../handling/retries.js';
 import { LocalBus } from '../transports/in-process/local-bus.js';
 import type { PostgresBus } from '../transports/postgres/bus.js';
 import { readBacklogs } from '../postgres/backlogs.js';
 import { ClaimLoop } from '../postgres/claim-loop.js';
-import { countHeld } from '../postgres/held-subjects.js';
 import type { ServiceLog, Written } from '../outbox/log.js';
 import { Relay } from '../outbox/relay.js';
 import { expiriesOfService, type Expiry, Retention } from '../outbox/retention.js';
@@ -16,12 +15,12 @@ import { type Sample, Sampler } from '../postgres/samples.js';
 import { Timers, type TimersOptions } from '../postgres/timers.js';
 import { type Wakeup, Wakeups, type WakeupsOptions } from '../postgres/wakeups.js';
 import { type ConsumerShape, definitionOf } from './consumer-shapes.js';
+import { readGauges } from './gauges.js';
 import { hasNoStoredWork, lookAtNamespace, type Quiet, untilQuiet } from './idle.js';
 import { MissingConsumers } from './missing-consumers.js';
 import { Presence, type PresenceOptions } from './presence.js';
 import { RunningConsumer } from './running-consumer.js';
-import { addGauges, counterOf, exportMetrics, type GaugeName, type Labels, type Reading } from './metrics.js';
-import { readStoredStatus } from './status.js';
+import { addGauges, counterOf, exportMetrics, type Reading } from './metrics.js';
 
 export interface RuntimeOptions {
   readonly log: ServiceLog;
@@ -167,7 +166,9 @@ export class Runtime {
   /** Starts to receive messages. */
   async attach(): Promise<void> {
     exportMetrics();
-    this.removeGauges ??= addGauges(() => this.readGauges());
+    const { log, relay, consumers } = this;
+    const measured = { log, relay, consumers, policy: this.options.policy, findProblems: () => this.findProblems() };
+    this.removeGauges ??= addGauges(() => readGauges(measured));
     if (this.presence) await Promise.all([this.presence.begin(), this.wakeups?.start()]);
     await Promise.all(this.consumers.map((consumer) => consumer.attach()));
   }
@@ -289,35 +290,5 @@ export class Runtime {
       waiting: count,
       ...(consumer === service ? { pending, lagSeconds } : { pending: 0, lagSeconds: 0 }),
     }));
-  }
-
-  /** A service without its database or broker has no values. Alerts look for the missing series. */
-  private async readGauges(): Promise<readonly Reading[]> {
-    const { database, service } = this.log;
-    const readings: Reading[] = [];
-    const add = (name: GaugeName, value: number | boolean | null | undefined, labels: Labels = { service }): void => {
-      if (value !== null && value !== undefined) readings.push({ name, labels, value: Number(value) });
-    };
-    const [{ relay, timers, problems }, own] = await Promise.all([
-      readStoredStatus(this.log, this.options.policy),
-      this.findProblems(),
-    ]);
-    add('ordermill_relay_lag_seconds', relay?.lagSeconds);
-    add('ordermill_relay_pending_events', relay?.pending);
-    add('ordermill_relay_leading', relay && (await this.relay.status().catch(() => undefined))?.isLeader);
-    add('ordermill_timers_late_seconds', timers?.lateSeconds);
-    add('ordermill_timers_failing', timers?.failing);
-    for (const [code, { length }] of groupBy([...problems, ...own], (problem) => problem.code))
-      add('ordermill_problems', length, { service, code });
-    const addConsumer = async (consumer: RunningConsumer): Promise<void> => {
-      const { labels, attached, definition } = consumer;
-      const held = relay && definition.ordered ? await countHeld(database, definition.name).catch(() => undefined) : undefined;
-      add('ordermill_consumer_attached', attached, labels);
-      add('ordermill_queue_messages', await consumer.waiting(), labels);
-      add('ordermill_held_subjects', held?.subjects, labels);
-      add('ordermill_held_events', held?.events, labels);
-    };
-    await Promise.all(this.consumers.map(addConsumer));
-    return readings;
   }
 }

@@ -36,7 +36,8 @@ export const readStoredStatus = async (log: ServiceLog, policy: RetryPolicy): Pr
     const timers = areHeldBack ? { ...stored, lateSeconds: 0 } : stored;
     known = { ...known, timers, paused };
     const problems = [...(await readRelayProblems(database, service)), ...problemsOfTimers(timers)];
-    const text = 'select consumer from eventing.consumers where service = $1::text and ordered order by consumer';
+    const text = `select consumer from eventing.consumers where service = $1::text and ordered
+                    and exists (select from eventing.held_subjects where consumer = consumers.consumer and error is not null) order by consumer`;
     for (const { consumer } of await database.query<{ consumer: string }>({ text, values: [service] }))
       problems.push(...(await readHeldProblems(database, consumer)));
     return [...problems, ...(await readOldTransactionProblems(database))];

@@ -2,11 +2,11 @@ import { archiveService } from '@ordermill/contracts';
 import { groupBy } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import type { Sources } from '../application.js';
-import type { DeadLetter } from '../dead-letters.js';
+import { type DeadLetter, readLetters } from '../dead-letters.js';
 import { readRefusedEvents } from '../held-events.js';
 import { boundTo, isDiscarded, readHandled } from '../journey.js';
+import { readQueues } from '../queues.js';
 import type { ServiceDatabase } from '../service-database.js';
-import { readQueues } from '../services.js';
 import { recipientsOf } from './shop.js';
 
 // Each check throws `erasure_blocked` while something has personal data that the erasure cannot reach, or could write it again.
@@ -19,15 +19,15 @@ export const expectNoRebuild = async (databases: readonly ServiceDatabase[]): Pr
 export const expectNoDeadLetters = async (
   userId: string,
   orderIds: readonly string[],
-  { databases, broker }: Sources,
+  { databases, letterStores }: Sources,
 ): Promise<void> => {
   const found: string[] = [];
   const [orders, user] = [new Set<string | null>(orderIds), `"userId":${JSON.stringify(userId)}`];
-  const visit = ({ id, subject, body }: DeadLetter): void => {
-    if (orders.has(subject) || Buffer.from(body).includes(user)) found.push(id);
+  const visit = ({ id, subject, body, headers = {} }: DeadLetter): void => {
+    if (orders.has(subject) || Buffer.from(body).includes(user) || headers['userId'] === userId) found.push(id);
   };
   const consumers = (await Promise.all(databases.map((database) => database.consumerNames()))).flat();
-  await Promise.all(consumers.map((consumer) => broker.deadLetters.read(consumer, visit)));
+  await Promise.all(consumers.map((consumer) => readLetters(letterStores, consumer, visit)));
   if (found.length > 0) throw blocked(`Redrive or discard these dead letters first: ${listOf(found)}.`);
 };
 

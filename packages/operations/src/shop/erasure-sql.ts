@@ -37,13 +37,20 @@ const sql: ErasureSql = {
 const eraseLog = `update eventing.event_log set data = ${sql.erased('data', 'type')}::jsonb, metadata = ${sql.erased('metadata')}::jsonb
   where stream = any($4) or (stream is null and subject = any($3))`;
 
-const eraseHeldEvents = [
-  // Only CloudEvents: another format may not be text.
-  `update eventing.held_events set body = convert_to(${sql.erased(`convert_from(body, 'UTF8')`, 'type')}, 'UTF8')
-   where subject_id in (select id from eventing.held_subjects where subject = any($3)) and body like '%"specversion"%'`,
-  // An error can quote its event.
-  `update eventing.held_subjects set error = 'erased' where subject = any($3) and error is not null`,
-];
+// Only CloudEvents: another format may not be text.
+const eraseMessage = `envelope = ${sql.erased('envelope')},
+  body = case when body like '%"specversion"%' then convert_to(${sql.erased(`convert_from(body, 'UTF8')`, 'type')}, 'UTF8') else body end`;
+
+/** By the table that must exist. An error can quote its event. */
+const eraseWaiting: Readonly<Record<string, readonly string[]>> = {
+  'eventing.held_events': [
+    `update eventing.held_events set ${eraseMessage} where subject_id in (select id from eventing.held_subjects where subject = any($3))`,
+    `update eventing.held_subjects set error = 'erased' where subject = any($3) and error is not null`,
+  ],
+  'eventing.jobs': [
+    `update eventing.jobs set ${eraseMessage}, error = case when error is not null then 'erased' end where subject = any($3)`,
+  ],
+};
 
 interface Erasure {
   readonly userId: string;
@@ -57,8 +64,9 @@ export const eraseIn = async (
   { userId, pseudonym, ids }: Erasure,
   ofCore: PersonalData['erase'] = () => [],
 ): Promise<void> => {
-  const canHold = (await database.columnsOf('eventing.held_events')).length > 0;
-  const updates = [eraseLog, ...(canHold ? eraseHeldEvents : []), ...(await ofCore(sql, database))];
+  const updates = [eraseLog, ...(await ofCore(sql, database))];
+  for (const [table, statements] of Object.entries(eraseWaiting))
+    if ((await database.columnsOf(table)).length > 0) updates.push(...statements);
   const pattern = JSON.stringify(userId)
     .slice(1, -1)
     .replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);

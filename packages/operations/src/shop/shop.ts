@@ -24,6 +24,8 @@ export const shopApplication = (databases: readonly ServiceDatabase[], warnings:
   checkEdit,
   isInternal: ({ type, source }) => !Object.hasOwn(catalog, type) && /^\/(?:order|payment|voucher)$/.test(source),
   remembersAll: (consumer) => consumer === archiveService,
+  // Each sends an order, ends a payment or a voucher, or moves money. Nothing sets it again.
+  protectsTimers: (service) => serviceNames.some((name) => name === service),
 
   subjectOf: async (name) => {
     const number = name.replaceAll(/[\s#-]/g, '').toLowerCase();

@@ -1,6 +1,7 @@
 import { withChannel } from '@ordermill/eventing/testing';
 import { mainOf, startProgram, stopPrograms } from '@ordermill/testbed';
 import { expect } from 'chai';
+import { brokenServer } from '../support/broken-server.js';
 import { privateRabbitmq } from '../support/rabbitmq.js';
 
 describe('The commands that reach RabbitMQ', () => {
@@ -54,7 +55,7 @@ describe('The commands that reach RabbitMQ', () => {
       '--namespace',
       'team–a',
       '--database',
-      ' order = postgres://127.0.0.1:1/x',
+      ` order = postgres://${brokenServer}/x`,
       '--broker',
       url,
       '--port',

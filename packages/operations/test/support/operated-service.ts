@@ -7,6 +7,7 @@ import { createLogger, createService, defineService, HttpServer, inProcessBus } 
 import { EntitySchema, type MigrationInterface, type QueryRunner } from 'typeorm';
 import { z } from 'zod';
 import { InProcessBroker, Operations } from '../../src/index.js';
+import { brokenServer } from './broken-server.js';
 
 const data = z.object({ n: z.int() });
 const catalog: Catalog = {
@@ -99,7 +100,7 @@ export const startOperations = async ({ readOnly = false } = {}) => {
     databases: {
       voucher: service.database.url,
       shipping: service.database.url,
-      payment: 'postgres://127.0.0.1:1/ordermill_payment',
+      payment: `postgres://${brokenServer}/ordermill_payment`,
       billing: testServerUrl(),
     },
     broker,

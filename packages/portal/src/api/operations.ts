@@ -23,6 +23,7 @@ import type {
   RefusedEventResponse,
   RelayResponse,
   ReplayResponse,
+  ScheduleResponse,
   SystemProblem,
   TimerResponse,
   TimerTotals,
@@ -67,6 +68,7 @@ export const queuesQuery = read<Answers<QueueResponse>>('/api/ops/queues');
 export const relaysQuery = read<Answers<RelayResponse>>('/api/ops/relay');
 export const problemsQuery = read<Answers<SystemProblem>>('/api/ops/problems');
 export const consumersQuery = read<Answers<ConsumerResponse>>('/api/ops/consumers');
+export const schedulesQuery = read<Answers<ScheduleResponse>>('/api/ops/schedules');
 export const mostHeld = 100;
 export const heldSubjectsQuery = read<Answers<HeldSubjectResponse>>('/api/ops/held-subjects', { limit: String(mostHeld) });
 export const refusedEventsQuery = read<Answers<RefusedEventResponse>>('/api/ops/refused-events', { limit: String(mostHeld) });
@@ -137,6 +139,16 @@ export const discardLetter = (id: string) => remove(letterPath(id));
 
 export const discardRefusedEvent = ({ service, eventId }: RefusedEventResponse): Promise<void> =>
   remove(`/api/ops/refused-events/${service}/${encodeURIComponent(eventId)}`);
+
+export const pauseConsumer = ({ consumer, ...body }: { readonly consumer: string; readonly forMs?: number }): Promise<void> =>
+  post(`/api/ops/consumers/${consumer}/pause`, body);
+export const resumeConsumer = (consumer: string): Promise<void> => post(`/api/ops/consumers/${consumer}/resume`);
+export const runSchedule = ({ consumer, name }: ScheduleResponse): Promise<void> =>
+  post('/api/ops/schedules/run', { consumer, name });
+export const runTimer = ({ service, consumer = service, key }: TimerResponse): Promise<void> =>
+  post('/api/ops/timers/run', { consumer, key });
+export const cancelTimer = ({ service, consumer = service, key }: TimerResponse): Promise<void> =>
+  post('/api/ops/timers/cancel', { consumer, key });
 
 /** Chosen one by one, or all that match a filter. */
 export type Letters = { readonly ids: readonly string[] } | { readonly filter: LetterFilter };

@@ -168,6 +168,7 @@ const runtimeOptions = (
       { table: 'eventing.lag_samples', column: 'at', ms: 2 * dayMs },
     ],
     longestConfirmMs,
+    presence: { transport: 'own' },
     onError: (err, part) => log.warn({ err }, warnings[part]),
     onTimerFailure: ({ error }, { key, failedDeliveries }) => log.error({ key, failedDeliveries, error }, 'a timer failed'),
     onFailure: (outcome, event) => {

@@ -269,6 +269,13 @@ describe("Personal data in a merchant's shop", () => {
       await query('event-store', `update eventing.event_log set appended_at = appended_at - interval '3 minutes'`);
       return (await admin.call(`/api/ops/users/${userId}`, { method: 'DELETE' })).text();
     };
+    // A repeat of an event that waits for its retry in the database.
+    await query(
+      'webhook',
+      `insert into eventing.jobs (consumer, due, error, event_id, type, subject, body, envelope)
+       select 'webhook.deliveries', now() + interval '1 day', 'Zoelie is unknown', event_id, type, '${id}', body,
+         '{"envelope":{"properties":{"headers":{"name":"Zoelie"}}}}' from eventing.held_events where type = 'order.created'`,
+    );
     // As if RabbitMQ had refused the last event, so that it has not reached the archive.
     await eventually(
       () => query('event-store', `delete from archive where id = 'signed' returning 1`),

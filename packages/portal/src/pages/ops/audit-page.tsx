@@ -14,6 +14,11 @@ const actions: Readonly<Record<AuditEntry['action'], string>> = {
   discard: 'Discarded a dead letter',
   append: 'Appended an event',
   erase: 'Erased the personal data of a user',
+  pause: 'Paused a consumer',
+  resume: 'Resumed a consumer',
+  'run-schedule': 'Ran a schedule',
+  'run-timer': 'Ran a timer',
+  'cancel-timer': 'Cancelled a timer',
 };
 
 /** Who changed what. */
@@ -48,17 +53,19 @@ const Entries = ({ entries }: { readonly entries: readonly AuditEntry[] }) => (
             <Table.Th>Operator</Table.Th>
             <Table.Th>Action</Table.Th>
             <Table.Th>Service</Table.Th>
-            <Table.Th>Event</Table.Th>
+            <Table.Th>About</Table.Th>
           </Table.Tr>
         </Table.Thead>
         <Table.Tbody>
-          {entries.map(({ id, at, actor, action, service, letterId, eventType, eventId }) => (
+          {entries.map(({ id, at, actor, action, service, letterId, eventType, eventId, target }) => (
             <Table.Tr key={id}>
               <Table.Td>{dateAndTime(at)}</Table.Td>
               <Table.Td>{actor}</Table.Td>
               <Table.Td>{action === 'discard' && letterId === '' ? 'Discarded a refused event' : actions[action]}</Table.Td>
               <Table.Td>{serviceTitle(service)}</Table.Td>
-              <Table.Td title={eventId ?? undefined}>{eventType ?? '–'}</Table.Td>
+              <Table.Td title={eventId ?? undefined} style={{ overflowWrap: 'anywhere' }}>
+                {target ?? eventType ?? '–'}
+              </Table.Td>
             </Table.Tr>
           ))}
         </Table.Tbody>

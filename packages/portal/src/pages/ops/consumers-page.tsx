@@ -5,6 +5,7 @@ import type { ReactNode } from 'react';
 import { consumersQuery, heldSubjectsQuery, mostHeld } from '../../api/operations.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { RelativeTime } from '../../components/values.js';
+import { PauseButton, PauseState } from './pauses.js';
 import { Loaded, Rows, Subject, TextLink } from './parts.js';
 import { counted, duration, letterAddress, numeral, serviceTitle } from './words.js';
 
@@ -79,8 +80,8 @@ const delaysText = (delays: readonly number[]): string => {
 };
 
 const Consumers = ({ consumers }: { readonly consumers: readonly ConsumerResponse[] }): ReactNode => (
-  <Rows label="Consumers" head={['Consumer', 'Receives', 'Retries after', 'Ordered']}>
-    {consumers.map(({ consumer, patterns, exchange, delays, ordered, heldSubjects }) => (
+  <Rows label="Consumers" head={['Consumer', 'Receives', 'Retries after', 'Ordered', 'Paused', 'Action']}>
+    {consumers.map(({ consumer, patterns, exchange, delays, ordered, heldSubjects, paused = false, pausedUntil }) => (
       <Table.Tr key={consumer}>
         <Table.Th scope="row">{serviceTitle(consumer)}</Table.Th>
         <Table.Td maw="28rem">
@@ -89,6 +90,10 @@ const Consumers = ({ consumers }: { readonly consumers: readonly ConsumerRespons
         </Table.Td>
         <Table.Td maw="16rem">{delaysText(delays) || '–'}</Table.Td>
         <Table.Td>{ordered ? `Yes, ${counted(heldSubjects, 'subject')} held` : 'No'}</Table.Td>
+        <Table.Td>{paused ? <PauseState until={pausedUntil} /> : 'No'}</Table.Td>
+        <Table.Td>
+          <PauseButton consumer={consumer} paused={paused} />
+        </Table.Td>
       </Table.Tr>
     ))}
   </Rows>

@@ -10,23 +10,45 @@ import { Money, RelativeTime, StatusBadge } from '../../components/values.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { timeOfDay } from '../../format/dates.js';
 import { type Badge, orderStatuses } from '../../format/words.js';
-import { Loaded, Notice, Payload, SearchField, TextLink, useSubjectName } from './parts.js';
+import { Loaded, Notice, Payload, SearchField, Subject, TextLink, useHasOrders, useSubjectName } from './parts.js';
 import { duration, isNeverDue, journeyAddress, letterAddress, namedServices, serviceTitle } from './words.js';
 
-/** Everything that happened to an order, in all services. */
+const wordings = {
+  shop: {
+    below: 'All events of an order or another subject, and which service handled each of them.',
+    label: 'Order number, subject or correlation id',
+    placeholder: '#CBF837C7',
+    missing: 'There is no such order or subject',
+    advice:
+      'Enter the number of an order, such as #CBF837C7, a subject with the letter case that its events have, or a correlation id.',
+  },
+  team: {
+    below: 'All events of a subject or a flow, and which service handled each of them.',
+    label: 'Subject or correlation id',
+    placeholder: '',
+    missing: 'There is no such subject or flow',
+    advice: 'Enter a subject with the letter case that its events have, or a correlation id.',
+  },
+};
+
+const useWording = (): typeof wordings.shop => wordings[useHasOrders() ? 'shop' : 'team'];
+
+/** Everything that happened to a subject or in a flow, in all services. */
 export const JourneyPage = () => {
   const { orderId = '' } = useParams();
   const navigate = useNavigate();
   const subjectName = useSubjectName();
+  const { below, label, placeholder } = useWording();
+  const isFlow = useQuery({ ...journeyQuery(orderId), enabled: false }).data?.correlationId !== undefined;
   return (
     <>
-      <PageHeader title="Journey" below="All events of an order or another subject, and which service handled each of them." />
+      <PageHeader title="Journey" below={below} />
       <Stack>
         <SearchField
-          label="Order number or subject"
-          placeholder="#CBF837C7"
+          label={label}
+          placeholder={placeholder}
           maw="24rem"
-          value={subjectName(orderId)}
+          value={isFlow ? orderId : subjectName(orderId)}
           onSearch={(wanted) => void navigate(journeyAddress(wanted))}
         />
         {orderId !== '' && <Journey orderId={orderId} />}
@@ -37,14 +59,11 @@ export const JourneyPage = () => {
 
 const Journey = ({ orderId }: { readonly orderId: string }) => {
   const journey = useQuery(journeyQuery(orderId));
+  const { missing, advice } = useWording();
   if (journey.error instanceof ApiProblem && journey.error.status < 500)
     return (
-      <Notice
-        color="gray"
-        role="alert"
-        title={journey.error.status === 404 ? 'There is no such order or subject' : journey.error.message}
-      >
-        Enter a subject with the letter case that its events have, or the number of an order, such as #CBF837C7.
+      <Notice color="gray" role="alert" title={journey.error.status === 404 ? missing : journey.error.message}>
+        {advice}
       </Notice>
     );
   return (
@@ -62,9 +81,20 @@ const Journey = ({ orderId }: { readonly orderId: string }) => {
   );
 };
 
-const Summary = ({ journey: { orderId, order } }: { readonly journey: JourneyResponse }) => {
+const Summary = ({ journey: { orderId, order, correlationId } }: { readonly journey: JourneyResponse }) => {
   const isShop = useSession().mode !== 'none';
   const subjectName = useSubjectName();
+  if (correlationId !== undefined && !order)
+    return (
+      <Panel title="Flow">
+        <Group gap={4}>
+          <Text size="sm" style={{ overflowWrap: 'anywhere' }}>
+            Events with the correlation id {correlationId}
+          </Text>
+          <CopyIcon value={correlationId} what="correlation id" />
+        </Group>
+      </Panel>
+    );
   return (
     <Panel title={subjectName(orderId)} aside={order && <StatusBadge badge={orderStatuses[order.status]} />}>
       <Group gap="lg">
@@ -97,19 +127,31 @@ const Summary = ({ journey: { orderId, order } }: { readonly journey: JourneyRes
   );
 };
 
-/** Dead letters and timers: why the order may not go on. */
-const Waiting = ({ journey: { deadLetters, timers } }: { readonly journey: JourneyResponse }) => (
+/** Dead letters and timers: why the subject may not go on. */
+const Waiting = ({ journey: { deadLetters, timers, firedTimers = [] } }: { readonly journey: JourneyResponse }) => (
   <>
     {deadLetters.map(({ id, type, service, error }) => (
       <Notice key={id} color="red" title={`The ${namedServices(service)} could not handle ${type ?? 'a message'}`}>
         {error} <TextLink to={letterAddress(id)}>Open dead letter</TextLink>
       </Notice>
     ))}
-    {timers.length > 0 && (
+    {timers.length + firedTimers.length > 0 && (
       <Panel title="Timers">
-        {timers.map(({ service, key, type, due, error }) => (
-          <Text key={`${service} ${key}`} size="sm">
-            <strong>{type}</strong> {isNeverDue(due) ? 'never due' : <RelativeTime value={due} />}
+        {firedTimers.map(({ service, consumer = service, key, type, firedAt }) => (
+          <Text key={`${consumer} ${key} ${firedAt}`} size="sm">
+            <strong>{type}</strong> of {serviceTitle(consumer)} fired <RelativeTime value={firedAt} />, at {timeOfDay(firedAt)}
+          </Text>
+        ))}
+        {timers.map(({ service, consumer = service, key, type, due, error }) => (
+          <Text key={`${consumer} ${key}`} size="sm">
+            <strong>{type}</strong> of {serviceTitle(consumer)}{' '}
+            {isNeverDue(due) ? (
+              'has stopped'
+            ) : (
+              <>
+                is due <RelativeTime value={due} />
+              </>
+            )}
             {error !== null && `, failed: ${error}`}
           </Text>
         ))}
@@ -118,7 +160,7 @@ const Waiting = ({ journey: { deadLetters, timers } }: { readonly journey: Journ
   </>
 );
 
-const Events = ({ journey: { events, operations } }: { readonly journey: JourneyResponse }) => {
+const Events = ({ journey: { events, operations, correlationId } }: { readonly journey: JourneyResponse }) => {
   const began = Date.parse(events[0]?.time ?? '');
   return (
     <Timeline active={events.length} bulletSize={14} lineWidth={2}>
@@ -132,6 +174,7 @@ const Events = ({ journey: { events, operations } }: { readonly journey: Journey
               {event.actor !== null && event.actor !== service && ` for ${event.actor}`}
               {cause && `, after ${cause.type}`}
             </Text>
+            {correlationId !== undefined && <Subject value={event.subject ?? null} />}
             <Deliveries event={event} />
             {operations
               .filter(({ eventId }) => eventId === event.id)
@@ -142,6 +185,9 @@ const Events = ({ journey: { events, operations } }: { readonly journey: Journey
               ))}
             <Box component="details" mt={4} fz="sm">
               <summary>Data</summary>
+              <Text size="sm" my={4}>
+                Correlation id <TextLink to={journeyAddress(event.correlationId)}>{event.correlationId}</TextLink>
+              </Text>
               <Payload label={`Data of ${event.type}`}>{JSON.stringify(event.data, null, 2)}</Payload>
             </Box>
           </Timeline.Item>

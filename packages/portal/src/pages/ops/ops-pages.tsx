@@ -23,6 +23,7 @@ import { OverviewPage } from './overview-page.js';
 import { Notice } from './parts.js';
 import { ProjectionsPage } from './projections-page.js';
 import { QueuesPage } from './queues-page.js';
+import { SchedulesPage } from './schedules-page.js';
 import { TimersPage } from './timers-page.js';
 
 interface OpsPage {
@@ -43,6 +44,7 @@ const pages: readonly OpsPage[] = [
   { path: 'queues', text: 'Queues', Page: QueuesPage },
   { path: 'consumers', text: 'Consumers', Page: ConsumersPage },
   { path: 'timers', text: 'Timers', Page: TimersPage },
+  { path: 'schedules', text: 'Schedules', Page: SchedulesPage },
   { path: 'projections', text: 'Projections', Page: ProjectionsPage },
   { path: 'audit', text: 'Audit log', Page: AuditPage },
 ];

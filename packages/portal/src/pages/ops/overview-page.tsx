@@ -120,6 +120,7 @@ const Services = ({ queues }: { readonly queues: readonly QueueResponse[] }) => 
                     badge={stateOf({
                       check: checks?.[service],
                       consumers: own.find(({ role }) => role === 'events')?.consumers,
+                      isPaused: own.some(({ paused }) => paused),
                       lagSeconds: relay && (isService ? relay.lagSeconds : 0),
                       hasStopped: isService && relay !== undefined && isStopped(relay, queues),
                     })}
@@ -159,9 +160,11 @@ interface ServiceState {
   readonly consumers: number | undefined;
   readonly lagSeconds: number | undefined;
   readonly hasStopped: boolean;
+  readonly isPaused: boolean;
 }
 
-const stateOf = ({ check = 'ok', consumers, lagSeconds, hasStopped }: ServiceState): Status => {
+const stateOf = ({ check = 'ok', consumers, lagSeconds, hasStopped, isPaused }: ServiceState): Status => {
+  if (isPaused) return { text: 'Paused', tone: 'waiting' };
   if (consumers === 0) return { text: 'Not connected', tone: 'bad' };
   if (lagSeconds === undefined) return { text: 'No database', tone: 'bad' };
   if (hasStopped) return { text: 'Not running', tone: 'bad' };

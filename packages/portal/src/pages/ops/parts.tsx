@@ -116,11 +116,14 @@ export const Payload = ({ label, children }: { readonly label: string; readonly 
   </Box>
 );
 
-/** In another namespace, a UUID is not the id of an order and has no short number. */
-export const useSubjectName = (): ((subject: string) => string) => {
-  const { namespace = 'ordermill', services = ['order'] } = useQuery(consoleQuery).data ?? {};
-  return namespace === 'ordermill' && services.includes('order') ? subjectName : String;
+/** False for the services of a team, and until that is known. */
+export const useHasOrders = (): boolean => {
+  const { namespace = 'ordermill', services = [] } = useQuery(consoleQuery).data ?? {};
+  return namespace === 'ordermill' && services.includes('order');
 };
+
+/** Outside the shop, a UUID is not the id of an order and has no short number. */
+export const useSubjectName = (): ((subject: string) => string) => (useHasOrders() ? subjectName : String);
 
 /** Leads to all events of a subject. */
 export const Subject = ({ value }: { readonly value: string | null }) => {

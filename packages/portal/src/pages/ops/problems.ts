@@ -50,7 +50,7 @@ export const problemsOf = (state: SystemState): readonly Problem[] => {
       ),
     ),
     ...queues
-      .filter(({ role, consumers }) => role === 'events' && consumers === 0)
+      .filter(({ role, consumers, paused }) => role === 'events' && consumers === 0 && !paused)
       .map(({ service, ready }) =>
         urgent(
           `The ${namedServices(service)} receives no messages`,
@@ -99,6 +99,7 @@ const fromApi = ({ service, code, severity, message, orderId }: SystemProblem, {
   const known: Readonly<Record<string, Pick<Problem, 'title' | 'to' | 'act'>>> = {
     event_refused: { title: `RabbitMQ refuses an event of the ${name}`, to: '/ops/queues', act: 'Open refused events' },
     subjects_held: { title: `The ${name} holds back events`, to: '/ops/consumers', act: 'Open held subjects' },
+    consumer_paused: { title: `The ${name} is paused`, to: '/ops/consumers', act: 'Open consumers' },
     events_unrouted: { title: `Events of the ${name} reached no queue`, to: '/ops/activity', act: 'Open activity' },
     refund_stopped: { title: 'A refund has stopped' },
     dispute_open: { title: 'A payment is disputed' },
@@ -136,7 +137,7 @@ const deadLetters = (queues: readonly QueueResponse[]): readonly Problem[] => {
   const letters = queues.filter(({ role, ready }) => role === 'dead letters' && ready > 0);
   const count = letters.reduce((sum, { ready }) => sum + ready, 0);
   if (count === 0) return [];
-  const services = namedServices(...letters.map(({ service }) => service));
+  const services = namedServices(...new Set(letters.map(({ service }) => service)));
   const text = `The ${services} could not handle them. Find the cause, then redrive them.`;
   return [notUrgent(counted(count, 'dead letter'), text, 'dead-letters')];
 };

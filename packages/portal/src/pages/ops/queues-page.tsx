@@ -1,4 +1,4 @@
-import { Stack, Table } from '@mantine/core';
+import { Stack, Table, Text } from '@mantine/core';
 import type { QueueResponse, RelayResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import { queuesQuery, relaysQuery } from '../../api/operations.js';
@@ -42,13 +42,24 @@ const Queues = ({ queues }: { readonly queues: readonly QueueResponse[] }) => (
         </Table.Tr>
       </Table.Thead>
       <Table.Tbody>
-        {queues.map(({ queue, service, role, ready, consumers }) => (
+        {queues.map(({ queue, service, role, ready, consumers, inDatabase, paused, postponed = 0 }) => (
           <Table.Tr key={queue}>
-            <Table.Th scope="row">{queue}</Table.Th>
+            <Table.Th scope="row">
+              {queue}
+              {inDatabase && (
+                <Text span size="sm" c="dimmed">
+                  {' '}
+                  in PostgreSQL
+                </Text>
+              )}
+            </Table.Th>
             <Table.Td ta="right">{numeral(ready)}</Table.Td>
             <Table.Td ta="right">
               {role !== 'events' && '–'}
-              {role === 'events' && (consumers > 0 ? consumers : <StatusBadge badge={{ text: 'None', tone: 'bad' }} />)}
+              {role === 'events' && paused && <StatusBadge badge={{ text: 'Paused', tone: 'waiting' }} />}
+              {role === 'events' &&
+                !paused &&
+                (consumers > 0 ? consumers : <StatusBadge badge={{ text: 'None', tone: 'bad' }} />)}
             </Table.Td>
             <Table.Td>
               {role === 'dead letters' && ready > 0 ? (
@@ -56,6 +67,7 @@ const Queues = ({ queues }: { readonly queues: readonly QueueResponse[] }) => (
               ) : (
                 role
               )}
+              {postponed > 0 && `, ${numeral(postponed)} postponed by a handler`}
             </Table.Td>
           </Table.Tr>
         ))}

@@ -1,18 +1,26 @@
-import { Card, Group, NativeSelect, Table, Text } from '@mantine/core';
+import { Button, Card, Group, NativeSelect, Table, Text } from '@mantine/core';
 import type { TimerResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
-import { timersQuery } from '../../api/operations.js';
+import { type ReactNode, useState } from 'react';
+import { cancelTimer, runTimer, timersQuery, useOpsAction } from '../../api/operations.js';
+import { ConfirmDialog } from '../../components/dialog.js';
 import { PageHeader } from '../../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
 import { RelativeTime, StatusBadge } from '../../components/values.js';
 import type { Badge } from '../../format/words.js';
-import { Loaded, Notice, ServiceFilter, Subject } from './parts.js';
+import { Actions, Loaded, Notice, ServiceFilter, Subject } from './parts.js';
 import { counted, isNeverDue, serviceTitle } from './words.js';
+
+interface Choice {
+  readonly timer: TimerResponse;
+  readonly act: keyof typeof dialogs;
+}
 
 /** Scheduled work of the services, the next first. */
 export const TimersPage = () => {
   const { filter, choose } = useAddressFilter(['service', 'failing']);
   const cursor = useCursor();
+  const [choice, setChoice] = useState<Choice>();
   return (
     <>
       <PageHeader title="Timers" below="Scheduled work of the services, the next first." />
@@ -36,46 +44,77 @@ export const TimersPage = () => {
                 .map(({ service, waiting, failing }) => `${serviceTitle(service)}: ${waiting} waiting, ${failing} failed`)
                 .join(' · ')}
             </Text>
+            {data.some((timer) => timer.protected) && (
+              <Text size="sm" c="dimmed">
+                Orders and payments depend on the timers of the shop. These cannot be cancelled, or run before their time.
+              </Text>
+            )}
             {data.length === 0 ? (
               <Notice color="gray" title={filter.failing === 'true' ? 'No timer has failed' : 'No timer is waiting'} />
             ) : (
-              <Timers timers={data} />
+              <Timers timers={data} onChoose={setChoice} />
             )}
             <Pager nextCursor={nextCursor} words={{ back: 'Sooner', forward: 'Later' }} />
           </>
         )}
       </Loaded>
+      {choice && <TimerDialog {...choice} onClose={() => setChoice(undefined)} />}
     </>
   );
 };
 
-const Timers = ({ timers }: { readonly timers: readonly TimerResponse[] }) => (
+interface TimersProps {
+  readonly timers: readonly TimerResponse[];
+  readonly onChoose: (choice: Choice) => void;
+}
+
+const Timers = ({ timers, onChoose }: TimersProps) => (
   <Card withBorder padding={0}>
-    <Table.ScrollContainer minWidth={640} type="native" tabIndex={0} role="group" aria-label="Timers">
+    <Table.ScrollContainer minWidth={820} type="native" tabIndex={0} role="group" aria-label="Timers">
       <Table verticalSpacing="sm">
         <Table.Thead>
           <Table.Tr>
             <Table.Th>Timer</Table.Th>
-            <Table.Th>Service</Table.Th>
+            <Table.Th>Consumer</Table.Th>
             <Table.Th>Subject</Table.Th>
             <Table.Th>Due</Table.Th>
             <Table.Th>State</Table.Th>
+            <Table.Th>Actions</Table.Th>
           </Table.Tr>
         </Table.Thead>
         <Table.Tbody>
           {timers.map((timer) => (
-            <Table.Tr key={`${timer.service} ${timer.key}`}>
+            <Table.Tr key={`${timer.consumer ?? timer.service} ${timer.key}`}>
               <Table.Td>
                 <strong>{timer.type}</strong>
+                {!timer.protected && (
+                  <Text size="sm" c="dimmed" style={{ overflowWrap: 'anywhere' }}>
+                    {timer.key}
+                  </Text>
+                )}
                 {timer.error !== null && <Text size="sm">{timer.error}</Text>}
               </Table.Td>
-              <Table.Td>{serviceTitle(timer.service)}</Table.Td>
+              <Table.Td>{serviceTitle(timer.consumer ?? timer.service)}</Table.Td>
               <Table.Td>
                 <Subject value={timer.subject} />
               </Table.Td>
               <Table.Td>{isNeverDue(timer.due) ? 'Never' : <RelativeTime value={timer.due} />}</Table.Td>
               <Table.Td>
                 <StatusBadge badge={timerBadge(timer, Date.now())} />
+              </Table.Td>
+              <Table.Td>
+                <Actions>
+                  {(!timer.protected || timer.failures > 0 || isNeverDue(timer.due)) && (
+                    <Button size="compact-sm" variant="default" onClick={() => onChoose({ timer, act: 'run' })}>
+                      Run now…
+                    </Button>
+                  )}
+                  {!timer.protected && (
+                    <Button size="compact-sm" variant="default" onClick={() => onChoose({ timer, act: 'cancel' })}>
+                      Cancel…
+                    </Button>
+                  )}
+                </Actions>
               </Table.Td>
             </Table.Tr>
           ))}
@@ -84,6 +123,33 @@ const Timers = ({ timers }: { readonly timers: readonly TimerResponse[] }) => (
     </Table.ScrollContainer>
   </Card>
 );
+
+const dialogs = {
+  run: { send: runTimer, title: 'Run this timer now', act: 'Run now', failed: 'The timer was not run' },
+  cancel: {
+    send: cancelTimer,
+    title: 'Cancel this timer',
+    act: 'Cancel timer',
+    leave: 'Keep timer',
+    failed: 'The timer was not cancelled',
+  },
+};
+
+const TimerDialog = ({ timer, act, onClose }: Choice & { readonly onClose: () => void }): ReactNode => {
+  const { send, ...words } = dialogs[act];
+  const action = useOpsAction(send);
+  return (
+    <ConfirmDialog
+      {...words}
+      isHarmful={act === 'cancel'}
+      action={action}
+      onAct={() => action.mutate(timer, { onSuccess: onClose })}
+      onClose={onClose}
+    >
+      {`${timer.type} of ${timer.subject} ${act === 'run' ? 'fires now, and not again at its time' : 'never fires. This cannot be undone'}.`}
+    </ConfirmDialog>
+  );
+};
 
 /** A due timer fires within moments. */
 const graceMs = 5_000;

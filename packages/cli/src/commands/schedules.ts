@@ -1,0 +1,47 @@
+import { controlOperations, scheduleList } from '@ordermill/contracts';
+import type { Command } from 'commander';
+import { z } from 'zod';
+import type { Session } from '../client.js';
+import { code, trimmed } from '../input.js';
+import { firstLine, printList, printResult, tableOf, timeText } from '../terminal.js';
+
+export const addScheduleCommands = (program: Command, connect: () => Session): void => {
+  const schedules = program.command('schedules').description('List cron schedules, or run one now.');
+
+  schedules
+    .command('list', { isDefault: true })
+    .description('List schedules with their last and next run. No running instance declares a dormant one.')
+    .option('--service <name>', 'only this service', code)
+    .action((query: { readonly service?: string }) => listSchedules(connect(), query));
+
+  schedules
+    .command('run')
+    .argument('<consumer>', 'consumer from the list', code)
+    .argument('<name>', 'name of the schedule', trimmed)
+    .description('Run a schedule once more, now. Its planned runs stay.')
+    .action(async (consumer: string, name: string) => {
+      const session = connect();
+      await session.client.call(controlOperations.runSchedule, z.unknown(), { body: { consumer, name } });
+      printResult(session, { consumer, name, status: 'due' }, [`A run of ${name} is due now.`]);
+    });
+};
+
+const listSchedules = async (session: Session, query: { readonly service?: string }): Promise<void> => {
+  const list = await session.client.call(controlOperations.listSchedules, scheduleList, { query });
+  const rows = list.data.map(({ consumer, name, pattern, timeZone, lastRunAt, nextRunAt, dormant, running, paused, error }) => [
+    consumer,
+    name,
+    pattern,
+    timeZone,
+    lastRunAt && timeText(lastRunAt),
+    nextRunAt === null || dormant ? null : timeText(nextRunAt),
+    Object.entries({ dormant, running, paused }).find(([, applies]) => applies)?.[0] ?? 'waiting',
+    error && firstLine(error),
+  ]);
+  printList(
+    session,
+    list,
+    'schedules',
+    tableOf(['CONSUMER', 'NAME', 'PATTERN', 'ZONE', 'LAST RUN', 'NEXT RUN', 'STATE', 'ERROR'], rows),
+  );
+};

@@ -1,0 +1,85 @@
+import type { FiredTimerResponse, TimerResponse, TimerTotals } from '@ordermill/contracts';
+import type { Cursor, Dated, ServiceDatabase } from './service-database.js';
+
+// Timers of the default consumer are in eventing.timers, those of named consumers in eventing.jobs. A key is unique within its service.
+
+export type Timer = Dated<TimerResponse, 'due'>;
+export type FiredTimer = Dated<FiredTimerResponse, 'firedAt'>;
+
+type Row<Item> = Omit<Item, 'consumer'> & { readonly consumer: string };
+
+// A Date has milliseconds, so pages are cut at milliseconds too.
+const due = `date_trunc('milliseconds', least(due, timestamptz '9999-12-31T23:59:59.999Z'))`;
+const columns = `key, service, consumer, type, subject, ${due} as due, rounds as failures, error`;
+export const hasFailed = '(rounds > 0 or not isfinite(due))';
+/** Two services can have a timer with the same key. */
+export const timerName = ({ key, service }: Pick<Timer, 'key' | 'service'>): string => `${key} ${service}`;
+const nameColumn = `(key || ' ' || service) collate "C"`;
+
+/** SQL: the timers of the service $1. */
+const timersIn = async (database: ServiceDatabase): Promise<string> => {
+  const common = 'key, service, type, subject, due, rounds, error';
+  const named = `union all select consumer, ${common} from eventing.jobs where key is not null and service = $1`;
+  return `(select service as consumer, ${common} from eventing.timers where service = $1 ${(await database.hasJobs()) ? named : ''}) timer`;
+};
+
+const withoutDefault = <Item extends { readonly service: string }>({
+  consumer,
+  ...timer
+}: Item & { readonly consumer: string }) => ({
+  ...timer,
+  ...(consumer !== timer.service && { consumer }),
+});
+
+/** The next timers after a place, at most `limit`. `failing`: only those that failed. */
+export const readTimers = async (
+  database: ServiceDatabase,
+  limit: number,
+  after: Cursor | undefined,
+  failing = false,
+): Promise<Timer[]> => {
+  const rows = await database.query<Row<Timer>>({
+    text: `select ${columns} from ${await timersIn(database)}
+           where ${failing ? hasFailed : 'true'} ${after ? `and (${due}, ${nameColumn}) > ($3, $4)` : ''}
+           order by ${due}, ${nameColumn} limit $2`,
+    values: [database.service, limit, ...(after ? [after.time, after.key] : [])],
+  });
+  return rows.map(withoutDefault);
+};
+
+export const readTimersOf = (database: ServiceDatabase, subjects: readonly string[]): Promise<Timer[]> =>
+  readWhere(database, 'subject', subjects);
+
+export const findTimer = async (database: ServiceDatabase, key: string): Promise<Timer | undefined> =>
+  (await readWhere(database, 'key', [key]))[0];
+
+const readWhere = async (database: ServiceDatabase, column: 'subject' | 'key', values: readonly string[]): Promise<Timer[]> => {
+  const rows = await database.query<Row<Timer>>({
+    text: `select ${columns} from ${await timersIn(database)} where ${column} = any($2) order by ${due}, key collate "C" limit 100`,
+    values: [database.service, values],
+  });
+  return rows.map(withoutDefault);
+};
+
+export const readTimerTotals = async (database: ServiceDatabase): Promise<Dated<TimerTotals, 'nextDue'>> => {
+  const { service } = database;
+  const [row] = await database.query<Omit<Dated<TimerTotals, 'nextDue'>, 'service'>>({
+    text: `select count(*)::int as waiting, count(*) filter (where due < now())::int as overdue,
+             count(*) filter (where ${hasFailed})::int as failing, min(due) filter (where isfinite(due)) as "nextDue"
+           from ${await timersIn(database)}`,
+    values: [service],
+  });
+  return { waiting: 0, overdue: 0, failing: 0, nextDue: null, ...row, service };
+};
+
+/** The last 100. Instances of dc502a1 and earlier releases record none. */
+export const readFiredTimers = async (database: ServiceDatabase, subjects: readonly string[]): Promise<FiredTimer[]> => {
+  const rows = await database.queryOptional<Row<FiredTimer>>({
+    // Ids grow with time.
+    text: `select $1::text as service, consumer, key, type, subject, fired_at as "firedAt" from unnest($2::text[]) wanted, lateral (
+             select * from eventing.fired_timers where subject = wanted and split_part(consumer, '.', 1) = $1 order by id desc limit 100) fired
+           order by fired_at desc limit 100`,
+    values: [database.service, subjects],
+  });
+  return rows.map(withoutDefault);
+};

@@ -1,0 +1,88 @@
+import { Button, NativeSelect, Stack, Text } from '@mantine/core';
+import { type ReactNode, useState } from 'react';
+import { pauseConsumer, resumeConsumer, useOpsAction } from '../../api/operations.js';
+import { ConfirmDialog } from '../../components/dialog.js';
+import { RelativeTime, StatusBadge } from '../../components/values.js';
+import { Actions } from './parts.js';
+import { namedServices } from './words.js';
+
+export const PauseState = ({ until }: { readonly until: string | undefined }): ReactNode => (
+  <>
+    <StatusBadge badge={{ text: 'Paused', tone: 'waiting' }} />
+    {until !== undefined && (
+      <Text size="sm" mt={4}>
+        Ends <RelativeTime value={until} />
+      </Text>
+    )}
+  </>
+);
+
+/** Pauses or resumes a consumer, after a question. */
+export const PauseButton = ({ consumer, paused }: { readonly consumer: string; readonly paused: boolean }): ReactNode => {
+  // The state can change while the dialog is open.
+  const [opened, setOpened] = useState<'pause' | 'resume'>();
+  const onClose = (): void => setOpened(undefined);
+  return (
+    <Actions>
+      <Button size="compact-sm" variant="default" onClick={() => setOpened(paused ? 'resume' : 'pause')}>
+        {paused ? 'Resume…' : 'Pause…'}
+      </Button>
+      {opened === 'pause' && <PauseDialog consumer={consumer} onClose={onClose} />}
+      {opened === 'resume' && <ResumeDialog consumer={consumer} onClose={onClose} />}
+    </Actions>
+  );
+};
+
+interface DialogProps {
+  readonly consumer: string;
+  readonly onClose: () => void;
+}
+
+const lengths = [
+  { value: '', label: 'Until it is resumed' },
+  { value: '5', label: 'For 5 minutes' },
+  { value: '30', label: 'For 30 minutes' },
+  { value: '120', label: 'For 2 hours' },
+  { value: '1440', label: 'For 1 day' },
+];
+
+const PauseDialog = ({ consumer, onClose }: DialogProps): ReactNode => {
+  const [minutes, setMinutes] = useState('');
+  const pause = useOpsAction(pauseConsumer);
+  return (
+    <ConfirmDialog
+      title={`Pause the ${namedServices(consumer)}`}
+      act="Pause"
+      failed="The consumer was not paused"
+      action={pause}
+      onAct={() => pause.mutate({ consumer, ...(minutes !== '' && { forMs: Number(minutes) * 60_000 }) }, { onSuccess: onClose })}
+      onClose={onClose}
+    >
+      <Stack gap="sm">
+        <Text>Its events, timers and schedules wait, in all instances and over restarts. Running handlers finish.</Text>
+        <NativeSelect
+          label="How long"
+          data={lengths}
+          value={minutes}
+          onChange={({ currentTarget }) => setMinutes(currentTarget.value)}
+        />
+      </Stack>
+    </ConfirmDialog>
+  );
+};
+
+const ResumeDialog = ({ consumer, onClose }: DialogProps): ReactNode => {
+  const resume = useOpsAction(resumeConsumer);
+  return (
+    <ConfirmDialog
+      title={`Resume the ${namedServices(consumer)}`}
+      act="Resume"
+      failed="The consumer was not resumed"
+      action={resume}
+      onAct={() => resume.mutate(consumer, { onSuccess: onClose })}
+      onClose={onClose}
+    >
+      It handles the events and timers that have waited.
+    </ConfirmDialog>
+  );
+};

@@ -1,0 +1,96 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { expect } from 'chai';
+import { skipWithoutBrowser, visit } from '../support/browser.js';
+import { judge } from '../support/judge.js';
+import { theShop } from '../support/shop.js';
+import { connectTo } from '../support/shop-database.js';
+
+const cwd = fileURLToPath(new URL('../../../../operations/', import.meta.url));
+
+const worker = `
+  import { createEventing, PermanentError, RetryAfter } from '@ordermill/eventing';
+  import { fromPg } from '@ordermill/eventing/pg';
+  import pg from 'pg';
+
+  const database = fromPg(new pg.Pool({ connectionString: process.argv[1] }));
+  const eventing = createEventing({ service: 'billing', database, broker: 'postgres', onError: () => undefined });
+  eventing.cron('invoices', { pattern: '30 2 29 2 *', timeZone: 'Europe/Berlin' }, () => undefined);
+  eventing.consumer('ledger').on('trial.started', () => Promise.reject(new PermanentError('no account')));
+  eventing.consumer('mail').on('trial.*', ({ type }) => type === 'trial.started' && Promise.reject(new RetryAfter(3_600_000)));
+  await eventing.start();
+  await database.transaction(async (tx) => {
+    await eventing.publish(tx, { type: 'trial.started', subject: 'ada', data: {} });
+    for (const key of ['reminder', 'survey', 'offer'])
+      await eventing.schedule(tx, { consumer: 'mail', key, inMs: 259_200_000, type: 'trial.' + key, subject: 'ada', data: {} });
+  });
+  await eventing.idle();
+  console.log('started');`;
+
+describe('The console for workers of a team @long', () => {
+  const look = { screen: 'desktop', scheme: 'light' } as const;
+  const children: ChildProcess[] = [];
+  let url: string;
+
+  /** Resolves with the first line that the program prints. */
+  const start = async (...args: readonly string[]): Promise<string> => {
+    const child = spawn(process.execPath, args, { cwd, stdio: ['ignore', 'pipe', 'inherit'] });
+    children.push(child);
+    return String((await once(createInterface(child.stdout), 'line'))[0]);
+  };
+
+  before(async function () {
+    skipWithoutBrowser(this);
+    const server = await connectTo(await theShop(), 'order');
+    await server.query('create database billing');
+    await server.end();
+    const database = `postgres://postgres:${server.password}@127.0.0.1:${server.port}/billing`;
+    await start('--input-type=module', '-e', worker, database);
+    const line = await start('dist/src/main.js', '--database', `billing=${database}`, '--broker', 'postgres', '--port', '0');
+    url = new URL(line.slice(line.indexOf('http'))).origin;
+  });
+  after(() => children.forEach((child) => child.kill('SIGKILL')));
+
+  it('pauses, runs and cancels, and does not speak of orders', async () => {
+    const { page, complaints, leave } = await visit(url, look);
+    const act = async (row: RegExp, button: string, confirmation: string): Promise<void> => {
+      await page.getByRole('row', { name: row }).getByRole('button', { name: button }).click();
+      if (confirmation === 'Pause') await page.getByLabel('How long').selectOption('For 2 hours');
+      await page.getByRole('dialog').getByRole('button', { name: confirmation }).click();
+      await page.getByRole('dialog').waitFor({ state: 'hidden' });
+    };
+    const see = async (name: string, text: RegExp | string): Promise<void> => {
+      await page.getByRole('main').getByText(text).first().waitFor();
+      expect(await page.getByRole('main').innerText(), name).to.not.match(/\borders?\b/i);
+      await judge(page, `workers-${name}`, look);
+    };
+
+    await page.goto('/ops/timers');
+    await act(/reminder/, 'Run now…', 'Run now');
+    await act(/survey/, 'Cancel…', 'Cancel timer');
+    await page.getByText('Billing: 1 waiting').waitFor();
+    await see('timers', 'trial.offer');
+    await page.goto('/ops/journeys/ada');
+    await see('journey', /trial.reminder of .* fired/);
+    await page.goto('/ops/schedules');
+    await act(/invoices/, 'Run now…', 'Run now');
+    await page.getByText('Never').waitFor({ state: 'hidden' });
+    await see('schedules', 'Europe/Berlin');
+    await page.goto('/ops/consumers');
+    await act(/mail/, 'Pause…', 'Pause');
+    await see('consumers', 'Ends in');
+    await page.goto('/ops/queues');
+    await see('queues', '1 postponed by a handler');
+    await page.goto('/ops');
+    await page.getByText('1 dead letter').waitFor();
+    await see('overview', 'The consumer billing.mail is paused');
+    await page.getByRole('link', { name: 'Open consumers' }).click();
+    await act(/mail/, 'Resume…', 'Resume');
+    await page.goto('/ops/audit');
+    await see('audit', 'Resumed a consumer');
+    expect(complaints).to.deep.equal([]);
+    await leave();
+  });
+});
