@@ -66,11 +66,12 @@ export class Runs implements Table<Run> {
   /** The stored definition decides, not the one of this instance. A row that changes between reading and claiming is read again. */
   async claim(limit: number, ms: number): Promise<{ readonly claims: readonly Run[]; readonly next: number }> {
     const { database, consumer } = this.options;
-    const found = await this.find(limit + 1);
-    const due = found.filter((one) => one.due <= one.now).slice(0, limit);
-    const following = found[due.length];
-    const next = following ? following.due - following.now : Infinity;
-    const plans = due.flatMap((one) => this.plan(one));
+    const plans: object[] = [];
+    let next = Infinity;
+    for (const found of await this.find()) {
+      if (found.due <= found.now && plans.length < limit) plans.push(...this.plan(found));
+      else next = Math.min(next, found.due - found.now);
+    }
     if (plans.length === 0) return { claims: [], next };
     const claim = randomUUID();
     const hasRuns = 'cardinality(schedules.runs) + cardinality(plan.runs) > 0';
@@ -79,14 +80,16 @@ export class Runs implements Table<Run> {
                select name, plan.runs, plan.next, claim is not null as reclaimed
                from json_to_recordset($2::text::json) as plan (name text, version text, runs float8[], next float8)
                join eventing.schedules using (name)
-               where consumer = $1::text and schedules.xmin::text = version for update of schedules skip locked)
-             update eventing.schedules
-             set runs = schedules.runs || array(select to_timestamp(time / 1000) from unnest(plan.runs) time order by 1),
-               next_run = coalesce(to_timestamp(plan.next / 1000), next_run), retry_at = null,
-               claim = case when ${hasRuns} then $3::text::uuid end, claimed_until = case when ${hasRuns} then ${after('$4')} end
-             from plan where consumer = $1::text and schedules.name = plan.name
-             returning plan.name, ${millisecondsOf('schedules.runs[1]')} as time, rounds, ${millisecondsOf('first_failed_at')} as failed,
-               postponed, reclaimed::integer as reclaimed`,
+               where consumer = $1::text and schedules.xmin::text = version for update of schedules skip locked),
+             claimed as (
+               update eventing.schedules
+               set runs = schedules.runs || array(select to_timestamp(time / 1000) from unnest(plan.runs) time order by 1),
+                 next_run = coalesce(to_timestamp(plan.next / 1000), next_run), retry_at = null,
+                 claim = case when ${hasRuns} then $3::text::uuid end, claimed_until = case when ${hasRuns} then ${after('$4')} end
+               from plan where consumer = $1::text and schedules.name = plan.name
+               returning plan.name, ${millisecondsOf('schedules.runs[1]')} as time, rounds, ${millisecondsOf('first_failed_at')} as failed,
+                 postponed, reclaimed::integer as reclaimed)
+             select * from claimed`,
       values: [consumer, JSON.stringify(plans), claim, `${ms}`],
     });
     const claims = rows.flatMap((row) =>
@@ -136,13 +139,13 @@ export class Runs implements Table<Run> {
     return onEnd();
   }
 
-  private async find(limit: number): Promise<readonly Found[]> {
+  private async find(): Promise<readonly Found[]> {
     const rows = await this.options.database.query<{ found: string }>({
       text: `select json_build_object('name', name, 'version', xmin::text, 'pattern', pattern, 'timeZone', time_zone, 'missed', missed,
                'hasRuns', cardinality(runs) > 0, 'due', ${millisecondsOf(dueAt)}, 'now', floor(extract(epoch from now()) * 1000))::text as found
              from eventing.schedules where consumer = $1::text and ${isAmong('$2')} and ${isUnclaimed} and isfinite(${dueAt})
-             order by ${dueAt} limit $3::integer`,
-      values: [this.options.consumer, this.names, limit],
+             order by ${dueAt}`,
+      values: [this.options.consumer, this.names],
     });
     return rows.map(({ found }) => JSON.parse(found) as Found);
   }

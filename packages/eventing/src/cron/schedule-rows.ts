@@ -94,13 +94,8 @@ export const dormantSchedules = (service: string): Expiry => ({
 });
 
 /** Lines up a planned time again. Resolves with false when there is no such schedule. */
-export const addRun = async (database: Queryable, consumer: string, name: string, time: string): Promise<boolean> => {
-  const rows = await database.query({
-    text: `update eventing.schedules set runs = runs || $3::text::timestamptz where consumer = $1::text and name = $2::text returning name`,
-    values: [consumer, name, time],
-  });
-  return rows.length > 0;
-};
+export const addRun = (database: Queryable, consumer: string, name: string, time: string): Promise<boolean> =>
+  changeSchedule(database, 'runs = runs || $3::text::timestamptz', [consumer, name, time]);
 
 /** Whether a schedule of these consumers is due or will be tried again. Dormant, paused and postponed ones do not count. */
 export const hasOpenRuns = async (database: Queryable, consumers: readonly string[]): Promise<boolean> => {
@@ -134,13 +129,17 @@ export const listSchedules = async (database: Queryable, service?: string): Prom
  * Adds a run with the present as its planned time. It follows one that is running. A run that waits already takes its place, and skips its delay.
  * Resolves with false when there is no such schedule.
  */
-export const runScheduleNow = async (database: Queryable, consumer: string, name: string): Promise<boolean> => {
-  const rows = await database.query({
-    text: `update eventing.schedules
-           set retry_at = null,
-             runs = case when cardinality(runs) > (claim is not null)::integer then runs else runs || date_trunc('milliseconds', now()) end
-           where consumer = $1::text and name = $2::text returning name`,
-    values: [consumer, name],
-  });
-  return rows.length > 0;
+export const runScheduleNow = (database: Queryable, consumer: string, name: string): Promise<boolean> =>
+  changeSchedule(
+    database,
+    `retry_at = null,
+     runs = case when cardinality(runs) > (claim is not null)::integer then runs else runs || date_trunc('milliseconds', now()) end`,
+    [consumer, name],
+  );
+
+/** TypeORM returns rows in this form only for a SELECT. */
+const changeSchedule = async (database: Queryable, changes: string, values: readonly string[]): Promise<boolean> => {
+  const text = `with changed as (update eventing.schedules set ${changes} where consumer = $1::text and name = $2::text returning name)
+                select name from changed`;
+  return (await database.query({ text, values })).length > 0;
 };

@@ -136,7 +136,11 @@ export class HandlerList<Tx> {
 
   /** Each schedule has its own work, so its runs are never part of a batch. */
   schedules(inbox: TransactionInbox<Tx>): readonly DeclaredSchedule[] {
-    return [...this.crons].map(([name, { definition, list }]) => ({ name, ...definition, work: { ...list.events(inbox), ...timersWork } }));
+    return [...this.crons].map(([name, { definition, list }]) => ({
+      name,
+      ...definition,
+      work: { ...list.events(inbox), ...timersWork },
+    }));
   }
 
   private fire(inbox: TransactionInbox<Tx>, attempt: Attempt, isNamed: boolean): Promise<undefined> {
@@ -161,7 +165,8 @@ export class HandlerList<Tx> {
     const { namespace, onError } = this.shared;
     // Both have been redriven.
     if (message.envelope?.kind === 'timer') return timersWork.decode(message);
-    if (message.envelope?.kind === 'schedule') throw new UnreadableMessage('invalid', 'the schedule of this run no longer exists');
+    if (message.envelope?.kind === 'schedule')
+      throw new UnreadableMessage('invalid', 'the schedule of this run no longer exists');
     const event = decode ? decodeWith(decode, message, exchange ?? `${namespace}.events`) : decodeEnvelope({}, message.body);
     const { type, id, source } = event;
     const owner = exchange === undefined || exchange === `${namespace}.events` ? reservedFor(type, namespace) : undefined;

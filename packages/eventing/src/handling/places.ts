@@ -157,7 +157,9 @@ export class Places implements Hand {
     const taken: Taken = { jobs: [], subjects: [], bytes: 0 };
     const fits = ({ job }: Waiting): boolean =>
       taken.jobs.length === 0 ||
-      (taken.jobs.length < batchSize && job.work === taken.jobs[0]?.job.work && this.bytes.inPlaces + taken.bytes + job.message.body.length <= mostBatchBytes);
+      (taken.jobs.length < batchSize &&
+        job.work === taken.jobs[0]?.job.work &&
+        this.bytes.inPlaces + taken.bytes + job.message.body.length <= mostBatchBytes);
     for (;;) {
       const ready = this.ready.urgent.length > 0 ? this.ready.urgent : this.ready.others;
       const list = ready[0] === undefined ? undefined : this.subjects.get(ready[0]);

@@ -200,13 +200,19 @@ export class Scheduler {
   }
 
   /** Resolves with undefined when the messages are to be returned. */
-  private waitForSlots(limiter: RateLimiter<readonly ReadJob[]>, jobs: readonly ReadJob[], calls: number): Promise<Permit | undefined> {
+  private waitForSlots(
+    limiter: RateLimiter<readonly ReadJob[]>,
+    jobs: readonly ReadJob[],
+    calls: number,
+  ): Promise<Permit | undefined> {
     const signals = jobs.map(({ job }) => job.deadline.signal);
     if (jobs.some(({ job }) => this.isOver(job))) return Promise.resolve(undefined);
     for (const signal of signals) {
       if (this.watched.has(signal)) continue;
       this.watched.add(signal);
-      signal.addEventListener('abort', () => limiter.cancel((waiting) => waiting.some(({ job }) => job.deadline.signal === signal)));
+      signal.addEventListener('abort', () =>
+        limiter.cancel((waiting) => waiting.some(({ job }) => job.deadline.signal === signal)),
+      );
     }
     return limiter.take(jobs, calls);
   }

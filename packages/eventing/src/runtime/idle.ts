@@ -49,7 +49,9 @@ export const lookAtNamespace = async (database: Queryable, namespace: string, po
   const services = [...groupBy(await readInstances(database, namespace), ({ service }) => service)];
   const states = services.map(([service, instances]) => {
     const consumers = instances.flatMap((instance) => Object.keys(instance.consumers));
-    const firesTimers = instances.some((instance) => Object.hasOwn(instance.consumers, service) && instance.consumers[service]?.length);
+    const firesTimers = instances.some(
+      (instance) => Object.hasOwn(instance.consumers, service) && instance.consumers[service]?.length,
+    );
     return hasNoStoredWork(database, { service, consumers, timers: firesTimers ? policy : undefined });
   });
   return { isIdle: (await Promise.all(states)).every(Boolean), revision: (await readMark(database)).newest };

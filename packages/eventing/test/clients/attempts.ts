@@ -3,8 +3,10 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import pg from 'pg';
-import { createEventing, RetryAfter } from '../../src/index.js';
+import { listSchedules, runScheduleNow } from '../../src/cron/schedule-rows.js';
+import { type CloudEvent, createEventing, RetryAfter } from '../../src/index.js';
 import { migrateDatabase } from '../../src/postgres/schema.js';
+import { listNamedTimers } from '../../src/postgres/stored-timers.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
 import { expectWithin } from '../flow/support.js';
 import { until } from '../support/test-log.js';
@@ -202,6 +204,44 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     });
     expect(await outcome()).to.include('timed out');
     expect(await column(`select pid from pg_stat_activity where pid = ${pid}`)).to.deep.equal([pid]);
+  },
+
+  'sets, replaces and cancels timers of a consumer, and runs a schedule': async (system) => {
+    const { eventing, service, server, retry, notes, column } = system;
+    const set = (tx: unknown, key: string, id: number, inMs = 0) =>
+      eventing.schedule(tx, { consumer: 'c', key, inMs, type: 'note.due', subject: 'ü "\\', data: { id } });
+    const consumer = eventing.consumer('c', { retry: { ...retry, delays: [1] }, concurrency: 1 });
+    consumer.on('note.due', async ({ data: { id } }: CloudEvent<{ id: number }>, tx) => {
+      if (id === 0) throw new Error('timer');
+      await service.insert(tx, id);
+      if (id === 1) await service.begin((other) => set(other, 'a', 2));
+    });
+    let runs = 0;
+    consumer.cron('report', { pattern: '0 0 1 1 *', missed: 'all' }, (_, tx) => {
+      runs += 1;
+      if (runs === 1) throw new RetryAfter(0);
+      return runs <= 3 ? Promise.reject(new Error('run')) : service.insert(tx, 3);
+    });
+    await eventing.start();
+    await server.query(`update eventing.schedules set next_run = date_trunc('year', now() - interval '1 year', 'UTC')`);
+    await service.begin(async (tx) => {
+      for (const [key, id, inMs] of [
+        ['a', 9, 60_000],
+        ['a', 1],
+        ['b', 9],
+        ['c', 0],
+        ['d', 9, 60_000],
+      ] as const)
+        await set(tx, key, id, inMs);
+      expect(await eventing.cancel(tx, 'b')).to.equal(true);
+    });
+    const waiting = `select 1 from eventing.jobs where key <> 'd' union all select 1 from eventing.schedules where next_run < now() or runs <> '{}'`;
+    await until(async () => (await column(waiting)).length === 0);
+    expect(await notes()).to.deep.equal([1, 2, 3]);
+    expect(await column('select error from eventing.dead_letters order by 1')).to.deep.equal(['Error: run', 'Error: timer']);
+    expect((await listNamedTimers(service.database)).map(({ subject }) => subject)).to.deep.equal(['ü "\\']);
+    expect((await listSchedules(service.database))[0]).to.include({ state: 'waiting', lastResult: 'succeeded' });
+    expect(await runScheduleNow(service.database, 'notes.c', 'unknown')).to.equal(false);
   },
 };
 

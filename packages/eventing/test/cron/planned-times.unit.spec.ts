@@ -44,7 +44,7 @@ describe('The planned times of a schedule', () => {
           [...times].filter((time) => time > begin && time <= at + day).sort((a, b) => a - b),
         );
     });
-    fc.assert(property, { seed: 1, numRuns: Number(process.env['RUNS'] ?? 200) });
+    fc.assert(property, { seed: 1, numRuns: 200 });
   });
 
   it('keep an interval through a clock change', () => {

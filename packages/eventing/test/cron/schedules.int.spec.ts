@@ -1,15 +1,11 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 import type pg from 'pg';
 import { listSchedules, runScheduleNow, type StoredSchedule } from '../../src/event-sourcing/internal.js';
-import { type CronEvent, type CronOptions, InvalidValue } from '../../src/index.js';
+import { type CronEvent, type CronOptions, InvalidValue, RetryAfter } from '../../src/index.js';
 import { withChannel } from '../../src/testing/index.js';
 import { gate, Services, transports } from '../support/services.js';
 import { until } from '../support/test-log.js';
 
-const program = fileURLToPath(new URL('../support/cron-program.js', import.meta.url));
 const yearly = { pattern: '0 0 1 1 *' };
 const eachSecond = { pattern: '* * * * * *' };
 const thisYear = new Date().getUTCFullYear();
@@ -43,7 +39,9 @@ describe('A schedule', () => {
       expect(await instances[0]?.status()).to.deep.include({ ready: true, attached: true, problems: [] });
       expect(services.errors.all).to.deep.equal([]);
       if (!services.broker) return;
-      const queue = withChannel(services.broker, (channel) => channel.on('error', () => undefined).checkQueue(`${services.namespace}.shop`));
+      const queue = withChannel(services.broker, (channel) =>
+        channel.on('error', () => undefined).checkQueue(`${services.namespace}.shop`),
+      );
       expect(String(await queue.catch((error: unknown) => error))).to.include('NOT_FOUND');
     });
 
@@ -89,9 +87,12 @@ describe('A schedule', () => {
       const shop = services.open().on('#', () => services.errors.add('a pattern has matched'));
       const decode = () => ({ id: undefined, type: '', data: {} });
       const batches = shop.consumer('batches', { ordered: true, decode }).onBatch('#', () => services.errors.add('a batch'));
-      for (const consumer of [shop, batches]) consumer.cron('report', yearly, (event, tx) => (events.push(event), writeTime(event, tx)));
+      for (const consumer of [shop, batches])
+        consumer.cron('report', yearly, (event, tx) => (events.push(event), writeTime(event, tx)));
       batches.cron('other', yearly, writeTime);
-      shop.consumer('calls', { transaction: false }).cron('report', yearly, (event, { transaction }) => transaction((tx) => writeTime(event, tx)));
+      shop
+        .consumer('calls', { transaction: false })
+        .cron('report', yearly, (event, { transaction }) => transaction((tx) => writeTime(event, tx)));
       await shop.start();
       // The second round repeats the planned time.
       for (let round = 0; round < 2; round += 1) {
@@ -107,7 +108,10 @@ describe('A schedule', () => {
     });
 
     it('has the definition of the instance that started last, and runs only where it is declared @long', async () => {
-      await services.open().cron('other', yearly, () => undefined).start();
+      await services
+        .open()
+        .cron('other', yearly, () => undefined)
+        .start();
       await start(eachSecond);
       await services.effects(1);
       await start({ ...yearly, timeZone: 'Asia/Tokyo' });
@@ -139,10 +143,12 @@ describe('A schedule', () => {
 
     it('ends a failing run as a dead letter, goes on, and takes a redriven run back', async () => {
       const calls: string[] = [];
-      const shop = services.open({ retry: { attempts: 1, delays: [10] } }).cron('report', { ...yearly, missed: 'all' }, (event, tx, { attempt }) => {
-        if (calls.push(`${event.time} ${attempt}`) <= 2) throw new Error('no paper');
-        return writeTime(event, tx);
-      });
+      const shop = services
+        .open({ retry: { attempts: 1, delays: [10] } })
+        .cron('report', { ...yearly, missed: 'all' }, (event, tx, { attempt }) => {
+          if (calls.push(`${event.time} ${attempt}`) <= 2) throw new Error('no paper');
+          return writeTime(event, tx);
+        });
       const restart = async (change: () => Promise<unknown>): Promise<void> => {
         await shop.stop();
         await change();
@@ -162,7 +168,10 @@ describe('A schedule', () => {
     });
 
     it('shows its retry and its failure, and an operator can skip the delay @long', async () => {
-      await services.open({ retry: { attempts: 1, delays: [3_600_000] } }).cron('report', yearly, () => Promise.reject(new Error('no paper'))).start();
+      await services
+        .open({ retry: { attempts: 1, delays: [3_600_000] } })
+        .cron('report', yearly, () => Promise.reject(new Error('no paper')))
+        .start();
       expect([await runNow(), await runNow('shop.unknown')]).to.deep.equal([true, false]);
       await until(async () => (await stored())?.state === 'retrying');
       expect(await stored()).to.include({ error: 'Error: no paper', lastResult: null });
@@ -176,7 +185,9 @@ describe('A schedule', () => {
       const steps: string[] = [];
       for (let instance = 0; instance < 2; instance += 1) {
         const shop = services.open();
-        const calls = shop.consumer('calls', { transaction: false }).cron('tick', eachSecond, ({ time }) => steps.push(`tick ${time}`));
+        const calls = shop
+          .consumer('calls', { transaction: false })
+          .cron('tick', eachSecond, ({ time }) => steps.push(`tick ${time}`));
         calls.cron('report', eachSecond, async () => {
           steps.push('begin');
           await opened;
@@ -196,18 +207,30 @@ describe('A schedule', () => {
     });
 
     it('finishes the run of a killed process, whatever it does with missed times @long', async () => {
-      const child: ChildProcess = spawn(process.execPath, [program], { env: { DATABASE_URL: services.url, NAMESPACE: services.namespace } });
-      try {
-        const [line] = (await once(child.stdout ?? child, 'data')) as [Buffer];
-        child.kill('SIGKILL');
-        await once(child, 'exit');
-        await services.pool.query('update eventing.schedules set claimed_until = now()');
-        await start({ ...eachSecond, missed: 'skip' });
-        const [first, second] = await services.effects(2);
-        expect([first, String(second) > String(first)]).to.deep.equal([String(line), true]);
-      } finally {
-        child.kill('SIGKILL');
-      }
+      const time = await services.killInHandler('cron');
+      await services.pool.query('update eventing.schedules set claimed_until = now()');
+      await start({ ...eachSecond, missed: 'skip' });
+      const [first, second = ''] = await services.effects(2);
+      expect([first, second > time]).to.deep.equal([time, true]);
+    });
+
+    it('waits for the time of a RetryAfter, which is no failure, and for the end of a pause @long', async () => {
+      const attempts: number[] = [];
+      const shop = services.open({ retry: { attempts: 1, delays: [] } }).cron('report', yearly, (event, tx, { attempt }) => {
+        if (attempts.push(attempt) === 1) throw new RetryAfter(3_600_000);
+        return writeTime(event, tx);
+      });
+      await shop.start();
+      await runNow();
+      await shop.idle();
+      expect(await stored()).to.include({ state: 'retrying', error: null });
+      await shop.pause();
+      await runNow();
+      await shop.idle();
+      expect(await stored()).to.include({ state: 'due' });
+      await shop.resume();
+      await shop.idle();
+      expect([attempts, (await services.effects()).length]).to.deep.equal([[1, 1], 1]);
     });
   });
 });

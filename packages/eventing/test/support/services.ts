@@ -1,4 +1,7 @@
+import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { fileURLToPath } from 'node:url';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { createEventing, type EventingOptions, type NewEvent } from '../../src/index.js';
@@ -73,6 +76,17 @@ export class Services {
     const read = async () => (await this.pool.query<{ letter: string }>(text, [consumer])).rows;
     await until(async () => (await read()).length >= count);
     return (await read()).map(({ letter }) => letter);
+  }
+
+  /** Kills a process while its handler runs. Resolves with the time of that handler's event. */
+  async killInHandler(kind: 'cron' | 'timer'): Promise<string> {
+    const program = fileURLToPath(new URL('hanging-program.js', import.meta.url));
+    const child = spawn(process.execPath, [program, kind], { env: { DATABASE_URL: this.url, NAMESPACE: this.namespace } });
+    this.opened.push({ stop: () => Promise.resolve(void child.kill('SIGKILL')) });
+    const [time] = (await once(child.stdout, 'data')) as [Buffer];
+    child.kill('SIGKILL');
+    await once(child, 'exit');
+    return String(time);
   }
 
   async close(): Promise<void> {

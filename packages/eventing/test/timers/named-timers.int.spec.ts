@@ -46,7 +46,12 @@ describe('A timer of a named consumer', () => {
       await worker.start();
       await set(timer('b1', 100), timer('c1', hour));
       expect(await services.effects(2)).to.have.members(['a1', 'b1']);
-      expect(seen.find(({ subject }) => subject === 'a')).to.include({ source: '/timers', timerkey: 'a', subject: 'a', time: at.toISOString() });
+      expect(seen.find(({ subject }) => subject === 'a')).to.include({
+        source: '/timers',
+        timerkey: 'a',
+        subject: 'a',
+        time: at.toISOString(),
+      });
       expect(await keys()).to.deep.equal(['c']);
       expect(services.errors.all).to.deep.equal([]);
     });
@@ -68,7 +73,11 @@ describe('A timer of a named consumer', () => {
     });
 
     it('refuses a bad time, consumer or data, and writes nothing', async () => {
-      const typed = createEventing({ service: 'shop', database: services.database, events: { 'mail.due': z.object({ text: z.string() }) } });
+      const typed = createEventing({
+        service: 'shop',
+        database: services.database,
+        events: { 'mail.due': z.object({ text: z.string() }) },
+      });
       await shop.start();
       const refusals = {
         'inMs: give either': { at: new Date() },
@@ -86,7 +95,14 @@ describe('A timer of a named consumer', () => {
           expect(error).to.be.instanceOf(InvalidValue).with.property('message').that.includes(message);
         }
         // @ts-expect-error the schema wants text
-        const bad = typed.schedule(tx, { consumer: 'mail', key: 'a', inMs: 0, type: 'mail.due', subject: 'a', data: { text: 1 } });
+        const bad = typed.schedule(tx, {
+          consumer: 'mail',
+          key: 'a',
+          inMs: 0,
+          type: 'mail.due',
+          subject: 'a',
+          data: { text: 1 },
+        });
         expect(await errorOf(bad)).to.be.instanceOf(InvalidValue);
       });
       expect(await keys()).to.deep.equal([]);
@@ -110,7 +126,11 @@ describe('A timer of a named consumer', () => {
       await shop.start();
       await set(timer('a1'));
       await shop.idle();
-      expect([attempts, await services.deadLetters('shop.mail', 1), await keys()]).to.deep.equal([[1, 2, 3, 4], ['a exhausted'], []]);
+      expect([attempts, await services.deadLetters('shop.mail', 1), await keys()]).to.deep.equal([
+        [1, 2, 3, 4],
+        ['a exhausted'],
+        [],
+      ]);
       await services.pool.query(`insert into eventing.jobs (consumer, event_id, type, subject, body, envelope)
                                  select service, event_id, type, subject, body, envelope from eventing.dead_letters`);
       await shop.stop();
@@ -148,7 +168,8 @@ describe('A timer of a named consumer', () => {
           steps.push(`end ${textOf(event)}`);
         };
         const options = { concurrency: 1, prefetch: 4, retry: once };
-        if (transaction) eventing.consumer('mail', options).on('mail.due', (event, tx) => handle(event, () => writeEffect(event, tx)));
+        if (transaction)
+          eventing.consumer('mail', options).on('mail.due', (event, tx) => handle(event, () => writeEffect(event, tx)));
         else
           eventing
             .consumer('mail', { ...options, transaction })
@@ -249,6 +270,18 @@ describe('A timer of a named consumer', () => {
       await untilClaimed(1);
       go();
       expect((await services.effects(21)).indexOf('a1')).to.be.below(4);
+    });
+
+    it('takes effect once after its process was killed @long', async () => {
+      await shop.start();
+      await set(timer('a1'));
+      await services.killInHandler('timer');
+      await services.pool.query('update eventing.jobs set claimed_until = now()');
+      const worker = services.open();
+      worker.consumer('mail').on('mail.due', writeEffect);
+      await worker.start();
+      await worker.idle();
+      expect([await services.effects(), await keys()]).to.deep.equal([['a1'], []]);
     });
 
     it('is listed, run and cancelled by an operator @long', async () => {

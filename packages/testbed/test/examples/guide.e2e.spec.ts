@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import { ShellCommand } from '../../src/shell-command.js';
 import { eventingTarball } from './support.js';
 
-const guides = ['use-eventing', 'consumers', 'test-your-handlers'].map(
+const guides = ['use-eventing', 'consumers', 'timers-and-schedules', 'test-your-handlers'].map(
   (name) => new URL(`../../../../../docs/guides/${name}.md`, import.meta.url),
 );
 
