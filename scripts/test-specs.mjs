@@ -7,6 +7,7 @@ import {
   provisionBrowser,
   provisionDocker,
   provisionHelm,
+  provisionPgbouncer,
   provisionPostgres,
   provisionPromtool,
   provisionRabbitmq,
@@ -41,6 +42,7 @@ const provision = async (level) => {
   const provided = [await provisionRabbitmq(), await provisionBrowser()];
   await provisionPromtool();
   await provisionHelm();
+  if (level === 'long') await provisionPgbouncer();
   await provisionPostgres(level);
   return provided;
 };

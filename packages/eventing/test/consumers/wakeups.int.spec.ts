@@ -212,7 +212,8 @@ describe('wake-ups @long', () => {
 
   it('do not listen behind PgBouncer in transaction mode, and do in session mode', async function () {
     services = await Services.create(this, 'on PostgreSQL');
-    if (!pgbouncerProgram) this.skip();
+    // `npm run test:long` installs it where apt can.
+    if (!pgbouncerProgram && process.env['CI'] !== 'true') this.skip();
     const pgbouncer = await startPgbouncer(services.url);
     ends.push(pgbouncer.stop);
     const { seen, database } = recording(fromPg(poolOf({ connectionString: pgbouncer.urlOf('transaction') })));
