@@ -86,7 +86,7 @@ export interface CronOptions {
 }
 
 /** The run of a schedule. `time` is its planned time, and `type` and `subject` are the name of the schedule. */
-export type CronEvent = CloudEvent<Record<never, never>>;
+export type CronEvent = CloudEvent<Record<string, never>>;
 
 export interface BatchContext {
   /** Aborted after `timeoutMs`, and when `stop` has waited in vain. Pass it to calls of other systems. */

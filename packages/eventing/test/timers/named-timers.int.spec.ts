@@ -94,13 +94,13 @@ describe('A timer of a named consumer', () => {
           const error = await errorOf(shop.schedule(tx, { ...timer('a1'), ...(fields as object) }));
           expect(error).to.be.instanceOf(InvalidValue).with.property('message').that.includes(message);
         }
-        // @ts-expect-error the schema wants text
         const bad = typed.schedule(tx, {
           consumer: 'mail',
           key: 'a',
           inMs: 0,
           type: 'mail.due',
           subject: 'a',
+          // @ts-expect-error the schema wants text
           data: { text: 1 },
         });
         expect(await errorOf(bad)).to.be.instanceOf(InvalidValue);
@@ -191,7 +191,7 @@ describe('A timer of a named consumer', () => {
         }
         go();
         await shop.idle();
-        expect(steps.filter((step) => / a/.test(step))).to.deep.equal(['begin a1', 'end a1', 'begin a3', 'end a3']);
+        expect(steps.filter((step) => step.includes(' a'))).to.deep.equal(['begin a1', 'end a1', 'begin a3', 'end a3']);
         expect((await services.effects()).filter((text) => text.startsWith('a'))).to.deep.equal(['a1', 'a3']);
       });
 
