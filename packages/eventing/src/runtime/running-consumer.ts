@@ -171,6 +171,8 @@ export class RunningConsumer {
       ...(this.prefetch && !ordered && { prefetch: this.prefetch.value }),
     };
     await this.flow.pause.start();
+    // It was drained meanwhile.
+    if (!this.jobs.attached) return;
     this.checking ??= setInterval(() => this.check(), milliseconds.check).unref();
     this.receiver = await this.bus?.subscribe(subscription);
     this.regulate();

@@ -2,8 +2,10 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, get, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import Router from '@koa/router';
 import { createEventing } from '@ordermill/eventing';
+import { pauseConsumer, resumeConsumer } from '@ordermill/eventing/internal';
 import { fromPg } from '@ordermill/eventing/pg';
 import { type Catalog, type CloudEvent, Database, type EventBus } from '@ordermill/eventing/event-sourcing';
 import { Arrivals, testServerUrl } from '@ordermill/eventing/testing';
@@ -91,6 +93,20 @@ describe('A service', () => {
       ok: true,
       checks: { database: 'ok', migrations: 'ok', consumer: 'ok', relay: 'ok' },
     });
+  });
+
+  it('is ready while it is paused, and handles its events when it is resumed @long', async () => {
+    const { database } = service;
+    await pauseConsumer(database, 'order');
+    await service.attach();
+    service.start();
+    const subject = await appendedAgo(0);
+    const stored = { text: 'select from eventing.jobs where subject = $1', values: [subject] };
+    while ((await database.query(stored)).length === 0) await sleep(20);
+    const whilePaused = [(await service.ready()).ok, [...handled.all]];
+    await resumeConsumer(database, 'order');
+    expect(whilePaused).to.deep.equal([true, []]);
+    await handled.until((events) => events.some((event) => event.subject === subject));
   });
 
   it('shares the bus and the metrics of its process with createEventing', async () => {
