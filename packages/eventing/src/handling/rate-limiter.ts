@@ -104,7 +104,7 @@ export class RateLimiter<Work> {
   }
 
   private async run(): Promise<void> {
-    for (await Promise.resolve(); this.requestAt < Infinity; ) {
+    for (await Promise.resolve(); this.requestAt < Infinity;) {
       const ms = this.requestAt - performance.now();
       if (ms > 0 && !this.isDraining) await this.signal.wait(Math.ceil(ms));
       else await this.request();

@@ -50,7 +50,9 @@ const paused = async (services: Services): Promise<void> => {
 
 const slow = async (services: Services): Promise<void> => {
   const finish = gate();
-  const worker = services.open({ concurrency: 1 }).on('thing.made', (event, tx) => finish.opened.then(() => writeEffect(event, tx)));
+  const worker = services
+    .open({ concurrency: 1 })
+    .on('thing.made', (event, tx) => finish.opened.then(() => writeEffect(event, tx)));
   await worker.start();
   await services.publish(worker, texts);
   await until(async () => (await countOf(services, 'jobs')) === texts.length - 1).finally(finish.open);

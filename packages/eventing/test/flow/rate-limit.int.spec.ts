@@ -73,7 +73,8 @@ describe('a consumer with a rate limit', () => {
     // The process stands still for longer than the lease, and another instance takes the slots.
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3_300);
     const other = limiterOf(services, rateLimit);
-    for (const permit of await Promise.all([other.take(0, 1), other.take(0, 1)])) if (permit?.use()) starts.push(performance.now());
+    for (const permit of await Promise.all([other.take(0, 1), other.take(0, 1)]))
+      if (permit?.use()) starts.push(performance.now());
     finish.open();
     await worker.idle();
     await other.drain();
@@ -137,7 +138,13 @@ describe('a consumer with a rate limit', () => {
 
   it('refuses a bad limit', async function () {
     services = await Services.create(this);
-    for (const rateLimit of [{ max: 0, perMs: 1 }, { max: 1 }, { max: 1, perMs: 0.5 }, { max: 1, perMs: 1, burst: 2 }, 10] as never[]) {
+    for (const rateLimit of [
+      { max: 0, perMs: 1 },
+      { max: 1 },
+      { max: 1, perMs: 0.5 },
+      { max: 1, perMs: 1, burst: 2 },
+      10,
+    ] as never[]) {
       expect(() => services.open({ rateLimit })).to.throw(InvalidValue, 'rateLimit');
       expect(() => services.open().consumer('mail', { rateLimit })).to.throw(InvalidValue, 'rateLimit');
     }
