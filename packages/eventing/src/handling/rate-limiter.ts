@@ -53,7 +53,7 @@ const milliseconds = { lease: 3_000, longestWait: 4_000, shared: 250, report: 10
  * - Only durations pass between the clock of an instance and that of the database. A delay on the way makes a slot count for longer.
  */
 export class RateLimiter<Work> {
-  private waiters: Waiter<Work>[] = [];
+  private readonly waiters: Waiter<Work>[] = [];
   /** The slots that each permit has left. Permits whose lease has expired are missing. */
   private readonly permits = new Map<Permit, number>();
   private readonly signal = new Signal();

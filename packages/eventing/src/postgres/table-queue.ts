@@ -175,7 +175,10 @@ export class TableQueue<Claimed extends Claim> implements Source {
   private async settle(claimed: Claimed, outcome: Outcome): Promise<void> {
     await this.table.settle(claimed, outcome, this.settling).catch(this.options.onError);
     if (outcome.type === 'retry') this.options.loop.expect(this, outcome.delay.ms);
-    else if (outcome.type === 'release') this.options.loop.expect(this, Math.max(outcome.postponement?.ms ?? 0, following.first));
+    else if (outcome.type === 'release') {
+      const ms = outcome.postponement?.ms ?? 0;
+      this.options.loop.expect(this, ms > 0 ? ms : following.first);
+    }
   }
 
   private setAside(waiting: Promise<unknown>): Promise<unknown> {

@@ -91,7 +91,8 @@ describe('a consumer with a rate limit', () => {
       const request = { begun: 0, agoMs: 0, held: 0, wanted: 2, least: 1, leaseMs: 1 };
       const answers = await Promise.all(
         subjects(30).map((holder) => slotsOf(fromPg(pool), 'shop', holder, { ...hourly, max: 41 })(request)),
-      ).finally(() => pool.end());
+      );
+      await pool.end();
       expect(answers.reduce((sum, { granted }) => sum + granted, 0)).to.equal(41);
     });
 
