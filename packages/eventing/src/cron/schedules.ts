@@ -1,5 +1,6 @@
 import { decodeEnvelope } from '../core/codec.js';
 import type { Queryable } from '../core/database-client.js';
+import type { CloudEvent } from '../core/event.js';
 import type { Message, Outcome, Processor } from '../core/ports.js';
 import { done, release } from '../handling/retries.js';
 import type { Work } from '../handling/scheduler.js';
@@ -62,8 +63,8 @@ export class Schedules {
   withRedrives(process: Processor): Processor {
     const { database, consumer } = this.options;
     const giveBack: Processor = async (messages, signal) => {
-      const { type, time } = decodeEnvelope({}, messages[0]?.body ?? Buffer.alloc(0));
-      if (!(await addRun(database, consumer, type, time))) return process(messages, signal);
+      const run = messages[0] && readRun(messages[0]);
+      if (!run || !(await addRun(database, consumer, run.type, run.time))) return process(messages, signal);
       this.queue.expect();
       return [done];
     };
@@ -72,6 +73,15 @@ export class Schedules {
     return (messages, signal) => (messages.some(isRun) ? each : process)(messages, signal);
   }
 }
+
+/** Undefined when an operator's edit has left no event. */
+const readRun = ({ body }: Message): CloudEvent | undefined => {
+  try {
+    return decodeEnvelope({}, body);
+  } catch {
+    return undefined;
+  }
+};
 
 const oneByOne =
   (processorFor: (message: Message) => Processor | undefined): Processor =>

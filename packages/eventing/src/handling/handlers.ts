@@ -166,7 +166,7 @@ export class HandlerList<Tx> {
     // Both have been redriven.
     if (message.envelope?.kind === 'timer') return timersWork.decode(message);
     if (message.envelope?.kind === 'schedule')
-      throw new UnreadableMessage('invalid', 'the schedule of this run no longer exists');
+      throw new UnreadableMessage('invalid', 'this is no run of a schedule that exists');
     const event = decode ? decodeWith(decode, message, exchange ?? `${namespace}.events`) : decodeEnvelope({}, message.body);
     const { type, id, source } = event;
     const owner = exchange === undefined || exchange === `${namespace}.events` ? reservedFor(type, namespace) : undefined;
