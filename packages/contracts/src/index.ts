@@ -8,6 +8,7 @@ export * from './api/index.js';
 export * from './api/journeys.js';
 export * from './api/operation.js';
 export * from './api/orders.js';
+export * from './api/payment-reports.js';
 export * from './api/payments.js';
 export * from './api/problems.js';
 export * from './api/session.js';

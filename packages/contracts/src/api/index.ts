@@ -6,6 +6,7 @@ import { healthOperations, liveResponse, readyResponse } from './health.js';
 import * as journeys from './journeys.js';
 import type { Operation } from './operation.js';
 import * as orders from './orders.js';
+import * as reports from './payment-reports.js';
 import * as payments from './payments.js';
 import { problem } from './problems.js';
 import * as session from './session.js';
@@ -16,6 +17,7 @@ import * as vouchers from './vouchers.js';
 /** All operations of the API, by id. */
 export const operations: Readonly<Record<string, Operation>> = {
   ...orders.orderOperations,
+  ...reports.paymentReportOperations,
   ...payments.paymentOperations,
   ...payments.stoppedRefundOperations,
   ...checkout.checkoutOperations,
@@ -61,6 +63,8 @@ export const schemas = {
     PaymentPage: payments.paymentPage,
     Refund: payments.refund,
     Dispute: payments.dispute,
+    PaymentTotal: reports.paymentTotal,
+    PaymentCase: reports.paymentCase,
     Checkout: checkout.checkoutResponse,
     Voucher: vouchers.voucherResponse,
     VoucherPage: vouchers.voucherPage,

@@ -16,6 +16,9 @@ export const paymentAttempt = z.object({
   createdAt: timestamp,
 });
 
+/** The `failureReason` of a refund of money that was received outside the payment gateway. An admin returns it, and records it as paid. */
+export const manualRefund = 'manual_refund';
+
 export const refund = z.object({
   id: textLike('01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e'),
   amount: decimal,
@@ -23,7 +26,15 @@ export const refund = z.object({
     .enum(['pending', 'succeeded', 'failed'])
     .meta({ description: 'A failed refund has stopped, and waits for an admin.' }),
   reason: textLike('requested'),
-  failureReason: z.string().nullable().exactOptional().meta({ description: 'Why a failed refund has stopped.' }),
+  failureReason: z.string().nullable().exactOptional().meta({
+    description: 'Why a failed refund has stopped. `manual_refund`: return the money yourself, and record it as paid.',
+  }),
+  waitsForDispute: z
+    .boolean()
+    .exactOptional()
+    .meta({ description: 'True while a chargeback keeps this pending refund from being sent.' }),
+  note: z.string().nullable().exactOptional().meta({ description: 'Only for admins.' }),
+  notedBy: userId.nullable().exactOptional().meta({ description: 'Only for admins: the author of the note.' }),
   surplus: z
     .object({ reference: textLike('pi_3MtwBwLkdIwHu7ix'), currency })
     .nullable()
@@ -37,6 +48,11 @@ export const dispute = z.object({
   amount: decimal,
   status: z.enum(['open', 'won', 'lost']),
   reason: textLike('fraudulent'),
+  refundable: z
+    .boolean()
+    .exactOptional()
+    .meta({ description: 'Whether refunds are sent while it is open, as during an inquiry. During a chargeback they wait.' }),
+  dueBy: timestamp.nullable().exactOptional().meta({ description: 'The deadline for the answer at the payment gateway.' }),
   createdAt: timestamp,
 });
 
@@ -56,6 +72,10 @@ export const paymentResponse = z.object({
   waived: decimal
     .exactOptional()
     .meta({ description: 'The part of the amount that was too small to charge.', examples: ['0.00'] }),
+  gatewayId: textLike('pi_3MtwBwLkdIwHu7ix')
+    .nullable()
+    .exactOptional()
+    .meta({ description: 'Only for admins: the id of the payment at the payment gateway.' }),
   createdAt: timestamp,
   updatedAt: timestamp,
 });
@@ -77,7 +97,10 @@ export const confirmBody = z.strictObject({
     .meta({ description: 'Identifies the money that you received, for example the id of a bank transfer.' }),
 });
 
-export const refundBody = z.strictObject({ amount: amountInput.optional() });
+export const refundBody = z.strictObject({
+  amount: amountInput.optional(),
+  note: text(2_000).trim().optional().meta({ description: 'Only admins see it. It is in no published event.' }),
+});
 
 /** The part of a Stripe event that is used. */
 export const stripeEvent = z.looseObject({
@@ -220,7 +243,7 @@ export const paymentOperations = {
     tag: 'Payments',
     summary: 'Record money received elsewhere',
     description:
-      'For manual orders that were paid, for example, by bank transfer or in cash, and for orders on credit whose invoice was paid. Repeating the reference changes nothing. A refund of such a payment is only recorded: return the money yourself.',
+      'For manual orders that were paid, for example, by bank transfer or in cash, and for orders on credit whose invoice was paid. Repeating the reference changes nothing. You return such money yourself: your own refund counts at once, and a cancellation opens a refund that you record as paid.',
     access: 'admin',
     params,
     body: confirmBody,
@@ -261,7 +284,7 @@ export const paymentOperations = {
     tag: 'Payments',
     summary: 'Refund a payment or a part of it',
     description:
-      'Without an amount, everything that is left is refunded. The payment stays `confirmed` until all of it is refunded. A full refund cancels an order that was not sent, revokes the unused voucher that it earned, and returns the one that it used. While a dispute is open, the refund waits.',
+      'Without an amount, everything that is left is refunded. The payment stays `confirmed` until all of it is refunded. A full refund cancels an order that was not sent, revokes the unused voucher that it earned, and returns the one that it used. During a chargeback the refund waits, and has `waitsForDispute`. During an inquiry it is sent.',
     access: 'admin',
     params,
     body: refundBody,
@@ -298,7 +321,7 @@ export const stoppedRefundOperations = {
     path: '/api/payments/{orderId}/refunds/{refundId}/retry',
     summary: 'Repeat a stopped refund',
     description: 'Sends a failed refund to the payment gateway again. Changes nothing for any other refund.',
-    problems: ['payment_not_found', 'refund_not_found'],
+    problems: ['payment_not_found', 'refund_not_found', 'refund_manual'],
     examples: {
       stopped: { summary: 'A stopped refund', params: stopped, leadsTo: 200 },
       unknown: { summary: 'An unknown refund', params: { orderId: openOrder, refundId: 're_0' }, leadsTo: 'refund_not_found' },

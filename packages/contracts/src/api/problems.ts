@@ -83,6 +83,7 @@ export const problems = {
   payment_not_captured: { status: 409, means: 'The payment was not captured, so there is nothing to refund.' },
   payment_disputed: { status: 409, means: 'The payment has an open dispute.' },
   refund_owed: { status: 409, means: 'The refund belongs to a cancellation, a full refund or a surplus payment.' },
+  refund_manual: { status: 409, means: 'The payment gateway never had this money. Return it yourself, and record it as paid.' },
   refund_not_stopped: { status: 409, means: 'The refund is in progress, or has succeeded.' },
   redrive_window_passed: { status: 409, means: 'The dead letter is too old to redrive without `force`.' },
   dead_letters_limited: {

@@ -14,6 +14,10 @@ export const voucherResponse = z.object({
   locked: z
     .boolean()
     .meta({ description: 'True until the order that earned the voucher is delivered. A locked voucher cannot be redeemed.' }),
+  usedBy: orderId
+    .nullable()
+    .exactOptional()
+    .meta({ description: 'The order that uses the voucher. If that order is not paid yet, cancelling it returns the voucher.' }),
   expiresAt: timestamp,
   createdAt: timestamp,
   updatedAt: timestamp,

@@ -12,8 +12,6 @@ const decision = z.object({
   seed: z.string().nullable(),
 });
 
-const dispute = payment.extend({ disputeId: textLike('du_1MtJUT2eZvKYlo2C') });
-
 // Optional fields have no version of their own, so that instances of earlier releases can read the events.
 const discount = decimal.exactOptional().meta({ description: 'What a voucher paid, if the rest waits for a card.' });
 const waived = decimal
@@ -23,16 +21,26 @@ const surplus = z.boolean().exactOptional().meta({
   description: 'True for money that never paid the order, such as a second payment. No `payment.confirmed` announced it.',
 });
 
+const email = textLike('ada@example.org')
+  .exactOptional()
+  .meta({ description: 'The email address of the customer, for the payment gateway.' });
+
+const refundId = textLike('01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e');
+const dispute = payment.extend({ disputeId: textLike('du_1MtJUT2eZvKYlo2C'), surplus });
+
 export const paymentEvents = {
   'payment.requested': defineEvent(
     'payment.requested',
-    payment.extend({ paymentMode, expiresAt: timestamp.nullable(), discount }),
+    payment.extend({ paymentMode, expiresAt: timestamp.nullable(), discount, email }),
     {
       description: 'The payment of an order was created.',
       consumers: ['order'],
     },
   ),
-  /** `attemptId` and `reference` identify a card payment at the payment gateway. They are null when a policy decided. */
+  /**
+   * `attemptId` and `reference` identify a card payment at the payment gateway. They are null when a policy decided. Without an `attemptId`,
+   * `reference` is the admin's reference of money that was received elsewhere.
+   */
   'payment.confirmed': defineEvent(
     'payment.confirmed',
     payment.extend({
@@ -52,24 +60,51 @@ export const paymentEvents = {
     description: 'A payment policy declined the payment.',
     consumers: ['order'],
   }),
+  /** For each `refundId`, the `payment.refunded` or `payment.refund-failed` with the highest `sequence` counts. */
   'payment.refunded': defineEvent(
     'payment.refunded',
-    payment.extend({ refundId: textLike('01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e'), reason: textLike('order_cancelled'), surplus }),
+    payment.extend({ refundId, reason: textLike('order_cancelled'), surplus }),
     {
       description: 'Money was returned to the customer: all of it or a part.',
       consumers: ['order', 'payment'],
     },
   ),
+  /** Earlier releases kept this event in their log, with only `refundId` and `code`. Published events have the other fields too. */
+  'payment.refund-failed': defineEvent(
+    'payment.refund-failed',
+    z.object({
+      refundId,
+      code: textLike('expired_or_canceled_card'),
+      userId: userId.exactOptional(),
+      amount: decimal.exactOptional(),
+      currency: currency.exactOptional(),
+      reason: textLike('order_cancelled').exactOptional(),
+      surplus,
+    }),
+    {
+      description: 'A refund has stopped, possibly after `payment.refunded`. The customer does not have this money.',
+      consumers: ['order'],
+    },
+  ),
   /** Does not wait for the payment gateway, so that the order is not sent while its refund is pending. */
   'payment.reversed': defineEvent('payment.reversed', payment.extend({ reason: textLike('requested') }), {
-    description: 'Refunds other than that of a cancellation now cover all the money that an order received.',
+    description: 'A full refund has begun, other than that of a cancellation. The money may not have left yet.',
     consumers: ['order', 'voucher'],
   }),
-  'payment.disputed': defineEvent('payment.disputed', dispute.extend({ reason: textLike('fraudulent') }), {
-    description: 'The customer disputes the payment at their bank. The order is not sent, and no refund starts.',
-    consumers: ['order'],
-  }),
-  /** `reversed`: refunds cover all received money, so the order must not be sent. */
+  /** Comes again with the same `disputeId` when `refundable` or `dueBy` changes, as when an inquiry becomes a chargeback. */
+  'payment.disputed': defineEvent(
+    'payment.disputed',
+    dispute.extend({
+      reason: textLike('fraudulent'),
+      refundable: z.boolean().exactOptional().meta({ description: 'True if refunds are still sent, as during an inquiry.' }),
+      dueBy: timestamp.exactOptional().meta({ description: 'The deadline for the answer at the payment gateway.' }),
+    }),
+    { description: 'The customer disputes the payment at their bank. The order is not sent.', consumers: ['order'] },
+  ),
+  /**
+   * `reversed`: refunds cover all received money, so the order must not be sent. A lost dispute without it leaves a part of the money, and an admin
+   * decides. One with `surplus` took none of the order's money.
+   */
   'payment.dispute-closed': defineEvent(
     'payment.dispute-closed',
     dispute.extend({ outcome: z.enum(['won', 'lost']), reversed: z.boolean() }),

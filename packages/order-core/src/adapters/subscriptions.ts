@@ -15,6 +15,7 @@ export const orderSubscriptions = (get: Resolve): Handlers => {
     'payment.confirmed': ({ subject, data }) => advanceOrder.confirm(subject, data),
     'payment.declined': ({ subject }) => cancelOrder.execute({ orderId: subject, reason: 'payment_declined' }),
     'payment.refunded': onlyRecorded,
+    'payment.refund-failed': onlyRecorded,
     'payment.reversed': ({ subject }) => cancelOrder.afterRefund(subject),
     'payment.disputed': ({ subject, sequence, data }) => advanceOrder.hold(subject, data.disputeId, versionIn(sequence)),
     'payment.dispute-closed': ({ subject, sequence, data }) =>

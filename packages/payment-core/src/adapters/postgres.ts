@@ -108,7 +108,6 @@ export const internalEvents = defineInternalEvents('/payment', {
   'payment.refund-pending': z.object({ refundId: z.string(), refusals: z.int().exactOptional() }),
   'payment.refund-resized': z.object({ refundId: z.string(), amount: z.string() }),
   'payment.refund-paid-elsewhere': z.object({ refundId: z.string(), reference: z.string() }),
-  'payment.refund-failed': z.object({ refundId: z.string(), code: z.string() }),
   'credit.used': credit,
   'credit.freed': credit.extend({ refundId: z.string().exactOptional() }),
 });

@@ -15,7 +15,6 @@ interface InternalData {
   'payment.refund-requested': { refundId: string; amount: string; reason: string; surplus?: NonNullable<Refund['surplus']> };
   /** A refund goes on. `refusals` replaces the count that is part of its idempotency key. */
   'payment.refund-pending': { refundId: string; refusals?: number };
-  'payment.refund-failed': { refundId: string; code: string };
   /** An amount of zero removes the refund: its money went back in another way, or an admin discarded it. */
   'payment.refund-resized': { refundId: string; amount: string };
   'payment.refund-paid-elsewhere': { refundId: string; reference: string };

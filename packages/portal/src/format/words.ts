@@ -96,6 +96,7 @@ export const eventTitles: Readonly<Record<EventType, string>> = {
   'payment.confirmed': 'Payment received',
   'payment.declined': 'Payment declined',
   'payment.refunded': 'Payment refunded',
+  'payment.refund-failed': 'Refund failed',
   'payment.reversed': 'Full refund started',
   'payment.disputed': 'Payment disputed',
   'payment.dispute-closed': 'Dispute closed',

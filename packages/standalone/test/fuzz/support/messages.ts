@@ -28,6 +28,7 @@ const dataOf: Readonly<Record<EventType, object>> = {
   'payment.confirmed': { ...charge, decision },
   'payment.declined': { ...charge, decision },
   'payment.refunded': { ...charge, refundId: 'r1', reason: 'whim' },
+  'payment.refund-failed': { ...charge, refundId: 'r1', code: 'declined', reason: 'whim' },
   'payment.reversed': { ...charge, reason: 'requested' },
   'payment.disputed': { ...charge, disputeId: 'du_1', reason: 'fraudulent' },
   'payment.dispute-closed': { ...charge, disputeId: 'du_1', outcome: 'won', reversed: false },
