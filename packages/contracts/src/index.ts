@@ -1,3 +1,4 @@
+export * from './api/back-office.js';
 export * from './api/checkout.js';
 export * from './api/consumers.js';
 export * from './api/dead-letters.js';
@@ -19,5 +20,5 @@ export * from './api/vouchers.js';
 export * from './events/catalog.js';
 export * from './events/definition.js';
 export type { RejectionReason } from './events/voucher.js';
-export type { OrderDetails, OrderItem, PaymentMode, Shipment } from './events/order.js';
+export type { HoldReason, OrderDetails, OrderItem, PaymentMode, Shipment, ShippingAddress } from './events/order.js';
 export * from './deprecated.js';

@@ -27,6 +27,24 @@ export const amountInput = decimalInput().refine((value) => Number(value) > 0, '
 /** As `amountInput`, but it may be zero. */
 export const priceInput = decimalInput(z.literal(0));
 
+const negativeDecimal = /^-\d{1,15}(\.\d+)?$/;
+
+/** As `priceInput`, but it may be negative. A dash of any kind is a minus. */
+export const signedPriceInput = z
+  .union(
+    [
+      z.string().trim().max(40).meta({ pattern: plainDecimal.source }),
+      z.number(),
+      z.string().trim().max(40).meta({ pattern: negativeDecimal.source }),
+    ],
+    'must be a decimal string or a number',
+  )
+  .overwrite((value) => (typeof value === 'string' ? value.replace(/^\p{Dash}/u, '-') : value))
+  .refine(
+    (value) => plainDecimal.test(String(value)) || negativeDecimal.test(String(value)),
+    'must be a plain decimal number, such as "207.00"',
+  );
+
 /** A code in upper case, without spaces, dashes of any kind and invisible characters. */
 export const compactCode = (typed: string): string => typed.replaceAll(/[\s\p{Dash}\p{Cf}]/gu, '').toUpperCase();
 

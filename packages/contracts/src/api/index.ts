@@ -1,3 +1,4 @@
+import * as backOffice from './back-office.js';
 import * as checkout from './checkout.js';
 import * as consumers from './consumers.js';
 import * as letters from './dead-letters.js';
@@ -18,6 +19,7 @@ import * as vouchers from './vouchers.js';
 export const operations: Readonly<Record<string, Operation>> = {
   ...orders.orderOperations,
   ...reports.paymentReportOperations,
+  ...backOffice.backOfficeOperations,
   ...payments.paymentOperations,
   ...payments.stoppedRefundOperations,
   ...checkout.checkoutOperations,
@@ -57,6 +59,7 @@ export const schemas = {
     OrderHistory: orders.orderHistory,
     HistoryEntry: orders.historyEntry,
     OrderStatus: orders.orderStatusResponse,
+    OrderNote: backOffice.orderNote,
     OrderUpdate: orders.orderUpdate,
     Payment: payments.paymentResponse,
     PaymentAttempt: payments.paymentAttempt,

@@ -54,6 +54,8 @@ export const addressInput = z.strictObject({
     )
     .toUpperCase()
     .meta({ description: 'ISO 3166-1 alpha-2, in any letter case.' }),
+  company: optional(text(200).trim()).optional(),
+  phone: optional(text(50).trim()).optional(),
 });
 
 export const metadataInput = withAtMost(

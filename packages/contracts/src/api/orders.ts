@@ -1,9 +1,8 @@
 import { z } from 'zod';
 import { currency, decimal, textLike, timestamp, userId } from '../events/fields.js';
-import { customer, orderItem, paymentMode, shipment, shippingAddress } from '../events/order.js';
+import { customer, holdReason, orderItem, paymentMode, shipment, shippingAddress } from '../events/order.js';
 import type { EventEnvelope } from './events.js';
 import {
-  amountInput,
   compactCode,
   flag,
   inAnyCase,
@@ -11,25 +10,27 @@ import {
   orderIdParam,
   pageOf,
   priceInput,
+  signedPriceInput,
   text,
   withAtMost,
 } from './fields.js';
 import { defineOperation, exampleIds } from './operation.js';
 import { addressInput, customerInput, metadataInput, shipmentInput } from './order-details.js';
+import { paymentStatus } from './payments.js';
 import { cleanVoucherCode } from './vouchers.js';
 
 const mostItems = 1_000;
 
 const itemInput = z.strictObject({
   name: text(200).trim().min(1, 'must not be empty'),
-  price: priceInput,
+  price: signedPriceInput.meta({ description: 'From the storefront and admins it may be negative: a discount.' }),
   quantity: z.int().min(1).max(1_000_000).default(1),
   sku: text(200).trim().nullish(),
 });
 
 export const placeOrderBody = z
   .strictObject({
-    amount: amountInput.optional(),
+    amount: priceInput.optional().meta({ description: 'From the storefront and admins it may be 0: a free replacement.' }),
     items: withAtMost(mostItems, z.array(itemInput).min(1).max(mostItems)).optional(),
     currency: z.string().trim().toUpperCase().default('EUR'),
     description: text(500).default(''),
@@ -44,13 +45,28 @@ export const placeOrderBody = z
 
 export const orderStatus = z.enum(['created', 'confirmed', 'sent', 'delivered', 'cancelled']);
 
+const itemResponse = orderItem.omit({ isDiscount: true }).extend({
+  price: z
+    .string()
+    .regex(/^-?\d{1,15}(\.\d{1,4})?$/)
+    .meta({ description: 'Negative for a discount.', examples: ['207.00'] }),
+  sku: textLike('TEA-100').nullable().default(null),
+});
+
+const optionalText = z.string().nullable().default(null);
+
+const orderPayment = z.object({
+  status: paymentStatus,
+  refunded: decimal.meta({ description: 'Money that went back to the customer, lost disputes included.', examples: ['0.00'] }),
+});
+
 export const orderResponse = z.object({
   id: z.uuid().meta({ examples: ['01a1fcaa-8b52-7417-a60b-52b7150fb667'] }),
   userId,
   amount: decimal.meta({ description: 'Before the discount.' }),
   currency,
   description: textLike('test top up e wallet'),
-  items: z.array(orderItem.extend({ sku: textLike('TEA-100').nullable().default(null) })),
+  items: z.array(itemResponse),
   status: orderStatus,
   cancelReason: z
     .string()
@@ -60,14 +76,19 @@ export const orderResponse = z.object({
   voucherCode: z.string().nullable(),
   discount: decimal.meta({ examples: ['0.00'] }),
   customer: customer.nullable().default(null),
-  shippingAddress: shippingAddress.nullable().default(null),
+  shippingAddress: shippingAddress.extend({ company: optionalText, phone: optionalText }).nullable().default(null),
   reference: textLike('WEB-1042').nullable().default(null),
   metadata: z.record(z.string(), z.string()).nullable().default(null),
   shipment: shipment.nullable().default(null),
   onHold: z
     .boolean()
     .default(false)
-    .meta({ description: 'True while a dispute of its payment keeps the order from being sent.', examples: [false] }),
+    .meta({ description: 'True while a dispute or an admin keeps the order from being sent.', examples: [false] }),
+  holdReason: holdReason
+    .nullable()
+    .default(null)
+    .meta({ description: '`dispute` ends with the dispute. `dispute_lost` and `admin` end when an admin releases the order.' }),
+  payment: orderPayment.nullable().default(null).meta({ description: 'Null until the payment exists.' }),
   createdAt: timestamp,
   updatedAt: timestamp,
   version: z.int(),
@@ -92,8 +113,13 @@ export const orderListQuery = listQuery.extend({
     .meta({ description: 'With a role: orders with this short number, such as `#CBF837C7`.' }),
   search: text(255).trim().optional().meta({
     description:
-      'With a role: finds by number, reference, email or the start of the name, in any letter case, and by the id of order or customer.',
+      'With a role: finds by number, reference, email, tracking number, the id of order, customer or payment, or the start of any word in the name of customer or recipient, in any letter case.',
   }),
+  paymentStatus: inAnyCase(paymentStatus).optional(),
+  onHold: flag,
+  sort: inAnyCase(z.enum(['newest', 'oldest']))
+    .optional()
+    .meta({ description: 'By the time of creation. The default is `newest`.' }),
 });
 export const orderPage = pageOf(orderResponse);
 
@@ -128,7 +154,10 @@ export const historyEntry = z.object({
 export const longestHistory = 1_000;
 
 /** Each event follows the one that caused it; otherwise sorted by time. */
-export const orderHistory = z.object({ data: z.array(historyEntry).max(longestHistory) });
+export const orderHistory = z.object({
+  data: z.array(historyEntry).max(longestHistory),
+  unavailable: z.array(z.string()).exactOptional().meta({ description: 'For admins: services whose notes could not be read.' }),
+});
 
 export type PlaceOrderBody = z.infer<typeof placeOrderBody>;
 export type OrderStatus = z.infer<typeof orderStatus>;
@@ -143,11 +172,15 @@ export const orderStatusAfter = {
 } as const satisfies Readonly<Record<string, OrderStatus>>;
 
 type FullOrder = z.infer<typeof orderResponse>;
-type ShopField = 'customer' | 'shippingAddress' | 'reference' | 'metadata' | 'shipment' | 'onHold';
+type ShopField = 'customer' | 'reference' | 'metadata' | 'shipment' | 'onHold' | 'holdReason' | 'payment';
 
 /** The fields of a shop are optional here: an older replica answers without them, and so does a response that it stored. */
-export type OrderResponse = Omit<FullOrder, ShopField | 'items'> &
-  Partial<Pick<FullOrder, ShopField>> & { items: z.infer<typeof orderItem>[] };
+export type OrderResponse = Omit<FullOrder, ShopField | 'items' | 'shippingAddress'> &
+  Partial<Pick<FullOrder, ShopField>> & {
+    items: Omit<z.infer<typeof orderItem>, 'isDiscount'>[];
+    shippingAddress?: z.infer<typeof shippingAddress> | null;
+  };
+export type OrderPayment = z.infer<typeof orderPayment>;
 export type HistoryEntry = z.infer<typeof historyEntry>;
 export type OrderHistory = z.infer<typeof orderHistory>;
 export type OrderListQuery = z.infer<typeof orderListQuery>;
@@ -231,6 +264,12 @@ export const orderOperations = {
         leadsTo: 200,
       },
       everyone: { summary: 'All customers', query: { all: true, status: 'confirmed' }, role: 'admin', leadsTo: 200 },
+      toSend: {
+        summary: 'Orders to send, oldest first',
+        query: { all: true, status: 'confirmed', onHold: false, sort: 'oldest' },
+        role: 'admin',
+        leadsTo: 200,
+      },
       customer: { summary: 'One customer', query: { userId: 'demo' }, role: 'admin', leadsTo: 200 },
       number: { summary: 'By short number', query: { number: '#150FB667' }, role: 'admin', leadsTo: 200 },
       search: { summary: 'By email', query: { all: true, search: 'ada@example.org' }, role: 'admin', leadsTo: 200 },
@@ -312,7 +351,7 @@ export const orderOperations = {
     tag: 'Orders',
     summary: 'Get the history of an order',
     description:
-      'The events of all services about the order. Each event follows the one that caused it; otherwise they are sorted by time. Admins, the storefront and the warehouse can read any order. The warehouse gets only the `order.*` events.',
+      'The events of all services about the order. Each event follows the one that caused it; otherwise they are sorted by time. Admins, the storefront and the warehouse can read any order. The warehouse gets only the `order.*` events. Admins also get notes: `order.noted` and `payment.refund-noted`, with the author as `actor` and `data.text`.',
     access: 'user',
     params,
     responses: { 200: { description: 'The events.', body: orderHistory } },
@@ -365,7 +404,7 @@ export const orderOperations = {
       'Does not wait for the dispatch delay. Sending again changes nothing, but a given shipment replaces the old one.',
     ...fulfilmentStep,
     responses: { 200: { description: 'The order, sent.', ...order } },
-    problems: ['order_not_found', 'order_not_sendable'],
+    problems: ['order_not_found', 'order_not_sendable', 'order_erased'],
     examples: {
       confirmed: {
         summary: 'A confirmed order',
@@ -385,7 +424,7 @@ export const orderOperations = {
     description: 'Delivering again changes nothing, but a given shipment replaces the old one.',
     ...fulfilmentStep,
     responses: { 200: { description: 'The order, delivered.', ...order } },
-    problems: ['order_not_found', 'order_not_deliverable'],
+    problems: ['order_not_found', 'order_not_deliverable', 'order_erased'],
     examples: {
       again: { summary: 'A delivered order', params: { id: exampleIds.deliveredOrder }, body: {}, leadsTo: 200 },
       open: { summary: 'An unpaid order', params: { id: exampleIds.openOrder }, leadsTo: 'order_not_deliverable' },

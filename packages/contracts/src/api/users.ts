@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { userId } from '../events/fields.js';
+import { orderNote } from './back-office.js';
 import { archivedEvent } from './events.js';
 import { defineOperation } from './operation.js';
 import { orderResponse } from './orders.js';
@@ -9,6 +10,7 @@ import { voucherResponse } from './vouchers.js';
 export const userExport = z.object({
   userId,
   orders: z.array(orderResponse),
+  notes: z.array(orderNote).exactOptional().meta({ description: 'What admins noted about these orders.' }),
   payments: z.array(paymentResponse),
   vouchers: z.array(voucherResponse),
   events: z.array(archivedEvent).meta({ description: 'The history of these orders, oldest first. The `subject` is the order.' }),

@@ -7,6 +7,10 @@ export const orderItem = z.object({
   price: decimal,
   quantity: z.int().positive(),
   sku: textLike('TEA-100').nullish(),
+  isDiscount: z
+    .boolean()
+    .optional()
+    .meta({ description: 'True if the price is subtracted from the total.', examples: [false] }),
 });
 
 export const customer = z.object({
@@ -23,6 +27,8 @@ export const shippingAddress = z.object({
   region: z.string().nullable(),
   postalCode: textLike('LS1 1AA').nullable(),
   country: textLike('GB'),
+  company: z.string().nullish(),
+  phone: z.string().nullish(),
 });
 
 export const shipment = z.object({
@@ -60,8 +66,16 @@ const cancelled = order.extend({
 /** Orders of the first version had no voucher. */
 const withoutVoucher = (data: unknown): object => ({ ...(data as object), voucherCode: null });
 
-/** `paymentVersion` is the `sequence` of the payment's event. A dispute can open again, so the highest one counts. */
-const disputeStep = order.extend({ disputeId: textLike('du_1'), paymentVersion: z.int().optional() });
+export const holdReason = z.enum(['dispute', 'dispute_lost', 'admin']);
+
+/**
+ * `disputeId` names the hold; an admin's hold has `admin`. `paymentVersion` is the `sequence` of the payment's event. A dispute can open
+ * again, so the highest one counts.
+ */
+const holdStep = order.extend({ disputeId: textLike('du_1'), paymentVersion: z.int().optional() });
+
+const held = holdStep.extend({ reason: holdReason.optional().meta({ description: 'Without it: an open dispute.' }) });
+const released = holdStep.extend({ onHold: z.boolean().optional().meta({ description: 'True if another hold remains.' }) });
 
 export const orderEvents = {
   'order.created': defineEvent('order.created', placed.extend({ items: z.array(orderItem), voucherCode, ...details.shape }), {
@@ -78,11 +92,14 @@ export const orderEvents = {
     description: 'The order is paid and can be sent.',
     formerConsumers: ['payment'],
   }),
-  'order.held': defineEvent('order.held', disputeStep, {
-    description: 'The order cannot be sent while this dispute of its payment is open.',
+  'order.held': defineEvent('order.held', held, {
+    description: 'The order cannot be sent: its payment is disputed, a dispute was lost, or an admin holds it.',
   }),
-  'order.released': defineEvent('order.released', disputeStep, {
-    description: 'This dispute no longer holds the order.',
+  'order.released': defineEvent('order.released', released, {
+    description: 'This hold has ended: the dispute was won, or an admin released the order.',
+  }),
+  'order.address-changed': defineEvent('order.address-changed', order.extend({ shippingAddress: shippingAddress.nullish() }), {
+    description: 'The shipping address was replaced before the order was sent.',
   }),
   'order.sent': defineEvent('order.sent', order.extend({ discount, shipment: shipment.nullish() }), {
     description: 'The order was sent.',
@@ -106,4 +123,6 @@ export const orderEvents = {
 export type OrderItem = z.infer<typeof orderItem>;
 export type PaymentMode = z.infer<typeof paymentMode>;
 export type OrderDetails = z.infer<typeof details>;
+export type HoldReason = z.infer<typeof holdReason>;
+export type ShippingAddress = z.infer<typeof shippingAddress>;
 export type Shipment = z.infer<typeof shipment>;

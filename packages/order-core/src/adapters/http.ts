@@ -116,7 +116,7 @@ const withETag = (ctx: Context, order: Order): OrderResponse => {
   return toResponse(order);
 };
 
-const toResponse = (order: Order): Required<OrderResponse> => ({
+const toResponse = (order: Order): OrderResponse => ({
   id: order.id,
   userId: order.userId,
   amount: order.amount,

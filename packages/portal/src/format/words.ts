@@ -90,6 +90,7 @@ export const eventTitles: Readonly<Record<EventType, string>> = {
   'order.released': 'Hold ended',
   'order.sent': 'Order sent',
   'order.shipment-changed': 'Tracking updated',
+  'order.address-changed': 'Address changed',
   'order.delivered': 'Order delivered',
   'order.cancelled': 'Order cancelled',
   'payment.requested': 'Payment requested',

@@ -23,6 +23,7 @@ const dataOf: Readonly<Record<EventType, object>> = {
   'order.released': { ...charge, disputeId: 'du_1' },
   'order.shipment-changed': { ...charge, shipment: { carrier: 'Post', trackingNumber: null, trackingUrl: null } },
   'order.delivered': charge,
+  'order.address-changed': charge,
   'order.cancelled': { ...charge, discount: '0.00', reason: 'whim' },
   'payment.requested': { ...charge, paymentMode: 'auto', expiresAt: null },
   'payment.confirmed': { ...charge, decision },

@@ -1,0 +1,105 @@
+import { z } from 'zod';
+import { orderId, textLike, timestamp } from '../events/fields.js';
+import { orderIdParam, text } from './fields.js';
+import { defineOperation, exampleIds } from './operation.js';
+import { addressInput } from './order-details.js';
+import { orderListQuery, orderResponse } from './orders.js';
+
+const noteText = text(2_000).trim();
+
+export const orderNote = z.object({
+  orderId,
+  text: textLike('The customer asks for delivery after Monday.'),
+  author: textLike('admin'),
+  createdAt: timestamp,
+});
+
+export const orderExportQuery = orderListQuery.omit({ limit: true, cursor: true });
+
+export type OrderNote = z.infer<typeof orderNote>;
+export type OrderExportQuery = z.infer<typeof orderExportQuery>;
+
+const { openOrder, deliveredOrder, unknownOrder } = exampleIds;
+
+const onOrder = { method: 'post', tag: 'Orders', access: 'admin', params: z.object({ id: orderIdParam }) } as const;
+const order = { body: orderResponse, headers: ['ETag'] } as const;
+
+const withNote = {
+  body: z.strictObject({ note: noteText.nullish().meta({ description: 'Only admins see it, in the history.' }) }),
+  bodyOptional: true,
+} as const;
+
+const address = { name: 'Ada Example', company: 'Example Ltd', line1: '2 Mill Lane', city: 'Leeds', country: 'GB' };
+
+/** The daily work of a merchant on orders. */
+export const backOfficeOperations = {
+  changeOrderAddress: defineOperation({
+    ...onOrder,
+    path: '/api/orders/{id}/address',
+    summary: 'Replace the shipping address',
+    description: 'Possible until the order is sent or cancelled. The same address again changes nothing.',
+    alsoFor: ['storefront'],
+    body: addressInput,
+    responses: { 200: { description: 'The order.', ...order } },
+    problems: ['order_not_found', 'order_not_changeable', 'order_erased'],
+    examples: {
+      open: { summary: 'An order that was not sent', params: { id: openOrder }, body: address, leadsTo: 200 },
+      late: { summary: 'A delivered order', params: { id: deliveredOrder }, body: address, leadsTo: 'order_not_changeable' },
+    },
+  }),
+
+  holdOrder: defineOperation({
+    ...onOrder,
+    ...withNote,
+    path: '/api/orders/{id}/hold',
+    summary: 'Keep an order from being sent',
+    description: 'The order can still be paid and cancelled. Holding again only adds the note.',
+    responses: { 200: { description: 'The order, on hold.', ...order } },
+    problems: ['order_not_found', 'order_not_changeable', 'order_erased'],
+    examples: {
+      open: { summary: 'With a note', params: { id: openOrder }, body: { note: 'Check the address.' }, leadsTo: 200 },
+      late: { summary: 'A delivered order', params: { id: deliveredOrder }, leadsTo: 'order_not_changeable' },
+    },
+  }),
+
+  releaseOrder: defineOperation({
+    ...onOrder,
+    ...withNote,
+    path: '/api/orders/{id}/release',
+    summary: 'Release a held order',
+    description:
+      'Ends the hold of an admin or of a lost dispute, and starts the dispatch timer again. For an order without a hold it only adds the note.',
+    responses: { 200: { description: 'The order, not on hold.', ...order } },
+    problems: ['order_not_found', 'payment_disputed', 'order_not_changeable', 'order_erased'],
+    examples: { open: { summary: 'A held order', params: { id: openOrder }, leadsTo: 200 } },
+  }),
+
+  addOrderNote: defineOperation({
+    ...onOrder,
+    path: '/api/orders/{id}/notes',
+    summary: 'Add a note to an order',
+    description: 'Only admins see notes, in the history of the order. No event publishes them.',
+    body: z.strictObject({ text: noteText.min(1, 'must not be empty') }),
+    responses: { 201: { description: 'The note.', body: orderNote } },
+    problems: ['order_not_found', 'order_erased'],
+    examples: {
+      note: { summary: 'A note', params: { id: openOrder }, body: { text: 'Deliver after Monday.' }, leadsTo: 201 },
+      unknown: { summary: 'An unknown order', params: { id: unknownOrder }, body: { text: 'Lost?' }, leadsTo: 'order_not_found' },
+    },
+  }),
+
+  exportOrders: defineOperation({
+    method: 'get',
+    path: '/api/orders/export',
+    tag: 'Orders',
+    summary: 'Export orders as CSV',
+    description:
+      'One row for each order of any customer that the filters find, in UTF-8 with a byte-order mark. Text that a spreadsheet would run as a formula begins with an apostrophe. If the export fails midway, the connection is aborted.',
+    access: 'admin',
+    query: orderExportQuery,
+    responses: {
+      200: { description: 'The file.', body: textLike('number,id,created_at,status,…'), contentType: 'text/csv' },
+    },
+    examples: { day: { summary: 'One day', query: { createdFrom: '2026-11-21', createdTo: '2026-11-22' }, leadsTo: 200 } },
+  }),
+} as const;
