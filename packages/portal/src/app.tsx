@@ -18,22 +18,27 @@ import { SignInPage } from './pages/sign-in-page.js';
 const OrderPage = lazyPart(async () => (await import('./pages/order-page.js')).OrderPage);
 const VouchersPage = lazyPart(async () => (await import('./pages/vouchers-page.js')).VouchersPage);
 const ProfilePage = lazyPart(async () => (await import('./pages/profile-page.js')).ProfilePage);
+const ShopPages = lazyPart(async () => (await import('./pages/shop/shop-pages.js')).ShopPages);
 const OpsPages = lazyPart(async () => (await import('./pages/ops/ops-pages.js')).OpsPages);
 const OpsConsole = lazyPart(async () => (await import('./pages/ops/ops-pages.js')).OpsConsole);
 
-const Pages = () => (useSession().mode === 'none' ? <OpsConsole /> : <ShopPages />);
+const Pages = () => (useSession().mode === 'none' ? <OpsConsole /> : <PortalPages />);
 
-const ShopPages = () => (
+const PortalPages = () => (
   <Routes>
     <Route path="/sign-in" element={<SignInPage />} />
     <Route element={<SignedIn />}>
       <Route element={<Shell />}>
-        <Route index element={<Navigate replace to="/orders" />} />
+        <Route index element={<Home />} />
         <Route path="/orders" element={<OrdersPage />} />
         <Route path="/orders/:id" element={<OrderPage />} />
         <Route path="/vouchers" element={<VouchersPage />} />
         <Route path="/profile" element={<ProfilePage />} />
-        <Route path="/ops/*" element={<ForAdmins />} />
+        <Route element={<ForAdmins />}>
+          <Route path="/shop/*" element={<ShopPages />} />
+          <Route path="/ops/orders" element={<MovedToShop />} />
+          <Route path="/ops/*" element={<OpsPages />} />
+        </Route>
         <Route path="*" element={<NotFoundPage />} />
       </Route>
     </Route>
@@ -47,7 +52,11 @@ const SignedIn = () => {
   return <Navigate replace to={`/sign-in?${new URLSearchParams({ returnTo: pathname + search }).toString()}`} />;
 };
 
-const ForAdmins = () => (useUser().role === 'admin' ? <OpsPages /> : <AdminsOnlyPage />);
+const Home = () => <Navigate replace to={useUser().role === 'admin' ? '/shop' : '/orders'} />;
+
+const ForAdmins = () => (useUser().role === 'admin' ? <Outlet /> : <AdminsOnlyPage />);
+
+const MovedToShop = () => <Navigate replace to={{ pathname: '/shop/orders', search: useLocation().search }} />;
 
 /** Shows errors that no page handles, such as a session that cannot be loaded. */
 class ErrorBoundary extends Component<{ readonly children: ReactNode }, { readonly error?: Error }> {

@@ -12,7 +12,6 @@ import type {
   EventPage,
   HeldSubjectResponse,
   JourneyResponse,
-  OrderResponse,
   Page,
   ProjectionResponse,
   QueueResponse,
@@ -104,8 +103,6 @@ export const redriveQuery = (id: string) =>
 
 export const eventsQuery = (parameters: Parameters) => read<EventPage>('/api/events', parameters);
 export const replaysQuery = read<Page<ReplayResponse>>('/api/events/replays', { limit: '5' }, 1_000);
-export const customerOrdersQuery = (parameters: Parameters) =>
-  read<Page<OrderResponse>>('/api/orders', { ...parameters, all: 'true' });
 
 type CrashTestState = CrashTest | { readonly status: 'not started' | 'not offered' };
 

@@ -5,7 +5,6 @@ import type {
   Page,
   PaymentResponse,
   PlaceOrderBody,
-  Shipment,
   VoucherResponse,
   VoucherStatus,
 } from '@ordermill/contracts';
@@ -17,11 +16,6 @@ export interface OrderFilter {
   readonly status?: OrderStatus | undefined;
   readonly createdFrom?: string | undefined;
   readonly createdTo?: string | undefined;
-  /** Admins only: lists the orders of all customers. */
-  readonly all?: 'true';
-  readonly userId?: string | undefined;
-  /** The short number that customers see: `#CBF837C7`. */
-  readonly number?: string | undefined;
 }
 
 export type OrderDraft = Partial<PlaceOrderBody> & Pick<PlaceOrderBody, 'currency' | 'paymentMode'>;
@@ -36,14 +30,14 @@ export const ordersKey = ['orders'] as const;
 export const orderKey = (id: string) => ['order', id] as const;
 export const vouchersKey = ['vouchers'] as const;
 
-const pathOf = (id: string): string => `/api/orders/${encodeURIComponent(id)}`;
+export const orderPath = (id: string): string => `/api/orders/${encodeURIComponent(id)}`;
 
 export const ordersQuery = (filter: OrderFilter, cursor: string | undefined) =>
   queryOf<Page<OrderResponse>>([...ordersKey, filter, cursor], withQuery('/api/orders', { ...filter, cursor }));
 
-export const orderQuery = (id: string) => queryOf<OrderResponse>(orderKey(id), pathOf(id));
+export const orderQuery = (id: string) => queryOf<OrderResponse>(orderKey(id), orderPath(id));
 
-export const historyQuery = (id: string) => queryOf<OrderHistory>([...orderKey(id), 'history'], `${pathOf(id)}/history`);
+export const historyQuery = (id: string) => queryOf<OrderHistory>([...orderKey(id), 'history'], `${orderPath(id)}/history`);
 
 /** Null until the payment service knows the order. */
 export const paymentQuery = (orderId: string) =>
@@ -87,19 +81,13 @@ export const reload = (client: QueryClient, id: string): void => {
   void client.invalidateQueries({ queryKey: ordersKey });
 };
 
-const useChangeOrder = <Body = void>(id: string, method: 'POST' | 'DELETE', action = '') => {
+export const useChangeOrder = <Body = void>(id: string, method: 'POST' | 'DELETE', action = '') => {
   const client = useQueryClient();
   return useMutation({
-    mutationFn: (body: Body) => request<OrderResponse>(`${pathOf(id)}${action}`, { method, body }),
+    mutationFn: (body: Body) => request<OrderResponse>(`${orderPath(id)}${action}`, { method, body }),
     onSuccess: (order) => client.setQueryData(orderKey(id), order),
     onSettled: () => reload(client, id),
   });
 };
 
 export const useCancelOrder = (id: string) => useChangeOrder(id, 'DELETE');
-
-/** Admins only. */
-export const useSendOrder = (id: string) => useChangeOrder<Shipment>(id, 'POST', '/send');
-
-/** Admins only. */
-export const useDeliverOrder = (id: string) => useChangeOrder(id, 'POST', '/deliver');

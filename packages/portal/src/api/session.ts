@@ -59,5 +59,5 @@ export const providerSignIn = (returnTo: string): string => `/auth/sign-in?${new
 /** The path to open after signing in. Only paths of this site are allowed. */
 export const returnPath = (wanted: string | null): string => {
   const isOwnPath = wanted !== null && /^\/(?![/\\])/.test(wanted) && !wanted.startsWith('/sign-in');
-  return isOwnPath ? wanted : '/orders';
+  return isOwnPath ? wanted : '/';
 };

@@ -10,9 +10,9 @@ const codeHasLine: ReadonlySet<string> = new Set(['GB', 'GG', 'IE', 'IM', 'JE', 
 
 /** The lines of an address, with the postal code where its country expects it. */
 export const addressText = (address: Address, locale?: string): string => {
-  const { name, line1, line2, country } = address;
+  const { name, company, line1, line2, country } = address;
   const countryName = new Intl.DisplayNames(locale, { type: 'region' }).of(country);
-  return [[name], [line1], [line2], ...placeOf(address), [countryName]]
+  return [[name], [company], [line1], [line2], ...placeOf(address), [countryName]]
     .map((line) => line.filter(Boolean).join(' '))
     .filter(Boolean)
     .join('\n');

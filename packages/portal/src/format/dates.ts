@@ -39,3 +39,9 @@ export const dayWindow = (from: string | undefined, to: string | undefined) => {
   end?.setDate(end.getDate() + 1);
   return { createdFrom: from === undefined ? undefined : dayOf(from)?.toISOString(), createdTo: end?.toISOString() };
 };
+
+/** The day of the reader's calendar, `daysAgo` days before a time: `2026-11-21`. */
+export const calendarDay = (time: number, daysAgo = 0): string => {
+  const date = new Date(time);
+  return new Date(Date.UTC(date.getFullYear(), date.getMonth(), date.getDate() - daysAgo)).toISOString().slice(0, 10);
+};

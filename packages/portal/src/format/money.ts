@@ -39,12 +39,19 @@ export const totalOf = (lines: readonly Line[], currency: string): string | null
   }
 };
 
+/** Whether an item of an order lowers its total. */
+export const isDiscount = ({ price }: Pick<Line, 'price'>): boolean => price.startsWith('-');
+
+/** The total of an item of an order. Negative for a discount. */
+export const itemTotal = (item: Line, currency: string): string =>
+  (isDiscount(item) ? '-' : '') + formatMoney(multiplyMoney(parseMoney(item.price.replace('-', ''), currency), item.quantity));
+
 const combine =
   (operation: (a: Money, b: Money) => Money) =>
   (a: string, b: string, currency: string): string =>
     formatMoney(operation(parseMoney(a, currency), parseMoney(b, currency)));
 
-const sum = combine(addMoney);
+export const sum = combine(addMoney);
 const difference = combine(subtractMoney);
 
 /** The amount to pay after a voucher. The voucher may be worth more than the order. */
@@ -62,19 +69,24 @@ export interface Breakdown {
   readonly refunded: string;
 }
 
+/** Whether the order was approved on credit, and no money has come for it. */
+export const isOnCredit = (payment: Partial<Pick<PaymentResponse, 'policy' | 'status'>> | null | undefined): boolean =>
+  payment?.policy === 'credit-limit' && payment.status !== 'declined';
+
 const captured = new Set(['confirmed', 'refunded']);
 
 export const breakdownOf = (
   { amount, discount, currency }: Pick<OrderResponse, 'amount' | 'discount' | 'currency'>,
-  payment: Pick<PaymentResponse, 'amount' | 'status' | 'refunds' | 'waived'> | undefined,
+  payment: Pick<PaymentResponse, 'amount' | 'status' | 'refunds' | 'waived'> & Partial<Pick<PaymentResponse, 'policy'>> | undefined,
 ): Breakdown => {
   const zero = difference(amount, amount, currency);
-  const refunds = payment?.refunds.filter(({ status, surplus }) => status === 'succeeded' && !surplus) ?? [];
+  const paid = payment && captured.has(payment.status) && !isOnCredit(payment) ? payment : undefined;
+  const refunds = paid?.refunds.filter(({ status, surplus }) => status === 'succeeded' && !surplus) ?? [];
   return {
     amount,
     discount,
     due: payment?.amount ?? difference(amount, discount, currency),
-    charged: payment && captured.has(payment.status) ? difference(payment.amount, payment.waived ?? zero, currency) : zero,
+    charged: paid ? difference(paid.amount, paid.waived ?? zero, currency) : zero,
     refunded: refunds.reduce((total, refund) => sum(total, refund.amount, currency), zero),
   };
 };

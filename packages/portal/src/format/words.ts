@@ -1,5 +1,4 @@
-import type { EventType, HistoryEntry, OrderResponse, OrderStatus, PaymentStatus, VoucherStatus } from '@ordermill/contracts';
-import { showMoney } from './money.js';
+import type { EventType, OrderResponse, OrderStatus, VoucherResponse, VoucherStatus } from '@ordermill/contracts';
 
 export type Tone = 'neutral' | 'waiting' | 'active' | 'good' | 'bad';
 
@@ -19,20 +18,15 @@ export const orderStatuses: Readonly<Record<OrderStatus, Badge>> = {
 export const orderBadge = ({ status, onHold }: Pick<OrderResponse, 'status' | 'onHold'>): Badge =>
   onHold ? { text: 'On hold', tone: 'bad' } : orderStatuses[status];
 
-export const paymentStatuses: Readonly<Record<PaymentStatus, Badge>> = {
-  pending: { text: 'Pending', tone: 'waiting' },
-  confirmed: { text: 'Paid', tone: 'good' },
-  declined: { text: 'Declined', tone: 'bad' },
-  refunded: { text: 'Refunded', tone: 'neutral' },
-  voided: { text: 'Not charged', tone: 'neutral' },
-};
-
 export const voucherStatuses: Readonly<Record<VoucherStatus, Badge>> = {
   issued: { text: 'Ready', tone: 'good' },
   redeemed: { text: 'Used', tone: 'neutral' },
   expired: { text: 'Expired', tone: 'neutral' },
   revoked: { text: 'Revoked', tone: 'bad' },
 };
+
+export const voucherBadge = ({ status, locked }: Pick<VoucherResponse, 'status' | 'locked'>): Badge =>
+  status === 'issued' && locked ? { text: 'Not yet usable', tone: 'waiting' } : voucherStatuses[status];
 
 /** The choices of a filter. `all` is the choice without a filter. */
 export const choicesOf = (all: string, badges: Readonly<Record<string, Badge>>) => [
@@ -49,7 +43,7 @@ export const sentence = (code: string): string => {
 const reasons: Readonly<Record<string, string>> = {
   payment_declined: 'The payment was declined.',
   payment_expired: 'It was not paid in time.',
-  payment_refunded: 'The payment was refunded.',
+  payment_refunded: 'A full refund was started.',
   cancelled_by_user: 'You cancelled it.',
   cancelled_by_admin: 'An administrator cancelled it.',
   voucher_rejected: 'The voucher could not be used.',
@@ -88,6 +82,7 @@ export const eventTitles: Readonly<Record<EventType, string>> = {
   'order.confirmed': 'Order confirmed',
   'order.held': 'Order on hold',
   'order.released': 'Hold ended',
+  'order.address-changed': 'Address changed',
   'order.sent': 'Order sent',
   'order.shipment-changed': 'Tracking updated',
   'order.address-changed': 'Address changed',
@@ -108,25 +103,4 @@ export const eventTitles: Readonly<Record<EventType, string>> = {
   'voucher.released': 'Voucher returned',
   'voucher.revoked': 'Voucher revoked',
   'voucher.expired': 'Voucher expired',
-};
-
-/** An event type that this version does not know is shown by its name. */
-export const eventTitle = ({ type }: Pick<HistoryEntry, 'type'>): string =>
-  Object.hasOwn(eventTitles, type) ? eventTitles[type as EventType] : sentence(type.replaceAll('.', ' '));
-
-const moneyTypes = new Set(['payment.confirmed', 'payment.declined', 'payment.refunded', 'voucher.issued', 'voucher.redeemed']);
-
-const explanation = (code: string): string => (code === 'unknown' ? 'No such voucher' : sentence(code));
-
-/** The amount, voucher code and reasons in an event. */
-export const eventDetails = ({ type, data }: Pick<HistoryEntry, 'type' | 'data'>): readonly string[] => {
-  const text = (name: string): string => (typeof data[name] === 'string' ? data[name] : '');
-  const [amount, discount, currency] = [text('amount'), text('discount'), text('currency')];
-  return [
-    amount && currency && moneyTypes.has(type) ? showMoney(amount, currency) : '',
-    discount && currency && type === 'order.discounted' ? `${showMoney(discount, currency)} off` : '',
-    text('code'),
-    explanation(text('reason')),
-    explanation(text('detail')),
-  ].filter(Boolean);
 };

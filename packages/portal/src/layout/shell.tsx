@@ -24,7 +24,7 @@ export const Shell = () => {
           </Text>
         )}
         <div className={classes['bar']}>
-          <Anchor component={Link} to="/orders" underline="never">
+          <Anchor component={Link} to="/" underline="never">
             <Logo />
           </Anchor>
           <Navigation />
@@ -64,13 +64,18 @@ interface Place {
   readonly icon: IconName;
 }
 
-const places: readonly Place[] = [
-  { to: '/orders', text: 'Orders', icon: 'orders' },
+const orders: Place = { to: '/orders', text: 'Orders', icon: 'orders' };
+
+const others: readonly Place[] = [
   { to: '/vouchers', text: 'Vouchers', icon: 'voucher' },
   { to: '/profile', text: 'Profile', icon: 'user' },
 ];
 
-const operations: Place = { to: '/ops', text: 'Operations', icon: 'pulse' };
+const adminPlaces: readonly Place[] = [
+  { to: '/shop', text: 'Shop', icon: 'shop' },
+  { to: '/ops', text: 'Operations', icon: 'pulse' },
+  { ...orders, text: 'My orders' },
+];
 
 /** In the header; on a narrow screen at the bottom. */
 const Navigation = () => {
@@ -78,7 +83,7 @@ const Navigation = () => {
   const { role } = useUser();
   return (
     <nav className={classes['navigation']} aria-label="Main">
-      {(role === 'admin' ? [...places, operations] : places).map(({ to, text, icon }) => {
+      {[...(role === 'admin' ? adminPlaces : [orders]), ...others].map(({ to, text, icon }) => {
         const isCurrent = `${pathname}/`.startsWith(`${to}/`);
         return (
           <Button

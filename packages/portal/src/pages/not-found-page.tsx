@@ -29,7 +29,7 @@ export const UnknownOrderPage = () => (
 
 export const AdminsOnlyPage = () => (
   <>
-    <PageHeader title="Operations" />
+    <PageHeader title="No access" />
     <Message icon="lock" title="This page is for admins" actions={toOrders}>
       Your account does not have the admin role. Ask an administrator for it.
     </Message>

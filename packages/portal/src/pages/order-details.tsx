@@ -1,21 +1,22 @@
 import { Anchor, Stack, Text } from '@mantine/core';
 import type { OrderResponse } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
-import { Link } from 'react-router';
-import { withQuery } from '../api/request.js';
 import { Panel } from '../components/page.js';
 import { addressText } from '../format/address.js';
 
-interface OrderProps {
+interface DeliveryProps {
   readonly order: OrderResponse;
+  /** Shown next to the title. With it, the panel shows also for an order without an address. */
+  readonly action?: ReactNode;
 }
 
-export const DeliveryPanel = ({ order: { shippingAddress, shipment } }: OrderProps): ReactNode =>
-  (shippingAddress ?? shipment) && (
-    <Panel title="Delivery">
+export const DeliveryPanel = ({ order: { shippingAddress, shipment }, action }: DeliveryProps): ReactNode =>
+  (shippingAddress ?? shipment ?? action) && (
+    <Panel title="Delivery" aside={action}>
       <Facts
         facts={[
-          ['Address', shippingAddress && addressText(shippingAddress)],
+          ['Address', shippingAddress ? addressText(shippingAddress) : 'None given'],
+          ['Phone', shippingAddress?.phone],
           ['Carrier', shipment?.carrier],
           ['Tracking number', shipment?.trackingNumber],
         ]}
@@ -28,24 +29,10 @@ export const DeliveryPanel = ({ order: { shippingAddress, shipment } }: OrderPro
     </Panel>
   );
 
-/** For admins. */
-export const CustomerPanel = ({ order: { customer, userId, metadata } }: OrderProps): ReactNode => (
-  <Panel
-    title="Customer"
-    aside={
-      <Anchor component={Link} to={withQuery('/ops/orders', { search: userId })} size="sm">
-        All their orders
-      </Anchor>
-    }
-  >
-    <Facts facts={[['Name', customer?.name], ['Email', customer?.email], ['Id', userId], ...Object.entries(metadata ?? {})]} />
-  </Panel>
-);
-
 type Fact = readonly [label: string, value: string | null | undefined];
 
 /** Leaves out facts without a value. */
-const Facts = ({ facts }: { readonly facts: readonly Fact[] }): ReactNode => (
+export const Facts = ({ facts }: { readonly facts: readonly Fact[] }): ReactNode => (
   <Stack component="dl" gap="xs" m={0} style={{ overflowWrap: 'anywhere', whiteSpace: 'pre-line' }}>
     {facts.map(
       ([label, value], index) =>

@@ -1,15 +1,15 @@
 import { Box, Group, Skeleton, Stack, Table, Text } from '@mantine/core';
-import type { Dispute, OrderResponse, PaymentAttempt, PaymentResponse, Refund } from '@ordermill/contracts';
+import type { Dispute, OrderResponse, PaymentResponse, Refund } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { paymentQuery } from '../api/orders.js';
-import { useUser } from '../api/session.js';
 import { NotLoaded } from '../components/message.js';
 import { Panel } from '../components/page.js';
 import { Money, RelativeTime, StatusBadge } from '../components/values.js';
-import { breakdownOf, isZero, showMoney } from '../format/money.js';
-import { type Badge, paymentStatuses, sentence } from '../format/words.js';
-import { StoppedRefundActions } from './refund-actions.js';
+import { breakdownOf, isOnCredit, isZero, showMoney } from '../format/money.js';
+import { attemptBadge, attemptTitle, disputeStatuses, isManual, paymentBadge, refundBadge, refundMoney, waitingText } from '../format/payments.js';
+import { type Badge, sentence } from '../format/words.js';
+import type { OrderViewProps } from './order-view.js';
 
 interface MoneyPanelProps {
   readonly order: OrderResponse;
@@ -20,13 +20,13 @@ export const MoneyPanel = ({ order, payment }: MoneyPanelProps) => {
   const { currency, voucherCode, status } = order;
   const { amount, discount, due, charged, refunded } = breakdownOf(order, payment);
   const waived = payment?.waived ?? '0';
-  const isDecided = status === 'cancelled' || (payment !== undefined && payment.status !== 'pending');
+  const isDecided = status === 'cancelled' || (payment !== undefined && payment.status !== 'pending' && !isOnCredit(payment));
   return (
     <Panel title="Money">
       <Table aria-label="Money" horizontalSpacing={0} fz="md">
         <Table.Tbody>
           <MoneyRow label="Amount" amount={amount} currency={currency} />
-          {!isZero(discount) && <MoneyRow label="Discount" code={voucherCode} minus amount={discount} currency={currency} />}
+          {!isZero(discount) && <MoneyRow label="Voucher" code={voucherCode} minus amount={discount} currency={currency} />}
           {!isZero(waived) && <MoneyRow label="Waived" minus amount={waived} currency={currency} />}
           {(payment !== undefined || status === 'created') && (
             <MoneyRow label={isDecided ? 'Charged' : 'To pay'} strong amount={isDecided ? charged : due} currency={currency} />
@@ -64,23 +64,25 @@ const MoneyRow = ({ label, code = null, amount, currency, minus = false, strong 
   </Table.Tr>
 );
 
-interface PaymentPanelProps {
-  readonly order: OrderResponse;
-  /** Null: the payment service does not know the order yet. Undefined: not loaded. */
-  readonly payment: PaymentResponse | null | undefined;
-  readonly error: Error | null;
-  readonly onRetry: () => void;
+interface PaymentPanelProps extends OrderViewProps {
+  /** What a dispute or refund means for the reader, below its entry. */
+  readonly aboutDispute?: (dispute: Dispute) => ReactNode;
+  readonly aboutRefund?: (refund: Refund) => ReactNode;
+  readonly children?: ReactNode;
 }
 
-export const PaymentPanel = ({ order, payment, error, onRetry }: PaymentPanelProps) => {
-  const { attempts = [], refunds = [], disputes = [], status } = payment ?? {};
-  const isAdmin = useUser().role === 'admin';
-  // No live update announces that a refund has stopped.
-  useQuery({ ...paymentQuery(order.id), enabled: refunds.some((refund) => refund.status === 'pending'), refetchInterval: 3_000 });
+export const PaymentPanel = (props: PaymentPanelProps): ReactNode => {
+  const { order, aboutDispute, aboutRefund = aboutOwnRefund, children } = props;
+  const { data: payment, error, refetch } = props.payment;
+  const { attempts = [], disputes = [] } = payment ?? {};
+  // Cancelling an order on credit frees the credit as a refund, but no money moves.
+  const refunds = payment && !isOnCredit(payment) ? payment.refunds : [];
+  // No live update announces that a refund waits, or goes on.
+  useQuery({ ...paymentQuery(order.id), enabled: refunds.some(({ status }) => status === 'pending'), refetchInterval: 3_000 });
   if (payment === undefined)
-    return <Panel title="Payment">{error ? <NotLoaded error={error} onRetry={onRetry} /> : <Skeleton height={44} />}</Panel>;
+    return <Panel title="Payment">{error ? <NotLoaded error={error} onRetry={() => void refetch()} /> : <Skeleton height={44} />}</Panel>;
   return (
-    <Panel title="Payment" aside={status && <StatusBadge badge={paymentStatuses[status]} />}>
+    <Panel title="Payment" aside={payment && <StatusBadge badge={paymentBadge(payment)} />}>
       {attempts.length + refunds.length === 0 && (
         <Text size="sm" c="dimmed">
           {waitingText(order, payment)}
@@ -93,7 +95,7 @@ export const PaymentPanel = ({ order, payment, error, onRetry }: PaymentPanelPro
             title={attemptTitle(attempt, payment?.policy)}
             reason={attempt.status === 'declined' ? attempt.reason : null}
             time={attempt.createdAt}
-            badge={attemptStatuses[attempt.status]}
+            badge={attemptBadge(attempt, payment?.policy)}
           />
         ))}
         {disputes.map((dispute) => (
@@ -104,63 +106,35 @@ export const PaymentPanel = ({ order, payment, error, onRetry }: PaymentPanelPro
             time={dispute.createdAt}
             badge={disputeStatuses[dispute.status]}
           >
-            {isAdmin && dispute.status === 'open' && (
-              <Text size="sm">Answer it at the payment gateway. Refunds wait until it ends.</Text>
-            )}
+            {aboutDispute?.(dispute)}
           </PaymentEntry>
         ))}
-        {refunds.map((refund) => {
-          const money = showMoney(refund.amount, (refund.surplus ?? order).currency);
-          return (
-            <PaymentEntry
-              key={`refund-${refund.id}`}
-              title={`Refund of ${money}`}
-              reason={(isAdmin ? refund.failureReason : null) ?? refund.reason}
-              time={refund.createdAt}
-              badge={refundStatuses[refund.status]}
-            >
-              {refund.status === 'failed' &&
-                (isAdmin ? (
-                  <StoppedRefundActions orderId={order.id} refund={refund} money={money} />
-                ) : (
-                  <Text size="sm">The money has not reached your card. Contact the shop.</Text>
-                ))}
-            </PaymentEntry>
-          );
-        })}
+        {refunds
+          .filter(({ reason }) => reason !== 'dispute_lost')
+          .map((refund) => (
+          <PaymentEntry
+            key={`refund-${refund.id}`}
+            title={`Refund of ${refundMoney(refund, order)}`}
+            reason={refund.reason}
+            time={refund.createdAt}
+            badge={refundBadge(refund)}
+          >
+            {refund.waitsForDispute && <Text size="sm">This refund waits until the dispute ends.</Text>}
+            {aboutRefund(refund)}
+          </PaymentEntry>
+        ))}
       </Stack>
+      {children}
     </Panel>
   );
 };
 
-const attemptTitle = ({ id, card, status }: PaymentAttempt, policy: string | null | undefined): string => {
-  if (policy === 'waived' && status === 'succeeded') return 'Waived: the rest is too small to charge';
-  if (card) return `${sentence(card.brand)} •••• ${card.lastFour}`;
-  return id === null ? 'Payment without a card' : 'Card, on the payment page';
-};
-
-const disputeStatuses: Readonly<Record<Dispute['status'], Badge>> = {
-  open: { text: 'Open', tone: 'waiting' },
-  won: { text: 'Payment upheld', tone: 'neutral' },
-  lost: { text: 'Charged back', tone: 'bad' },
-};
-
-const attemptStatuses: Readonly<Record<PaymentAttempt['status'], Badge>> = {
-  processing: { text: 'Processing', tone: 'waiting' },
-  succeeded: { text: 'Paid', tone: 'good' },
-  declined: { text: 'Declined', tone: 'bad' },
-};
-
-const refundStatuses: Readonly<Record<Refund['status'], Badge>> = {
-  pending: { text: 'In progress', tone: 'waiting' },
-  succeeded: { text: 'Refunded', tone: 'neutral' },
-  failed: { text: 'Stopped', tone: 'bad' },
-};
-
-const waitingText = ({ paymentMode, status }: OrderResponse, payment: PaymentResponse | null): string => {
-  if (status === 'cancelled') return 'Nothing was charged.';
-  return payment || paymentMode === 'manual' ? 'Waiting for a card payment.' : 'Waiting for the payment service.';
-};
+const aboutOwnRefund = (refund: Refund): ReactNode =>
+  refund.status === 'failed' && (
+    <Text size="sm">
+      {isManual(refund) ? 'The shop has not returned this money yet.' : 'The money has not reached your card. Contact the shop.'}
+    </Text>
+  );
 
 interface PaymentEntryProps {
   readonly title: string;
@@ -173,7 +147,7 @@ interface PaymentEntryProps {
 const PaymentEntry = ({ title, reason, time, badge, children }: PaymentEntryProps) => (
   <Box component="li" display="block">
     <Group justify="space-between" wrap="nowrap">
-      <div>
+      <div style={{ overflowWrap: 'anywhere' }}>
         {title}
         <Text size="sm" c="dimmed">
           {reason !== null && `${sentence(reason)} · `}

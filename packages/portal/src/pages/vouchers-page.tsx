@@ -9,7 +9,7 @@ import { Failure, Message } from '../components/message.js';
 import { PageHeader } from '../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../components/pager.js';
 import { Money, RelativeTime, StatusBadge } from '../components/values.js';
-import { choicesOf, orderName, voucherStatuses } from '../format/words.js';
+import { choicesOf, orderName, voucherBadge, voucherStatuses } from '../format/words.js';
 import { pollingInterval, useConnectionMode } from '../live/connection.js';
 
 const isStatus = (value = ''): value is VoucherStatus => Object.hasOwn(voucherStatuses, value);
@@ -90,7 +90,7 @@ const Cards = (props: CardsProps) => (
 );
 
 const VoucherCard = ({ voucher }: { readonly voucher: VoucherResponse }) => {
-  const { code, orderId, amount, currency, status, locked } = voucher;
+  const { code, orderId, amount, currency, status, usedBy } = voucher;
   const isReady = status === 'issued';
   return (
     <Paper role="listitem" withBorder p="lg">
@@ -98,13 +98,21 @@ const VoucherCard = ({ voucher }: { readonly voucher: VoucherResponse }) => {
         <Text size="xl" fw={700} {...(isReady ? {} : { c: 'dimmed' })}>
           <Money amount={amount} currency={currency} />
         </Text>
-        <StatusBadge badge={isReady && locked ? { text: 'Not yet usable', tone: 'waiting' } : voucherStatuses[status]} />
+        <StatusBadge badge={voucherBadge(voucher)} />
       </Group>
       <Text size="sm" c="dimmed" mt="xs">
         <Validity voucher={voucher} /> · from{' '}
         <Anchor component={Link} to={`/orders/${orderId}`} inherit underline="always">
           {orderName({ id: orderId })}
         </Anchor>
+        {usedBy && (
+          <>
+            {' · for '}
+            <Anchor component={Link} to={`/orders/${usedBy}`} inherit underline="always">
+              {orderName({ id: usedBy })}
+            </Anchor>
+          </>
+        )}
       </Text>
       <Group justify="space-between" mt="md" mih={26}>
         <Text component="code" ff="monospace">

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
-import { cancelReason, eventDetails, eventTitle, notCancellable, orderTitle, sentence } from '../../src/format/words.js';
+import { eventDetails, eventTitle } from '../../src/format/events.js';
+import { cancelReason, notCancellable, orderTitle, sentence } from '../../src/format/words.js';
 
 const id = '01a1fcaa-8b52-7417-a60b-52b7150fb667';
 

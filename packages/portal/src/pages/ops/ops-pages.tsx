@@ -18,7 +18,6 @@ import { ConsumersPage } from './consumers-page.js';
 import { DeadLetterPage } from './dead-letter-page.js';
 import { DeadLettersPage } from './dead-letters-page.js';
 import { JourneyPage } from './journey-page.js';
-import { OrdersPage } from './orders-page.js';
 import { OverviewPage } from './overview-page.js';
 import { Notice } from './parts.js';
 import { ProjectionsPage } from './projections-page.js';
@@ -38,7 +37,6 @@ const pages: readonly OpsPage[] = [
   { path: 'dead-letters', text: 'Dead letters', Page: DeadLettersPage },
   { path: 'activity', text: 'Activity', Page: ActivityPage },
   { path: 'journeys', text: 'Journeys', Page: JourneyPage },
-  { path: 'orders', text: 'Orders', Page: OrdersPage, needsServices: true },
   { path: 'archive', text: 'Archive', Page: ArchivePage, needsServices: true },
   { path: 'queues', text: 'Queues', Page: QueuesPage },
   { path: 'consumers', text: 'Consumers', Page: ConsumersPage },

@@ -1,0 +1,121 @@
+// Words for payments. None of them says that money has moved before it has.
+import type { Dispute, OrderResponse, PaymentAttempt, PaymentResponse, PaymentStatus, Refund } from '@ordermill/contracts';
+import { isOnCredit, isZero, lessVoucher, refundableOf, showMoney } from './money.js';
+import { type Badge, orderName, sentence } from './words.js';
+
+/** The `failureReason` of a refund that an admin must pay, because the payment gateway never had the money. */
+export const manualRefund = 'manual_refund';
+
+export const isManual = ({ failureReason }: Pick<Refund, 'failureReason'>): boolean => failureReason === manualRefund;
+
+/** Whether an admin recorded the payment, such as a bank transfer. */
+export const isPaidElsewhere = (payment: Pick<PaymentResponse, 'policy'> | undefined): boolean => payment?.policy === 'elsewhere';
+
+/** Whether an open dispute keeps refunds from being sent. An inquiry does not. */
+export const hasChargeback = (payment: Pick<PaymentResponse, 'disputes'> | undefined): boolean =>
+  payment?.disputes?.some(({ status, refundable }) => status === 'open' && !refundable) ?? false;
+
+export const paymentStatuses: Readonly<Record<PaymentStatus, Badge>> = {
+  pending: { text: 'Pending', tone: 'waiting' },
+  confirmed: { text: 'Paid', tone: 'good' },
+  declined: { text: 'Declined', tone: 'bad' },
+  refunded: { text: 'Refunded', tone: 'neutral' },
+  voided: { text: 'Not charged', tone: 'neutral' },
+};
+
+const onCredit: Badge = { text: 'On credit', tone: 'waiting' };
+const refundOpen: Badge = { text: 'Refund open', tone: 'waiting' };
+const partlyRefunded: Badge = { text: 'Partly refunded', tone: 'neutral' };
+
+export const paymentBadge = (payment: Pick<PaymentResponse, 'status' | 'policy' | 'refunds' | 'disputes'>): Badge => {
+  const { status, disputes = [] } = payment;
+  const refunds = payment.refunds.filter(({ surplus }) => !surplus);
+  if (isOnCredit(payment)) return status === 'confirmed' ? onCredit : paymentStatuses.voided;
+  if (disputes.some((dispute) => dispute.status === 'open')) return { text: 'Disputed', tone: 'bad' };
+  if (refunds.some((refund) => refund.status !== 'succeeded')) return refundOpen;
+  return status === 'confirmed' && refunds.length > 0 ? partlyRefunded : paymentStatuses[status];
+};
+
+/** For lists, which know only what the order knows about its payment. */
+export const orderPaymentBadge = (order: Pick<OrderResponse, 'status' | 'amount' | 'discount' | 'currency' | 'payment'>): Badge => {
+  const { payment, status, amount, discount, currency } = order;
+  if (isZero(lessVoucher(amount, discount, currency))) return { text: 'Nothing to pay', tone: 'neutral' };
+  if (!payment) return { text: 'Not known yet', tone: 'neutral' };
+  if (payment.status !== 'confirmed') return paymentStatuses[payment.status];
+  if (status === 'cancelled') return refundOpen;
+  return isZero(payment.refunded) ? paymentStatuses.confirmed : partlyRefunded;
+};
+
+/** An admin's reference of the money is in the reason of its attempt. */
+const receiptOf = ({ reason }: PaymentAttempt): string | undefined => /^received elsewhere: (.*)/s.exec(reason ?? '')?.[1];
+
+/** An order on credit keeps this attempt when its invoice is paid, and its policy changes. */
+const isCreditApproval = (attempt: PaymentAttempt, policy: string | null | undefined): boolean =>
+  attempt.status === 'succeeded' && (policy === 'credit-limit' || (policy === 'elsewhere' && receiptOf(attempt) === undefined));
+
+export const attemptTitle = (attempt: PaymentAttempt, policy: string | null | undefined): string => {
+  const { id, card, status } = attempt;
+  const receipt = receiptOf(attempt);
+  if (policy === 'waived' && status === 'succeeded') return 'Waived: the rest is too small to charge';
+  if (card) return `${sentence(card.brand)} •••• ${card.lastFour}`;
+  if (receipt !== undefined) return `Received directly: ${receipt}`;
+  return id === null ? 'Payment without a card' : 'Card, on the payment page';
+};
+
+const attemptStatuses: Readonly<Record<PaymentAttempt['status'], Badge>> = {
+  processing: { text: 'Processing', tone: 'waiting' },
+  succeeded: { text: 'Paid', tone: 'good' },
+  declined: { text: 'Declined', tone: 'bad' },
+};
+
+export const attemptBadge = (attempt: PaymentAttempt, policy: string | null | undefined): Badge =>
+  attempt.id === null && isCreditApproval(attempt, policy) ? { ...onCredit, tone: 'neutral' } : attemptStatuses[attempt.status];
+
+export const disputeStatuses: Readonly<Record<Dispute['status'], Badge>> = {
+  open: { text: 'Open', tone: 'waiting' },
+  won: { text: 'Payment upheld', tone: 'neutral' },
+  lost: { text: 'Charged back', tone: 'bad' },
+};
+
+export const refundBadge = (refund: Refund): Badge => {
+  if (refund.status === 'succeeded') return { text: 'Refunded', tone: 'neutral' };
+  if (refund.status === 'pending') return { text: refund.waitsForDispute ? 'Waiting' : 'In progress', tone: 'waiting' };
+  return isManual(refund) ? { text: 'Open', tone: 'waiting' } : { text: 'Stopped', tone: 'bad' };
+};
+
+export const refundMoney = (refund: Refund, order: Pick<OrderResponse, 'currency'>): string =>
+  showMoney(refund.amount, (refund.surplus ?? order).currency);
+
+/** What has become of a refund that an admin has just asked for. */
+export const refundOutcome = (refund: Refund, order: Pick<OrderResponse, 'id' | 'currency'>): string => {
+  const subject = `The refund of ${refundMoney(refund, order)} for order ${orderName(order)}`;
+  if (refund.status === 'succeeded') return `${subject} is recorded as paid.`;
+  if (refund.status === 'failed') return `${subject} has stopped. No money has moved.`;
+  return refund.waitsForDispute ? `${subject} waits until the dispute ends.` : `${subject} has started.`;
+};
+
+/** For a payment without attempts. Null: the payment service does not know the order. */
+export const waitingText = ({ paymentMode, status, amount }: OrderResponse, payment: PaymentResponse | null): string => {
+  if (isZero(amount)) return 'There is nothing to pay.';
+  if (status === 'cancelled') return 'Nothing was charged.';
+  return payment || paymentMode === 'manual' ? 'Waiting for a card payment.' : 'Waiting for the payment service.';
+};
+
+/** What happens to money and voucher if an order is cancelled now. */
+export const cancellationText = (
+  order: Pick<OrderResponse, 'status' | 'paymentMode' | 'amount'>,
+  payment: PaymentResponse | undefined,
+  isAdmin: boolean,
+): string => {
+  if (order.status === 'created') return order.paymentMode === 'manual' ? 'Nothing will be charged.' : 'Any payment will be refunded.';
+  const money = (): string => {
+    const left = payment ? refundableOf(payment) : order.amount;
+    if (isOnCredit(payment)) return 'It is not paid yet, so nothing is refunded.';
+    if (isZero(left)) return 'There is no further money to refund.';
+    const what = payment ? showMoney(left, payment.currency) : 'The payment';
+    if (isPaidElsewhere(payment))
+      return isAdmin ? `A refund of ${what} opens. Return the money yourself, then record it as paid.` : `The shop will return ${what}.`;
+    return hasChargeback(payment) ? `The refund of ${what} waits until the dispute ends.` : `${what} will be refunded.`;
+  };
+  return `${money()} A voucher earned with this order will be revoked.`;
+};

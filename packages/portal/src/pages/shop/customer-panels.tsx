@@ -1,0 +1,74 @@
+import { Anchor, Group, Stack, Text } from '@mantine/core';
+import type { VoucherResponse } from '@ordermill/contracts';
+import { useQuery } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+import { Link } from 'react-router';
+import { withQuery } from '../../api/request.js';
+import { customerVouchersQuery } from '../../api/shop.js';
+import { Panel } from '../../components/page.js';
+import { Money, StatusBadge } from '../../components/values.js';
+import { dateOnly } from '../../format/dates.js';
+import { voucherBadge } from '../../format/words.js';
+import { Loaded } from '../ops/parts.js';
+import { Facts } from '../order-details.js';
+import type { OrderProps } from '../order-view.js';
+import { OrderLink } from './order-link.js';
+
+export const CustomerPanel = ({ order: { customer, userId, metadata } }: OrderProps): ReactNode => (
+  <Panel
+    title="Customer"
+    aside={
+      <Anchor component={Link} to={withQuery('/shop/orders', { search: userId })} size="sm">
+        All their orders
+      </Anchor>
+    }
+  >
+    <Facts facts={[['Name', customer?.name], ['Email', customer?.email], ['Id', userId], ...Object.entries(metadata ?? {})]} />
+  </Panel>
+);
+
+export const VouchersPanel = ({ order }: OrderProps): ReactNode => (
+  <Panel title="Customer’s vouchers">
+    <Loaded query={useQuery(customerVouchersQuery(order.userId))} what="vouchers">
+      {({ data, nextCursor }) => (
+        <>
+          {data.length > 0 && (
+            <Stack component="ul" gap="sm">
+              {data.map((voucher) => (
+                <Voucher key={voucher.code} voucher={voucher} />
+              ))}
+            </Stack>
+          )}
+          {(data.length === 0 || nextCursor !== null) && (
+            <Text size="sm" c="dimmed">
+              {nextCursor === null ? 'This customer has no vouchers.' : `These are the newest ${data.length}.`}
+            </Text>
+          )}
+        </>
+      )}
+    </Loaded>
+  </Panel>
+);
+
+const Voucher = ({ voucher }: { readonly voucher: VoucherResponse }): ReactNode => {
+  const { code, amount, currency, status, expiresAt, orderId, usedBy } = voucher;
+  return (
+    <li>
+      <Group justify="space-between" gap={4}>
+        <Text component="code" ff="monospace">
+          {code}
+        </Text>
+        <StatusBadge badge={voucherBadge(voucher)} />
+      </Group>
+      <Text size="sm" c="dimmed">
+        <Money amount={amount} currency={currency} /> from <OrderLink id={orderId} />
+        {usedBy && (
+          <>
+            , used for <OrderLink id={usedBy} />
+          </>
+        )}
+        {status === 'issued' && `, until ${dateOnly(expiresAt)}`}
+      </Text>
+    </li>
+  );
+};

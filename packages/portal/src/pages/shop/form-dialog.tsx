@@ -1,0 +1,128 @@
+import { Button, type ButtonProps, Group, Textarea, TextInput } from '@mantine/core';
+import { useDisclosure } from '@mantine/hooks';
+import { type ChangeEvent, type ReactNode, type SyntheticEvent, useState } from 'react';
+import { ApiProblem } from '../../api/request.js';
+import { Confirm, Dialog } from '../../components/dialog.js';
+import { toast } from '../../components/toasts.js';
+
+export interface Field<Name extends string> {
+  /** As in the body of the request, so that the server's errors show at the field. */
+  readonly name: Name;
+  readonly label: string;
+  readonly description?: string;
+  readonly value?: string | null | undefined;
+  readonly kind?: 'note' | 'amount' | 'short';
+  /** The error to show for a text, or null. */
+  readonly check?: (text: string) => string | null;
+}
+
+export const required = (text: string): string | null => (text.trim() === '' ? 'Fill this in' : null);
+
+export const noteField: Field<'note'> = { name: 'note', label: 'Note', description: 'Optional. Only admins see it.', kind: 'note' };
+
+/** The part of a body with a note, if one was written. */
+export const withNote = (note: string): { readonly note?: string } => (note.trim() === '' ? {} : { note });
+
+interface FormProps<Name extends string, Body, Answer> {
+  readonly fields: readonly Field<Name>[];
+  readonly act: string;
+  readonly failed: string;
+  /** Belongs to the caller and outlives the dialog, so that a retry has the same idempotency key. */
+  readonly action: {
+    readonly isPending: boolean;
+    readonly error: Error | null;
+    readonly reset: () => void;
+    readonly mutateAsync: (body: Body) => Promise<Answer>;
+  };
+  readonly toBody: (values: Readonly<Record<Name, string>>) => Body;
+  readonly isPossible?: (values: Readonly<Record<Name, string>>) => boolean;
+  /** The text of the toast. */
+  readonly done: (answer: Answer) => string;
+  readonly children?: ReactNode;
+}
+
+interface FormDialogProps<Name extends string, Body, Answer> extends FormProps<Name, Body, Answer> {
+  /** The label of the button that opens the dialog. An open dialog stays when the button is no longer offered. */
+  readonly label: string;
+  readonly isOffered?: boolean;
+  readonly button?: Pick<ButtonProps, 'variant' | 'size'>;
+  readonly title: string;
+  readonly size?: 'md' | 'lg';
+}
+
+/** A button, and the dialog with a form that it opens. */
+export const FormDialog = <Name extends string, Body, Answer>(props: FormDialogProps<Name, Body, Answer>): ReactNode => {
+  const { label, isOffered = true, button, title, size = 'md', ...form } = props;
+  const [isOpen, { open, close }] = useDisclosure();
+  const ask = (): void => {
+    form.action.reset();
+    open();
+  };
+  return (
+    <>
+      {isOffered && (
+        <Button variant="default" {...button} onClick={ask}>
+          {label}
+        </Button>
+      )}
+      <Dialog opened={isOpen} onClose={close} title={title} size={size}>
+        <Form {...form} onClose={close} />
+      </Dialog>
+    </>
+  );
+};
+
+const Form = <Name extends string, Body, Answer>(props: FormProps<Name, Body, Answer> & { readonly onClose: () => void }): ReactNode => {
+  const { fields, act, failed, action, toBody, isPossible = () => true, done, children, onClose } = props;
+  const [values, setValues] = useState(() => Object.fromEntries(fields.map(({ name, value }) => [name, value ?? ''])) as Record<Name, string>);
+  const [isChecked, setChecked] = useState(false);
+  const refused = action.error instanceof ApiProblem ? action.error.fields : {};
+  const submit = (event?: SyntheticEvent): void => {
+    event?.preventDefault();
+    setChecked(true);
+    if (action.isPending || !isPossible(values) || fields.some(({ name, check }) => check?.(values[name]))) return;
+    const succeeded = (answer: Answer): void => {
+      onClose();
+      toast(done(answer));
+    };
+    // A failure shows as the error of the action.
+    action.mutateAsync(toBody(values)).then(succeeded, () => undefined);
+  };
+  const input = ({ name, label, description, kind, check }: Field<Name>): ReactNode => {
+    const shared = {
+      label,
+      description,
+      flex: kind === 'short' ? '1 1 130px' : '1 1 100%',
+      autoComplete: 'off',
+      'data-autofocus': true,
+      value: values[name],
+      error: (isChecked ? check?.(values[name]) : null) ?? (refused[name] && `${label} ${refused[name]}`),
+      errorProps: { role: 'alert' },
+      onChange: ({ currentTarget }: ChangeEvent<HTMLInputElement | HTMLTextAreaElement>): void => {
+        if (action.error) action.reset();
+        setValues({ ...values, [name]: currentTarget.value });
+      },
+    };
+    if (kind === 'note') return <Textarea key={name} {...shared} rows={3} />;
+    return <TextInput key={name} {...shared} inputMode={kind === 'amount' ? 'decimal' : 'text'} />;
+  };
+  return (
+    <form onSubmit={submit} noValidate>
+      <Confirm
+        act={act}
+        failed={failed}
+        isPossible={isPossible(values)}
+        action={{ isPending: action.isPending, error: fields.some(({ name }) => name in refused) ? null : action.error }}
+        onAct={() => submit()}
+        onClose={onClose}
+      >
+        {children}
+        <Group gap="sm" mt="sm" align="flex-start">
+          {fields.map(input)}
+        </Group>
+      </Confirm>
+      {/* Enter in a field presses this button. */}
+      <input type="submit" hidden />
+    </form>
+  );
+};

@@ -1,0 +1,156 @@
+import { Button, Group, Text } from '@mantine/core';
+import type { PaymentResponse, Refund } from '@ordermill/contracts';
+import { type ReactNode, useState } from 'react';
+import { isTransient } from '../../api/request.js';
+import { useConfirmRefund, useDiscardRefund, useRecordPayment, useRefund, useRetryRefund } from '../../api/shop.js';
+import { ConfirmDialog } from '../../components/dialog.js';
+import { isOnCredit, isZero, priceProblem, refundableOf, showMoney } from '../../format/money.js';
+import { hasChargeback, isManual, isPaidElsewhere, refundMoney, refundOutcome } from '../../format/payments.js';
+import { readAmount } from '../../format/typed-numbers.js';
+import { orderName, sentence } from '../../format/words.js';
+import type { OrderProps } from '../order-view.js';
+import { FormDialog, noteField, required, withNote } from './form-dialog.js';
+
+interface PaymentProps extends OrderProps {
+  readonly payment: PaymentResponse;
+}
+
+/** Records a bank transfer, or other money that came outside the payment gateway. */
+export const RecordPayment = ({ order, payment }: PaymentProps): ReactNode => {
+  const money = showMoney(payment.amount, payment.currency);
+  const isUnpaid = payment.status === 'pending' || (payment.status === 'confirmed' && isOnCredit(payment));
+  return (
+    <FormDialog
+      label="Record bank transfer…"
+      isOffered={isUnpaid && order.status !== 'cancelled'}
+      title="Record a bank transfer"
+      fields={[{ name: 'reference', label: 'Reference', description: 'As on your bank statement. The customer can see it.', check: required }]}
+      act={`Record ${money} as received`}
+      failed="The payment was not recorded"
+      action={useRecordPayment(order.id)}
+      toBody={(values) => values}
+      done={() => `${money} for order ${orderName(order)} is recorded as received.`}
+    >
+      Do this only when all of the {money} is in your account. Cash counts too.
+    </FormDialog>
+  );
+};
+
+export const RefundOrder = ({ order, payment }: PaymentProps): ReactNode => {
+  const { currency } = order;
+  const refunding = useRefund(order.id);
+  const refundable = payment.status === 'confirmed' && !isOnCredit(payment) ? refundableOf(payment) : '0';
+  const [act, explanation] = refundWords(payment);
+  return (
+    <FormDialog
+      label="Refund…"
+      isOffered={!isZero(refundable)}
+      title="Refund this order"
+      fields={[
+        {
+          name: 'amount',
+          label: `Amount in ${currency}`,
+          description: `Up to ${showMoney(refundable, currency)}. A full refund cancels an order that was not sent, and revokes the voucher that it earned.`,
+          kind: 'amount',
+          value: refundable,
+          check: (text) => priceProblem(text, currency),
+        },
+        noteField,
+      ]}
+      act={act}
+      failed={isTransient(refunding.error) ? 'No answer. Try again: nothing will be refunded twice' : 'Nothing was refunded'}
+      action={refunding}
+      toBody={({ amount, note }) => ({ amount: readAmount(amount, currency).value ?? amount, ...withNote(note) })}
+      done={(refund) => refundOutcome(refund, order)}
+    >
+      {explanation}
+    </FormDialog>
+  );
+};
+
+const refundWords = (payment: PaymentResponse): readonly [act: string, explanation: string] => {
+  if (isPaidElsewhere(payment))
+    return ['Record as returned', 'This moves no money. Return it yourself first: the customer reads “Refunded” at once.'];
+  if (hasChargeback(payment))
+    return ['Refund after the dispute', 'The payment has an open chargeback. The refund waits until it ends, and shrinks by what the bank takes.'];
+  const hasInquiry = payment.disputes?.some(({ status }) => status === 'open');
+  return ['Refund', hasInquiry ? 'The bank has only asked about this payment, so the refund is sent. A full refund settles the inquiry.' : ''];
+};
+
+interface RefundProps extends OrderProps {
+  readonly refund: Refund;
+}
+
+/** What an admin can do with a refund that has stopped, or that the payment gateway cannot pay. */
+export const OpenRefundActions = ({ order, refund }: RefundProps): ReactNode => {
+  const money = refundMoney(refund, order);
+  return (
+    <>
+      <Text size="sm">{advice(refund)}</Text>
+      <Group gap="xs" mt="xs">
+        <FormDialog
+          label="Record as paid…"
+          button={{ size: 'xs', variant: isManual(refund) ? 'filled' : 'default' }}
+          title="Record this refund as paid?"
+          fields={[{ name: 'reference', label: 'Reference', description: 'Such as the id of your bank transfer.', check: required }]}
+          act="Record as paid"
+          failed="The refund was not recorded"
+          action={useConfirmRefund(order.id, refund.id)}
+          toBody={(values) => values}
+          done={(paid) => refundOutcome(paid, order)}
+        >
+          This moves no money. Return the {money} yourself first.
+        </FormDialog>
+        {!isManual(refund) && <RepeatOrDiscard order={order} refund={refund} />}
+      </Group>
+    </>
+  );
+};
+
+const advice = (refund: Refund): string => {
+  if (isManual(refund)) return 'The customer is owed this money. Return it yourself, then record it as paid.';
+  if (refund.failureReason === 'outcome_unknown') return 'The payment gateway may still pay this refund. Check there before you act.';
+  return `The customer does not have this money. ${sentence(refund.failureReason ?? 'refund_failed')}.`;
+};
+
+const RepeatOrDiscard = ({ order, refund }: RefundProps): ReactNode => {
+  const [asked, ask] = useState<'retry' | 'discard' | null>(null);
+  const retrying = useRetryRefund(order.id, refund.id);
+  const discarding = useDiscardRefund(order.id, refund.id);
+  const money = refundMoney(refund, order);
+  const close = (): void => ask(null);
+  return (
+    <>
+      <Button variant="default" size="xs" onClick={() => ask('retry')}>
+        Repeat refund…
+      </Button>
+      {refund.reason !== 'order_cancelled' && !refund.surplus && (
+        <Button variant="default" size="xs" onClick={() => ask('discard')}>
+          Discard refund…
+        </Button>
+      )}
+      <ConfirmDialog
+        opened={asked === 'discard'}
+        title="Discard this refund?"
+        act="Discard refund"
+        failed="The refund was not discarded"
+        action={discarding}
+        onAct={() => discarding.mutate({}, { onSuccess: close })}
+        onClose={close}
+      >
+        The customer will not get these {money}. You can refund them again later.
+      </ConfirmDialog>
+      <ConfirmDialog
+        opened={asked === 'retry'}
+        title="Repeat this refund?"
+        act="Repeat refund"
+        failed="The refund was not repeated"
+        action={retrying}
+        onAct={() => retrying.mutate({}, { onSuccess: close })}
+        onClose={close}
+      >
+        The payment gateway will try again to return {money} to the same card.
+      </ConfirmDialog>
+    </>
+  );
+};

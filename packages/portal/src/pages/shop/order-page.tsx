@@ -1,0 +1,116 @@
+import { Anchor, Group, Stack, Text } from '@mantine/core';
+import type { Dispute, OrderResponse, PaymentResponse } from '@ordermill/contracts';
+import type { ReactNode } from 'react';
+import { Link } from 'react-router';
+import { CopyIcon } from '../../components/copy-button.js';
+import { PageHeader } from '../../components/page.js';
+import { dateAndTime } from '../../format/dates.js';
+import { refundableOf, showMoney } from '../../format/money.js';
+import { customerName } from '../../format/words.js';
+import { CancelOrder } from '../cancel-order.js';
+import { Notice } from '../ops/parts.js';
+import { DeliveryPanel } from '../order-details.js';
+import { MoneyPanel, PaymentPanel } from '../order-payment.js';
+import { HistoryPanel, ItemsPanel, LoadedOrder, OrderLabels, OrderProgress, OrderStatusBadge, type OrderViewProps } from '../order-view.js';
+import { CustomerPanel, VouchersPanel } from './customer-panels.js';
+import { ChangeAddress, DeliverOrder, HoldOrder, isOpen, isReadyToSend, ReleaseOrder, SendOrder } from './fulfilment-actions.js';
+import { OpenRefundActions, RecordPayment, RefundOrder } from './money-actions.js';
+import { NotesPanel } from './notes-panel.js';
+import { BackLink } from './order-link.js';
+import { PrintSlips } from './packing-slips.js';
+
+/** An order, for the merchant. */
+export const OrderPage = (): ReactNode => <LoadedOrder>{(view) => <Order {...view} />}</LoadedOrder>;
+
+const Order = (view: OrderViewProps): ReactNode => {
+  const { order } = view;
+  const payment = view.payment.data ?? undefined;
+  return (
+    <>
+      <PageHeader
+        title={`Order of ${customerName(order)}`}
+        above={<BackLink />}
+        aside={<OrderStatusBadge order={order} />}
+        below={
+          <>
+            <OrderLabels order={order} />
+            <Anchor component={Link} to={`/ops/journeys/${order.id}`} inherit>
+              Journey
+            </Anchor>
+          </>
+        }
+        actions={
+          <>
+            <SendOrder order={order} />
+            <DeliverOrder order={order} />
+            <ReleaseOrder order={order} />
+            {payment && <RecordPayment order={order} payment={payment} />}
+            {isReadyToSend(order) && <PrintSlips orders={[order]}>Print slip</PrintSlips>}
+            <HoldOrder order={order} />
+            {payment && <RefundOrder order={order} payment={payment} />}
+            <CancelOrder order={order} payment={payment} />
+          </>
+        }
+      />
+      <OrderProgress order={order} />
+      {order.onHold && <HoldNotice order={order} payment={payment} />}
+      {order.description && (
+        <Text mb="md" style={{ overflowWrap: 'anywhere' }}>
+          {order.description}
+        </Text>
+      )}
+      <Group align="flex-start">
+        <Stack flex="3 1 400px" miw={0}>
+          <DeliveryPanel order={order} action={isOpen(order) && <ChangeAddress order={order} />} />
+          <ItemsPanel order={order} />
+          <NotesPanel order={order} />
+<HistoryPanel {...view} />
+        </Stack>
+        <Stack flex="2 1 300px" miw={0}>
+          <MoneyPanel order={order} payment={payment} />
+          <PaymentPanel {...view} aboutDispute={aboutDispute} aboutRefund={(refund) => refund.status === 'failed' && <OpenRefundActions order={order} refund={refund} />}>
+            {payment?.gatewayId && <GatewayId id={payment.gatewayId} />}
+          </PaymentPanel>
+          <CustomerPanel order={order} />
+          <VouchersPanel order={order} />
+        </Stack>
+      </Group>
+    </>
+  );
+};
+
+const HoldNotice = ({ order, payment }: { readonly order: OrderResponse; readonly payment: PaymentResponse | undefined }): ReactNode => {
+  const left = payment ? `${showMoney(refundableOf(payment), order.currency)} of ${showMoney(payment.amount, order.currency)}` : 'a part';
+  const [title, text] = {
+    admin: ['An admin holds this order', 'It is not sent until you release it.'],
+    dispute: ['The payment is disputed', 'The order is not sent while the dispute is open.'],
+    dispute_lost: ['A dispute was lost', `You still have ${left}. Release the order to send it anyway, or cancel it to refund the rest.`],
+  }[order.holdReason ?? 'dispute'];
+  return (
+    <Notice color="yellow" title={title} role="status" mb="lg">
+      {text}
+    </Notice>
+  );
+};
+
+const aboutDispute = ({ status, dueBy, refundable }: Dispute): ReactNode =>
+  status === 'open' && (
+    <Text size="sm">
+      Answer it at the payment gateway{dueBy && ` by ${dateAndTime(dueBy)}`}.{' '}
+      {refundable ? 'It is an inquiry: a full refund settles it.' : 'Refunds wait until it ends.'}
+    </Text>
+  );
+
+const GatewayId = ({ id }: { readonly id: string }): ReactNode => (
+  <>
+    <Text size="sm" c="dimmed" mt="sm">
+      Id at the payment gateway
+    </Text>
+    <Group gap="xs" wrap="nowrap">
+      <Text component="code" size="sm" ff="monospace" style={{ overflowWrap: 'anywhere' }}>
+        {id}
+      </Text>
+      <CopyIcon value={id} what="payment id" />
+    </Group>
+  </>
+);

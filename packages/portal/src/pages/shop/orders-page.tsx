@@ -1,0 +1,197 @@
+import { Button, Group, NativeSelect, Paper, Table, Text, TextInput } from '@mantine/core';
+import type { OrderResponse } from '@ordermill/contracts';
+import { useQuery } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+import { exportAddress, shopOrdersQuery } from '../../api/shop.js';
+import { Message } from '../../components/message.js';
+import { PageHeader, useIsNarrow } from '../../components/page.js';
+import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
+import { Money, StatusBadge } from '../../components/values.js';
+import { dateAndTime, dayWindow } from '../../format/dates.js';
+import { isZero } from '../../format/money.js';
+import { orderPaymentBadge, paymentStatuses } from '../../format/payments.js';
+import { choicesOf, customerName, orderBadge, orderStatuses, orderTitle } from '../../format/words.js';
+import { Loaded, SearchField } from '../ops/parts.js';
+import { OrderLink } from './order-link.js';
+
+const held = 'on-hold';
+
+const known = (choices: object, value = ''): string | undefined => (Object.hasOwn(choices, value) ? value : undefined);
+
+/** The filters in the URL, and what they ask of the API. */
+const useFilter = () => {
+  const { filter, ...rest } = useAddressFilter(['search', 'number', 'userId', 'status', 'payment', 'from', 'to']);
+  const parameters = {
+    // Bookmarks may have a number or a user id. The search finds both.
+    search: filter.search ?? filter.number ?? filter.userId,
+    status: known(orderStatuses, filter.status),
+    onHold: filter.status === held ? 'true' : undefined,
+    paymentStatus: known(paymentStatuses, filter.payment),
+    ...dayWindow(filter.from, filter.to),
+  };
+  return { filter, parameters, ...rest };
+};
+
+/** The orders of all customers. */
+export const OrdersPage = (): ReactNode => {
+  const { parameters, isFiltered } = useFilter();
+  const orders = useQuery(shopOrdersQuery({ ...parameters, cursor: useCursor() }));
+  return (
+    <>
+      <PageHeader
+        title="Orders"
+        actions={
+          <Button component="a" href={exportAddress(parameters)} download variant="default">
+            Export as CSV
+          </Button>
+        }
+      />
+      <Filters />
+      <Loaded query={orders} what="orders">
+        {({ data, nextCursor }) => (
+          <div>
+            {data.length > 0 ? <OrderTable orders={data} /> : <NoOrders isFiltered={isFiltered} hasMore={nextCursor !== null} />}
+            <Pager nextCursor={nextCursor} />
+          </div>
+        )}
+      </Loaded>
+    </>
+  );
+};
+
+const Filters = (): ReactNode => {
+  const { filter, parameters, choose, clear, isFiltered } = useFilter();
+  const { status = '', payment = '', from = '', to = '' } = filter;
+  return (
+    <Group component="search" align="flex-end" gap="sm" mb="md">
+      <SearchField
+        label="Search"
+        placeholder="Number, name, email, tracking number"
+        flex="4 1 300px"
+        value={parameters.search}
+        onSearch={(typed) => choose({ search: typed, number: '', userId: '' })}
+      />
+      <NativeSelect
+        label="Status"
+        data={[...choicesOf('Any', orderStatuses), { value: held, label: 'On hold' }]}
+        value={status}
+        flex="1 1 130px"
+        onChange={({ currentTarget }) => choose({ status: currentTarget.value })}
+      />
+      <NativeSelect
+        label="Payment"
+        data={choicesOf('Any', paymentStatuses)}
+        value={payment}
+        flex="1 1 130px"
+        onChange={({ currentTarget }) => choose({ payment: currentTarget.value })}
+      />
+      <TextInput type="date" label="From" max={to} value={from} flex="1 1 140px" onChange={({ currentTarget }) => choose({ from: currentTarget.value })} />
+      <TextInput type="date" label="To" min={from} value={to} flex="1 1 140px" onChange={({ currentTarget }) => choose({ to: currentTarget.value })} />
+      {isFiltered && (
+        <Button variant="subtle" onClick={clear}>
+          Clear
+        </Button>
+      )}
+    </Group>
+  );
+};
+
+const NoOrders = ({ isFiltered, hasMore }: { readonly isFiltered: boolean; readonly hasMore: boolean }): ReactNode =>
+  isFiltered || hasMore ? (
+    <Message icon="search" title={hasMore ? 'No order on this page' : 'No order matches'}>
+      {hasMore
+        ? 'Older orders may match.'
+        : 'Type the start of a name, or a whole number, reference, email, tracking number or payment id.'}
+    </Message>
+  ) : (
+    <Message icon="orders" title="The shop has no orders yet">
+      The orders of all customers appear here.
+    </Message>
+  );
+
+const OrderTable = ({ orders }: { readonly orders: readonly OrderResponse[] }): ReactNode => {
+  const isNarrow = useIsNarrow();
+  const Row = isNarrow ? NarrowRow : WideRow;
+  return (
+    <Paper withBorder style={{ overflow: 'hidden' }}>
+      <Table aria-label="Orders, newest first" verticalSpacing="sm" horizontalSpacing="sm" highlightOnHover>
+        <Table.Thead>
+          <Table.Tr>
+            {(isNarrow ? ['Order'] : ['Order', 'Customer', 'Placed', 'Status', 'Payment']).map((title) => (
+              <Table.Th key={title}>{title}</Table.Th>
+            ))}
+            <Table.Th ta="right">Amount</Table.Th>
+          </Table.Tr>
+        </Table.Thead>
+        <Table.Tbody>
+          {orders.map((order) => (
+            <Row key={order.id} order={order} />
+          ))}
+        </Table.Tbody>
+      </Table>
+    </Paper>
+  );
+};
+
+interface RowProps {
+  readonly order: OrderResponse;
+}
+
+const WideRow = ({ order }: RowProps): ReactNode => (
+  <Table.Tr>
+    <Table.Td maw={0} miw={110} w="50%">
+      <OrderLink id={order.id} />
+      <Small>{[order.reference, orderTitle(order)].filter(Boolean).join(' · ')}</Small>
+    </Table.Td>
+    <Table.Td maw={0} w="50%">
+      <Text size="sm" truncate title={customerName(order)}>
+        {customerName(order)}
+      </Text>
+      {order.customer?.email !== customerName(order) && <Small>{order.customer?.email}</Small>}
+    </Table.Td>
+    <Table.Td c="dimmed" style={{ whiteSpace: 'nowrap' }}>
+      {dateAndTime(order.createdAt)}
+    </Table.Td>
+    <Table.Td>
+      <StatusBadge badge={orderBadge(order)} />
+    </Table.Td>
+    <Table.Td>
+      <StatusBadge badge={orderPaymentBadge(order)} />
+    </Table.Td>
+    <AmountCell order={order} />
+  </Table.Tr>
+);
+
+const NarrowRow = ({ order }: RowProps): ReactNode => (
+  <Table.Tr style={{ verticalAlign: 'top' }}>
+    <Table.Td maw={0} w="100%">
+      <OrderLink id={order.id} />
+      <Text size="sm" truncate>
+        {customerName(order)}
+      </Text>
+      <Small>{dateAndTime(order.createdAt)}</Small>
+      <Group gap={6} mt={6} wrap="nowrap">
+        <StatusBadge badge={orderBadge(order)} />
+        <StatusBadge badge={orderPaymentBadge(order)} />
+      </Group>
+    </Table.Td>
+    <AmountCell order={order} />
+  </Table.Tr>
+);
+
+const AmountCell = ({ order: { amount, currency, payment } }: RowProps): ReactNode => (
+  <Table.Td ta="right" fw={600}>
+    <Money amount={amount} currency={currency} />
+    {payment && !isZero(payment.refunded) && (
+      <Small>
+        <Money amount={payment.refunded} currency={currency} /> back
+      </Small>
+    )}
+  </Table.Td>
+);
+
+const Small = ({ children }: { readonly children: ReactNode }): ReactNode => (
+  <Text size="xs" c="dimmed" truncate>
+    {children}
+  </Text>
+);

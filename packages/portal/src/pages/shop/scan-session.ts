@@ -1,0 +1,109 @@
+import type { OrderResponse, Shipment } from '@ordermill/contracts';
+import { customerName, orderName } from '../../format/words.js';
+
+export interface ScanPorts {
+  readonly search: (text: string) => Promise<readonly OrderResponse[]>;
+  readonly send: (orderId: string, shipment: Partial<Shipment>) => Promise<void>;
+  readonly report: (result: ScanResult) => void;
+  /** The order that waits for its label has changed. */
+  readonly onWaiting: (order: OrderResponse | undefined) => void;
+}
+
+export interface ScanResult {
+  readonly isSent: boolean;
+  readonly text: string;
+}
+
+export interface ScanSettings {
+  /** Whether the carrier's label is scanned after each slip. */
+  readonly withLabels: boolean;
+  readonly carrier: string;
+}
+
+/**
+ * Sends the orders whose slips are scanned. A scanner does not wait for answers, so scans are handled one after the other. After any
+ * failure no order waits: the next label cannot become the tracking number of an earlier order.
+ */
+export class ScanSession {
+  private waiting: OrderResponse | undefined;
+  private queue = Promise.resolve();
+
+  constructor(private readonly ports: ScanPorts) {}
+
+  /** Never rejects: each failure is reported. */
+  scan(typed: string, settings: ScanSettings): Promise<void> {
+    // Labels in GS1 codes contain control characters.
+    const code = typed.replaceAll(/[\p{Cc}\p{Cf}]/gu, '').trim();
+    return code === '' ? this.queue : this.enqueue((waiting) => this.handle(code, waiting, settings));
+  }
+
+  sendWithoutLabel({ carrier }: ScanSettings): Promise<void> {
+    return this.enqueue(async (waiting) => waiting && this.send(waiting, { carrier }));
+  }
+
+  /** Leaves the waiting order unsent. */
+  skip(): Promise<void> {
+    return this.enqueue(() => Promise.resolve());
+  }
+
+  private enqueue(step: (waiting: OrderResponse | undefined) => Promise<void>): Promise<void> {
+    this.queue = this.queue.then(async () => {
+      const { waiting } = this;
+      this.waiting = undefined;
+      await step(waiting);
+      this.ports.onWaiting(this.waiting);
+    });
+    return this.queue;
+  }
+
+  private async handle(code: string, waiting: OrderResponse | undefined, { withLabels, carrier }: ScanSettings): Promise<void> {
+    const found = await this.ports.search(code).catch(({ message }: Error) => {
+      this.refuse(`${code} was not checked, and ${waiting ? orderName(waiting) : 'its order'} was not sent. ${message}`);
+    });
+    if (!found) return;
+    const [order, other] = found.filter((each) => isSlipOf(each, code));
+    if (order) {
+      if (waiting && waiting.id !== order.id) this.refuse(`${titleOf(waiting)} was not sent: its label was not scanned.`);
+      if (other) return this.refuse(`Several orders have the number ${code}. Choose the order in the list, and mark it as sent.`);
+      const obstacle = obstacleOf(order);
+      if (obstacle !== undefined) return this.refuse(`${titleOf(order)} ${obstacle}`);
+      if (!withLabels) return this.send(order, {});
+      this.waiting = order;
+      return;
+    }
+    const labelled = found.find(({ shipment }) => compact(shipment?.trackingNumber ?? '') === compact(code));
+    const unsent = waiting ? ` ${titleOf(waiting)} was not sent.` : '';
+    if (labelled) return this.refuse(`The label ${code} belongs to ${titleOf(labelled)} already.${unsent}`);
+    // A slip of an unknown order is no label.
+    if (waiting && !code.startsWith('#')) return this.send(waiting, { carrier, trackingNumber: code });
+    const advice = withLabels ? 'Scan the slip first, then the label.' : 'To record labels, choose “Slip, then label”.';
+    this.refuse(`No order has the number ${code}. ${advice}${unsent}`);
+  }
+
+  private async send(order: OrderResponse, shipment: Partial<Shipment>): Promise<void> {
+    const tracking = shipment.trackingNumber ? `, with tracking number ${shipment.trackingNumber}` : '';
+    await this.ports.send(order.id, shipment).then(
+      () => this.ports.report({ isSent: true, text: `${titleOf(order)} is sent${tracking}.` }),
+      ({ message }: Error) => this.refuse(`${titleOf(order)} is not marked as sent. ${message}`),
+    );
+  }
+
+  private refuse(text: string): void {
+    this.ports.report({ isSent: false, text });
+  }
+}
+
+export const titleOf = (order: OrderResponse): string => `${orderName(order)} for ${order.shippingAddress?.name ?? customerName(order)}`;
+
+const compact = (text: string): string => text.replaceAll(/[\s\p{Dash}#]/gu, '').toUpperCase();
+
+/** Slips that the storefront prints have its reference. */
+const isSlipOf = (order: OrderResponse, code: string): boolean =>
+  [orderName(order), order.id, order.reference].some((name) => name && compact(name) === compact(code));
+
+const obstacleOf = ({ status, onHold }: OrderResponse): string | undefined => {
+  if (status === 'cancelled') return 'is cancelled. Do not send it.';
+  if (status === 'created') return 'is not paid. Do not send it.';
+  if (status !== 'confirmed') return 'was sent before. Check that you have not packed it twice.';
+  return onHold ? 'is on hold. Do not send it.' : undefined;
+};

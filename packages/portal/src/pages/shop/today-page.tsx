@@ -1,0 +1,197 @@
+import { Anchor, Box, Button, Group, Stack, Text } from '@mantine/core';
+import { useInterval } from '@mantine/hooks';
+import type { HoldReason, OrderResponse, Page, PaymentCase } from '@ordermill/contracts';
+import { useQuery } from '@tanstack/react-query';
+import { type ReactNode, useState } from 'react';
+import { Link } from 'react-router';
+import { casesQuery, exportAddress, heldOrdersQuery, toSendQuery } from '../../api/shop.js';
+import { PageHeader, Panel } from '../../components/page.js';
+import { Money, RelativeTime } from '../../components/values.js';
+import { calendarDay, dateAndTime, dateOnly, dayWindow } from '../../format/dates.js';
+import { manualRefund } from '../../format/payments.js';
+import { customerName, sentence } from '../../format/words.js';
+import { Loaded } from '../ops/parts.js';
+import { OrderLink } from './order-link.js';
+import { TotalsPanel } from './totals-panel.js';
+
+/** What waits for the merchant, and the money of the last days. */
+export const TodayPage = (): ReactNode => {
+  const [now, setNow] = useState(Date.now);
+  useInterval(() => setNow(Date.now()), 30_000, { autoInvoke: true });
+  const today = calendarDay(now);
+  return (
+    <>
+      <PageHeader
+        title="Today"
+        below={dateOnly(new Date(now).toISOString())}
+        actions={
+          <Button component="a" href={exportAddress(dayWindow(today, today))} download variant="default">
+            Export today’s orders
+          </Button>
+        }
+      />
+      <Box mb="md" style={{ display: 'grid', gridTemplateColumns: 'repeat(auto-fit, minmax(min(100%, 24rem), 1fr))', gap: '1rem' }}>
+        <ToSend />
+        <Held />
+        <Cases kind="refund" title="Open refunds" none="No refund waits for you." />
+        <Cases kind="dispute" title="Open disputes" none="No payment is disputed." />
+      </Box>
+      <TotalsPanel now={now} />
+    </>
+  );
+};
+
+const Count = ({ count, hasMore }: { readonly count: number; readonly hasMore: boolean }): ReactNode => (
+  <Text fz={28} lh={1} fw={700} {...(count === 0 && { c: 'dimmed' })}>
+    {count}
+    {hasMore && '+'}
+  </Text>
+);
+
+const countOf = (page: Page<OrderResponse> | undefined): ReactNode =>
+  page && <Count count={page.data.length} hasMore={page.nextCursor !== null} />;
+
+const None = ({ children }: { readonly children: ReactNode }): ReactNode => (
+  <Text size="sm" c="dimmed">
+    {children}
+  </Text>
+);
+
+const ToSend = (): ReactNode => {
+  const orders = useQuery(toSendQuery());
+  return (
+    <Panel title="To send" aside={countOf(orders.data)}>
+      <Loaded query={orders} what="orders">
+        {({ data: [oldest] }) =>
+          oldest ? (
+            <Group justify="space-between">
+              <None>
+                The oldest was placed <RelativeTime value={oldest.createdAt} />.
+              </None>
+              <Button component={Link} to="/shop/to-send">
+                Pack and send
+              </Button>
+            </Group>
+          ) : (
+            <None>No order waits to be sent.</None>
+          )
+        }
+      </Loaded>
+    </Panel>
+  );
+};
+
+const holdReasons: Readonly<Record<HoldReason, string>> = {
+  dispute: 'A dispute is open',
+  dispute_lost: 'A dispute was lost: send or cancel',
+  admin: 'Held by an admin',
+};
+
+const mostShown = 5;
+
+const Held = (): ReactNode => {
+  const orders = useQuery(heldOrdersQuery);
+  return (
+    <Panel title="On hold" aside={countOf(orders.data)}>
+      <Loaded query={orders} what="held orders">
+        {({ data }) => (
+          <>
+            <Entries none="No order is on hold.">
+              {data.slice(0, mostShown).map((order) => (
+                <Entry key={order.id} orderId={order.id} label={customerName(order)} money={order}>
+                  {holdReasons[order.holdReason ?? 'dispute']}
+                </Entry>
+              ))}
+            </Entries>
+            {data.length > mostShown && (
+              <Anchor component={Link} to="/shop/orders?status=on-hold" size="sm">
+                Show all held orders
+              </Anchor>
+            )}
+          </>
+        )}
+      </Loaded>
+    </Panel>
+  );
+};
+
+interface CasesProps {
+  readonly kind: PaymentCase['kind'];
+  readonly title: string;
+  readonly none: string;
+}
+
+const Cases = ({ kind, title, none }: CasesProps): ReactNode => {
+  const query = useQuery(casesQuery);
+  const [showsAll, setShowsAll] = useState(false);
+  const { data = [], total = 0 } = query.data ?? {};
+  const cases = data.filter((each) => each.kind === kind);
+  return (
+    <Panel title={title} aside={query.data && <Count count={cases.length} hasMore={total > data.length} />}>
+      <Loaded query={query} what={`${kind}s`}>
+        {() => (
+          <>
+            <Entries none={none}>
+              {cases.slice(0, showsAll ? undefined : mostShown).map((each) => (
+                <Entry key={each.id} orderId={each.orderId} label={caseLabel(each)} money={each}>
+                  <CaseTime {...each} />
+                </Entry>
+              ))}
+            </Entries>
+            {cases.length > mostShown && (
+              <Anchor component="button" size="sm" ta="left" onClick={() => setShowsAll(!showsAll)}>
+                Show {showsAll ? 'fewer' : 'all'} {kind}s
+              </Anchor>
+            )}
+          </>
+        )}
+      </Loaded>
+    </Panel>
+  );
+};
+
+const caseLabel = ({ kind, reason, refundable }: PaymentCase): string => {
+  if (reason === manualRefund) return 'Return it yourself';
+  const what = kind === 'refund' ? 'Stopped' : refundable ? 'Inquiry' : 'Chargeback';
+  return reason === null ? what : `${what}: ${sentence(reason).toLowerCase()}`;
+};
+
+const CaseTime = ({ dueBy, createdAt }: PaymentCase): ReactNode =>
+  dueBy === null ? (
+    <>
+      Opened <RelativeTime value={createdAt} />
+    </>
+  ) : (
+    <Text span inherit fw={600} c="bright">
+      Answer by {dateAndTime(dueBy)} (<RelativeTime value={dueBy} />)
+    </Text>
+  );
+
+const Entries = ({ none, children }: { readonly none: string; readonly children: readonly ReactNode[] }): ReactNode =>
+  children.length === 0 ? (
+    <None>{none}</None>
+  ) : (
+    <Stack component="ul" gap="sm" fz="sm">
+      {children}
+    </Stack>
+  );
+
+interface EntryProps {
+  readonly orderId: string;
+  readonly label: string;
+  readonly money: { readonly amount: string; readonly currency: string };
+  readonly children: ReactNode;
+}
+
+const Entry = ({ orderId, label, money: { amount, currency }, children }: EntryProps): ReactNode => (
+  <li>
+    <Group gap="xs" wrap="nowrap" align="flex-start">
+      <OrderLink id={orderId} />
+      <Text inherit flex={1} miw={0} style={{ overflowWrap: 'anywhere' }}>
+        {label}
+      </Text>
+      <Money amount={amount} currency={currency} />
+    </Group>
+    <None>{children}</None>
+  </li>
+);
