@@ -23,7 +23,6 @@ describe('The operations pages of the portal @long', () => {
           [addressOf(letter)]: 'Stack trace',
           '/ops/activity?minutes=15': 'Messages waiting',
           [`/ops/journeys/${order.id}`]: 'payment.confirmed',
-          '/ops/orders': 'Espresso machine, paid in cash',
           '/ops/archive': 'order.created',
           '/ops/queues': 'Up to date',
           '/ops/consumers': 'order.created',

@@ -99,22 +99,26 @@ describe('The list of orders @long', () => {
     await reaching(paid.id, 'delivered');
     const unpaid = await place({ amount: '70.00', description: 'Placed by mistake', paymentMode: 'manual' });
 
-    await signIn(page, 'admin', '/ops/orders');
-    await page.getByRole('searchbox', { name: 'Order number' }).fill(`#${paid.id.slice(-8).toUpperCase()}`);
-    await page.keyboard.press('Enter');
-    await page.waitForURL('**/ops/orders?search=*');
-    await page.getByRole('link', { name: 'test a refund' }).click();
+    // The address of this list in earlier releases.
+    await signIn(page, 'admin', `/ops/orders?number=${paid.id.slice(-8)}`);
+    await page.waitForURL('**/shop/orders?number=*');
+    await page.getByRole('link', { name: paid.id.slice(-8) }).click();
     await page.getByRole('button', { name: 'Refund…' }).click();
     await page.getByRole('textbox', { name: 'Amount' }).fill('20');
+    await page.getByRole('dialog').getByLabel('Note').fill('One cup was broken.');
     await page.getByRole('button', { name: 'Refund', exact: true }).click();
     await page.getByRole('region', { name: 'Money' }).getByText('€20.00').waitFor();
+    await page.getByRole('region', { name: 'Notes' }).getByText('One cup was broken.').waitFor();
 
-    await page.getByRole('link', { name: 'Customer orders' }).click();
-    await page.getByRole('searchbox', { name: 'Customer' }).fill('ann');
+    await page.getByRole('link', { name: 'Back to Orders' }).click();
+    await page.getByRole('searchbox', { name: 'Search' }).fill('ann');
     await page.keyboard.press('Enter');
     await page.getByLabel('Status').selectOption('Created');
-    await page.waitForURL('**/ops/orders?search=ann&status=created');
-    await page.locator(`a[href="/orders/${unpaid.id}"]`).click();
+    await page.waitForURL('**/shop/orders?search=ann&status=created');
+    await page.locator(`a[href="/shop/orders/${unpaid.id}"]`).click();
+    await page.getByRole('button', { name: 'Hold…' }).click();
+    await page.getByRole('button', { name: 'Hold order' }).click();
+    await page.getByText('An admin holds this order').waitFor();
     await page.getByRole('button', { name: 'Cancel order' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Cancel order' }).click();
     await page.getByText('An administrator cancelled it.').waitFor();

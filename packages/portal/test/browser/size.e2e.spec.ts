@@ -28,7 +28,7 @@ describe('The first load of the portal', () => {
     const manifest = JSON.parse(await readFile(new URL('.vite/manifest.json', web), 'utf8')) as Record<string, Chunk>;
     const entry = Object.keys(manifest).find((name) => manifest[name]?.isEntry);
     const pages = Object.keys(manifest).filter((name) => name.includes('/pages/') && /-pages?\.tsx$/.test(name));
-    expect(pages).to.include('src/pages/order-page.tsx');
+    expect(pages).to.include.members(['src/pages/order-page.tsx', 'src/pages/shop/shop-pages.tsx']);
     expect(pages.some((page) => page.includes('/pages/ops/'))).to.equal(true);
     for (const page of pages) {
       const files = new Set([...filesOf(manifest, entry ?? ''), ...filesOf(manifest, page)]);

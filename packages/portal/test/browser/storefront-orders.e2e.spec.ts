@@ -23,11 +23,11 @@ describe('The portal of a shop with a storefront and a warehouse', () => {
     await customerOf(url).reaching(id, 'confirmed');
 
     const admin = await visit(url, desktop);
-    await signIn(admin.page, 'admin', '/ops/orders');
-    await admin.page.getByRole('link', { name: 'Show orders to send' }).click();
-    await admin.page.locator('[aria-busy=false]').getByText('oezlem@example.org').waitFor();
+    await signIn(admin.page, 'admin', '/shop/to-send');
+    await admin.page.getByRole('link', { name: id.slice(-8) }).waitFor();
     await judge(admin.page, 'orders-to-send', desktop);
-    await admin.page.getByRole('link', { name: 'test espresso machine' }).click();
+    // Links to the customer's page lead admins to the shop.
+    await admin.page.goto(`/orders/${id}`);
     await admin.page.getByRole('button', { name: 'Mark as sent…' }).click();
     const dialog = admin.page.getByRole('dialog');
     await dialog.getByLabel('Tracking number').fill('PX123');

@@ -32,7 +32,7 @@ const watch = (page: Page, complaints: string[]): void => {
 const onADesk: Look = { screen: 'desktop', scheme: 'light' };
 
 /** Opens a page in a new browser context. */
-export const visit = async (url: string, { screen, scheme }: Look = onADesk, locale = 'en-GB') => {
+export const visit = async (url: string, { screen, scheme }: Look = onADesk, locale = 'en-GB', timezoneId = 'Europe/Berlin') => {
   browser ??= chromium.launch({ executablePath: executablePath ?? '', args });
   const context = await (
     await browser
@@ -42,7 +42,7 @@ export const visit = async (url: string, { screen, scheme }: Look = onADesk, loc
     colorScheme: scheme,
     reducedMotion: 'reduce',
     locale,
-    timezoneId: 'Europe/Berlin',
+    timezoneId,
   });
   context.setDefaultTimeout(15_000);
   const page = await context.newPage();

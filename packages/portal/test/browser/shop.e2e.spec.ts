@@ -1,0 +1,277 @@
+import { text } from 'node:stream/consumers';
+import type { OrderResponse, Page as ListPage, PaymentResponse, PaymentTotal } from '@ordermill/contracts';
+import { expect } from 'chai';
+import type { Page } from 'playwright-core';
+import { orderName } from '../../src/format/words.js';
+import { type Look, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
+import { apiOf } from '../support/customer.js';
+import { judge } from '../support/judge.js';
+import { openShop } from '../support/shop.js';
+import { startStripe, type Stripe } from '../support/stripe.js';
+
+const days = [
+  { look: { screen: 'desktop', scheme: 'light' }, lastName: 'Müller', withLabels: true },
+  { look: { screen: 'phone', scheme: 'dark' }, lastName: 'Okafor', withLabels: false },
+] as const;
+
+// It is about noon there, so the day does not end during the test. The sign in these names is reversed.
+const offset = new Date().getUTCHours() - 12;
+const timeZone = `Etc/GMT${offset < 0 ? '' : '+'}${offset}`;
+
+const markup = '<img src=x onerror=alert(1)> & Sons';
+
+interface Day {
+  readonly page: Page;
+  readonly look: Look;
+  readonly url: string;
+  readonly stripe: Stripe;
+}
+
+describe('A day in the back office @long', function () {
+  this.timeout(180_000);
+  let stripe: Stripe | undefined;
+  let url = '';
+
+  before(async function () {
+    skipWithoutBrowser(this);
+    stripe = await startStripe();
+    ({ url } = await openShop({ FULFILMENT: 'manual', PAYMENT_POLICY: 'always', ...stripe.settings }));
+  });
+  after(() => stripe?.close());
+
+  for (const { look, lastName, withLabels } of days)
+    it(`is done on a ${look.screen}`, async () => {
+      const { page, complaints, leave } = await visit(url, look, 'en-GB', timeZone);
+      const day = { page, look, url, stripe: stripe ?? expect.fail('Stripe has not started') };
+      const { parcels, transfer, disputed } = await takeOrders(day, lastName);
+      await signIn(page, 'admin');
+      await page.waitForURL('**/shop');
+      await correctAddress(day, lastName, parcels[0] ?? expect.fail('no parcel'));
+      await cancelTransfer(day, transfer);
+      await readToday(day, disputed);
+      await sendParcels(day, parcels, disputed, withLabels);
+      await returnTransfer(day, transfer);
+      await decideLostDispute(day, disputed);
+      await exportDay(day);
+      expect(complaints).to.deep.equal([]);
+      await leave();
+    });
+});
+
+const adminOf = (url: string) => apiOf(url, 'thisisanadmintoken');
+
+const reaching = (url: string, id: string, isWanted: (order: OrderResponse) => boolean): Promise<OrderResponse> =>
+  adminOf(url).until<OrderResponse>(`/api/orders?all=true&search=${id}`, isWanted);
+
+/** Five paid orders, one that waits for a bank transfer, and one whose card payment is disputed. */
+const takeOrders = async ({ url, stripe }: Day, lastName: string) => {
+  const place = (name: string, order: object): Promise<OrderResponse> =>
+    adminOf(url).call('/api/orders', {
+      customer: { id: `storefront:${name}`, name, email: `${name.split(' ')[0]?.toLowerCase()}@example.org` },
+      shippingAddress: { name, line1: 'Mühlweg 1', postalCode: '50667', city: 'Köln', country: 'DE' },
+      ...order,
+    });
+  const parcels: OrderResponse[] = [];
+  for (const [index, name] of [`Jana ${lastName}`, 'Ada Example', 'Ben Sample', 'Cem Muster', 'Dora Beispiel'].entries()) {
+    const items = [
+      { name: 'Espresso grinder', sku: 'GR-40', price: '149.00' },
+      { name: 'Green tea, 100 g', sku: 'TEA-100', price: '12.50', quantity: index + 1 },
+      { name: 'Spring offer', price: '-10.00' },
+    ];
+    parcels.push(await place(name, { items, reference: `WEB-${lastName.charAt(0)}10${index}` }));
+  }
+  const transfer = await place('Emil Test', { amount: '80.00', description: 'Tasting box', paymentMode: 'manual' });
+  const customer = { id: 'demo', name: 'Flo Demo' };
+  const disputed = await place('Flo Demo', { amount: '100.00', description: 'Tea set', paymentMode: 'manual', customer });
+  const demo = apiOf(url, 'thisisajwttoken');
+  await demo.until<PaymentResponse>('/api/payments', ({ orderId }) => orderId === disputed.id);
+  await demo.call(`/api/payments/pay/${disputed.id}`, { creditCardDetails: { number: '4242424242424242', cvt: '123', expiry: '12/44' } });
+  for (const { id } of [...parcels, disputed]) await reaching(url, id, ({ status }) => status === 'confirmed');
+  await stripe.dispute(url, disputed.id, { status: 'needs_response', amount: 9_920 });
+  await reaching(url, disputed.id, ({ onHold }) => onHold === true);
+  return { parcels, transfer, disputed };
+};
+
+const panel = (page: Page, name: string) => page.getByRole('region', { name, exact: true });
+
+const press = (page: Page, name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
+
+const openTab = (page: Page, name: string): Promise<void> => page.getByRole('navigation', { name: 'Shop' }).getByRole('link', { name }).click();
+
+/** Presses the button of the open dialog, and dismisses the message that follows. Resolves with that message. */
+const confirm = async (page: Page, name: string): Promise<string> => {
+  await page.getByRole('dialog').getByRole('button', { name, exact: true }).click();
+  await page.getByRole('dialog').waitFor({ state: 'hidden' });
+  const toast = page.locator('.mantine-Notification-root');
+  const message = await toast.innerText();
+  await toast.getByRole('button').dispatchEvent('click');
+  return message;
+};
+
+const search = async (page: Page, words: string): Promise<void> => {
+  await openTab(page, 'Orders');
+  await page.getByRole('searchbox', { name: 'Search' }).fill(words);
+  await page.keyboard.press('Enter');
+};
+
+const correctAddress = async ({ page, look }: Day, lastName: string, order: OrderResponse): Promise<void> => {
+  await search(page, lastName.toLowerCase());
+  await page.getByLabel('Payment').selectOption('Paid');
+  await page.waitForURL('**/shop/orders?search=*&payment=confirmed');
+  await page.locator('[aria-busy=false] tbody:not(:has(tr + tr))').waitFor();
+  const list = page.url();
+  await page.getByRole('link', { name: orderName(order) }).click();
+  expect(await panel(page, 'Items').innerText()).to.match(/Spring offer\s+1 × -€10\.00\s+-€10\.00/);
+  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  await press(page, 'Copy order number');
+  expect(await page.evaluate(() => navigator.clipboard.readText())).to.equal(orderName(order));
+
+  await press(page, 'Correct address…');
+  await page.getByLabel('Company').fill(markup);
+  await page.getByLabel('Street and number').fill('Mühlweg 11');
+  await page.getByLabel('Phone').fill('+49 221 123456');
+  await page.getByLabel('Country code').fill('XX');
+  await page.keyboard.press('Enter');
+  await page.getByRole('alert').getByText('Country code must be').waitFor();
+  await judge(page, 'shop-address', look, false);
+  await page.getByLabel('Country code').fill('de');
+  await confirm(page, 'Save address');
+  expect(await panel(page, 'Delivery').innerText()).to.contain(`${markup}\nMühlweg 11\n`).and.contain('+49 221 123456');
+  await page.getByLabel('New note').fill('Called: the house number is <b>11</b>.');
+  await press(page, 'Add note');
+  await panel(page, 'Notes').getByRole('listitem').getByText('Called: the house number is <b>11</b>.').waitFor();
+  await judge(page, 'shop-order', look);
+  await page.getByRole('link', { name: 'Back to Orders' }).click();
+  await page.waitForURL(list);
+};
+
+const cancelTransfer = async ({ page }: Day, order: OrderResponse): Promise<void> => {
+  await search(page, orderName(order));
+  await page.getByRole('link', { name: orderName(order) }).click();
+  await press(page, 'Record bank transfer…');
+  await page.getByLabel('Reference').fill('statement 52, line 3');
+  await confirm(page, 'Record €80.00 as received');
+  await page.getByRole('status', { name: 'Status' }).getByText('Confirmed').waitFor();
+  await press(page, 'Cancel order');
+  await page.getByRole('dialog').getByText('Return the money yourself').waitFor();
+  await confirm(page, 'Cancel order');
+  await panel(page, 'Payment').getByText('Refund open').waitFor();
+  await panel(page, 'What happened').getByText('Order cancelled').waitFor();
+  expect(await page.getByRole('main').innerText()).not.to.match(/refunded/i);
+};
+
+const readToday = async ({ page, look }: Day, disputed: OrderResponse): Promise<void> => {
+  await openTab(page, 'Today');
+  await panel(page, 'To send').getByText('5', { exact: true }).waitFor();
+  await panel(page, 'On hold').getByText('A dispute is open').waitFor();
+  await panel(page, 'Open refunds').getByText('€80.00').waitFor();
+  await panel(page, 'Open disputes').getByText(/Answer by .*in 7 days/).waitFor();
+  await panel(page, 'Money by day').getByRole('img').waitFor();
+  await judge(page, 'shop-today', look);
+  await panel(page, 'Open disputes').getByRole('link', { name: orderName(disputed) }).click();
+  await press(page, 'Refund…');
+  await page.getByRole('dialog').getByText('The refund waits until it ends').waitFor();
+  await press(page, 'Cancel');
+  expect(await page.getByRole('button', { name: /Release|Mark as sent/ }).count()).to.equal(0);
+};
+
+const sendParcels = async ({ page, look, url }: Day, parcels: readonly OrderResponse[], held: OrderResponse, withLabels: boolean): Promise<void> => {
+  await openTab(page, 'To send');
+  if (withLabels) {
+    await page.getByText('Slip, then label').click();
+    await page.getByLabel('Carrier').fill('Post');
+  }
+  await page.getByRole('checkbox', { name: 'Choose all' }).check();
+  await page.evaluate(() => void (window.print = () => document.body.setAttribute('data-printed', '')));
+  await press(page, 'Print 5 slips');
+  await page.locator('body[data-printed]').waitFor();
+  await page.emulateMedia({ media: 'print' });
+  const codes = await page.locator('figcaption').allInnerTexts();
+  expect(codes, 'oldest first').to.deep.equal(parcels.map(orderName));
+  const paper = await page.locator('body').innerText();
+  expect(paper).to.contain(`${markup}\nMühlweg 11\n`).and.contain('+49 221 123456').and.not.match(/Spring offer|€|To send/);
+  await page.emulateMedia({ media: null });
+  const pdf = (await page.pdf({ format: 'A4' })).toString('latin1');
+  expect(pdf.match(/\/Type \/Page\b/g), 'sheets').to.have.length(5);
+
+  // A scanner types wherever the focus is, and does not wait for answers.
+  await page.getByRole('button', { name: 'Mark 5 as sent…' }).focus();
+  const scan = async (code: string): Promise<void> => {
+    await page.keyboard.type(code.replace('#', ''));
+    await page.keyboard.press('Enter');
+  };
+  const labelOf = (code: string): string => `PX${code.slice(1)}DE`;
+  await scan(orderName(held));
+  for (const [index, code] of codes.entries()) {
+    await scan(code);
+    if (withLabels) await scan(labelOf(code));
+    if (index > 0) continue;
+    await page.getByRole('button', { name: 'Print 4 slips' }).waitFor();
+    await judge(page, 'shop-to-send', look);
+  }
+  await page.getByText('Nothing to send').waitFor();
+  await page.getByRole('log').getByText('is on hold. Do not send it.').waitFor();
+  const { data } = await adminOf(url).call<ListPage<OrderResponse>>('/api/orders?all=true&status=sent&limit=5');
+  expect(data.toReversed().map((order) => [orderName(order), order.shipment?.carrier, order.shipment?.trackingNumber])).to.deep.equal(
+    codes.map((code) => (withLabels ? [code, 'Post', labelOf(code)] : [code, undefined, undefined])),
+  );
+};
+
+const returnTransfer = async ({ page, look }: Day, order: OrderResponse): Promise<void> => {
+  await openTab(page, 'Today');
+  await panel(page, 'Open refunds').getByRole('link', { name: orderName(order) }).click();
+  await page.getByRole('button', { name: 'Record as paid…' }).waitFor();
+  expect(await page.getByRole('button', { name: 'Repeat refund…' }).count()).to.equal(0);
+  await judge(page, 'shop-open-refund', look);
+  await press(page, 'Record as paid…');
+  await page.getByLabel('Reference').fill('transfer 2026-0201');
+  expect(await confirm(page, 'Record as paid')).to.contain('is recorded as paid');
+  await panel(page, 'Money').getByRole('row', { name: /Refunded.*€80\.00/ }).waitFor();
+  await page.getByRole('link', { name: 'Back to Today' }).click();
+  await page.getByText('No refund waits for you.').waitFor();
+};
+
+const decideLostDispute = async ({ page, look, url, stripe }: Day, order: OrderResponse): Promise<void> => {
+  await stripe.dispute(url, order.id, { status: 'lost', amount: 9_920 });
+  await reaching(url, order.id, ({ holdReason }) => holdReason === 'dispute_lost');
+  await panel(page, 'On hold').getByRole('link', { name: orderName(order) }).click();
+  await page.getByText('You still have €0.80 of €100.00.').waitFor();
+  await panel(page, 'Payment').getByText(stripe.intentOf(order.id)).waitFor();
+  await judge(page, 'shop-lost-dispute', look);
+  await press(page, 'Release…');
+  await page.getByRole('dialog').getByLabel('Note').fill('Paid again in cash.');
+  await confirm(page, 'Release order');
+  await panel(page, 'Notes').getByText('Paid again in cash.').waitFor();
+  await openTab(page, 'To send');
+  await page.getByRole('checkbox', { name: orderName(order) }).check();
+  await press(page, 'Mark 1 as sent…');
+  await confirm(page, 'Mark as sent');
+  await page.getByText('Nothing to send').waitFor();
+};
+
+const cents = (amount = ''): number => Math.round(Number(amount) * 100);
+
+const exportDay = async ({ page, look, url }: Day): Promise<void> => {
+  await openTab(page, 'Orders');
+  await page.getByRole('row', { name: /Flo Demo.*Sent.*Partly refunded.*€99\.20 back/ }).first().waitFor();
+  await page.getByRole('row', { name: /Emil Test.*Cancelled.*Refunded/ }).first().waitFor();
+  await judge(page, 'shop-orders', look);
+  await openTab(page, 'Today');
+  const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: 'Export today’s orders' }).click()]);
+  const [head = [], ...rows] = (await text(await download.createReadStream()))
+    .trim()
+    .split('\r\n')
+    .map((line) => line.split(/,(?=(?:[^"]*"[^"]*")*[^"]*$)/));
+  const sumOf = (column: string): number => rows.reduce((sum, row) => sum + cents(row[head.indexOf(column)]), 0);
+
+  const today = new Intl.DateTimeFormat('sv', { timeZone }).format();
+  const query = new URLSearchParams({ from: today, to: today, timeZone }).toString();
+  const [total] = (await adminOf(url).call<{ readonly data: readonly PaymentTotal[] }>(`/api/payments/totals?${query}`)).data;
+  const exported = { count: rows.length, received: sumOf('received'), refunded: sumOf('refunded') };
+  expect(exported).to.deep.equal({ count: total?.count, received: cents(total?.received), refunded: cents(total?.refunded) });
+  // Each day of this suite takes seven orders.
+  expect([exported.received, exported.refunded]).to.deep.equal([106_250, 17_920].map((sum) => (sum * rows.length) / 7));
+  const euros = (amount: number): string => (amount / 100).toLocaleString('en-GB', { style: 'currency', currency: 'EUR' });
+  const figures = page.getByRole('group', { name: 'Today' });
+  for (const amount of [exported.received, exported.refunded]) await figures.getByText(euros(amount)).waitFor();
+};

@@ -1,0 +1,80 @@
+import type { PaymentAttempt, PaymentResponse, Refund } from '@ordermill/contracts';
+import { expect } from 'chai';
+import { eventDetails, eventTitle } from '../../src/format/events.js';
+import { breakdownOf, itemTotal } from '../../src/format/money.js';
+import { attemptBadge, cancellationText, orderPaymentBadge, paymentBadge, refundBadge, refundOutcome } from '../../src/format/payments.js';
+import { cancelReason } from '../../src/format/words.js';
+
+const createdAt = '2026-11-21T10:00:00Z';
+const id = '01a1fcaa-8b52-7417-a60b-52b7150fb667';
+const order = { id, status: 'confirmed', paymentMode: 'manual', amount: '80.00', discount: '0.00', currency: 'EUR' } as const;
+const paid: PaymentResponse = { orderId: id, amount: '80.00', currency: 'EUR', status: 'confirmed', reason: null, policy: 'card', attempts: [], refunds: [], createdAt, updatedAt: createdAt };
+const refund: Refund = { id: 'r', amount: '80.00', status: 'pending', reason: 'requested', createdAt };
+const dispute = { id: 'd', amount: '80.00', status: 'open', reason: 'fraudulent', createdAt } as const;
+
+describe('The words for money that has not moved', () => {
+  for (const [state, badge, outcome] of [
+    [{}, 'In progress', 'has started'],
+    [{ waitsForDispute: true }, 'Waiting', 'waits until the dispute ends'],
+    [{ status: 'failed', failureReason: 'expired_or_canceled_card' }, 'Stopped', 'No money has moved'],
+    [{ status: 'failed', failureReason: 'manual_refund' }, 'Open', 'No money has moved'],
+  ] as const)
+    it(`call a refund "${badge}", and its payment not refunded`, () => {
+      const payment = { ...paid, refunds: [{ ...refund, ...state }] };
+      expect(refundBadge({ ...refund, ...state }).text).to.equal(badge);
+      expect(refundOutcome({ ...refund, ...state }, order)).to.contain(outcome);
+      expect(paymentBadge(payment).text).to.equal('Refund open');
+      expect(breakdownOf(order, payment).refunded).to.equal('0.00');
+    });
+
+  it('say what a cancellation does with the money', () => {
+    const text = (change: Partial<PaymentResponse>, isAdmin = false): string => cancellationText(order, { ...paid, ...change }, isAdmin);
+    expect(text({})).to.contain('will be refunded');
+    expect(text({ disputes: [{ ...dispute, refundable: true }] })).to.contain('will be refunded');
+    expect(text({ disputes: [dispute] })).to.contain('waits until the dispute ends');
+    expect(text({ policy: 'elsewhere' })).to.contain('The shop will return');
+    expect(text({ policy: 'elsewhere' }, true)).to.contain('Return the money yourself');
+    expect(text({ policy: 'credit-limit' })).to.contain('nothing is refunded');
+    expect(text({ refunds: [refund] })).to.contain('no further money');
+  });
+
+  it('do not call an order on credit paid, or refunded once it is cancelled', () => {
+    const onCredit = { ...paid, policy: 'credit-limit' };
+    const cancelled = { ...onCredit, status: 'refunded', refunds: [{ ...refund, status: 'succeeded' }] } satisfies PaymentResponse;
+    const approval: PaymentAttempt = { id: null, number: 1, status: 'succeeded', reason: 'within the limit', card: null, createdAt };
+    expect([onCredit, cancelled].map((payment) => paymentBadge(payment).text)).to.deep.equal(['On credit', 'Not charged']);
+    expect(breakdownOf(order, cancelled)).to.include({ charged: '0.00', refunded: '0.00' });
+    expect(attemptBadge(approval, 'elsewhere').text).to.equal('On credit');
+    expect(attemptBadge({ ...approval, reason: 'received elsewhere: 7' }, 'elsewhere').text).to.equal('Paid');
+    expect(eventTitle({ type: 'payment.confirmed', data: { decision: { policy: 'credit-limit' } } })).to.equal('Approved on credit');
+    expect(eventTitle({ type: 'payment.refunded' }, true)).to.equal('Debt cancelled');
+  });
+
+  it('do not say that the refund of a cancelled order is complete', () => {
+    const data = { reason: 'payment_refunded' };
+    expect([cancelReason(data.reason, true), ...eventDetails({ type: 'order.cancelled', data })].join()).not.to.match(/refunded/i);
+    expect(eventTitle({ type: 'payment.refund-failed', data: { code: 'manual_refund' } })).to.equal('Refund opened');
+  });
+});
+
+describe('The payment in a list of orders', () => {
+  const text = (change: Partial<Parameters<typeof orderPaymentBadge>[0]>): string =>
+    orderPaymentBadge({ ...order, payment: { status: 'confirmed', refunded: '0.00' }, ...change }).text;
+
+  it('shows refunds, also those that are still open', () => {
+    expect(text({})).to.equal('Paid');
+    expect(text({ payment: { status: 'confirmed', refunded: '7.00' } })).to.equal('Partly refunded');
+    expect(text({ payment: { status: 'refunded', refunded: '80.00' } })).to.equal('Refunded');
+    expect(text({ status: 'cancelled' })).to.equal('Refund open');
+  });
+
+  it('is not paid if there was nothing to pay', () => {
+    expect([text({ amount: '0.00', payment: null }), text({ discount: '80.00' })]).to.deep.equal(['Nothing to pay', 'Nothing to pay']);
+  });
+});
+
+describe('The total of an item', () => {
+  it('is negative for a discount', () => {
+    expect(['2.50', '-2.50'].map((price) => itemTotal({ price, quantity: 3 }, 'EUR'))).to.deep.equal(['7.50', '-7.50']);
+  });
+});
