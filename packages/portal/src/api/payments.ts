@@ -4,7 +4,8 @@ import { useState } from 'react';
 import { type CardDetails, reload } from './orders.js';
 import { IdempotentAction, request } from './request.js';
 
-export const paymentPath = (...segments: readonly string[]): string => `/api/payments/${segments.map(encodeURIComponent).join('/')}`;
+export const paymentPath = (...segments: readonly string[]): string =>
+  `/api/payments/${segments.map(encodeURIComponent).join('/')}`;
 
 export const usePaymentAction = <Body, Answer>(orderId: string, path: string) => {
   const client = useQueryClient();
@@ -21,4 +22,5 @@ export const usePaymentAction = <Body, Answer>(orderId: string, path: string) =>
 export const usePayByCard = (orderId: string) =>
   usePaymentAction<{ readonly creditCardDetails: CardDetails }, PaymentResponse>(orderId, paymentPath('pay', orderId));
 
-export const useCheckout = (orderId: string) => usePaymentAction<object, CheckoutResponse>(orderId, paymentPath(orderId, 'checkout'));
+export const useCheckout = (orderId: string) =>
+  usePaymentAction<object, CheckoutResponse>(orderId, paymentPath(orderId, 'checkout'));

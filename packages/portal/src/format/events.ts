@@ -29,14 +29,14 @@ const moneyTypes = new Set([
   'voucher.redeemed',
 ]);
 
-const explanations: Readonly<Record<string, string>> = {
-  unknown: 'No such voucher',
-  admin: 'By the shop',
+const explanations: ReadonlyMap<string, string> = new Map([
+  ['unknown', 'No such voucher'],
+  ['admin', 'By the shop'],
   // The order is cancelled before the money has left.
-  payment_refunded: 'Full refund started',
-};
+  ['payment_refunded', 'Full refund started'],
+]);
 
-const explanation = (code: string): string => (Object.hasOwn(explanations, code) && explanations[code]) || sentence(code);
+const explanation = (code: string): string => explanations.get(code) ?? sentence(code);
 
 /** The amount, voucher code and reasons in an event. */
 export const eventDetails = ({ type, data }: Event): readonly string[] => {

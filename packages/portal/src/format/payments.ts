@@ -1,7 +1,7 @@
 // Words for payments. None of them says that money has moved before it has.
 import type { Dispute, OrderResponse, PaymentAttempt, PaymentResponse, PaymentStatus, Refund } from '@ordermill/contracts';
-import { isOnCredit, isZero, lessVoucher, refundableOf, showMoney } from './money.js';
-import { type Badge, orderName, sentence } from './words.js';
+import { isOnCredit, isZero, refundableOf, showMoney } from './money.js';
+import { type Badge, sentence } from './words.js';
 
 /** The `failureReason` of a refund that an admin must pay, because the payment gateway never had the money. */
 export const manualRefund = 'manual_refund';
@@ -24,8 +24,8 @@ export const paymentStatuses: Readonly<Record<PaymentStatus, Badge>> = {
 };
 
 const onCredit: Badge = { text: 'On credit', tone: 'waiting' };
-const refundOpen: Badge = { text: 'Refund open', tone: 'waiting' };
-const partlyRefunded: Badge = { text: 'Partly refunded', tone: 'neutral' };
+export const refundOpen: Badge = { text: 'Refund open', tone: 'waiting' };
+export const partlyRefunded: Badge = { text: 'Partly refunded', tone: 'neutral' };
 
 export const paymentBadge = (payment: Pick<PaymentResponse, 'status' | 'policy' | 'refunds' | 'disputes'>): Badge => {
   const { status, disputes = [] } = payment;
@@ -34,16 +34,6 @@ export const paymentBadge = (payment: Pick<PaymentResponse, 'status' | 'policy' 
   if (disputes.some((dispute) => dispute.status === 'open')) return { text: 'Disputed', tone: 'bad' };
   if (refunds.some((refund) => refund.status !== 'succeeded')) return refundOpen;
   return status === 'confirmed' && refunds.length > 0 ? partlyRefunded : paymentStatuses[status];
-};
-
-/** For lists, which know only what the order knows about its payment. */
-export const orderPaymentBadge = (order: Pick<OrderResponse, 'status' | 'amount' | 'discount' | 'currency' | 'payment'>): Badge => {
-  const { payment, status, amount, discount, currency } = order;
-  if (isZero(lessVoucher(amount, discount, currency))) return { text: 'Nothing to pay', tone: 'neutral' };
-  if (!payment) return { text: 'Not known yet', tone: 'neutral' };
-  if (payment.status !== 'confirmed') return paymentStatuses[payment.status];
-  if (status === 'cancelled') return refundOpen;
-  return isZero(payment.refunded) ? paymentStatuses.confirmed : partlyRefunded;
 };
 
 /** An admin's reference of the money is in the reason of its attempt. */
@@ -86,14 +76,6 @@ export const refundBadge = (refund: Refund): Badge => {
 export const refundMoney = (refund: Refund, order: Pick<OrderResponse, 'currency'>): string =>
   showMoney(refund.amount, (refund.surplus ?? order).currency);
 
-/** What has become of a refund that an admin has just asked for. */
-export const refundOutcome = (refund: Refund, order: Pick<OrderResponse, 'id' | 'currency'>): string => {
-  const subject = `The refund of ${refundMoney(refund, order)} for order ${orderName(order)}`;
-  if (refund.status === 'succeeded') return `${subject} is recorded as paid.`;
-  if (refund.status === 'failed') return `${subject} has stopped. No money has moved.`;
-  return refund.waitsForDispute ? `${subject} waits until the dispute ends.` : `${subject} has started.`;
-};
-
 /** For a payment without attempts. Null: the payment service does not know the order. */
 export const waitingText = ({ paymentMode, status, amount }: OrderResponse, payment: PaymentResponse | null): string => {
   if (isZero(amount)) return 'There is nothing to pay.';
@@ -107,14 +89,17 @@ export const cancellationText = (
   payment: PaymentResponse | undefined,
   isAdmin: boolean,
 ): string => {
-  if (order.status === 'created') return order.paymentMode === 'manual' ? 'Nothing will be charged.' : 'Any payment will be refunded.';
+  if (order.status === 'created')
+    return order.paymentMode === 'manual' ? 'Nothing will be charged.' : 'Any payment will be refunded.';
   const money = (): string => {
     const left = payment ? refundableOf(payment) : order.amount;
     if (isOnCredit(payment)) return 'It is not paid yet, so nothing is refunded.';
     if (isZero(left)) return 'There is no further money to refund.';
     const what = payment ? showMoney(left, payment.currency) : 'The payment';
     if (isPaidElsewhere(payment))
-      return isAdmin ? `A refund of ${what} opens. Return the money yourself, then record it as paid.` : `The shop will return ${what}.`;
+      return isAdmin
+        ? `A refund of ${what} opens. Return the money yourself, then record it as paid.`
+        : `The shop will return ${what}.`;
     return hasChargeback(payment) ? `The refund of ${what} waits until the dispute ends.` : `${what} will be refunded.`;
   };
   return `${money()} A voucher earned with this order will be revoked.`;

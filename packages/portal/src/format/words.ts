@@ -85,7 +85,6 @@ export const eventTitles: Readonly<Record<EventType, string>> = {
   'order.address-changed': 'Address changed',
   'order.sent': 'Order sent',
   'order.shipment-changed': 'Tracking updated',
-  'order.address-changed': 'Address changed',
   'order.delivered': 'Order delivered',
   'order.cancelled': 'Order cancelled',
   'payment.requested': 'Payment requested',

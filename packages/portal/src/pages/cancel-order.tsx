@@ -44,7 +44,8 @@ export const CancelOrder = ({ order, payment }: PaidOrder) => {
         onAct={() => cancelling.mutate(undefined, { onSuccess: cancelled })}
         onClose={close}
       >
-        <strong>{orderTitle(order)}</strong> will be cancelled. This cannot be undone. {cancellationText(order, payment, user?.role === 'admin')}
+        <strong>{orderTitle(order)}</strong> will be cancelled. This cannot be undone.{' '}
+        {cancellationText(order, payment, user?.role === 'admin')}
       </ConfirmDialog>
     </>
   );

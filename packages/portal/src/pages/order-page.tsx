@@ -7,7 +7,15 @@ import { orderTitle } from '../format/words.js';
 import { CancelOrder } from './cancel-order.js';
 import { DeliveryPanel } from './order-details.js';
 import { MoneyPanel, PaymentPanel } from './order-payment.js';
-import { HistoryPanel, ItemsPanel, LoadedOrder, OrderLabels, OrderProgress, OrderStatusBadge, type OrderViewProps } from './order-view.js';
+import {
+  HistoryPanel,
+  ItemsPanel,
+  LoadedOrder,
+  OrderLabels,
+  OrderProgress,
+  OrderStatusBadge,
+  type OrderViewProps,
+} from './order-view.js';
 import { PayOrder } from './payment-actions.js';
 
 /** An order, for its customer. Admins see the orders of others in the shop. */

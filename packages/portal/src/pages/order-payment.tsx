@@ -7,7 +7,16 @@ import { NotLoaded } from '../components/message.js';
 import { Panel } from '../components/page.js';
 import { Money, RelativeTime, StatusBadge } from '../components/values.js';
 import { breakdownOf, isOnCredit, isZero, showMoney } from '../format/money.js';
-import { attemptBadge, attemptTitle, disputeStatuses, isManual, paymentBadge, refundBadge, refundMoney, waitingText } from '../format/payments.js';
+import {
+  attemptBadge,
+  attemptTitle,
+  disputeStatuses,
+  isManual,
+  paymentBadge,
+  refundBadge,
+  refundMoney,
+  waitingText,
+} from '../format/payments.js';
 import { type Badge, sentence } from '../format/words.js';
 import type { OrderViewProps } from './order-view.js';
 
@@ -80,7 +89,11 @@ export const PaymentPanel = (props: PaymentPanelProps): ReactNode => {
   // No live update announces that a refund waits, or goes on.
   useQuery({ ...paymentQuery(order.id), enabled: refunds.some(({ status }) => status === 'pending'), refetchInterval: 3_000 });
   if (payment === undefined)
-    return <Panel title="Payment">{error ? <NotLoaded error={error} onRetry={() => void refetch()} /> : <Skeleton height={44} />}</Panel>;
+    return (
+      <Panel title="Payment">
+        {error ? <NotLoaded error={error} onRetry={() => void refetch()} /> : <Skeleton height={44} />}
+      </Panel>
+    );
   return (
     <Panel title="Payment" aside={payment && <StatusBadge badge={paymentBadge(payment)} />}>
       {attempts.length + refunds.length === 0 && (
@@ -112,17 +125,17 @@ export const PaymentPanel = (props: PaymentPanelProps): ReactNode => {
         {refunds
           .filter(({ reason }) => reason !== 'dispute_lost')
           .map((refund) => (
-          <PaymentEntry
-            key={`refund-${refund.id}`}
-            title={`Refund of ${refundMoney(refund, order)}`}
-            reason={refund.reason}
-            time={refund.createdAt}
-            badge={refundBadge(refund)}
-          >
-            {refund.waitsForDispute && <Text size="sm">This refund waits until the dispute ends.</Text>}
-            {aboutRefund(refund)}
-          </PaymentEntry>
-        ))}
+            <PaymentEntry
+              key={`refund-${refund.id}`}
+              title={`Refund of ${refundMoney(refund, order)}`}
+              reason={refund.reason}
+              time={refund.createdAt}
+              badge={refundBadge(refund)}
+            >
+              {refund.waitsForDispute && <Text size="sm">This refund waits until the dispute ends.</Text>}
+              {aboutRefund(refund)}
+            </PaymentEntry>
+          ))}
       </Stack>
       {children}
     </Panel>

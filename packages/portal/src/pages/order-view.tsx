@@ -157,24 +157,26 @@ export const HistoryPanel = ({ order, payment }: OrderViewProps): ReactNode => {
       {error && !data && <NotLoaded error={error} onRetry={() => void refetch()} />}
       {data && (
         <Timeline bulletSize={14} lineWidth={2} active={data.data.length} role="list" mt="md">
-          {data.data.filter((event) => !isNote(event)).map((event) => (
-            <Timeline.Item
-              key={event.id}
-              role="listitem"
-              title={
-                <Group justify="space-between" wrap="nowrap">
-                  {eventTitle(event, isOnCredit(payment.data))}
-                  <Text component="time" size="xs" c="dimmed" dateTime={event.time} style={{ whiteSpace: 'nowrap' }}>
-                    {dateAndTime(event.time)}
-                  </Text>
-                </Group>
-              }
-            >
-              <Text size="sm" c="dimmed" style={{ overflowWrap: 'anywhere' }}>
-                {eventDetails(event).join(' · ')}
-              </Text>
-            </Timeline.Item>
-          ))}
+          {data.data
+            .filter((event) => !isNote(event))
+            .map((event) => (
+              <Timeline.Item
+                key={event.id}
+                role="listitem"
+                title={
+                  <Group justify="space-between" wrap="nowrap">
+                    {eventTitle(event, isOnCredit(payment.data))}
+                    <Text component="time" size="xs" c="dimmed" dateTime={event.time} style={{ whiteSpace: 'nowrap' }}>
+                      {dateAndTime(event.time)}
+                    </Text>
+                  </Group>
+                }
+              >
+                <Text size="sm" c="dimmed" style={{ overflowWrap: 'anywhere' }}>
+                  {eventDetails(event).join(' · ')}
+                </Text>
+              </Timeline.Item>
+            ))}
         </Timeline>
       )}
     </Panel>

@@ -85,7 +85,9 @@ const takeOrders = async ({ url, stripe }: Day, lastName: string) => {
   const disputed = await place('Flo Demo', { amount: '100.00', description: 'Tea set', paymentMode: 'manual', customer });
   const demo = apiOf(url, 'thisisajwttoken');
   await demo.until<PaymentResponse>('/api/payments', ({ orderId }) => orderId === disputed.id);
-  await demo.call(`/api/payments/pay/${disputed.id}`, { creditCardDetails: { number: '4242424242424242', cvt: '123', expiry: '12/44' } });
+  await demo.call(`/api/payments/pay/${disputed.id}`, {
+    creditCardDetails: { number: '4242424242424242', cvt: '123', expiry: '12/44' },
+  });
   for (const { id } of [...parcels, disputed]) await reaching(url, id, ({ status }) => status === 'confirmed');
   await stripe.dispute(url, disputed.id, { status: 'needs_response', amount: 9_920 });
   await reaching(url, disputed.id, ({ onHold }) => onHold === true);
@@ -96,7 +98,8 @@ const panel = (page: Page, name: string) => page.getByRole('region', { name, exa
 
 const press = (page: Page, name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
 
-const openTab = (page: Page, name: string): Promise<void> => page.getByRole('navigation', { name: 'Shop' }).getByRole('link', { name }).click();
+const openTab = (page: Page, name: string): Promise<void> =>
+  page.getByRole('navigation', { name: 'Shop' }).getByRole('link', { name }).click();
 
 /** Presses the button of the open dialog, and dismisses the message that follows. Resolves with that message. */
 const confirm = async (page: Page, name: string): Promise<string> => {
@@ -136,7 +139,9 @@ const correctAddress = async ({ page, look }: Day, lastName: string, order: Orde
   await judge(page, 'shop-address', look, false);
   await page.getByLabel('Country code').fill('de');
   await confirm(page, 'Save address');
-  expect(await panel(page, 'Delivery').innerText()).to.contain(`${markup}\nMühlweg 11\n`).and.contain('+49 221 123456');
+  expect(await panel(page, 'Delivery').innerText())
+    .to.contain(`${markup}\nMühlweg 11\n`)
+    .and.contain('+49 221 123456');
   await page.getByLabel('New note').fill('Called: the house number is <b>11</b>.');
   await press(page, 'Add note');
   await panel(page, 'Notes').getByRole('listitem').getByText('Called: the house number is <b>11</b>.').waitFor();
@@ -165,17 +170,26 @@ const readToday = async ({ page, look }: Day, disputed: OrderResponse): Promise<
   await panel(page, 'To send').getByText('5', { exact: true }).waitFor();
   await panel(page, 'On hold').getByText('A dispute is open').waitFor();
   await panel(page, 'Open refunds').getByText('€80.00').waitFor();
-  await panel(page, 'Open disputes').getByText(/Answer by .*in 7 days/).waitFor();
+  await panel(page, 'Open disputes')
+    .getByText(/Answer by .*in 7 days/)
+    .waitFor();
   await panel(page, 'Money by day').getByRole('img').waitFor();
   await judge(page, 'shop-today', look);
-  await panel(page, 'Open disputes').getByRole('link', { name: orderName(disputed) }).click();
+  await panel(page, 'Open disputes')
+    .getByRole('link', { name: orderName(disputed) })
+    .click();
   await press(page, 'Refund…');
   await page.getByRole('dialog').getByText('The refund waits until it ends').waitFor();
   await press(page, 'Cancel');
   expect(await page.getByRole('button', { name: /Release|Mark as sent/ }).count()).to.equal(0);
 };
 
-const sendParcels = async ({ page, look, url }: Day, parcels: readonly OrderResponse[], held: OrderResponse, withLabels: boolean): Promise<void> => {
+const sendParcels = async (
+  { page, look, url }: Day,
+  parcels: readonly OrderResponse[],
+  held: OrderResponse,
+  withLabels: boolean,
+): Promise<void> => {
   await openTab(page, 'To send');
   if (withLabels) {
     await page.getByText('Slip, then label').click();
@@ -189,7 +203,10 @@ const sendParcels = async ({ page, look, url }: Day, parcels: readonly OrderResp
   const codes = await page.locator('figcaption').allInnerTexts();
   expect(codes, 'oldest first').to.deep.equal(parcels.map(orderName));
   const paper = await page.locator('body').innerText();
-  expect(paper).to.contain(`${markup}\nMühlweg 11\n`).and.contain('+49 221 123456').and.not.match(/Spring offer|€|To send/);
+  expect(paper)
+    .to.contain(`${markup}\nMühlweg 11\n`)
+    .and.contain('+49 221 123456')
+    .and.not.match(/Spring offer|€|To send/);
   await page.emulateMedia({ media: null });
   const pdf = (await page.pdf({ format: 'A4' })).toString('latin1');
   expect(pdf.match(/\/Type \/Page\b/g), 'sheets').to.have.length(5);
@@ -212,21 +229,25 @@ const sendParcels = async ({ page, look, url }: Day, parcels: readonly OrderResp
   await page.getByText('Nothing to send').waitFor();
   await page.getByRole('log').getByText('is on hold. Do not send it.').waitFor();
   const { data } = await adminOf(url).call<ListPage<OrderResponse>>('/api/orders?all=true&status=sent&limit=5');
-  expect(data.toReversed().map((order) => [orderName(order), order.shipment?.carrier, order.shipment?.trackingNumber])).to.deep.equal(
-    codes.map((code) => (withLabels ? [code, 'Post', labelOf(code)] : [code, undefined, undefined])),
-  );
+  expect(
+    data.toReversed().map((order) => [orderName(order), order.shipment?.carrier, order.shipment?.trackingNumber]),
+  ).to.deep.equal(codes.map((code) => (withLabels ? [code, 'Post', labelOf(code)] : [code, undefined, undefined])));
 };
 
 const returnTransfer = async ({ page, look }: Day, order: OrderResponse): Promise<void> => {
   await openTab(page, 'Today');
-  await panel(page, 'Open refunds').getByRole('link', { name: orderName(order) }).click();
+  await panel(page, 'Open refunds')
+    .getByRole('link', { name: orderName(order) })
+    .click();
   await page.getByRole('button', { name: 'Record as paid…' }).waitFor();
   expect(await page.getByRole('button', { name: 'Repeat refund…' }).count()).to.equal(0);
   await judge(page, 'shop-open-refund', look);
   await press(page, 'Record as paid…');
   await page.getByLabel('Reference').fill('transfer 2026-0201');
   expect(await confirm(page, 'Record as paid')).to.contain('is recorded as paid');
-  await panel(page, 'Money').getByRole('row', { name: /Refunded.*€80\.00/ }).waitFor();
+  await panel(page, 'Money')
+    .getByRole('row', { name: /Refunded.*€80\.00/ })
+    .waitFor();
   await page.getByRole('link', { name: 'Back to Today' }).click();
   await page.getByText('No refund waits for you.').waitFor();
 };
@@ -234,7 +255,9 @@ const returnTransfer = async ({ page, look }: Day, order: OrderResponse): Promis
 const decideLostDispute = async ({ page, look, url, stripe }: Day, order: OrderResponse): Promise<void> => {
   await stripe.dispute(url, order.id, { status: 'lost', amount: 9_920 });
   await reaching(url, order.id, ({ holdReason }) => holdReason === 'dispute_lost');
-  await panel(page, 'On hold').getByRole('link', { name: orderName(order) }).click();
+  await panel(page, 'On hold')
+    .getByRole('link', { name: orderName(order) })
+    .click();
   await page.getByText('You still have €0.80 of €100.00.').waitFor();
   await panel(page, 'Payment').getByText(stripe.intentOf(order.id)).waitFor();
   await judge(page, 'shop-lost-dispute', look);
@@ -253,11 +276,20 @@ const cents = (amount = ''): number => Math.round(Number(amount) * 100);
 
 const exportDay = async ({ page, look, url }: Day): Promise<void> => {
   await openTab(page, 'Orders');
-  await page.getByRole('row', { name: /Flo Demo.*Sent.*Partly refunded.*€99\.20 back/ }).first().waitFor();
-  await page.getByRole('row', { name: /Emil Test.*Cancelled.*Refunded/ }).first().waitFor();
+  await page
+    .getByRole('row', { name: /Flo Demo.*Sent.*Partly refunded.*€99\.20 back/ })
+    .first()
+    .waitFor();
+  await page
+    .getByRole('row', { name: /Emil Test.*Cancelled.*Refunded/ })
+    .first()
+    .waitFor();
   await judge(page, 'shop-orders', look);
   await openTab(page, 'Today');
-  const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: 'Export today’s orders' }).click()]);
+  const [download] = await Promise.all([
+    page.waitForEvent('download'),
+    page.getByRole('link', { name: 'Export today’s orders' }).click(),
+  ]);
   const [head = [], ...rows] = (await text(await download.createReadStream()))
     .trim()
     .split('\r\n')

@@ -10,9 +10,9 @@ interface Chunk {
 }
 
 const web = new URL('../../web/', import.meta.url);
-const budgets = { shop: 200_000, ops: 250_000 } as const;
+const budgets = { customers: 200_000, admins: 250_000 } as const;
 
-const budgetOf = (page: string): number => (page.includes('/pages/ops/') ? budgets.ops : budgets.shop);
+const budgetOf = (page: string): number => (/\/pages\/(ops|shop)\//.test(page) ? budgets.admins : budgets.customers);
 
 const filesOf = (manifest: Readonly<Record<string, Chunk>>, name: string): Set<string> => {
   const chunk = manifest[name];
@@ -24,7 +24,7 @@ const filesOf = (manifest: Readonly<Record<string, Chunk>>, name: string): Set<s
 const gzipped = async (file: string): Promise<number> => gzipSync(await readFile(new URL(file, web))).length;
 
 describe('The first load of the portal', () => {
-  it('has at most 200 kB of scripts and styles on each page, or 250 kB on pages for operators', async () => {
+  it('has at most 200 kB of scripts and styles on each page, or 250 kB on pages for admins', async () => {
     const manifest = JSON.parse(await readFile(new URL('.vite/manifest.json', web), 'utf8')) as Record<string, Chunk>;
     const entry = Object.keys(manifest).find((name) => manifest[name]?.isEntry);
     const pages = Object.keys(manifest).filter((name) => name.includes('/pages/') && /-pages?\.tsx$/.test(name));

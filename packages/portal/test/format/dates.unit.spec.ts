@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { dayWindow, relativeTime } from '../../src/format/dates.js';
+import { calendarDay, dayWindow, relativeTime } from '../../src/format/dates.js';
 
 const now = Date.parse('2026-11-21T12:00:00Z');
 const relative = (time: string): string => relativeTime(time, now);
@@ -16,6 +16,10 @@ describe('Dates', () => {
     const { createdFrom, createdTo } = dayWindow('2026-11-20', '2026-11-21');
     expect(createdFrom).to.equal(new Date(2026, 10, 20).toISOString());
     expect(createdTo).to.equal(new Date(2026, 10, 22).toISOString());
+  });
+
+  it('count back in days of the local calendar', () => {
+    for (const hour of [0, 23]) expect(calendarDay(new Date(2026, 3, 1, hour, 30).getTime(), 29)).to.equal('2026-03-03');
   });
 
   it('leave a window open if a day is missing or invalid', () => {

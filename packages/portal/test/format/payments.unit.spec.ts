@@ -2,13 +2,25 @@ import type { PaymentAttempt, PaymentResponse, Refund } from '@ordermill/contrac
 import { expect } from 'chai';
 import { eventDetails, eventTitle } from '../../src/format/events.js';
 import { breakdownOf, itemTotal } from '../../src/format/money.js';
-import { attemptBadge, cancellationText, orderPaymentBadge, paymentBadge, refundBadge, refundOutcome } from '../../src/format/payments.js';
+import { attemptBadge, cancellationText, paymentBadge, refundBadge } from '../../src/format/payments.js';
 import { cancelReason } from '../../src/format/words.js';
+import { orderPaymentBadge, refundOutcome } from '../../src/pages/shop/words.js';
 
 const createdAt = '2026-11-21T10:00:00Z';
 const id = '01a1fcaa-8b52-7417-a60b-52b7150fb667';
 const order = { id, status: 'confirmed', paymentMode: 'manual', amount: '80.00', discount: '0.00', currency: 'EUR' } as const;
-const paid: PaymentResponse = { orderId: id, amount: '80.00', currency: 'EUR', status: 'confirmed', reason: null, policy: 'card', attempts: [], refunds: [], createdAt, updatedAt: createdAt };
+const paid: PaymentResponse = {
+  orderId: id,
+  amount: '80.00',
+  currency: 'EUR',
+  status: 'confirmed',
+  reason: null,
+  policy: 'card',
+  attempts: [],
+  refunds: [],
+  createdAt,
+  updatedAt: createdAt,
+};
 const refund: Refund = { id: 'r', amount: '80.00', status: 'pending', reason: 'requested', createdAt };
 const dispute = { id: 'd', amount: '80.00', status: 'open', reason: 'fraudulent', createdAt } as const;
 
@@ -28,7 +40,8 @@ describe('The words for money that has not moved', () => {
     });
 
   it('say what a cancellation does with the money', () => {
-    const text = (change: Partial<PaymentResponse>, isAdmin = false): string => cancellationText(order, { ...paid, ...change }, isAdmin);
+    const text = (change: Partial<PaymentResponse>, isAdmin = false): string =>
+      cancellationText(order, { ...paid, ...change }, isAdmin);
     expect(text({})).to.contain('will be refunded');
     expect(text({ disputes: [{ ...dispute, refundable: true }] })).to.contain('will be refunded');
     expect(text({ disputes: [dispute] })).to.contain('waits until the dispute ends');
@@ -40,19 +53,34 @@ describe('The words for money that has not moved', () => {
 
   it('do not call an order on credit paid, or refunded once it is cancelled', () => {
     const onCredit = { ...paid, policy: 'credit-limit' };
-    const cancelled = { ...onCredit, status: 'refunded', refunds: [{ ...refund, status: 'succeeded' }] } satisfies PaymentResponse;
-    const approval: PaymentAttempt = { id: null, number: 1, status: 'succeeded', reason: 'within the limit', card: null, createdAt };
+    const cancelled = {
+      ...onCredit,
+      status: 'refunded',
+      refunds: [{ ...refund, status: 'succeeded' }],
+    } satisfies PaymentResponse;
+    const approval: PaymentAttempt = {
+      id: null,
+      number: 1,
+      status: 'succeeded',
+      reason: 'within the limit',
+      card: null,
+      createdAt,
+    };
     expect([onCredit, cancelled].map((payment) => paymentBadge(payment).text)).to.deep.equal(['On credit', 'Not charged']);
     expect(breakdownOf(order, cancelled)).to.include({ charged: '0.00', refunded: '0.00' });
     expect(attemptBadge(approval, 'elsewhere').text).to.equal('On credit');
     expect(attemptBadge({ ...approval, reason: 'received elsewhere: 7' }, 'elsewhere').text).to.equal('Paid');
-    expect(eventTitle({ type: 'payment.confirmed', data: { decision: { policy: 'credit-limit' } } })).to.equal('Approved on credit');
+    expect(eventTitle({ type: 'payment.confirmed', data: { decision: { policy: 'credit-limit' } } })).to.equal(
+      'Approved on credit',
+    );
     expect(eventTitle({ type: 'payment.refunded' }, true)).to.equal('Debt cancelled');
   });
 
   it('do not say that the refund of a cancelled order is complete', () => {
     const data = { reason: 'payment_refunded' };
-    expect([cancelReason(data.reason, true), ...eventDetails({ type: 'order.cancelled', data })].join()).not.to.match(/refunded/i);
+    expect([cancelReason(data.reason, true), ...eventDetails({ type: 'order.cancelled', data })].join()).not.to.match(
+      /refunded/i,
+    );
     expect(eventTitle({ type: 'payment.refund-failed', data: { code: 'manual_refund' } })).to.equal('Refund opened');
   });
 });
@@ -69,7 +97,10 @@ describe('The payment in a list of orders', () => {
   });
 
   it('is not paid if there was nothing to pay', () => {
-    expect([text({ amount: '0.00', payment: null }), text({ discount: '80.00' })]).to.deep.equal(['Nothing to pay', 'Nothing to pay']);
+    expect([text({ amount: '0.00', payment: null }), text({ discount: '80.00' })]).to.deep.equal([
+      'Nothing to pay',
+      'Nothing to pay',
+    ]);
   });
 });
 

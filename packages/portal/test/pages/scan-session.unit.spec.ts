@@ -75,6 +75,8 @@ describe('Scanning', () => {
   it('reports failed requests, and goes on', async () => {
     const { sent, refusals } = await scanAll(['AAAA1111', 'offline', 'PX1', 'AAAA1111', 'refused', 'BBBB2222', 'PX2'], true);
     expect(sent).to.deep.equal(['bbbb Post PX2']);
-    expect(refusals.join('\n')).to.match(/No connection\.\n.*Scan the slip first.*\n.*is not marked as sent\. The order is on hold/);
+    expect(refusals.join('\n')).to.match(
+      /No connection\.\n.*Scan the slip first.*\n.*is not marked as sent\. The order is on hold/,
+    );
   });
 });

@@ -42,7 +42,8 @@ export const startStripe = async () => {
   });
   await once(server.listen(0, '127.0.0.1').unref(), 'listening');
 
-  const intentOf = (orderId: string): string => [...intents.values()].find(({ metadata }) => metadata.orderId === orderId)?.id ?? '';
+  const intentOf = (orderId: string): string =>
+    [...intents.values()].find(({ metadata }) => metadata.orderId === orderId)?.id ?? '';
   return {
     settings: {
       PAYMENT_GATEWAY: 'stripe',

@@ -18,7 +18,12 @@ export interface Field<Name extends string> {
 
 export const required = (text: string): string | null => (text.trim() === '' ? 'Fill this in' : null);
 
-export const noteField: Field<'note'> = { name: 'note', label: 'Note', description: 'Optional. Only admins see it.', kind: 'note' };
+export const noteField: Field<'note'> = {
+  name: 'note',
+  label: 'Note',
+  description: 'Optional. Only admins see it.',
+  kind: 'note',
+};
 
 /** The part of a body with a note, if one was written. */
 export const withNote = (note: string): { readonly note?: string } => (note.trim() === '' ? {} : { note });
@@ -72,9 +77,13 @@ export const FormDialog = <Name extends string, Body, Answer>(props: FormDialogP
   );
 };
 
-const Form = <Name extends string, Body, Answer>(props: FormProps<Name, Body, Answer> & { readonly onClose: () => void }): ReactNode => {
+const Form = <Name extends string, Body, Answer>(
+  props: FormProps<Name, Body, Answer> & { readonly onClose: () => void },
+): ReactNode => {
   const { fields, act, failed, action, toBody, isPossible = () => true, done, children, onClose } = props;
-  const [values, setValues] = useState(() => Object.fromEntries(fields.map(({ name, value }) => [name, value ?? ''])) as Record<Name, string>);
+  const [values, setValues] = useState(
+    () => Object.fromEntries(fields.map(({ name, value }) => [name, value ?? ''])) as Record<Name, string>,
+  );
   const [isChecked, setChecked] = useState(false);
   const refused = action.error instanceof ApiProblem ? action.error.fields : {};
   const submit = (event?: SyntheticEvent): void => {

@@ -74,7 +74,9 @@ export const ReleaseOrder = ({ order }: OrderProps): ReactNode => (
     toBody={({ note }) => withNote(note)}
     done={() => `Order ${orderName(order)} is released.`}
   >
-    {order.holdReason === 'dispute_lost' ? 'It can then be sent, although the bank has taken money back.' : 'It can then be sent.'}
+    {order.holdReason === 'dispute_lost'
+      ? 'It can then be sent, although the bank has taken money back.'
+      : 'It can then be sent.'}
   </FormDialog>
 );
 

@@ -5,11 +5,12 @@ import { isTransient } from '../../api/request.js';
 import { useConfirmRefund, useDiscardRefund, useRecordPayment, useRefund, useRetryRefund } from '../../api/shop.js';
 import { ConfirmDialog } from '../../components/dialog.js';
 import { isOnCredit, isZero, priceProblem, refundableOf, showMoney } from '../../format/money.js';
-import { hasChargeback, isManual, isPaidElsewhere, refundMoney, refundOutcome } from '../../format/payments.js';
+import { hasChargeback, isManual, isPaidElsewhere, refundMoney } from '../../format/payments.js';
 import { readAmount } from '../../format/typed-numbers.js';
 import { orderName, sentence } from '../../format/words.js';
 import type { OrderProps } from '../order-view.js';
 import { FormDialog, noteField, required, withNote } from './form-dialog.js';
+import { refundOutcome } from './words.js';
 
 interface PaymentProps extends OrderProps {
   readonly payment: PaymentResponse;
@@ -24,7 +25,14 @@ export const RecordPayment = ({ order, payment }: PaymentProps): ReactNode => {
       label="Record bank transfer…"
       isOffered={isUnpaid && order.status !== 'cancelled'}
       title="Record a bank transfer"
-      fields={[{ name: 'reference', label: 'Reference', description: 'As on your bank statement. The customer can see it.', check: required }]}
+      fields={[
+        {
+          name: 'reference',
+          label: 'Reference',
+          description: 'As on your bank statement. The customer can see it.',
+          check: required,
+        },
+      ]}
       act={`Record ${money} as received`}
       failed="The payment was not recorded"
       action={useRecordPayment(order.id)}
@@ -72,9 +80,15 @@ const refundWords = (payment: PaymentResponse): readonly [act: string, explanati
   if (isPaidElsewhere(payment))
     return ['Record as returned', 'This moves no money. Return it yourself first: the customer reads “Refunded” at once.'];
   if (hasChargeback(payment))
-    return ['Refund after the dispute', 'The payment has an open chargeback. The refund waits until it ends, and shrinks by what the bank takes.'];
+    return [
+      'Refund after the dispute',
+      'The payment has an open chargeback. The refund waits until it ends, and shrinks by what the bank takes.',
+    ];
   const hasInquiry = payment.disputes?.some(({ status }) => status === 'open');
-  return ['Refund', hasInquiry ? 'The bank has only asked about this payment, so the refund is sent. A full refund settles the inquiry.' : ''];
+  return [
+    'Refund',
+    hasInquiry ? 'The bank has only asked about this payment, so the refund is sent. A full refund settles the inquiry.' : '',
+  ];
 };
 
 interface RefundProps extends OrderProps {
@@ -92,7 +106,9 @@ export const OpenRefundActions = ({ order, refund }: RefundProps): ReactNode => 
           label="Record as paid…"
           button={{ size: 'xs', variant: isManual(refund) ? 'filled' : 'default' }}
           title="Record this refund as paid?"
-          fields={[{ name: 'reference', label: 'Reference', description: 'Such as the id of your bank transfer.', check: required }]}
+          fields={[
+            { name: 'reference', label: 'Reference', description: 'Such as the id of your bank transfer.', check: required },
+          ]}
           act="Record as paid"
           failed="The refund was not recorded"
           action={useConfirmRefund(order.id, refund.id)}
@@ -109,7 +125,8 @@ export const OpenRefundActions = ({ order, refund }: RefundProps): ReactNode => 
 
 const advice = (refund: Refund): string => {
   if (isManual(refund)) return 'The customer is owed this money. Return it yourself, then record it as paid.';
-  if (refund.failureReason === 'outcome_unknown') return 'The payment gateway may still pay this refund. Check there before you act.';
+  if (refund.failureReason === 'outcome_unknown')
+    return 'The payment gateway may still pay this refund. Check there before you act.';
   return `The customer does not have this money. ${sentence(refund.failureReason ?? 'refund_failed')}.`;
 };
 

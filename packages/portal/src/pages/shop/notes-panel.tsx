@@ -21,7 +21,9 @@ export const NotesPanel = ({ order }: OrderProps): ReactNode => {
   return (
     <Panel title="Notes">
       <Stack gap="sm">
-        {(error !== null || Boolean(data?.unavailable?.length)) && <Text size="sm">Some notes may be missing: a service does not answer.</Text>}
+        {(error !== null || Boolean(data?.unavailable?.length)) && (
+          <Text size="sm">Some notes may be missing: a service does not answer.</Text>
+        )}
         {notes.length > 0 && (
           <Stack component="ul" gap="sm" style={{ overflowWrap: 'anywhere' }}>
             {notes.map(({ id, type, actor, time, data: { text: noted } }) => (

@@ -19,7 +19,15 @@ export const OrderLink = ({ id }: { readonly id: string }): ReactNode => {
   const { pathname, search, state } = useLocation() as Origin;
   const origin = useOrigin() ?? { pathname, search, state };
   return (
-    <Anchor component={Link} to={`/shop/orders/${id}`} state={{ origin }} inherit fw={600} underline="always" style={{ whiteSpace: 'nowrap' }}>
+    <Anchor
+      component={Link}
+      to={`/shop/orders/${id}`}
+      state={{ origin }}
+      inherit
+      fw={600}
+      underline="always"
+      style={{ whiteSpace: 'nowrap' }}
+    >
       {orderName({ id })}
     </Anchor>
   );

@@ -11,7 +11,15 @@ import { CancelOrder } from '../cancel-order.js';
 import { Notice } from '../ops/parts.js';
 import { DeliveryPanel } from '../order-details.js';
 import { MoneyPanel, PaymentPanel } from '../order-payment.js';
-import { HistoryPanel, ItemsPanel, LoadedOrder, OrderLabels, OrderProgress, OrderStatusBadge, type OrderViewProps } from '../order-view.js';
+import {
+  HistoryPanel,
+  ItemsPanel,
+  LoadedOrder,
+  OrderLabels,
+  OrderProgress,
+  OrderStatusBadge,
+  type OrderViewProps,
+} from '../order-view.js';
 import { CustomerPanel, VouchersPanel } from './customer-panels.js';
 import { ChangeAddress, DeliverOrder, HoldOrder, isOpen, isReadyToSend, ReleaseOrder, SendOrder } from './fulfilment-actions.js';
 import { OpenRefundActions, RecordPayment, RefundOrder } from './money-actions.js';
@@ -64,11 +72,15 @@ const Order = (view: OrderViewProps): ReactNode => {
           <DeliveryPanel order={order} action={isOpen(order) && <ChangeAddress order={order} />} />
           <ItemsPanel order={order} />
           <NotesPanel order={order} />
-<HistoryPanel {...view} />
+          <HistoryPanel {...view} />
         </Stack>
         <Stack flex="2 1 300px" miw={0}>
           <MoneyPanel order={order} payment={payment} />
-          <PaymentPanel {...view} aboutDispute={aboutDispute} aboutRefund={(refund) => refund.status === 'failed' && <OpenRefundActions order={order} refund={refund} />}>
+          <PaymentPanel
+            {...view}
+            aboutDispute={aboutDispute}
+            aboutRefund={(refund) => refund.status === 'failed' && <OpenRefundActions order={order} refund={refund} />}
+          >
             {payment?.gatewayId && <GatewayId id={payment.gatewayId} />}
           </PaymentPanel>
           <CustomerPanel order={order} />
@@ -79,12 +91,23 @@ const Order = (view: OrderViewProps): ReactNode => {
   );
 };
 
-const HoldNotice = ({ order, payment }: { readonly order: OrderResponse; readonly payment: PaymentResponse | undefined }): ReactNode => {
-  const left = payment ? `${showMoney(refundableOf(payment), order.currency)} of ${showMoney(payment.amount, order.currency)}` : 'a part';
+const HoldNotice = ({
+  order,
+  payment,
+}: {
+  readonly order: OrderResponse;
+  readonly payment: PaymentResponse | undefined;
+}): ReactNode => {
+  const left = payment
+    ? `${showMoney(refundableOf(payment), order.currency)} of ${showMoney(payment.amount, order.currency)}`
+    : 'a part';
   const [title, text] = {
     admin: ['An admin holds this order', 'It is not sent until you release it.'],
     dispute: ['The payment is disputed', 'The order is not sent while the dispute is open.'],
-    dispute_lost: ['A dispute was lost', `You still have ${left}. Release the order to send it anyway, or cancel it to refund the rest.`],
+    dispute_lost: [
+      'A dispute was lost',
+      `You still have ${left}. Release the order to send it anyway, or cancel it to refund the rest.`,
+    ],
   }[order.holdReason ?? 'dispute'];
   return (
     <Notice color="yellow" title={title} role="status" mb="lg">

@@ -9,10 +9,11 @@ import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
 import { Money, StatusBadge } from '../../components/values.js';
 import { dateAndTime, dayWindow } from '../../format/dates.js';
 import { isZero } from '../../format/money.js';
-import { orderPaymentBadge, paymentStatuses } from '../../format/payments.js';
+import { paymentStatuses } from '../../format/payments.js';
 import { choicesOf, customerName, orderBadge, orderStatuses, orderTitle } from '../../format/words.js';
 import { Loaded, SearchField } from '../ops/parts.js';
 import { OrderLink } from './order-link.js';
+import { orderPaymentBadge } from './words.js';
 
 const held = 'on-hold';
 
@@ -85,8 +86,22 @@ const Filters = (): ReactNode => {
         flex="1 1 130px"
         onChange={({ currentTarget }) => choose({ payment: currentTarget.value })}
       />
-      <TextInput type="date" label="From" max={to} value={from} flex="1 1 140px" onChange={({ currentTarget }) => choose({ from: currentTarget.value })} />
-      <TextInput type="date" label="To" min={from} value={to} flex="1 1 140px" onChange={({ currentTarget }) => choose({ to: currentTarget.value })} />
+      <TextInput
+        type="date"
+        label="From"
+        max={to}
+        value={from}
+        flex="1 1 140px"
+        onChange={({ currentTarget }) => choose({ from: currentTarget.value })}
+      />
+      <TextInput
+        type="date"
+        label="To"
+        min={from}
+        value={to}
+        flex="1 1 140px"
+        onChange={({ currentTarget }) => choose({ to: currentTarget.value })}
+      />
       {isFiltered && (
         <Button variant="subtle" onClick={clear}>
           Clear

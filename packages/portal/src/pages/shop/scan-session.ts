@@ -1,5 +1,6 @@
 import type { OrderResponse, Shipment } from '@ordermill/contracts';
 import { customerName, orderName } from '../../format/words.js';
+import { messageOf } from './words.js';
 
 export interface ScanPorts {
   readonly search: (text: string) => Promise<readonly OrderResponse[]>;
@@ -57,8 +58,8 @@ export class ScanSession {
   }
 
   private async handle(code: string, waiting: OrderResponse | undefined, { withLabels, carrier }: ScanSettings): Promise<void> {
-    const found = await this.ports.search(code).catch(({ message }: Error) => {
-      this.refuse(`${code} was not checked, and ${waiting ? orderName(waiting) : 'its order'} was not sent. ${message}`);
+    const found = await this.ports.search(code).catch((error: unknown) => {
+      this.refuse(`${code} was not checked, and ${waiting ? orderName(waiting) : 'its order'} was not sent. ${messageOf(error)}`);
     });
     if (!found) return;
     const [order, other] = found.filter((each) => isSlipOf(each, code));
@@ -84,7 +85,7 @@ export class ScanSession {
     const tracking = shipment.trackingNumber ? `, with tracking number ${shipment.trackingNumber}` : '';
     await this.ports.send(order.id, shipment).then(
       () => this.ports.report({ isSent: true, text: `${titleOf(order)} is sent${tracking}.` }),
-      ({ message }: Error) => this.refuse(`${titleOf(order)} is not marked as sent. ${message}`),
+      (error: unknown) => this.refuse(`${titleOf(order)} is not marked as sent. ${messageOf(error)}`),
     );
   }
 
@@ -93,7 +94,8 @@ export class ScanSession {
   }
 }
 
-export const titleOf = (order: OrderResponse): string => `${orderName(order)} for ${order.shippingAddress?.name ?? customerName(order)}`;
+export const titleOf = (order: OrderResponse): string =>
+  `${orderName(order)} for ${order.shippingAddress?.name ?? customerName(order)}`;
 
 const compact = (text: string): string => text.replaceAll(/[\s\p{Dash}#]/gu, '').toUpperCase();
 

@@ -60,7 +60,13 @@ export const Scanner = ({ field }: { readonly field: RefObject<HTMLInputElement 
           }}
         />
         {settings.withLabels && (
-          <TextInput label="Carrier" flex="1 1 100px" maxLength={200} value={settings.carrier} onChange={({ currentTarget }) => setSettings({ ...settings, carrier: currentTarget.value })} />
+          <TextInput
+            label="Carrier"
+            flex="1 1 100px"
+            maxLength={200}
+            value={settings.carrier}
+            onChange={({ currentTarget }) => setSettings({ ...settings, carrier: currentTarget.value })}
+          />
         )}
       </Group>
       <div role="status">
@@ -128,7 +134,8 @@ const useScannerFocus = (field: RefObject<HTMLInputElement | null>): void => {
     return () => cancelAnimationFrame(frame);
   }, [field, isNarrow]);
   useWindowEvent('keydown', ({ key, ctrlKey, metaKey, target }) => {
-    const takesText = target instanceof Element && target.closest('input:not([type=checkbox], [type=radio]), [role=dialog], [role=menu]');
+    const takesText =
+      target instanceof Element && target.closest('input:not([type=checkbox], [type=radio]), [role=dialog], [role=menu]');
     if (/^\S$/.test(key) && !ctrlKey && !metaKey && !takesText) field.current?.focus();
   });
 };

@@ -26,7 +26,9 @@ export const ShopPages = (): ReactNode => {
             to={`/shop/${path}`}
             size="compact-md"
             fz="sm"
-            {...(path === current ? { variant: 'light', 'aria-current': 'page' } : { variant: 'subtle', color: 'gray', c: 'dimmed' })}
+            {...(path === current
+              ? { variant: 'light', 'aria-current': 'page' }
+              : { variant: 'subtle', color: 'gray', c: 'dimmed' })}
           >
             {text}
           </Button>

@@ -18,6 +18,7 @@ import { counted } from '../ops/words.js';
 import { OrderLink } from './order-link.js';
 import { PrintSlips } from './packing-slips.js';
 import { Scanner } from './scanner.js';
+import { messageOf } from './words.js';
 
 /** Confirmed orders that are not on hold, oldest first. */
 export const ToSendPage = (): ReactNode => {
@@ -68,8 +69,11 @@ const MarkAsSent = ({ orders }: { readonly orders: readonly OrderResponse[] }): 
     mutationFn: async () => {
       const failures: string[] = [];
       for (const order of asked)
-        await sendOrder(client, order.id, {}).catch(({ message }: Error) => failures.push(`${orderName(order)}: ${message}`));
-      if (failures.length > 0) throw new Error(`${asked.length - failures.length} of ${asked.length} are sent. ${failures.join(' ')}`);
+        await sendOrder(client, order.id, {}).catch((error: unknown) =>
+          failures.push(`${orderName(order)}: ${messageOf(error)}`),
+        );
+      if (failures.length > 0)
+        throw new Error(`${asked.length - failures.length} of ${asked.length} are sent. ${failures.join(' ')}`);
     },
     onSuccess: () => {
       toast(`${counted(asked.length, 'order is', 'orders are')} marked as sent.`);
@@ -114,14 +118,27 @@ const OrderTable = ({ orders, chosenIds, onChoose }: OrderTableProps): ReactNode
   const ids = orders.map(({ id }) => id);
   const chosen = ids.filter((id) => chosenIds.has(id));
   const isAll = chosen.length === ids.length;
-  const toggle = (id: string): void => onChoose(new Set(chosenIds.has(id) ? chosen.filter((each) => each !== id) : [...chosen, id]));
+  const toggle = (id: string): void =>
+    onChoose(new Set(chosenIds.has(id) ? chosen.filter((each) => each !== id) : [...chosen, id]));
   return (
     <Paper withBorder style={{ overflow: 'hidden' }}>
-      <Table aria-label="Orders to send, oldest first" layout="fixed" verticalSpacing="sm" horizontalSpacing="sm" highlightOnHover>
+      <Table
+        aria-label="Orders to send, oldest first"
+        layout="fixed"
+        verticalSpacing="sm"
+        horizontalSpacing="sm"
+        highlightOnHover
+      >
         <Table.Thead>
           <Table.Tr>
             <Table.Td w={48}>
-              <Checkbox size="md" aria-label="Choose all" checked={isAll} indeterminate={!isAll && chosen.length > 0} onChange={() => onChoose(new Set(isAll ? [] : ids))} />
+              <Checkbox
+                size="md"
+                aria-label="Choose all"
+                checked={isAll}
+                indeterminate={!isAll && chosen.length > 0}
+                onChange={() => onChoose(new Set(isAll ? [] : ids))}
+              />
             </Table.Td>
             <Table.Th {...(!isNarrow && { w: 160 })}>Order</Table.Th>
             {!isNarrow && <Table.Th w="30%">Recipient</Table.Th>}
@@ -132,7 +149,12 @@ const OrderTable = ({ orders, chosenIds, onChoose }: OrderTableProps): ReactNode
           {orders.map((order) => (
             <Table.Tr key={order.id} style={{ verticalAlign: 'top', overflowWrap: 'anywhere' }}>
               <Table.Td>
-                <Checkbox size="md" aria-label={`Choose ${orderName(order)}`} checked={chosenIds.has(order.id)} onChange={() => toggle(order.id)} />
+                <Checkbox
+                  size="md"
+                  aria-label={`Choose ${orderName(order)}`}
+                  checked={chosenIds.has(order.id)}
+                  onChange={() => toggle(order.id)}
+                />
               </Table.Td>
               <Table.Td>
                 <OrderLink id={order.id} />

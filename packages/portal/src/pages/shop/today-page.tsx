@@ -30,7 +30,10 @@ export const TodayPage = (): ReactNode => {
           </Button>
         }
       />
-      <Box mb="md" style={{ display: 'grid', gridTemplateColumns: 'repeat(auto-fit, minmax(min(100%, 24rem), 1fr))', gap: '1rem' }}>
+      <Box
+        mb="md"
+        style={{ display: 'grid', gridTemplateColumns: 'repeat(auto-fit, minmax(min(100%, 24rem), 1fr))', gap: '1rem' }}
+      >
         <ToSend />
         <Held />
         <Cases kind="refund" title="Open refunds" none="No refund waits for you." />

@@ -30,13 +30,23 @@ export const TotalsPanel = ({ now }: { readonly now: number }): ReactNode => {
       title="Money by day"
       aside={
         currencies.length > 1 && (
-          <NativeSelect aria-label="Currency" data={currencies} value={currency} onChange={({ currentTarget }) => choose({ currency: currentTarget.value })} />
+          <NativeSelect
+            aria-label="Currency"
+            data={currencies}
+            value={currency}
+            onChange={({ currentTarget }) => choose({ currency: currentTarget.value })}
+          />
         )
       }
     >
       <Loaded query={totals} what="totals">
         {({ data }) => {
-          if (currency === undefined) return <Text size="sm" c="dimmed">No money has moved in the last {period} days.</Text>;
+          if (currency === undefined)
+            return (
+              <Text size="sm" c="dimmed">
+                No money has moved in the last {period} days.
+              </Text>
+            );
           const own = data.filter((total) => total.currency === currency);
           const all = days.map((day) => own.find((total) => total.day === day) ?? sumOf([], day, currency));
           return (
@@ -65,10 +75,22 @@ const currenciesOf = (totals: readonly PaymentTotal[]): readonly string[] => {
 const sumOf = (totals: readonly PaymentTotal[], day: string, currency: string): PaymentTotal => {
   const add = (name: 'received' | 'refunded'): string =>
     totals.reduce((amount, total) => sum(amount, total[name], currency), formatMoney({ minor: 0, currency }));
-  return { day, currency, count: totals.reduce((count, total) => count + total.count, 0), received: add('received'), refunded: add('refunded') };
+  return {
+    day,
+    currency,
+    count: totals.reduce((count, total) => count + total.count, 0),
+    received: add('received'),
+    refunded: add('refunded'),
+  };
 };
 
-const Figures = ({ title, total: { count, received, refunded, currency } }: { readonly title: string; readonly total: PaymentTotal }): ReactNode => (
+const Figures = ({
+  title,
+  total: { count, received, refunded, currency },
+}: {
+  readonly title: string;
+  readonly total: PaymentTotal;
+}): ReactNode => (
   <div role="group" aria-label={title}>
     <Text size="sm" c="dimmed">
       {title}
@@ -107,9 +129,23 @@ const Chart = ({ totals }: { readonly totals: readonly PaymentTotal[] }): ReactN
             ))}
           </Group>
         </Group>
-        <svg viewBox={`0 0 ${totals.length} 100`} preserveAspectRatio="none" width="100%" height={140} role="img" aria-label={`Money received and refunded on each of the last ${period} days`}>
+        <svg
+          viewBox={`0 0 ${totals.length} 100`}
+          preserveAspectRatio="none"
+          width="100%"
+          height={140}
+          role="img"
+          aria-label={`Money received and refunded on each of the last ${period} days`}
+        >
           {[0, 50, 100].map((y) => (
-            <line key={y} x2={totals.length} y1={y} y2={y} stroke="var(--mantine-color-default-border)" vectorEffect="non-scaling-stroke" />
+            <line
+              key={y}
+              x2={totals.length}
+              y1={y}
+              y2={y}
+              stroke="var(--mantine-color-default-border)"
+              vectorEffect="non-scaling-stroke"
+            />
           ))}
           {totals.map(({ day, received, refunded, currency }, index) => (
             <g key={day}>
@@ -138,7 +174,9 @@ const DayTable = ({ totals }: { readonly totals: readonly PaymentTotal[] }): Rea
       <Table.Thead>
         <Table.Tr>
           <Table.Th>Day</Table.Th>
-          <Table.Th ta="right" visibleFrom="sm">Payments</Table.Th>
+          <Table.Th ta="right" visibleFrom="sm">
+            Payments
+          </Table.Th>
           <Table.Th ta="right">Received</Table.Th>
           <Table.Th ta="right">Refunded</Table.Th>
         </Table.Tr>

@@ -1,0 +1,26 @@
+import type { OrderResponse, Refund } from '@ordermill/contracts';
+import { isZero, lessVoucher } from '../../format/money.js';
+import { partlyRefunded, paymentStatuses, refundMoney, refundOpen } from '../../format/payments.js';
+import { type Badge, orderName } from '../../format/words.js';
+
+/** For lists, which know only what the order knows about its payment. */
+export const orderPaymentBadge = (
+  order: Pick<OrderResponse, 'status' | 'amount' | 'discount' | 'currency' | 'payment'>,
+): Badge => {
+  const { payment, status, amount, discount, currency } = order;
+  if (isZero(lessVoucher(amount, discount, currency))) return { text: 'Nothing to pay', tone: 'neutral' };
+  if (!payment) return { text: 'Not known yet', tone: 'neutral' };
+  if (payment.status !== 'confirmed') return paymentStatuses[payment.status];
+  if (status === 'cancelled') return refundOpen;
+  return isZero(payment.refunded) ? paymentStatuses.confirmed : partlyRefunded;
+};
+
+/** What has become of a refund that an admin has just asked for. */
+export const refundOutcome = (refund: Refund, order: Pick<OrderResponse, 'id' | 'currency'>): string => {
+  const subject = `The refund of ${refundMoney(refund, order)} for order ${orderName(order)}`;
+  if (refund.status === 'succeeded') return `${subject} is recorded as paid.`;
+  if (refund.status === 'failed') return `${subject} has stopped. No money has moved.`;
+  return refund.waitsForDispute ? `${subject} waits until the dispute ends.` : `${subject} has started.`;
+};
+
+export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
