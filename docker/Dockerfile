@@ -29,7 +29,7 @@ COPY --from=built /app/packages /built
 # Adds the compiled code of the service and of the packages that it uses.
 RUN mkdir /program && for name in $(ls node_modules/@ordermill); do \
     mkdir -p "/program/$name/dist" && cp "packages/$name/package.json" "/program/$name"; \
-    for part in src web payment-core; do if [ -d "/built/$name/dist/$part" ]; then cp -r "/built/$name/dist/$part" "/program/$name/dist"; fi; done; \
+    for part in src web; do if [ -d "/built/$name/dist/$part" ]; then cp -r "/built/$name/dist/$part" "/program/$name/dist"; fi; done; \
   done
 
 FROM ${BASE}

@@ -17,11 +17,7 @@ if (isInstalledByNpm()) {
 
 rmSync(carriedPackages, { recursive: true, force: true });
 for (const name of productPackages())
-  for (const part of [
-    'package.json',
-    name === 'portal' ? 'dist/web' : 'dist/src',
-    ...(name === 'operations' ? ['dist/payment-core'] : []),
-  ]) {
+  for (const part of ['package.json', name === 'portal' ? 'dist/web' : 'dist/src']) {
     const filter = (/** @type {string} */ path) => !/\.(?:map|d\.ts)$/.test(path);
     cpSync(join(root, 'packages', name, part), join(carriedPackages, name, part), { recursive: true, filter });
   }

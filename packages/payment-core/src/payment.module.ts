@@ -16,11 +16,11 @@ import {
   PostgresPaymentRepository,
 } from './adapters/postgres.js';
 import { paymentSettings } from './adapters/settings.js';
-import { SimulatedGateway, SimulatedGatewaySettings } from './adapters/simulated-gateway.js';
-import { simulatedPageRoutes } from './adapters/simulated-page-routes.js';
-import { stripeClient, StripeGateway } from './adapters/stripe-gateway.js';
-import { StripeSweep } from './adapters/stripe-sweep.js';
-import { eventHandler, stripeWebhook, StripeWebhookSettings } from './adapters/stripe-webhook.js';
+import { SimulatedGateway, SimulatedGatewaySettings } from './adapters/simulated/gateway.js';
+import { simulatedPageRoutes } from './adapters/simulated/page-routes.js';
+import { stripeClient, StripeGateway } from './adapters/stripe/gateway.js';
+import { StripeSweep } from './adapters/stripe/sweep.js';
+import { eventHandler, stripeWebhook, StripeWebhookSettings } from './adapters/stripe/webhook.js';
 import { paymentSubscriptions, paymentTimers } from './adapters/subscriptions.js';
 import { CarryOutRefunds } from './application/carry-out-refunds.js';
 import { EndPayment } from './application/end-payment.js';

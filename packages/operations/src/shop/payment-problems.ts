@@ -1,5 +1,5 @@
 import type { SystemProblem } from '@ordermill/contracts';
-import { listOpenCases } from '#payment-core';
+import { listOpenCases } from '@ordermill/payment-core/operations';
 import { Gauge, register } from 'prom-client';
 import type { ServiceDatabase } from '../service-database.js';
 

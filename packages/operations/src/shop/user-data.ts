@@ -3,7 +3,7 @@ import { archiveService, orderResponse, paymentResponse, type ServiceName, vouch
 import { eraseEvents, exportEvents } from '@ordermill/event-store-core/operations';
 import { DomainError } from '@ordermill/kernel';
 import { orderData } from '@ordermill/order-core/operations';
-import { paymentData } from '#payment-core';
+import { paymentData } from '@ordermill/payment-core/operations';
 import type { PersonalData } from '@ordermill/service-kit';
 import { voucherData } from '@ordermill/voucher-core/operations';
 import { v5, v7 } from 'uuid';

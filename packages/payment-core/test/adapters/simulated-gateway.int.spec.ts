@@ -1,7 +1,7 @@
 import { openTestDatabase } from '@ordermill/eventing/testing';
 import { SystemClock } from '@ordermill/kernel';
 import { SimulatedGateway1764000200001 } from '../../src/adapters/migrations/1764000200001-simulated-gateway.js';
-import { SimulatedGateway } from '../../src/adapters/simulated-gateway.js';
+import { SimulatedGateway } from '../../src/adapters/simulated/gateway.js';
 import { paymentGatewaySuite } from '../support/gateway-suite.js';
 
 describe('SimulatedGateway', () => {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import sinon from 'sinon';
-import { sweepEveryMs } from '../../src/adapters/stripe-sweep.js';
+import { sweepEveryMs } from '../../src/adapters/stripe/sweep.js';
 import type { FakeStripe } from '../support/fake-stripe.js';
 import { type PaymentService, startWithStripe } from '../support/payment-service.js';
 

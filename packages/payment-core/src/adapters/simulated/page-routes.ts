@@ -2,10 +2,10 @@ import Router, { type RouterContext } from '@koa/router';
 import { simulatedPageOperations } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
 import { type PrincipalState, readBytes, type Resolve } from '@ordermill/service-kit';
-import { PayOnPage } from '../application/pay-on-page.js';
-import { PaymentGateway } from '../application/ports.js';
-import { Card } from '../domain/card.js';
-import { type SimulatedPage, SimulatedPages } from './simulated-pages.js';
+import { PayOnPage } from '../../application/pay-on-page.js';
+import { PaymentGateway } from '../../application/ports.js';
+import { Card } from '../../domain/card.js';
+import { type SimulatedPage, SimulatedPages } from './pages.js';
 
 type Context = RouterContext<PrincipalState>;
 

@@ -4,10 +4,10 @@ import { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { HttpProblem, type PrincipalState, readBytes, type Resolve } from '@ordermill/service-kit';
 import { Stripe } from 'stripe';
 import { z } from 'zod';
-import { ResolveAttempt } from '../application/pay-by-card.js';
-import { CarryOutRefunds } from '../application/carry-out-refunds.js';
-import { PayOnPage } from '../application/pay-on-page.js';
-import { isInvalid, withSafeErrors } from './stripe-errors.js';
+import { ResolveAttempt } from '../../application/pay-by-card.js';
+import { CarryOutRefunds } from '../../application/carry-out-refunds.js';
+import { PayOnPage } from '../../application/pay-on-page.js';
+import { isInvalid, withSafeErrors } from './errors.js';
 
 export abstract class StripeWebhookSettings {
   /** The secret with which Stripe signs its events. Without it, there is no webhook. */

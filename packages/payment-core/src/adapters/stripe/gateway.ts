@@ -6,15 +6,15 @@ import {
   gatewayUnavailable,
   PaymentGateway,
   type RefundOutcome,
-} from '../application/ports.js';
-import type { ChargeOutcome } from '../domain/decide.js';
-import type { Card } from '../domain/card.js';
-import type { Capture } from '../domain/payment.js';
-import type { GatewayReport } from '../domain/report.js';
-import { stripeAmount } from './stripe-amounts.js';
-import { isInvalid, isKeySpent, isKeyTaken, withSafeErrors } from './stripe-errors.js';
-import { StripePages } from './stripe-pages.js';
-import { readReport, sendRefund } from './stripe-refunds.js';
+} from '../../application/ports.js';
+import type { ChargeOutcome } from '../../domain/decide.js';
+import type { Card } from '../../domain/card.js';
+import type { Capture } from '../../domain/payment.js';
+import type { GatewayReport } from '../../domain/report.js';
+import { stripeAmount } from './amounts.js';
+import { isInvalid, isKeySpent, isKeyTaken, withSafeErrors } from './errors.js';
+import { StripePages } from './pages.js';
+import { readReport, sendRefund } from './refunds.js';
 
 export interface StripeOptions {
   readonly secretKey: string;

@@ -1,6 +1,6 @@
 import type { Clock } from '@ordermill/kernel';
 import type { Stripe } from 'stripe';
-import { withSafeErrors } from './stripe-errors.js';
+import { withSafeErrors } from './errors.js';
 
 export const sweepEveryMs = 300_000;
 

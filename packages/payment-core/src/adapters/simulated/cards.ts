@@ -1,4 +1,4 @@
-import type { CardDetails } from '../domain/card.js';
+import type { CardDetails } from '../../domain/card.js';
 
 // Prefixes of references. The first refund of a charge with `refusingPrefix` fails.
 export const usualPrefix = 'sim_';

@@ -1,10 +1,10 @@
 import { simulatedPageOperations } from '@ordermill/contracts';
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import type { Clock } from '@ordermill/kernel';
-import type { GatewayCheckout, PaymentPages } from '../application/ports.js';
-import type { Card } from '../domain/card.js';
-import type { PageState } from '../domain/checkout.js';
-import { declineCode, prefixFor } from './simulated-cards.js';
+import type { GatewayCheckout, PaymentPages } from '../../application/ports.js';
+import type { Card } from '../../domain/card.js';
+import type { PageState } from '../../domain/checkout.js';
+import { declineCode, prefixFor } from './cards.js';
 
 export interface SimulatedPage extends Pick<GatewayCheckout, 'orderId' | 'amount' | 'currency' | 'returnUrl'> {
   readonly pageId: string;

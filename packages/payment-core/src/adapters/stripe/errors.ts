@@ -1,5 +1,5 @@
 import { Stripe } from 'stripe';
-import { gatewayUnavailable } from '../application/ports.js';
+import { gatewayUnavailable } from '../../application/ports.js';
 
 /** Stripe has not carried out the request. */
 export const isInvalid = (error: unknown): error is Stripe.errors.StripeError =>

@@ -1,10 +1,10 @@
 import type { Stripe } from 'stripe';
-import type { GatewayRefund, RefundOutcome } from '../application/ports.js';
-import type { Capture } from '../domain/payment.js';
-import { failures } from '../domain/reconcile.js';
-import { type GatewayReport, refusalsBefore, type ReportedDispute, type ReportedRefund } from '../domain/report.js';
-import { fromStripeAmount, stripeAmount } from './stripe-amounts.js';
-import { isKeySpent, isMissing, isRejected } from './stripe-errors.js';
+import type { GatewayRefund, RefundOutcome } from '../../application/ports.js';
+import type { Capture } from '../../domain/payment.js';
+import { failures } from '../../domain/reconcile.js';
+import { type GatewayReport, refusalsBefore, type ReportedDispute, type ReportedRefund } from '../../domain/report.js';
+import { fromStripeAmount, stripeAmount } from './amounts.js';
+import { isKeySpent, isMissing, isRejected } from './errors.js';
 
 /** Looks the refund up first, because it can be pending for longer than Stripe knows its key. */
 export const sendRefund = async (stripe: Stripe, request: GatewayRefund): Promise<RefundOutcome> => {

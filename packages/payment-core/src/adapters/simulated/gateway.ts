@@ -7,11 +7,11 @@ import {
   gatewayUnavailable,
   PaymentGateway,
   type RefundOutcome,
-} from '../application/ports.js';
-import type { ChargeOutcome } from '../domain/decide.js';
-import type { Card } from '../domain/card.js';
-import { declineCode, prefixFor, refusingPrefix, usualPrefix } from './simulated-cards.js';
-import { SimulatedPages } from './simulated-pages.js';
+} from '../../application/ports.js';
+import type { ChargeOutcome } from '../../domain/decide.js';
+import type { Card } from '../../domain/card.js';
+import { declineCode, prefixFor, refusingPrefix, usualPrefix } from './cards.js';
+import { SimulatedPages } from './pages.js';
 
 export abstract class SimulatedGatewaySettings {
   /** Milliseconds before each answer. */

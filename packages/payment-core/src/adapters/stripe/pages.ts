@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Stripe } from 'stripe';
-import type { GatewayCheckout, PaymentPages } from '../application/ports.js';
-import type { PageState } from '../domain/checkout.js';
-import { failures } from '../domain/reconcile.js';
-import { fromStripeAmount, stripeAmount } from './stripe-amounts.js';
-import { isInvalid, isKeyBusy, isKeySpent, isMissing, isRejected, withSafeErrors } from './stripe-errors.js';
+import type { GatewayCheckout, PaymentPages } from '../../application/ports.js';
+import type { PageState } from '../../domain/checkout.js';
+import { failures } from '../../domain/reconcile.js';
+import { fromStripeAmount, stripeAmount } from './amounts.js';
+import { isInvalid, isKeyBusy, isKeySpent, isMissing, isRejected, withSafeErrors } from './errors.js';
 
 const whileBusy = { tries: 10, pauseMs: 300 };
 const clockDifferenceSeconds = 300;
