@@ -60,6 +60,24 @@ const checkout = async ({ id }: Order): Promise<string> => {
   }
 };
 
+/** A voucher stays with its order, also if the customer leaves the payment page. Another order with it would be cancelled. */
+const unpaidOrders = async (vouchers: readonly Voucher[]): Promise<readonly Order[]> => {
+  const ids = vouchers.flatMap(({ usedBy }) => usedBy ?? []);
+  const orders = await Promise.all(ids.map((id) => ordermill<Order>('GET', `/api/orders/${id}`)));
+  return orders.filter(({ status }) => status === 'created');
+};
+
+const vouchersOf = async (customerId: string, status: 'issued' | 'redeemed'): Promise<readonly Voucher[]> =>
+  (await ordermill<{ data: Voucher[] }>('GET', `/api/vouchers?status=${status}&userId=${customerId}`)).data;
+
+/** Where the customer goes next. After the browser's back button, the form can name a voucher that an unpaid order has. */
+const submitOrder = async (customerId: string, form: string): Promise<string> => {
+  const code = new URLSearchParams(form).get('voucherCode');
+  const used = code ? await vouchersOf(customerId, 'redeemed') : [];
+  const [unpaid] = await unpaidOrders(used.filter((voucher) => voucher.code === code));
+  return unpaid ? `/orders/${unpaid.id}` : checkout(await placeOrder(customerId, form));
+};
+
 const webhook = new Webhook(WEBHOOK_SECRET);
 const handled = new Set<string>();
 
@@ -94,15 +112,11 @@ const serve = async (request: IncomingMessage, response: ServerResponse): Promis
     return response.writeHead(204).end();
   }
   const customerId = customerOf(request, response);
-  if (route === 'POST /orders') return redirect(await checkout(await placeOrder(customerId, await bodyOf(request))));
+  if (route === 'POST /orders') return redirect(await submitOrder(customerId, await bodyOf(request)));
   if (route === 'GET /') {
-    const { data } = await ordermill<{ data: Voucher[] }>('GET', `/api/vouchers?status=issued&userId=${customerId}`);
-    return response.end(
-      homePage(
-        data.filter(({ locked }) => !locked),
-        randomUUID(),
-      ),
-    );
+    const usable = (await vouchersOf(customerId, 'issued')).filter(({ locked }) => !locked);
+    const unpaid = await unpaidOrders(await vouchersOf(customerId, 'redeemed'));
+    return response.end(homePage(usable, unpaid, randomUUID()));
   }
   const id = / \/orders\/([\da-f-]{36})/.exec(route)?.[1];
   const order = id ? await ordermill<Order>('GET', `/api/orders/${id}`) : undefined;

@@ -3,7 +3,7 @@ export const products = [
   { sku: 'BEANS', name: 'Espresso beans', price: '18.50' },
 ];
 
-export type Voucher = Record<'code' | 'amount', string> & { locked: boolean };
+export type Voucher = Record<'code' | 'amount', string> & { locked: boolean; usedBy: string | null };
 export type Order = Record<'id' | 'userId' | 'status' | 'amount' | 'discount', string> & {
   shipment: Record<'carrier' | 'trackingNumber' | 'trackingUrl', string | null> | null;
 };
@@ -25,7 +25,7 @@ const fields = {
   'Country code': 'name="country" autocomplete="country" placeholder="DE, GB, US, …" required',
 };
 
-export const homePage = (vouchers: readonly Voucher[], cartId: string): string => {
+export const homePage = (vouchers: readonly Voucher[], unpaid: readonly Order[], cartId: string): string => {
   const offers = products.map(({ sku, name, price }) => `<option value="${sku}">${name}, ${price} EUR`);
   const codes = vouchers.map(({ code, amount }) => `<option value="${text(code)}">${amount} EUR off`);
   const inputs = Object.entries(fields).map(([label, attributes]) => `<label>${label}<input ${attributes}></label>`);
@@ -33,7 +33,12 @@ export const homePage = (vouchers: readonly Voucher[], cartId: string): string =
     <label>Product<select name="sku">${offers.join('')}</select></label>${inputs.join('')}
     <label>Voucher<select name="voucherCode">${codes.join('')}<option value="">None</select></label>
     <button>Order and pay</button></form>`;
-  return page('Choose a product', form);
+  const reminders = unpaid.map(
+    ({ id, discount }) => `<form method="post"><p>Your voucher of ${discount} EUR is in an order that is not paid yet.</p>
+      <button formaction="/orders/${id}/pay">Pay that order</button>
+      <button formaction="/orders/${id}/cancel">Cancel it and keep the voucher</button></form>`,
+  );
+  return page('Choose a product', reminders.join('') + form);
 };
 
 export const orderPage = ({ id, status, amount, discount, shipment }: Order): string => {
@@ -44,7 +49,11 @@ export const orderPage = ({ id, status, amount, discount, shipment }: Order): st
     ${status === 'created' ? `<button formaction="/orders/${id}/pay">Pay</button>` : ''}
     ${['created', 'confirmed'].includes(status) ? `<button formaction="/orders/${id}/cancel">Cancel order</button>` : ''}</form>`;
   const waiting = '<meta http-equiv="refresh" content="2"><p>If you have just paid, this page changes in a moment.</p>';
-  return status === 'created' ? page('Waiting for your payment', waiting + content) : page(`Your order is ${status}`, content);
+  const voucher =
+    Number(discount) > 0 ? '<p>This order has your voucher. Pay it, or cancel it to use the voucher for another.</p>' : '';
+  return status === 'created'
+    ? page('Waiting for your payment', waiting + voucher + content)
+    : page(`Your order is ${status}`, content);
 };
 
 export const errorPage = (message: string): string => page('That did not work', `<p>${text(message)}</p>`);

@@ -1,13 +1,15 @@
 import { catalog } from '@ordermill/contracts';
 import { Database, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
 import { Clock, IdGenerator } from '@ordermill/kernel';
-import { defineService } from '@ordermill/service-kit';
+import { type Background, defineService, type Resolve } from '@ordermill/service-kit';
 import { Stripe } from 'stripe';
+import { PostgresBackOffice } from './adapters/back-office.js';
 import { GatewayPolls } from './adapters/gateway-polls.js';
 import { PaymentHttpSettings, paymentRoutes } from './adapters/http.js';
 import { Payments1764000200000 } from './adapters/migrations/1764000200000-payments.js';
 import { SimulatedGateway1764000200001 } from './adapters/migrations/1764000200001-simulated-gateway.js';
 import { CheckoutsAndDisputes1764000200002 } from './adapters/migrations/1764000200002-checkouts-and-disputes.js';
+import { BackOffice1764000200003 } from './adapters/migrations/1764000200003-back-office.js';
 import {
   internalEvents,
   paymentStreams,
@@ -19,6 +21,7 @@ import { paymentSettings } from './adapters/settings.js';
 import { SimulatedGateway, SimulatedGatewaySettings } from './adapters/simulated/gateway.js';
 import { simulatedPageRoutes } from './adapters/simulated/page-routes.js';
 import { stripeClient, StripeGateway } from './adapters/stripe/gateway.js';
+import { StripeKeyWatch } from './adapters/stripe/key-watch.js';
 import { StripeSweep } from './adapters/stripe/sweep.js';
 import { eventHandler, stripeWebhook, StripeWebhookSettings } from './adapters/stripe/webhook.js';
 import { paymentSubscriptions, paymentTimers } from './adapters/subscriptions.js';
@@ -36,7 +39,7 @@ export const paymentModule = defineService({
   catalog: { ...catalog, ...internalEvents },
   settings: paymentSettings,
   projections: [projectionOf(paymentStreams)],
-  migrations: [Payments1764000200000, SimulatedGateway1764000200001, CheckoutsAndDisputes1764000200002],
+  migrations: [Payments1764000200000, SimulatedGateway1764000200001, CheckoutsAndDisputes1764000200002, BackOffice1764000200003],
 
   wire: ({ use, provide, value }, { payment, http, simulation, stripe }) => {
     value(PaymentSettings, payment);
@@ -52,13 +55,14 @@ export const paymentModule = defineService({
     provide(PaymentRepository, PostgresPaymentRepository, PostgresUnitOfWork);
     provide(CreditRepository, PostgresCreditRepository, PostgresUnitOfWork);
     provide(PaymentQueries, PostgresPaymentQueries, Database);
+    use(PostgresBackOffice, PostgresUnitOfWork);
     use(RequestPayment, PaymentRepository, CreditRepository, Clock, PaymentSettings);
     use(FreeCredit, CreditRepository, Clock);
     use(PayByCard, PaymentRepository, PaymentGateway, Clock);
     use(PayOnPage, PaymentRepository, PaymentGateway, IdGenerator, Clock);
     use(ConfirmPayment, PaymentRepository, CreditRepository, PayOnPage, Clock);
     use(ResolveAttempt, PaymentRepository, PaymentGateway, Clock);
-    use(RefundPayment, PaymentRepository, PaymentGateway, IdGenerator, Clock);
+    use(RefundPayment, PaymentRepository, PaymentGateway, PostgresBackOffice, IdGenerator, Clock);
     use(CarryOutRefunds, PaymentRepository, PaymentGateway, Clock);
     use(ResolveStoppedRefund, PaymentRepository, CarryOutRefunds, Clock);
     use(GatewayPolls, PostgresUnitOfWork, Clock);
@@ -72,8 +76,18 @@ export const paymentModule = defineService({
     handlers: paymentSubscriptions(get),
     timers: paymentTimers(get),
     slowTimers: ['payment.attempt-due', 'payment.checkout-due', 'payment.refund-due'],
-    ...(get(PaymentGateway) instanceof StripeGateway && {
-      background: new StripeSweep(get(Stripe), get(Clock), eventHandler(get)),
-    }),
+    ...(get(PaymentGateway) instanceof StripeGateway && { background: stripeBackground(get) }),
   }),
 });
+
+const stripeBackground = (get: Resolve): Background => {
+  const sweep = new StripeSweep(get(Stripe), get(Clock), eventHandler(get));
+  const keyWatch = new StripeKeyWatch(get(Stripe), get(Database), get(Clock));
+  return {
+    start: (onError) => {
+      keyWatch.start(onError);
+      sweep.start(onError);
+    },
+    drain: () => sweep.drain().then(() => keyWatch.drain()),
+  };
+};

@@ -107,6 +107,12 @@ const goShopping = async (
   await order('BEANS');
   await page.getByLabel('Card number').waitFor();
   await crash();
+  // The customer leaves the payment page, and sends an older form that still offers the voucher.
+  const [voucherCode = ''] = await select('voucher', 'select code from vouchers');
+  const again = await page.request.post('/orders', { form: { sku: 'GRINDER', voucherCode } });
+  expect(await again.text()).to.include('This order has your voucher');
+  await page.goto('/');
+  await click('Pay that order');
   await pay('13.50');
   await page.waitForURL('/orders/*');
   await stripe?.webhooks.deliver('doubled');

@@ -10,6 +10,7 @@ import {
   PostgresRedemptionRepository,
   PostgresVoucherQueries,
   PostgresVoucherRepository,
+  PostgresVoucherUses,
   voucherStreams,
 } from './adapters/postgres.js';
 import { RandomVoucherCodes } from './adapters/random-voucher-codes.js';
@@ -38,6 +39,7 @@ export const voucherModule = defineService({
     use(AdvanceVoucher, VoucherRepository, VoucherCodes, Clock, VoucherRule);
     use(RedeemVoucher, VoucherRepository, RedemptionRepository, VoucherQueries, Clock);
     use(ReleaseVoucher, VoucherRepository, RedemptionRepository, VoucherQueries, Clock);
+    use(PostgresVoucherUses, Database);
     use(ReadVouchers, VoucherQueries);
   },
 

@@ -290,7 +290,7 @@ export const paymentOperations = {
     body: refundBody,
     bodyOptional: true,
     responses: { 201: { description: 'The refund. The payment gateway may still be processing it.', body: refund } },
-    problems: ['payment_not_found', 'payment_not_captured', 'refund_exceeds_captured'],
+    problems: ['payment_not_found', 'payment_not_captured', 'order_erased', 'refund_exceeds_captured'],
     examples: {
       tooMuch: {
         summary: 'Too much',

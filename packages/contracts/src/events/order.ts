@@ -84,10 +84,14 @@ export const orderEvents = {
     upcasters: { 1: withoutVoucher },
     consumers: ['payment', 'voucher'],
   }),
-  'order.discounted': defineEvent('order.discounted', placed.extend({ voucherCode: textLike('7GKQ-M2XW-94TB') }), {
-    description: 'The voucher of the order was accepted. The amount to pay is final.',
-    consumers: ['payment'],
-  }),
+  'order.discounted': defineEvent(
+    'order.discounted',
+    placed.extend({ voucherCode: textLike('7GKQ-M2XW-94TB'), customer: customer.nullish() }),
+    {
+      description: 'The voucher of the order was accepted. The amount to pay is final.',
+      consumers: ['payment'],
+    },
+  ),
   'order.confirmed': defineEvent('order.confirmed', order, {
     description: 'The order is paid and can be sent.',
     formerConsumers: ['payment'],

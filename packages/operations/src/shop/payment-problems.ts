@@ -1,36 +1,41 @@
-import type { SystemProblem } from '@ordermill/contracts';
-import { listOpenCases } from '@ordermill/payment-core/operations';
+import { manualRefund, type PaymentCase, type SystemProblem } from '@ordermill/contracts';
+import { type KeyRefusal, listKeyRefusals, listOpenCases } from '@ordermill/payment-core/operations';
 import { Gauge, register } from 'prom-client';
 import type { ServiceDatabase } from '../service-database.js';
 
 const mostShown = 50;
 
-/** Stopped refunds and open disputes, oldest first. */
+/** A refused key of Stripe, stopped refunds and open disputes, the most urgent first. */
 export const paymentProblems = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
-  const common = { service: database.service, severity: 'error' } as const;
-  const cases = await listOpenCases(database);
-  const shown = cases.slice(0, mostShown).map(({ kind, orderId, amount, currency, reason }): SystemProblem => {
-    const money = `${amount} ${currency} for order #${orderId.slice(-8).toUpperCase()}`;
-    const why = reason === null ? '' : ` (${reason})`;
-    return kind === 'refund'
-      ? {
-          ...common,
-          code: 'refund_stopped',
-          orderId,
-          message: `The refund of ${money} has stopped${why}. On the page of the order, repeat it or record that it was paid in another way.`,
-        }
-      : {
-          ...common,
-          code: 'dispute_open',
-          orderId,
-          message: `The payment of ${money} is disputed${why}. Answer at the payment gateway. Until then the order is not sent, and no refund starts.`,
-        };
-  });
-  if (cases.length <= mostShown) return shown;
+  const [refusals, cases] = await Promise.all([listKeyRefusals(database), listOpenCases(database)]);
+  const more = cases.length - mostShown;
   return [
-    ...shown,
-    { ...common, code: 'more_payments', message: `Further stopped refunds and open disputes: ${cases.length - mostShown}.` },
-  ];
+    ...(refusals.length > 0 ? [{ code: 'gateway_key_refused', message: explainKey(refusals) }] : []),
+    ...cases.slice(0, mostShown).map((each) => ({
+      code: each.kind === 'refund' ? 'refund_stopped' : 'dispute_open',
+      orderId: each.orderId,
+      message: explainCase(each),
+    })),
+    ...(more > 0 ? [{ code: 'more_payments', message: `Further stopped refunds and open disputes: ${more}.` }] : []),
+  ].map((problem): SystemProblem => ({ service: database.service, severity: 'error', ...problem }));
+};
+
+const explainKey = (refusals: readonly KeyRefusal[]): string =>
+  refusals.some(({ status }) => status === 401)
+    ? 'Stripe refuses the key in STRIPE_SECRET_KEY, so no card is charged or refunded. Set a valid key, and restart the payment service.'
+    : `Stripe does not let the key in STRIPE_SECRET_KEY ${refusals.map(({ request }) => request).join(', ')}. Add the permissions in Stripe's dashboard.`;
+
+const explainCase = ({ kind, orderId, amount, currency, reason, dueBy, refundable }: PaymentCase): string => {
+  const money = `${amount} ${currency} for order #${orderId.slice(-8).toUpperCase()}`;
+  const why = reason === null ? '' : ` (${reason})`;
+  if (kind === 'dispute') {
+    const deadline = dueBy === null ? '' : ` by ${dueBy.slice(0, 16).replace('T', ' ')} UTC`;
+    const effect = refundable ? '. Refunds are still sent' : ', and no refund starts';
+    return `The payment of ${money} is disputed${why}. Answer at the payment gateway${deadline}. Until then the order is not sent${effect}.`;
+  }
+  return reason === manualRefund
+    ? `The refund of ${money} waits for you: the order was paid outside the payment gateway. Return the money, and record that on the page of the order.`
+    : `The refund of ${money} has stopped${why}. On the page of the order, repeat it or record that it was paid in another way.`;
 };
 
 const measured = new Set<ServiceDatabase>();

@@ -9,7 +9,7 @@ import {
 import { type CloudEvent, decodeEnvelope, decodeEvent, ownerOf, UnreadableMessage } from '@ordermill/eventing/event-sourcing';
 import { DomainError } from '@ordermill/kernel';
 import { findOrderByNumber } from '@ordermill/order-core/operations';
-import type { Application } from '../application.js';
+import type { Application, KnownEvent } from '../application.js';
 import type { ServiceDatabase } from '../service-database.js';
 import { paymentProblems } from './payment-problems.js';
 
@@ -22,7 +22,7 @@ const statusAfter: Readonly<Record<string, OrderStatus>> = orderStatusAfter;
 export const shopApplication = (databases: readonly ServiceDatabase[], warnings: readonly string[]): Application => ({
   recipientsOf,
   checkEdit,
-  isInternal: ({ type, source }) => !Object.hasOwn(catalog, type) && /^\/(?:order|payment|voucher)$/.test(source),
+  isInternal: (event) => !isPublished(event) && /^\/(?:order|payment|voucher)$/.test(event.source),
   remembersAll: (consumer) => consumer === archiveService,
 
   subjectOf: async (name) => {
@@ -46,6 +46,10 @@ export const shopApplication = (databases: readonly ServiceDatabase[], warnings:
     return warnings.map((message): SystemProblem => ({ service, code: 'setting_unset', severity: 'warning', message }));
   },
 });
+
+/** Earlier releases did not publish `payment.refund-failed`. Theirs have no amount. */
+const isPublished = ({ type, data }: KnownEvent): boolean =>
+  Object.hasOwn(catalog, type) && (type !== 'payment.refund-failed' || 'amount' in data);
 
 /** The services that receive an event of the catalog. Empty for other types. */
 export const recipientsOf = (type: string): readonly string[] => {

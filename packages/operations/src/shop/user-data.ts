@@ -3,7 +3,7 @@ import { archiveService, orderResponse, paymentResponse, type ServiceName, vouch
 import { eraseEvents, exportEvents } from '@ordermill/event-store-core/operations';
 import { DomainError } from '@ordermill/kernel';
 import { orderData } from '@ordermill/order-core/operations';
-import { paymentData } from '@ordermill/payment-core/operations';
+import { paymentData, withRefundNotes } from '@ordermill/payment-core/operations';
 import type { PersonalData } from '@ordermill/service-kit';
 import { voucherData } from '@ordermill/voucher-core/operations';
 import { v5, v7 } from 'uuid';
@@ -45,7 +45,11 @@ export const exportUser = async (userId: string, databases: readonly ServiceData
     const fields = Object.entries<z.ZodType>(response.shape);
     return rows.map((row) => Object.fromEntries(fields.map(([name, field]) => [name, valueOf(field, row[snakeCase(name)])])));
   };
-  const [orders, payments, vouchers] = await Promise.all([rowsOf('order'), rowsOf('payment'), rowsOf('voucher')]);
+  const [orders, payments, vouchers] = await Promise.all([
+    rowsOf('order'),
+    rowsOf('payment').then((rows) => withRefundNotes(databaseOf(databases, 'payment'), rows)),
+    rowsOf('voucher'),
+  ]);
   const events = await exportEvents(databaseOf(databases, archiveService), (await readOrders(userId, databases)).ids);
   return { userId, orders, payments, vouchers, events };
 };

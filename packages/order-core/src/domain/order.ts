@@ -146,12 +146,12 @@ const awaitsVoucher = ({ status, voucherCode, discount, currency }: Order, code:
 
 const discounted = (
   { at: time, actor, voucherCode, discount }: OrderCommand & { readonly type: 'discount' },
-  { userId, amount, currency, description, paymentMode }: Order,
+  { userId, amount, currency, description, paymentMode, customer }: Order,
 ): OrderEvent => ({
   type: 'order.discounted',
   time,
   actor,
-  data: { userId, amount, currency, description, paymentMode, voucherCode, discount },
+  data: { userId, amount, currency, description, paymentMode, voucherCode, discount, ...(customer && { customer }) },
 });
 
 /** The payment must be exactly the amount less the discount. */

@@ -1,19 +1,22 @@
 import {
   checkoutOperations,
   paymentOperations,
+  paymentReportOperations,
   type PaymentResponse,
   type Refund,
   type ShopSettings,
   stoppedRefundOperations,
 } from '@ordermill/contracts';
+import { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { DomainError, formatMoney, invalidField } from '@ordermill/kernel';
 import { hasRole, mount, idempotentId, requireAnyRole, type Resolve } from '@ordermill/service-kit';
 import { ConfirmPayment, PayByCard } from '../application/pay-by-card.js';
 import { PayOnPage } from '../application/pay-on-page.js';
 import { ReadPayments } from '../application/read-payments.js';
-import { RefundPayment, ResolveStoppedRefund } from '../application/refund-payment.js';
+import { type ChangedRefund, RefundPayment, ResolveStoppedRefund } from '../application/refund-payment.js';
 import { Card } from '../domain/card.js';
-import type { Payment } from '../domain/payment.js';
+import { hasChargeback, type Payment } from '../domain/payment.js';
+import { type AdminDetails, PostgresBackOffice } from './back-office.js';
 
 export abstract class PaymentHttpSettings {
   abstract readonly cardEntry: ShopSettings['cardEntry'];
@@ -23,7 +26,7 @@ export abstract class PaymentHttpSettings {
   abstract readonly trustsHost: boolean;
 }
 
-const operations = { ...paymentOperations, ...checkoutOperations, ...stoppedRefundOperations };
+const operations = { ...paymentOperations, ...paymentReportOperations, ...checkoutOperations, ...stoppedRefundOperations };
 
 export const paymentRoutes = (get: Resolve) => {
   const readPayments = get(ReadPayments);
@@ -33,16 +36,29 @@ export const paymentRoutes = (get: Resolve) => {
   const confirmPayment = get(ConfirmPayment);
   const refundPayment = get(RefundPayment);
   const resolveStoppedRefund = get(ResolveStoppedRefund);
+  const backOffice = get(PostgresBackOffice);
+  const unitOfWork = get(PostgresUnitOfWork);
+  const paymentForAdmin = async (payment: Payment): Promise<PaymentResponse> =>
+    toResponse(payment, (await backOffice.detailsOf([payment.orderId])).get(payment.orderId));
+  const refundForAdmin = async ({ payment, refund }: ChangedRefund): Promise<Refund> =>
+    toRefund(refund, payment, (await backOffice.detailsOf([payment.orderId])).get(payment.orderId)?.notes);
   return mount(operations, {
+    getPaymentTotals: async ({ query }) => ({ data: await backOffice.totals(query) }),
+
+    listPaymentCases: ({ query }) => backOffice.cases(query.limit),
+
     listPayments: async ({ query, user, ctx }) => {
       const { userId = user.userId } = query;
       if (userId !== user.userId) requireAnyRole(ctx, 'storefront', 'admin');
       const { data, nextCursor } = await readPayments.list(userId, query);
-      return { data: data.map(toResponse), nextCursor };
+      const details = hasRole(ctx, 'admin') ? await backOffice.detailsOf(data.map(({ orderId }) => orderId)) : undefined;
+      return { data: data.map((payment) => toResponse(payment, details?.get(payment.orderId))), nextCursor };
     },
 
-    getPayment: async ({ params: { orderId }, user: { userId }, ctx }) =>
-      toResponse(await readPayments.find({ orderId, userId, readsAll: hasRole(ctx, 'storefront', 'admin') })),
+    getPayment: async ({ params: { orderId }, user: { userId }, ctx }) => {
+      const payment = await readPayments.find({ orderId, userId, readsAll: hasRole(ctx, 'storefront', 'admin') });
+      return hasRole(ctx, 'admin') ? paymentForAdmin(payment) : toResponse(payment);
+    },
 
     startCheckout: async ({ params: { orderId }, body, user: { userId }, ctx }) => {
       const { publicUrl, trustsHost } = settings;
@@ -68,28 +84,38 @@ export const paymentRoutes = (get: Resolve) => {
     },
 
     confirmPayment: async ({ params: { orderId }, body: { reference }, user }) =>
-      toResponse(await confirmPayment.execute({ orderId, reference, confirmedBy: user.userId })),
+      paymentForAdmin(await confirmPayment.execute({ orderId, reference, confirmedBy: user.userId })),
 
-    refundPayment: async ({ params: { orderId }, body: { amount }, user }) =>
-      withAllFields(await refundPayment.execute({ orderId, amount, requestedBy: user.userId })),
+    refundPayment: async ({ params: { orderId }, body: { amount, note }, user: { userId } }) => {
+      const { payment, refund } = await unitOfWork.run(() =>
+        refundPayment.execute({ orderId, amount, note, requestedBy: userId }),
+      );
+      return toRefund(refund, payment, note ? [{ refundId: refund.id, note, notedBy: userId }] : []);
+    },
 
-    retryRefund: async ({ params, user }) => withAllFields(await resolveStoppedRefund.retry({ ...params, admin: user.userId })),
+    retryRefund: async ({ params, user }) => refundForAdmin(await resolveStoppedRefund.retry({ ...params, admin: user.userId })),
 
-    discardRefund: async ({ params, user }) => toResponse(await resolveStoppedRefund.discard({ ...params, admin: user.userId })),
+    discardRefund: async ({ params, user }) =>
+      paymentForAdmin(await resolveStoppedRefund.discard({ ...params, admin: user.userId })),
 
     confirmRefund: async ({ params, body, user }) =>
-      withAllFields(await resolveStoppedRefund.confirm({ ...params, ...body, admin: user.userId })),
+      refundForAdmin(await resolveStoppedRefund.confirm({ ...params, ...body, admin: user.userId })),
   });
 };
 
-const withAllFields = ({ failureReason = null, surplus = null, ...refund }: Refund): Refund => ({
-  ...refund,
-  failureReason,
-  surplus,
-});
+/** `notes` are given only for admins. */
+const toRefund = (
+  { failureReason = null, surplus = null, ...refund }: Refund,
+  payment: Payment,
+  notes?: AdminDetails['notes'],
+): Refund => {
+  const { note = null, notedBy = null } = notes?.find(({ refundId }) => refundId === refund.id) ?? {};
+  const waitsForDispute = refund.status === 'pending' && hasChargeback(payment);
+  return { ...refund, failureReason, surplus, waitsForDispute, ...(notes && { note, notedBy }) };
+};
 
 /** Copies only these properties, because a stored payment has more. */
-const toResponse = (payment: Payment): PaymentResponse => {
+const toResponse = (payment: Payment, forAdmin?: AdminDetails): PaymentResponse => {
   const { orderId, amount, currency, status, reason, policy, attempts, refunds, createdAt, updatedAt } = payment;
   return {
     orderId,
@@ -99,9 +125,14 @@ const toResponse = (payment: Payment): PaymentResponse => {
     reason,
     policy,
     attempts: [...attempts],
-    refunds: refunds.map(withAllFields),
-    disputes: [...(payment.disputes ?? [])],
+    refunds: refunds.map((refund) => toRefund(refund, payment, forAdmin?.notes)),
+    disputes: (payment.disputes ?? []).map(({ refundable = false, dueBy = null, ...dispute }) => ({
+      ...dispute,
+      refundable,
+      dueBy,
+    })),
     waived: payment.waived ?? formatMoney({ minor: 0, currency }),
+    ...(forAdmin && { gatewayId: forAdmin.gatewayId }),
     createdAt,
     updatedAt,
   };

@@ -1,48 +1,90 @@
+import type { PaymentCase, Refund } from '@ordermill/contracts';
 import type { OperatedDatabase, PersonalData } from '@ordermill/service-kit';
 
+/** SQL: the gateway's id of the charge that paid a row of `payments`. The log has it, whichever release stored the payment. */
+export const gatewayIdSql = `(
+  select data ->> 'reference' from eventing.event_log
+  where stream = 'payment-' || payments.order_id and type = 'payment.confirmed' and data ->> 'attemptId' is not null limit 1)`;
+
 export const paymentData: PersonalData = {
-  rows: 'select * from payments where user_id = $1 order by created_at',
+  rows: `select *, ${gatewayIdSql} as gateway_id from payments where user_id = $1 order by created_at`,
   // An order on credit is confirmed before it is paid.
   orders: `select order_id::text as id, status = 'pending' or (status = 'confirmed' and policy = 'credit-limit')
              or jsonb_path_exists(refunds, '$[*] ? (@.status == "pending" || @.status == "failed")')
              or to_jsonb(payments) @> '{"disputes":[{"status":"open"}]}' as open
            from payments where user_id = $1`,
-  erase: async ({ userId, pseudonym, orderIds, erased }, database) => [
-    `update payments set user_id = ${pseudonym}, attempts = ${erased('attempts')}::jsonb
-     where user_id = ${userId} and order_id::text = any(${orderIds})`,
-    `update eventing.answers set body = ${erased('body')} where substring(body from '"(?:orderId|id)":"([^"]+)"') = any(${orderIds})`,
-    // The pseudonym has a stream already if the user placed orders on credit after an interruption.
-    `update eventing.event_log set stream = 'credit-' || ${pseudonym}, subject = ${pseudonym},
-       version = version + (select coalesce(max(version), 0) from eventing.event_log where stream = 'credit-' || ${pseudonym})
-     where stream = 'credit-' || ${userId}`,
-    ...((await database.columnsOf('simulated_checkouts')).length > 0
-      ? [`update simulated_checkouts set return_url = 'erased' where order_id::text = any(${orderIds})`]
-      : []),
-  ],
+  erase: async ({ userId, pseudonym, orderIds, erased }, database) => {
+    const hasNotes = await hasTable(database, 'refund_notes');
+    const notes = `refund_notes where order_id = any(${orderIds}::text[]::uuid[])`;
+    // The answer about one refund has its id, and not that of the order.
+    const ids = hasNotes ? `${orderIds}::text[] || array(select refund_id from ${notes})` : orderIds;
+    const withoutNotes = String.raw`regexp_replace(${erased('body')}, '"note":"(?:[^"\\]|\\.)*"', '"note":null', 'g')`;
+    return [
+      `update payments set user_id = ${pseudonym}, attempts = ${erased('attempts')}::jsonb
+       where user_id = ${userId} and order_id::text = any(${orderIds})`,
+      `update eventing.answers set body = ${withoutNotes} where substring(body from '"(?:orderId|id)":"([^"]+)"') = any(${ids})`,
+      // The pseudonym has a stream already if the user placed orders on credit after an interruption.
+      `update eventing.event_log set stream = 'credit-' || ${pseudonym}, subject = ${pseudonym},
+         version = version + (select coalesce(max(version), 0) from eventing.event_log where stream = 'credit-' || ${pseudonym})
+       where stream = 'credit-' || ${userId}`,
+      ...(hasNotes ? [`delete from ${notes}`] : []),
+      ...((await hasTable(database, 'simulated_checkouts'))
+        ? [`update simulated_checkouts set return_url = 'erased' where order_id::text = any(${orderIds})`]
+        : []),
+    ];
+  },
 };
 
-/** A stopped refund or an open dispute. Both wait for an admin. */
-export interface OpenCase {
-  readonly kind: 'refund' | 'dispute';
-  readonly orderId: string;
-  readonly amount: string;
-  readonly currency: string;
-  readonly reason: string | null;
-}
+const hasTable = async (database: OperatedDatabase, table: string): Promise<boolean> =>
+  (await database.columnsOf(table)).length > 0;
 
-/** Oldest first. */
-export const listOpenCases = async (database: OperatedDatabase): Promise<readonly OpenCase[]> => {
-  if (!(await database.columnsOf('payments')).includes('disputes')) return [];
-  return database.query({
+/** Adds the notes of their refunds to the exported payments of a user. */
+export const withRefundNotes = async (
+  database: OperatedDatabase,
+  payments: readonly Readonly<Record<string, unknown>>[],
+): Promise<readonly Readonly<Record<string, unknown>>[]> => {
+  if (!(await hasTable(database, 'refund_notes'))) return payments;
+  const rows = await database.query<{ id: string; note: string; notedBy: string }>({
+    text: 'select refund_id as id, note, noted_by as "notedBy" from refund_notes where order_id = any($1::uuid[])',
+    values: [payments.map(({ orderId }) => orderId)],
+  });
+  const notes = new Map(rows.map((row) => [row.id, row]));
+  const withNote = (refund: Refund): Refund => ({ ...refund, ...notes.get(refund.id) });
+  return payments.map((payment) => ({ ...payment, refunds: (payment['refunds'] as readonly Refund[]).map(withNote) }));
+};
+
+/** Stopped refunds and open disputes, which wait for an admin: the nearest deadline first, then the oldest. */
+export const listOpenCases = async (database: OperatedDatabase): Promise<readonly PaymentCase[]> =>
+  (await database.columnsOf('payments')).includes('disputes') ? readOpenCases(database) : [];
+
+/** As `listOpenCases`, for a database with all migrations. */
+export const readOpenCases = (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
+  database.query<PaymentCase>({
     // The last condition is that of a partial index.
-    text: `select kind, order_id::text as "orderId", item ->> 'amount' as amount,
-             coalesce(item #>> '{surplus,currency}', currency) as currency, why as reason
+    text: `select kind, item ->> 'id' as id, order_id::text as "orderId", item ->> 'amount' as amount,
+             coalesce(item #>> '{surplus,currency}', currency) as currency, why as reason, item ->> 'dueBy' as "dueBy",
+             item @> '{"refundable":true}' as refundable, item ->> 'createdAt' as "createdAt"
            from payments, lateral (
              select 'refund', item, item ->> 'failureReason' from jsonb_array_elements(refunds) item where item ->> 'status' = 'failed'
              union all
              select 'dispute', item, item ->> 'reason' from jsonb_array_elements(disputes) item where item ->> 'status' = 'open'
            ) as found (kind, item, why)
            where refunds @> '[{"status":"failed"}]' or disputes @> '[{"status":"open"}]'
-           order by item ->> 'createdAt', order_id`,
+           order by item ->> 'dueBy', item ->> 'createdAt', order_id`,
   });
-};
+
+/** A kind of request that Stripe refuses because of the key. */
+export interface KeyRefusal {
+  /** Such as `write refunds`. */
+  readonly request: string;
+  /** 401 if the key is invalid, 403 if it lacks a permission. */
+  readonly status: number;
+}
+
+/** Those of the last day that no accepted request has followed. */
+export const listKeyRefusals = async (database: OperatedDatabase): Promise<readonly KeyRefusal[]> =>
+  (await hasTable(database, 'gateway_refusals'))
+    ? database.query<KeyRefusal>({
+        text: `select request, status from gateway_refusals where refused_at > now() - interval '1 day' order by request`,
+      })
+    : [];

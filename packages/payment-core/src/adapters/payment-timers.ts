@@ -43,7 +43,7 @@ export const timersAfter = (event: PaymentEvent, orderId: string, payment: Payme
     case 'payment.voided':
       return [{ cancel: expiry }, ...checkoutDue(`close-${orderId}`)];
     case 'payment.refund-requested':
-      return [refundDue(`refund-${event.data.refundId}`, new Date(event.time))];
+      return event.data.manual ? [] : [refundDue(`refund-${event.data.refundId}`, new Date(event.time))];
     // The key contains the time, because this transaction may delete the timer that fires now.
     case 'payment.refund-pending':
     case 'payment.refund-resized':

@@ -86,11 +86,13 @@ export class PostgresPaymentQueries extends PaymentQueries {
 const debt = z.object({ orderId: z.string(), amount: z.string(), currency: z.string() });
 const credit = debt.extend({ carriedOver: z.array(debt.extend({ refundIds: z.array(z.string()) })).exactOptional() });
 
+const label = z.object({ orderNumber: z.string(), email: z.string().exactOptional() }).exactOptional();
+
 /** Events that stay in the log of this service. */
 export const internalEvents = defineInternalEvents('/payment', {
-  'payment.attempted': z.object({ attemptId: z.string(), card: z.object({ brand: z.string(), lastFour: z.string() }) }),
+  'payment.attempted': z.object({ attemptId: z.string(), card: z.object({ brand: z.string(), lastFour: z.string() }), label }),
   'payment.attempt-failed': z.object({ attemptId: z.string(), code: z.string() }),
-  'payment.checkout-requested': z.object({ checkoutId: z.string(), returnUrl: z.string(), expiresAt: z.string() }),
+  'payment.checkout-requested': z.object({ checkoutId: z.string(), returnUrl: z.string(), expiresAt: z.string(), label }),
   'payment.checkout-opened': z.object({ pageId: z.string(), url: z.string() }),
   'payment.checkout-closed': z.object({ checkoutId: z.string(), reason: z.string() }),
   'payment.surplus-received': z.object({
@@ -104,6 +106,7 @@ export const internalEvents = defineInternalEvents('/payment', {
     amount: z.string(),
     reason: z.string(),
     surplus: z.object({ reference: z.string(), currency: z.string() }).exactOptional(),
+    manual: z.literal(true).exactOptional(),
   }),
   'payment.refund-pending': z.object({ refundId: z.string(), refusals: z.int().exactOptional() }),
   'payment.refund-resized': z.object({ refundId: z.string(), amount: z.string() }),

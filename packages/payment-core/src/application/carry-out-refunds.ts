@@ -1,6 +1,6 @@
 import type { Clock } from '@ordermill/kernel';
 import { decide } from '../domain/decide.js';
-import { isDisputed, type PaymentState } from '../domain/payment.js';
+import { hasChargeback, type PaymentState } from '../domain/payment.js';
 import type { GatewayRefund, PaymentGateway, PaymentRepository } from './ports.js';
 import { recordReports } from './record-reports.js';
 
@@ -44,7 +44,7 @@ export class CarryOutRefunds {
 }
 
 const dueRefunds = (payment: PaymentState): readonly GatewayRefund[] => {
-  if (!payment || isDisputed(payment)) return [];
+  if (!payment || hasChargeback(payment)) return [];
   return payment.refunds.flatMap(({ id: refundId, amount, status, surplus }) => {
     const { reference, currency } = surplus ?? payment;
     const refusals = payment.refusals[refundId] ?? 0;

@@ -38,9 +38,9 @@ export class PayByCard {
     // Gateways forget idempotency keys, so a repeated request gets the recorded outcome.
     if (attempt?.status === 'succeeded') return started;
     if (attempt?.status === 'declined') throw declined(attempt.reason ?? 'card_declined', started);
-    const { amount, currency, updatedAt } = started;
+    const { amount, currency, updatedAt, attemptLabel: label } = started;
     const startedAt = attempt?.createdAt ?? updatedAt;
-    const outcome = await this.gateway.charge({ attemptId, orderId, amount, currency, startedAt }, card);
+    const outcome = await this.gateway.charge({ attemptId, orderId, amount, currency, startedAt, label }, card);
     const at = this.clock.now().toISOString();
     const payment = await this.payments.change(orderId, (state) => decide({ type: 'settle', attemptId, outcome, at }, state));
     if (!payment) throw paymentNotFound();
@@ -66,8 +66,8 @@ export class ResolveAttempt {
     const payment = await this.payments.read(orderId);
     const attempt = payment && openAttempt(payment);
     if (!payment || attempt?.id !== attemptId) return payment;
-    const { amount, currency } = payment;
-    const outcome = await this.gateway.resolve({ attemptId, orderId, amount, currency, startedAt: attempt.createdAt });
+    const { amount, currency, attemptLabel: label } = payment;
+    const outcome = await this.gateway.resolve({ attemptId, orderId, amount, currency, startedAt: attempt.createdAt, label });
     const at = this.clock.now().toISOString();
     await this.payments.change(orderId, (state) => decide({ type: 'settle', attemptId, outcome, at }, state));
     return recordReports(this.payments, this.gateway, this.clock, orderId);

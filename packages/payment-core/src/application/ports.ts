@@ -1,6 +1,7 @@
 import type { Page, PaymentListQuery } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
 import type { ChargeOutcome } from '../domain/decide.js';
+import type { OrderLabel } from '../domain/events.js';
 import type { PageState } from '../domain/checkout.js';
 import type { Capture, Charge, Checkout, Payment, PaymentEvent, PaymentState } from '../domain/payment.js';
 import type { GatewayReport } from '../domain/report.js';
@@ -35,6 +36,18 @@ export abstract class PaymentQueries {
   abstract find(orderId: string): Promise<Payment | undefined>;
   /** Newest first. */
   abstract list(userId: string, query: PaymentListQuery): Promise<Page<Payment>>;
+}
+
+export interface RefundNote {
+  readonly refundId: string;
+  readonly note: string;
+  /** The admin who wrote it. */
+  readonly notedBy: string;
+}
+
+export abstract class RefundNotes {
+  /** Stores the note in the current transaction. */
+  abstract add(orderId: string, note: RefundNote): Promise<void>;
 }
 
 /** Moves money. All methods are idempotent, across processes too. They reject with DomainError `unavailable` if the outcome is unknown. */
@@ -74,6 +87,7 @@ export interface GatewayCharge {
   readonly currency: string;
   /** When the attempt was recorded. Gateways forget idempotency keys after some time. */
   readonly startedAt: string;
+  readonly label?: OrderLabel | undefined;
 }
 
 export interface GatewayRefund {

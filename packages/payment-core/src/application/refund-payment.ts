@@ -2,10 +2,10 @@ import type { Refund } from '@ordermill/contracts';
 import { type Clock, formatMoney, type IdGenerator, invalidField, parseMoney } from '@ordermill/kernel';
 import { decide } from '../domain/decide.js';
 import type { EventMetadata, PaymentEvent } from '../domain/events.js';
-import { paymentNotFound, type StoredPayment } from '../domain/payment.js';
+import { conflict, paymentNotFound, type StoredPayment } from '../domain/payment.js';
 import { confirmRefund, discardRefund, refundOf, retryRefund } from '../domain/refunds.js';
 import type { CarryOutRefunds } from './carry-out-refunds.js';
-import type { PaymentGateway, PaymentRepository } from './ports.js';
+import type { PaymentGateway, PaymentRepository, RefundNotes } from './ports.js';
 
 export interface RefundPaymentInput {
   readonly orderId: string;
@@ -13,22 +13,35 @@ export interface RefundPaymentInput {
   readonly requestedBy: string;
   /** By default all that is left. */
   readonly amount?: string | number | undefined;
+  /** For admins only. */
+  readonly note?: string | undefined;
 }
 
-/** Records a refund. CarryOutRefunds sends it to the gateway. */
+/** A refund, and its payment after the change. */
+export interface ChangedRefund {
+  readonly payment: StoredPayment;
+  readonly refund: Refund;
+}
+
+const pseudonym = /^erased-[\da-f-]{36}$/;
+
+/** Records a refund. CarryOutRefunds sends it to the gateway. Run it in one unit of work, so that its note is stored with it. */
 export class RefundPayment {
   constructor(
     private readonly payments: PaymentRepository,
     private readonly gateway: PaymentGateway,
+    private readonly notes: RefundNotes,
     private readonly ids: IdGenerator,
     private readonly clock: Clock,
   ) {}
 
-  async execute({ orderId, requestedBy, amount }: RefundPaymentInput): Promise<Refund> {
+  async execute({ orderId, requestedBy, amount, note }: RefundPaymentInput): Promise<ChangedRefund> {
     const at = this.clock.now().toISOString();
     const refundId = this.ids.next();
     const payment = await this.payments.change(orderId, (state) => {
       if (!state) throw paymentNotFound();
+      if (note && pseudonym.test(state.userId))
+        throw conflict('order_erased', 'The personal data of this order was erased. Refund it without a note.');
       const { currency, reference } = state;
       const request = { refundId, reason: 'requested', amount: amountOf(amount, currency) };
       if (
@@ -39,11 +52,13 @@ export class RefundPayment {
         throw invalidField('amount', `must be an amount that the payment gateway can refund in ${currency}, with fewer decimals`);
       return decide({ type: 'refund', request, actor: requestedBy, at }, state);
     });
-    const refund = payment?.refunds.find(({ id }) => id === refundId);
-    if (!refund) throw paymentNotFound();
-    return refund;
+    if (!payment) throw paymentNotFound();
+    if (note) await this.notes.add(orderId, { refundId, note, notedBy: requestedBy });
+    return changed(payment, refundId);
   }
 }
+
+const changed = (payment: StoredPayment, refundId: string): ChangedRefund => ({ payment, refund: refundOf(payment, refundId) });
 
 const amountOf = (amount: string | number | undefined, currency: string): string | undefined => {
   if (amount === undefined) return undefined;
@@ -66,15 +81,15 @@ export class ResolveStoppedRefund {
     private readonly clock: Clock,
   ) {}
 
-  async retry(input: StoppedRefundInput): Promise<Refund> {
+  async retry(input: StoppedRefundInput): Promise<ChangedRefund> {
     const { refundId } = input;
-    return refundOf(await this.change(input, (payment, metadata) => retryRefund(payment, refundId, metadata)), refundId);
+    return changed(await this.change(input, (payment, metadata) => retryRefund(payment, refundId, metadata)), refundId);
   }
 
   /** `reference` identifies the money that was returned outside the gateway. */
-  async confirm(input: StoppedRefundInput & { readonly reference: string }): Promise<Refund> {
+  async confirm(input: StoppedRefundInput & { readonly reference: string }): Promise<ChangedRefund> {
     await this.askGateway(input);
-    return refundOf(await this.change(input, (payment, metadata) => confirmRefund(payment, input, metadata)), input.refundId);
+    return changed(await this.change(input, (payment, metadata) => confirmRefund(payment, input, metadata)), input.refundId);
   }
 
   async discard(input: StoppedRefundInput): Promise<StoredPayment> {

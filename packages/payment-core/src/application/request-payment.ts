@@ -8,7 +8,10 @@ import type { CreditRepository, PaymentRepository } from './ports.js';
 
 export interface RequestPaymentInput {
   readonly orderId: string;
-  readonly order: Pick<EventData<'order.created'>, 'userId' | 'amount' | 'currency' | 'discount' | 'description' | 'paymentMode'>;
+  readonly order: Pick<
+    EventData<'order.created'>,
+    'userId' | 'amount' | 'currency' | 'discount' | 'description' | 'paymentMode' | 'customer'
+  >;
 }
 
 export abstract class PaymentSettings {
@@ -45,9 +48,14 @@ export class RequestPayment {
 
     if (isFree(charge)) return request(() => ({ paymentMode: 'auto', verdict: nothingToPay }));
     if (order.paymentMode === 'manual' || policy === 'card') {
-      const { discount } = order;
+      const { discount, customer } = order;
       const expiresAt = new Date(now.getTime() + expiry).toISOString();
-      return request(() => ({ paymentMode: 'manual', expiresAt, ...(Number(discount) > 0 && { discount }) }));
+      return request(() => ({
+        paymentMode: 'manual',
+        expiresAt,
+        ...(Number(discount) > 0 && { discount }),
+        ...(customer?.email && { email: customer.email }),
+      }));
     }
     if (typeof policy === 'function') {
       const { description } = order;

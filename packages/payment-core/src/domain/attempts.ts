@@ -1,7 +1,7 @@
 import { parseMoney } from '@ordermill/kernel';
 import type { CardSummary } from './card.js';
 import type { EventMetadata, PaymentEvent } from './events.js';
-import { type Capture, capturesOf, conflict, isOnCredit, openAttempt, type StoredPayment } from './payment.js';
+import { type Capture, capturesOf, conflict, isOnCredit, labelOf, openAttempt, type StoredPayment } from './payment.js';
 import { refundRest } from './refunds.js';
 
 /** The gateway's final answer to an attempt. */
@@ -28,7 +28,7 @@ export const startAttempt = (
   expectPayable(payment);
   if (payment.attempts.length >= maxAttempts)
     throw conflict('payment_not_payable', `${maxAttempts} cards were declined. Place a new order to try others.`);
-  return [{ type: 'payment.attempted', ...metadata, data: { attemptId, card } }];
+  return [{ type: 'payment.attempted', ...metadata, data: { attemptId, card, label: labelOf(payment) } }];
 };
 
 /**

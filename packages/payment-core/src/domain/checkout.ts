@@ -1,6 +1,6 @@
 import { expectPayable, isWaivable, maxAttempts, recordCapture, waived } from './attempts.js';
 import type { EventMetadata, PaymentEvent } from './events.js';
-import { type Capture, type Checkout, conflict, type StoredPayment } from './payment.js';
+import { type Capture, type Checkout, conflict, labelOf, type StoredPayment } from './payment.js';
 
 /** What the gateway says about a payment page. */
 export type PageState =
@@ -30,7 +30,7 @@ export const startCheckout = (
     throw conflict('payment_not_payable', `${maxAttempts} payment pages were tried. Place a new order.`);
   const end = now + Math.min(Math.max(leftMs, lifetimeMs.shortest), lifetimeMs.longest);
   const expiresAt = new Date(end - (end % 1_000)).toISOString();
-  return [{ type: 'payment.checkout-requested', ...metadata, data: { ...request, expiresAt } }];
+  return [{ type: 'payment.checkout-requested', ...metadata, data: { ...request, expiresAt, label: labelOf(payment) } }];
 };
 
 /** How much longer the order waits for its money. At zero, its payment page must be closed. */

@@ -3,7 +3,7 @@ import { type ChargeOutcome, receiveMoney, settleAttempt, startAttempt } from '.
 import type { CardSummary } from './card.js';
 import type { EventMetadata, PaymentEvent } from './events.js';
 import { type Charge, isFree, isOnCredit, openAttempt, paymentNotFound, type PaymentState } from './payment.js';
-import { refunded, refundPart, type RefundRequest, refundRest, unfinishedRefund } from './refunds.js';
+import { refunded, refundPart, type RefundRequest, refundRest, stopped, unfinishedRefund } from './refunds.js';
 import type { Verdict } from './policy.js';
 
 export type { ChargeOutcome };
@@ -24,7 +24,12 @@ export type PaymentCommand = { readonly at: string } & (
 /** A policy decides at once, or the payment waits for the customer until `expiresAt`. */
 export type PaymentTerms =
   | { readonly paymentMode: Extract<PaymentMode, 'auto'>; readonly verdict: Verdict }
-  | { readonly paymentMode: Extract<PaymentMode, 'manual'>; readonly expiresAt: string; readonly discount?: string };
+  | {
+      readonly paymentMode: Extract<PaymentMode, 'manual'>;
+      readonly expiresAt: string;
+      readonly discount?: string;
+      readonly email?: string;
+    };
 
 export const decide = (command: PaymentCommand, payment: PaymentState): readonly PaymentEvent[] => {
   const metadata = { time: command.at, actor: 'actor' in command ? command.actor : 'payment' };
@@ -57,8 +62,8 @@ export const decide = (command: PaymentCommand, payment: PaymentState): readonly
     case 'refund-failed': {
       const { refundId, refusals, code } = command;
       // Another process may have recorded this refusal already. A bank can also reject a refund that had succeeded.
-      const isNew = payment.refusals[refundId] === refusals;
-      return isNew ? [{ type: 'payment.refund-failed', ...metadata, data: { refundId, code } }] : [];
+      const isNew = payment.refusals[refundId] === refusals && payment.refunds.some(({ id }) => id === refundId);
+      return isNew ? [stopped(payment, refundId, code, metadata)] : [];
     }
   }
 };

@@ -1,18 +1,35 @@
 import type { DomainEvent, EventOf, EventType, Refund } from '@ordermill/contracts';
 import type { CardSummary } from './card.js';
 
+/**
+ * Lets a merchant find an order at the payment gateway. It is stored with each attempt and page, because a repeated call must be identical: those of
+ * earlier releases have none.
+ */
+export interface OrderLabel {
+  /** Without `#`. */
+  readonly orderNumber: string;
+  readonly email?: string;
+}
+
 /** The data of the events that stay in the log of the payment service. */
 interface InternalData {
   /** Stored before the gateway is called. */
-  'payment.attempted': { attemptId: string; card: CardSummary };
+  'payment.attempted': { attemptId: string; card: CardSummary; label?: OrderLabel };
   'payment.attempt-failed': { attemptId: string; code: string };
   /** Stored before the gateway is called. */
-  'payment.checkout-requested': { checkoutId: string; returnUrl: string; expiresAt: string };
+  'payment.checkout-requested': { checkoutId: string; returnUrl: string; expiresAt: string; label?: OrderLabel };
   'payment.checkout-opened': { pageId: string; url: string };
   'payment.checkout-closed': { checkoutId: string; reason: string };
   /** The gateway received money that does not pay the order. */
   'payment.surplus-received': { attemptId: string; reference: string; amount: string; currency: string };
-  'payment.refund-requested': { refundId: string; amount: string; reason: string; surplus?: NonNullable<Refund['surplus']> };
+  /** `manual`: the gateway never had the money, so the refund waits for an admin. */
+  'payment.refund-requested': {
+    refundId: string;
+    amount: string;
+    reason: string;
+    surplus?: NonNullable<Refund['surplus']>;
+    manual?: true;
+  };
   /** A refund goes on. `refusals` replaces the count that is part of its idempotency key. */
   'payment.refund-pending': { refundId: string; refusals?: number };
   /** An amount of zero removes the refund: its money went back in another way, or an admin discarded it. */

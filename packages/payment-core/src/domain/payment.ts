@@ -1,6 +1,13 @@
-import type { Dispute, PaymentAttempt, PaymentMode, PaymentStatus, Refund } from '@ordermill/contracts';
+import {
+  type Dispute,
+  manualRefund,
+  type PaymentAttempt,
+  type PaymentMode,
+  type PaymentStatus,
+  type Refund,
+} from '@ordermill/contracts';
 import { addMoney, DomainError, formatMoney, type Money, parseMoney, subtractMoney } from '@ordermill/kernel';
-import type { PaymentEvent } from './events.js';
+import type { OrderLabel, PaymentEvent } from './events.js';
 
 export type { PaymentEvent };
 
@@ -43,10 +50,14 @@ export interface StoredPayment extends Payment {
   readonly reference: string | null;
   /** The reference that an admin gave for money received outside the gateway. The gateway does not know it. */
   readonly receipt: string | null;
-  /** The refunds that go through the gateway, by id, and how often it refused each. */
+  /** The refunds that were requested and not paid in another way, by id, and how often the gateway refused each. */
   readonly refusals: Readonly<Record<string, number>>;
   /** Whether the amount is the rest after a voucher. */
   readonly isDiscounted?: boolean;
+  /** Of the customer, for the gateway. */
+  readonly email?: string;
+  /** What the gateway was told with the newest attempt. */
+  readonly attemptLabel?: OrderLabel | undefined;
   /** Whether all money must go back: the order was cancelled, or a full refund was announced. */
   readonly owesAll?: boolean;
   /** The payment page that may be open. */
@@ -71,6 +82,7 @@ export interface Checkout {
   readonly returnUrl: string;
   readonly startedAt: string;
   readonly expiresAt: string;
+  readonly label?: OrderLabel;
   /** Null until the gateway has answered. */
   readonly page: { readonly pageId: string; readonly url: string } | null;
 }
@@ -83,6 +95,11 @@ export const conflict = (code: string, message: string): DomainError => new Doma
 /** The attempt whose outcome is not known yet. */
 export const openAttempt = (payment: StoredPayment): PaymentAttempt | undefined =>
   payment.attempts.find(({ status }) => status === 'processing');
+
+export const labelOf = ({ orderId, email }: StoredPayment): OrderLabel => ({
+  orderNumber: orderId.slice(-8).toUpperCase(),
+  ...(email !== undefined && { email }),
+});
 
 /** Undefined until the service receives the order or its cancellation. */
 export type PaymentState = StoredPayment | undefined;
@@ -123,8 +140,10 @@ const newPayment = (event: PaymentEvent, orderId: string): PaymentState => {
 const changeBy = (event: PaymentEvent, before: StoredPayment): Partial<StoredPayment> => {
   const { attempts, refunds, refusals, disputes = [], surpluses = [], checkout, checkouts = 0 } = before;
   switch (event.type) {
-    case 'payment.requested':
-      return event.data.discount === undefined ? {} : { isDiscounted: true };
+    case 'payment.requested': {
+      const { discount, email } = event.data;
+      return { ...(discount !== undefined && { isDiscounted: true }), ...(email !== undefined && { email }) };
+    }
     case 'payment.checkout-requested':
       return { checkout: { ...event.data, startedAt: event.time, page: null }, checkouts: checkouts + 1 };
     case 'payment.checkout-opened':
@@ -132,7 +151,7 @@ const changeBy = (event: PaymentEvent, before: StoredPayment): Partial<StoredPay
     case 'payment.checkout-closed':
       return { checkout: null };
     case 'payment.attempted': {
-      const { attemptId: id, card } = event.data;
+      const { attemptId: id, card, label } = event.data;
       const attempt: PaymentAttempt = {
         id,
         number: attempts.length + 1,
@@ -141,7 +160,7 @@ const changeBy = (event: PaymentEvent, before: StoredPayment): Partial<StoredPay
         card,
         createdAt: event.time,
       };
-      return { attempts: [...attempts, attempt] };
+      return { attempts: [...attempts, attempt], attemptLabel: label };
     }
     case 'payment.attempt-failed': {
       const { attemptId, code: reason } = event.data;
@@ -173,8 +192,9 @@ const changeBy = (event: PaymentEvent, before: StoredPayment): Partial<StoredPay
       return { status: 'declined', policy, reason, attempts: [...attempts, decidedAttempt(event, before)] };
     }
     case 'payment.refund-requested': {
-      const { refundId: id, ...request } = event.data;
-      const refund: Refund = { id, ...request, status: 'pending', createdAt: event.time };
+      const { refundId: id, manual, ...request } = event.data;
+      const state = manual ? ({ status: 'failed', failureReason: manualRefund } as const) : ({ status: 'pending' } as const);
+      const refund: Refund = { id, ...request, ...state, createdAt: event.time };
       return {
         refunds: [...refunds, refund],
         refusals: { ...refusals, [id]: 0 },
@@ -214,9 +234,10 @@ const changeBy = (event: PaymentEvent, before: StoredPayment): Partial<StoredPay
     case 'payment.reversed':
       return { owesAll: true };
     case 'payment.disputed': {
-      const { disputeId: id, amount, reason } = event.data;
+      const { disputeId: id, amount, reason, refundable = false, dueBy = null } = event.data;
       const others = disputes.filter((dispute) => dispute.id !== id);
-      return { disputes: [...others, { id, amount, status: 'open', reason, createdAt: event.time }] };
+      const { createdAt = event.time } = disputes.find((dispute) => dispute.id === id && dispute.status === 'open') ?? {};
+      return { disputes: [...others, { id, amount, status: 'open', reason, refundable, dueBy, createdAt }] };
     }
     case 'payment.dispute-closed': {
       const { disputeId, outcome: status } = event.data;
@@ -271,6 +292,10 @@ export const after = (payment: StoredPayment, events: readonly PaymentEvent[]): 
   events.reduce((state, event) => evolve(state, event, state.orderId) ?? state, payment);
 
 export const isDisputed = ({ disputes = [] }: Payment): boolean => disputes.some(({ status }) => status === 'open');
+
+/** Whether an open dispute keeps refunds from being sent. An inquiry does not. */
+export const hasChargeback = ({ disputes = [] }: Payment): boolean =>
+  disputes.some(({ status, refundable }) => status === 'open' && !refundable);
 
 /** All money that the gateway has received for the order. */
 export const capturesOf = ({ reference, amount, currency, surpluses = [] }: StoredPayment): readonly Capture[] =>

@@ -1,8 +1,8 @@
-import type { Dispute, Refund } from '@ordermill/contracts';
+import type { Dispute, EventData, Refund } from '@ordermill/contracts';
 import { formatMoney, parseMoney } from '@ordermill/kernel';
 import type { EventMetadata, PaymentEvent } from './events.js';
-import { after, type Capture, isDisputed, type StoredPayment, sumOf } from './payment.js';
-import { goesThroughGateway, isOwed, isReversed, refunded, refundOf, reversed } from './refunds.js';
+import { after, type Capture, hasChargeback, type StoredPayment, sumOf } from './payment.js';
+import { goesThroughGateway, isOwed, isReversed, refunded, refundOf, reversed, stopped } from './refunds.js';
 import { type GatewayReport, refusalsBefore, type ReportedDispute, type ReportedRefund, withAssumedRefunds } from './report.js';
 
 /** Reasons of failed refunds that have a meaning here. */
@@ -40,8 +40,9 @@ class Reconciliation {
   run(): readonly PaymentEvent[] {
     const wasReversed = isReversed(this.payment);
     // A lost dispute stays lost, because its order and vouchers have followed.
-    const changed = this.report.disputes.filter(({ id, status }) => ![status, 'lost'].includes(this.disputeStatus(id)));
-    for (const dispute of changed) this.openDispute(dispute);
+    const current = this.report.disputes.filter(({ id }) => this.known(id)?.status !== 'lost');
+    const changed = current.filter(({ id, status }) => this.known(id)?.status !== status);
+    for (const dispute of current) if (dispute.status === 'open' || changed.includes(dispute)) this.openDispute(dispute);
     this.addForeignRefunds();
     for (const refund of this.refunds()) this.followRefund(refund);
     for (const dispute of this.report.disputes) if (dispute.status === 'lost') this.countAsRefunded(dispute);
@@ -55,9 +56,13 @@ class Reconciliation {
     return this.events;
   }
 
+  /** An open dispute is announced again when its terms change, as when an inquiry becomes a chargeback. */
   private openDispute(dispute: ReportedDispute): void {
-    if (this.disputeStatus(dispute.id) === 'open') return;
-    this.add({ type: 'payment.disputed', ...this.metadata, data: { ...this.dataOf(dispute), reason: dispute.reason } });
+    const { id, status, reason, refundable = false, dueBy = null } = dispute;
+    const known = this.known(id);
+    if (known?.status === 'open' && (status !== 'open' || (known.refundable === refundable && known.dueBy === dueBy))) return;
+    const data = { ...this.dataOf(dispute), reason, refundable, ...(dueBy !== null && { dueBy }) };
+    this.add({ type: 'payment.disputed', ...this.metadata, data });
   }
 
   private closeDispute(dispute: ReportedDispute): void {
@@ -131,7 +136,7 @@ class Reconciliation {
 
   /** A refusal can reach us after its dispute has ended, so each dispute allows one more request. */
   private waitsForDispute(refund: Refund): boolean {
-    const mayRepeat = isDisputed(this.payment) || this.refusalsOf(refund) <= this.report.disputes.length;
+    const mayRepeat = hasChargeback(this.payment) || this.refusalsOf(refund) <= this.report.disputes.length;
     return refund.failureReason === failures.disputed && mayRepeat;
   }
 
@@ -171,6 +176,8 @@ class Reconciliation {
     if (minor === this.minor(refund)) return;
     const amount = formatMoney({ minor, currency: this.capture.currency });
     this.add({ type: 'payment.refund-resized', ...this.metadata, data: { refundId: refund.id, amount } });
+    // Other services know only the published amount.
+    if (refund.status === 'succeeded') this.succeed(refund.id);
   }
 
   private resume(refund: Refund, refusals = this.refusalsOf(refund)): void {
@@ -178,7 +185,7 @@ class Reconciliation {
   }
 
   private stop({ id: refundId }: Refund, code: string): void {
-    this.add({ type: 'payment.refund-failed', ...this.metadata, data: { refundId, code } });
+    this.add(stopped(this.payment, refundId, code, this.metadata));
   }
 
   private succeed(refundId: string): void {
@@ -194,12 +201,19 @@ class Reconciliation {
     return this.payment.refusals[id] ?? 0;
   }
 
-  private disputeStatus(disputeId: string): Dispute['status'] | 'unknown' {
-    return this.payment.disputes?.find(({ id }) => id === disputeId)?.status ?? 'unknown';
+  private known(disputeId: string): Dispute | undefined {
+    return this.payment.disputes?.find(({ id }) => id === disputeId);
   }
 
-  private dataOf({ id: disputeId, amount }: ReportedDispute): Record<'userId' | 'amount' | 'currency' | 'disputeId', string> {
-    return { userId: this.payment.userId, amount, currency: this.capture.currency, disputeId };
+  private dataOf({ id: disputeId, amount }: ReportedDispute): Omit<EventData<'payment.dispute-closed'>, 'outcome' | 'reversed'> {
+    const { reference, currency } = this.capture;
+    return {
+      userId: this.payment.userId,
+      amount,
+      currency,
+      disputeId,
+      ...(reference !== this.payment.reference && { surplus: true }),
+    };
   }
 
   private minor({ amount }: { readonly amount: string }): number {

@@ -1,4 +1,4 @@
-import type { Refund } from '@ordermill/contracts';
+import { manualRefund, type Refund } from '@ordermill/contracts';
 import { compareMoney, DomainError, formatMoney, type Money, parseMoney } from '@ordermill/kernel';
 import type { EventMetadata, PaymentEvent } from './events.js';
 import { after, type Charge, conflict, isDisputed, isOnCredit, leftOf, type StoredPayment } from './payment.js';
@@ -39,23 +39,32 @@ export const refundRest = (payment: StoredPayment, request: RefundRequest, metad
   return isReversed(payment) ? [] : [reversed(payment, request.reason, metadata)];
 };
 
-/** Requests a refund from the gateway that captured the money. Otherwise only records it: an admin returns the money outside Ordermill. */
+/**
+ * Requests a refund from the gateway that captured the money. Money that was received elsewhere goes back by hand: an admin's own refund says that it
+ * has, and a cancellation asks for it.
+ */
 const startRefund = (
-  { userId, currency, reference }: StoredPayment,
+  { userId, currency, reference, receipt }: StoredPayment,
   { refundId, reason }: RefundRequest,
   money: Money,
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
   const amount = formatMoney(money);
-  return reference === null
-    ? [{ type: 'payment.refunded', ...metadata, data: { userId, currency, refundId, amount, reason } }]
-    : [{ type: 'payment.refund-requested', ...metadata, data: { refundId, amount, reason } }];
+  if (reference !== null) return [{ type: 'payment.refund-requested', ...metadata, data: { refundId, amount, reason } }];
+  return receipt !== null && reason === 'order_cancelled'
+    ? [{ type: 'payment.refund-requested', ...metadata, data: { refundId, amount, reason, manual: true } }]
+    : [{ type: 'payment.refunded', ...metadata, data: { userId, currency, refundId, amount, reason } }];
 };
 
-/** Sends a stopped refund to the gateway again. */
+/** Sends a stopped refund to the gateway again. Throws DomainError if the gateway never had the money. */
 export const retryRefund = (payment: StoredPayment, refundId: string, metadata: EventMetadata): readonly PaymentEvent[] => {
-  const { id, status, reason } = refundOf(payment, refundId);
+  const { id, status, reason, failureReason } = refundOf(payment, refundId);
   if (status !== 'failed') return [];
+  if (failureReason === manualRefund)
+    throw conflict(
+      'refund_manual',
+      'The payment gateway never had this money. Return it yourself, and record the refund as paid.',
+    );
   return withReversal(payment, [{ type: 'payment.refund-pending', ...metadata, data: { refundId: id } }], reason, metadata);
 };
 
@@ -136,6 +145,16 @@ export const refunded = (
   ...metadata,
   data: { userId, currency, refundId, amount, reason, ...(surplus && { surplus: true, currency: surplus.currency }) },
 });
+
+export const stopped = (payment: StoredPayment, refundId: string, code: string, metadata: EventMetadata): PaymentEvent => {
+  const { userId, currency } = payment;
+  const { amount, reason, surplus } = refundOf(payment, refundId);
+  return {
+    type: 'payment.refund-failed',
+    ...metadata,
+    data: { userId, currency, refundId, amount, reason, code, ...(surplus && { surplus: true, currency: surplus.currency }) },
+  };
+};
 
 export const reversed = ({ userId, amount, currency }: Charge, reason: string, metadata: EventMetadata): PaymentEvent => ({
   type: 'payment.reversed',

@@ -175,7 +175,7 @@ describe('Stripe Checkout', () => {
       ]);
       expect(await typesOf(id)).to.not.include('reversed');
       await service.cancel(id);
-      expect(await service.settled(id)).to.include({ status: 'refunded' });
+      expect(await service.settled(id)).to.include({ status: way === 'paid by transfer' ? 'confirmed' : 'refunded' });
       expect(refundsOf(id)).to.deep.equal(stripe.objects.chargesFor(id).map(({ amount }) => amount));
     });
 

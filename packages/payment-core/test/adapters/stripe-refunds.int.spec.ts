@@ -2,6 +2,7 @@ import { expect } from 'chai';
 import { listOpenCases } from '../../src/adapters/operations.js';
 import type { FakeStripe } from '../support/fake-stripe.js';
 import { type PaymentService, startWithStripe } from '../support/payment-service.js';
+import { disputeDeadline } from '../support/stripe-objects.js';
 import { deliveries } from '../support/stripe-webhooks.js';
 
 const refundsSlowly = '4000000000007726';
@@ -45,7 +46,11 @@ describe('Refunds and disputes at Stripe', () => {
       expect(await recorded(id)).to.have.members(['10.00 succeeded refunded_at_gateway', '90.00 succeeded order_cancelled']);
       await stripe.webhooks.deliver('swapped');
       expect(atStripe(id)).to.deep.equal(['1000 succeeded', '9000 succeeded']);
-      expect(await eventsAfterPayment(id)).to.deep.equal(['refunded', 'refunded']);
+      expect(await eventsAfterPayment(id)).to.deep.equal([
+        ...(moment === 'just before ours' ? ['refund-failed'] : []),
+        'refunded',
+        'refunded',
+      ]);
     });
 
   it('announces a full refund from the dashboard once', async () => {
@@ -80,6 +85,8 @@ describe('Refunds and disputes at Stripe', () => {
       await service.cancel(id);
       expect(await service.polled(id)).to.include({ status: 'confirmed' });
       expect(await recorded(id)).to.deep.equal([`100.00 failed ${reason}`]);
+      expect(await eventsAfterPayment(id)).to.deep.equal(['reversed', 'refunded', 'refund-failed']);
+      expect((await service.published(id)).at(-1)?.data).to.include({ amount: '100.00', currency: 'EUR', code: reason });
       await Promise.all([service.asAdmin(`${path}/retry`), service.asAdmin(`${path}/retry`)]);
       expect(await recorded(id)).to.deep.equal(['100.00 succeeded requested']);
       expect(atStripe(id)).to.deep.equal([`10000 ${change.status}`, '10000 succeeded']);
@@ -147,7 +154,7 @@ describe('Refunds and disputes at Stripe', () => {
     expect((await service.asAdmin(`${path}/discard`)).status).to.equal(200);
     expect(await recorded(id)).to.deep.equal(['60.00 succeeded refunded_at_gateway']);
     expect(atStripe(id)).to.deep.equal(['6000 succeeded']);
-    expect(await eventsAfterPayment(id)).to.deep.equal(['refunded']);
+    expect(await eventsAfterPayment(id)).to.deep.equal(['refund-failed', 'refunded']);
   });
 
   for (const [action, body] of [
@@ -158,7 +165,7 @@ describe('Refunds and disputes at Stripe', () => {
       const [id, path] = await replacedRefund();
       await service.asAdmin(`${path}/${action}`, body);
       expect(await service.settled(id)).to.include({ status: 'refunded' });
-      expect(await eventsAfterPayment(id)).to.have.members(['refunded', 'refunded', 'reversed']);
+      expect(await eventsAfterPayment(id)).to.have.members(['refund-failed', 'refunded', 'refunded', 'reversed']);
     });
 
   it('does not discard money that a cancelled order owes', async () => {
@@ -217,14 +224,17 @@ describe('Refunds and disputes at Stripe', () => {
 
   for (const [open, closed, refunds] of [
     ['needs_response', 'won', ['100.00 succeeded order_cancelled']],
-    ['warning_needs_response', 'warning_closed', ['100.00 succeeded order_cancelled']],
     ['needs_response', 'lost', ['100.00 succeeded dispute_lost']],
   ] as const)
     it(`holds a refund until its dispute is ${closed}, without webhooks`, async () => {
       const id = await paid();
       stripe.objects.dispute(id, open);
       await service.cancel(id);
-      expect(await service.settled(id)).to.nested.include({ 'disputes[0].status': 'open', 'refunds[0].status': 'pending' });
+      expect(await service.settled(id)).to.nested.include({
+        'disputes[0].status': 'open',
+        'refunds[0].status': 'pending',
+        'refunds[0].waitsForDispute': true,
+      });
       expect(stripe.refundKeys.size).to.equal(0);
       stripe.objects.dispute(id, closed);
       expect(await service.polled(id)).to.include({ status: 'refunded' });
@@ -245,12 +255,40 @@ describe('Refunds and disputes at Stripe', () => {
       expect((await service.published(id)).at(-1)?.data).to.include({ outcome: 'lost', reversed: true });
     });
 
-  it('lets the order go on after a lost dispute over a part', async () => {
+  it('says that a lost dispute over a part leaves money', async () => {
     const id = await paid();
     stripe.objects.dispute(id, 'lost', 2_500);
     await stripe.webhooks.deliver();
     expect(await recorded(id)).to.deep.equal(['25.00 succeeded dispute_lost']);
     expect((await service.published(id)).at(-1)?.data).to.include({ outcome: 'lost', reversed: false });
+  });
+
+  it('says that a lost dispute over a surplus payment took none of the order’s money', async () => {
+    const id = await service.place();
+    await service.checkout(id);
+    const page = stripe.sessions.of(id)[0]?.id ?? '';
+    await service.asAdmin(`/${id}/confirm`, { reference: 'cash' });
+    await service.settled(id);
+    stripe.sessions.pay(page);
+    stripe.objects.dispute(id, 'lost');
+    await stripe.webhooks.deliver();
+    expect((await service.published(id)).at(-1)?.data).to.include({ outcome: 'lost', reversed: false, surplus: true });
+  });
+
+  it('sends a refund during an inquiry, and holds the next one when it becomes a chargeback', async () => {
+    const id = await paid();
+    stripe.objects.dispute(id, 'warning_needs_response');
+    await stripe.webhooks.deliver('doubled');
+    const [inquiry] = (await service.settled(id)).disputes ?? [];
+    expect(inquiry).to.include({ status: 'open', refundable: true, dueBy: disputeDeadline });
+    expect((await service.asAdmin(`/${id}/refunds`, { amount: '30.00' })).body).to.include({ waitsForDispute: false });
+    expect(await recorded(id)).to.deep.equal(['30.00 succeeded requested']);
+    stripe.objects.dispute(id, 'needs_response');
+    await stripe.webhooks.deliver('doubled');
+    expect((await service.asAdmin(`/${id}/refunds`)).body).to.include({ status: 'pending', waitsForDispute: true });
+    expect((await service.settled(id)).disputes).to.deep.equal([{ ...inquiry, refundable: false }]);
+    expect(atStripe(id)).to.deep.equal(['3000 succeeded']);
+    expect(await eventsAfterPayment(id)).to.deep.equal(['disputed', 'refunded', 'disputed', 'reversed']);
   });
 
   it('continues a refund that a dispute has overtaken, when the dispute is won', async () => {

@@ -1,3 +1,4 @@
+import type { EventData } from '@ordermill/contracts';
 import { InMemoryStreams } from '@ordermill/eventing/testing';
 import { SystemClock } from '@ordermill/kernel';
 import { expect } from 'chai';
@@ -6,9 +7,9 @@ import sinon from 'sinon';
 import { CarryOutRefunds } from '../../src/application/carry-out-refunds.js';
 import { type GatewayRefund, gatewayUnavailable, type PaymentGateway, type RefundOutcome } from '../../src/application/ports.js';
 import { decide } from '../../src/domain/decide.js';
-import { evolve, leftOf, type PaymentEvent, type PaymentState } from '../../src/domain/payment.js';
+import { evolve, leftOf, type PaymentEvent, type PaymentState, type StoredPayment } from '../../src/domain/payment.js';
 import type { GatewayReport, ReportedDispute, ReportedRefund } from '../../src/domain/report.js';
-import { retryRefund } from '../../src/domain/refunds.js';
+import { confirmRefund, retryRefund } from '../../src/domain/refunds.js';
 
 const at = '2026-01-02T03:04:05.678Z';
 const stated = { time: at, actor: 'payment' };
@@ -39,12 +40,21 @@ class TrustingGateway implements PaymentGateway {
     return this.disputes.some(({ status }) => status === 'open');
   }
 
+  get hasChargeback(): boolean {
+    return this.disputes.some(({ status, refundable }) => status === 'open' && !refundable);
+  }
+
+  /** The money that the customer has. */
+  get paidOut(): number {
+    return this.returned - total(this.refunds.filter(({ status }) => status === 'pending'));
+  }
+
   async report(): Promise<GatewayReport> {
     return this;
   }
 
   async refund({ refundId, refusals, amount }: GatewayRefund): Promise<RefundOutcome> {
-    expect(this.isDisputed, 'disputed').to.equal(false);
+    expect(this.hasChargeback, 'chargeback').to.equal(false);
     const isKnown = this.refunds.some(
       ({ id, request }) => (request?.refundId ?? id) === refundId && (request?.refusals ?? 0) === refusals,
     );
@@ -59,15 +69,27 @@ class TrustingGateway implements PaymentGateway {
 }
 
 /** A paid order, and all that can happen to its money. Each step takes an amount. */
-const paidOrder = async () => {
+const paidOrder = async (by: 'card' | 'transfer' = 'card') => {
   const gateway = new TrustingGateway();
   const types: string[] = [];
-  const payments = new InMemoryStreams<PaymentState, PaymentEvent>(undefined, evolve, (_id, events) =>
-    types.push(...events.map(({ type }) => type)),
-  );
+  /** The refunds that a receiver of the events takes as paid. */
+  const announced = new Map<string, { readonly amount: string }>();
+  const closings: EventData<'payment.dispute-closed'>[] = [];
+  const payments = new InMemoryStreams<PaymentState, PaymentEvent>(undefined, evolve, (_id, events) => {
+    for (const event of events) {
+      types.push(event.type);
+      if (event.type === 'payment.refunded') announced.set(event.data.refundId, event.data);
+      if (event.type === 'payment.refund-failed') announced.delete(event.data.refundId);
+      if (event.type === 'payment.dispute-closed') closings.push(event.data);
+    }
+  });
   await payments.change('o1', () => [
     { type: 'payment.requested', ...stated, data: { ...charge, paymentMode: 'manual', expiresAt: null } },
-    { type: 'payment.confirmed', ...stated, data: { ...charge, decision, attemptId: 'a1', reference: 'pi_1' } },
+    {
+      type: 'payment.confirmed',
+      ...stated,
+      data: { ...charge, decision, attemptId: by === 'card' ? 'a1' : null, reference: 'pi_1' },
+    },
   ]);
   const refunds = new CarryOutRefunds(payments, gateway, new SystemClock());
   const timer = (losesAnswers: boolean) => () => {
@@ -75,8 +97,11 @@ const paidOrder = async () => {
     return refunds.execute({ orderId: 'o1' }).catch((error: unknown) => void expect(error).to.equal(noAnswer));
   };
   const close = (status: 'won' | 'lost') => () =>
-    (gateway.disputes = gateway.disputes.map((each) => (each.status === 'open' ? { ...each, status } : each)));
+    (gateway.disputes = gateway.disputes.map((each) =>
+      each.status === 'open' && (status === 'won' || !each.refundable) ? { ...each, status } : each,
+    ));
   const fits = (amount: number): boolean => !gateway.isDisputed && gateway.returned + amount <= 100;
+  const canTake = ({ status, amount }: ReportedDispute): boolean => status === 'open' && gateway.returned + Number(amount) <= 100;
   const steps = {
     timer: timer(false),
     timerWithoutAnswer: timer(true),
@@ -96,10 +121,21 @@ const paidOrder = async () => {
     dispute: (amount: number) =>
       fits(amount) &&
       gateway.disputes.push({ id: `du_${gateway.disputes.length}`, amount: String(amount), status: 'open', reason: 'general' }),
+    inquiry: (amount: number) =>
+      fits(amount) &&
+      gateway.disputes.push({
+        id: `du_${gateway.disputes.length}`,
+        amount: String(amount),
+        status: 'open',
+        reason: 'general',
+        refundable: true,
+      }),
+    // A bank takes only money that has not gone back.
+    escalate: () => (gateway.disputes = gateway.disputes.map((each) => (canTake(each) ? { ...each, refundable: false } : each))),
     win: close('won'),
     lose: close('lost'),
   };
-  return { gateway, steps, types, payments };
+  return { gateway, steps, types, payments, announced, closings };
 };
 
 describe('CarryOutRefunds', () => {
@@ -147,10 +183,19 @@ describe('CarryOutRefunds', () => {
       size: 'max',
     });
     const holds = fc.asyncProperty(histories, async (history) => {
-      const { gateway, steps, types } = await paidOrder();
+      const { gateway, steps, types, announced, closings } = await paidOrder();
       for (const [name, amount] of history) {
+        const closed = closings.length;
         await steps[name](amount);
         expect(gateway.returned).to.be.at.most(100);
+        if (name !== 'webhook') continue;
+        expect(total([...announced.values()]), 'announced').to.equal(gateway.paidOut);
+        if (gateway.returned === 100) for (const { reversed } of closings.slice(closed)) expect(reversed).to.equal(true);
+      }
+      if (!gateway.hasChargeback) {
+        for (let timers = 0; timers < 2; timers += 1) await steps.timer();
+        const begun = (await steps.webhook())?.refunds.filter(({ status }) => status !== 'failed');
+        expect(total(begun ?? []), 'sent in spite of an inquiry').to.equal(gateway.returned);
       }
       steps.complete();
       const read = await steps.webhook();
@@ -164,5 +209,32 @@ describe('CarryOutRefunds', () => {
       expect(types.filter((type) => type === 'payment.reversed')).to.have.length.below(2);
     });
     await fc.assert(holds, { seed: 19, numRuns: 500 });
+  });
+
+  it('announces the refund of a bank transfer only when an admin has returned the money, whatever happened before', async () => {
+    const histories = fc.array(fc.tuple(fc.constantFrom('refund', 'cancel', 'record', 'timer'), fc.constantFrom(10, 50, 100)));
+    const holds = fc.asyncProperty(histories, async (history) => {
+      const { gateway, steps, types, payments, announced } = await paidOrder('transfer');
+      let returned = 0;
+      const open = async () => (await payments.read('o1'))?.refunds.filter(({ status }) => status !== 'succeeded') ?? [];
+      for (const [name, amount] of [...history, ['cancel', 0], ['record', 0]] as const) {
+        const before = await open();
+        if (name === 'refund' && returned + total(before) + amount <= 100) returned += amount;
+        if (name === 'record') {
+          returned += total(before);
+          const record = (state: StoredPayment) =>
+            before.flatMap(({ id }) => confirmRefund(state, { refundId: id, reference: 'back' }, stated));
+          await payments.change('o1', (state) => (state ? record(state) : []));
+        } else await steps[name](amount);
+        expect(total([...announced.values()])).to.equal(returned);
+        if ((await open()).length > 0)
+          expect(await steps.retry().catch((error: unknown) => error)).to.include({ code: 'refund_manual' });
+      }
+      expect(await payments.read('o1')).to.include({ status: 'refunded' });
+      expect(returned).to.equal(100);
+      expect(gateway.refunds).to.deep.equal([]);
+      expect(types).not.to.include('payment.refund-failed');
+    });
+    await fc.assert(holds, { seed: 19, numRuns: 100 });
   });
 });

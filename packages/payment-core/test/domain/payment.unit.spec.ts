@@ -31,7 +31,7 @@ const attempted = (attemptId = 'a1'): PaymentEvent => ({
   type: 'payment.attempted',
   time: at,
   actor: 'ada',
-  data: { attemptId, card },
+  data: { attemptId, card, label: { orderNumber: 'O1' } },
 });
 const attemptFailed: PaymentEvent = {
   type: 'payment.attempt-failed',
@@ -59,7 +59,7 @@ const refundPending: PaymentEvent = { type: 'payment.refund-pending', ...stated,
 const refundFailed: PaymentEvent = {
   type: 'payment.refund-failed',
   ...stated,
-  data: { refundId: 'r1', code: 'refund_failed' },
+  data: { ...charge, refundId: 'r1', reason: 'order_cancelled', code: 'refund_failed' },
 };
 const refunded = (refundId: string, amount: string): PaymentEvent => ({
   type: 'payment.refunded',
@@ -158,8 +158,11 @@ describe('A manual payment', () => {
     payment(manual, voided('payment_expired')).when(receive).thenThrows(code('payment_not_payable'));
   });
 
-  it('only records the refund of money that was received elsewhere, because the gateway has no charge', () => {
-    payment(manual, received).when(cancel).then(refunded('r1', '207.00'));
+  it('opens a refund for an admin when money that was received elsewhere must go back', () => {
+    const data = { refundId: 'r1', amount: '207.00', reason: 'order_cancelled', manual: true } as const;
+    payment(manual, received)
+      .when(cancel)
+      .then({ type: 'payment.refund-requested', ...stated, data });
   });
 });
 

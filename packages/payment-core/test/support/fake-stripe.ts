@@ -31,6 +31,8 @@ export class FakeStripe {
   readonly sessions = new StripeSessions(this.objects, this.webhooks.announce);
   /** The idempotency keys of all requests for refunds. */
   readonly refundKeys = new Set<string>();
+  /** Requests that the key may not make: all with 401, as after it was revoked, or some with 403. */
+  refusesKey: { readonly request: RegExp; readonly status: 401 | 403 } | undefined;
   private readonly runningKeys = new Set<unknown>();
   private readonly answers = new Map<string, { readonly request: string; readonly answer: Answer }>();
   private readonly faults: Fault[] = [];
@@ -126,6 +128,7 @@ export class FakeStripe {
 
   private answer({ method, url = '', headers }: IncomingMessage, sent: string, fault: Fault | undefined): Answer {
     if (headers.authorization !== `Bearer ${secretKey}`) return invalid('api_key_expired', 401);
+    if (this.refusesKey?.request.test(`${method} ${url}`)) return invalid('', this.refusesKey.status);
     if (!headers['stripe-version']) return invalid('parameter_missing');
     const { pathname, searchParams } = new URL(url, 'http://stripe');
     if (method === 'GET') return this.read(pathname, searchParams);

@@ -1,6 +1,6 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { CheckoutResponse, PaymentResponse, Problem } from '@ordermill/contracts';
+import type { CheckoutResponse, OrderDetails, PaymentResponse, Problem } from '@ordermill/contracts';
 import { testServerUrl } from '@ordermill/eventing/testing';
 import { createService, HttpServer, inProcessBus, type Service } from '@ordermill/service-kit';
 import { pino } from 'pino';
@@ -76,7 +76,7 @@ export const startPaymentService = async (settings?: Readonly<Record<string, str
     /** Every line of the log and every answer. */
     output: () => [...logged, ...answers],
     /** Places a manual order and returns its id. */
-    place: async (change: Partial<typeof order> = {}): Promise<string> => {
+    place: async (change: Partial<typeof order> & Pick<OrderDetails, 'customer'> = {}): Promise<string> => {
       const id = randomUUID();
       await publish('order.created', id, { ...order, ...change, description: '', paymentMode: 'manual', items: [] });
       return id;

@@ -9,9 +9,11 @@ export interface Answer {
 export type Form = Readonly<Record<string, string>>;
 
 type Shared = 'id' | 'object' | 'amount' | 'currency' | 'status';
-type Intent = Pick<Stripe.PaymentIntent, Shared | 'metadata' | 'last_payment_error'>;
+type Intent = Pick<Stripe.PaymentIntent, Shared | 'description' | 'metadata' | 'last_payment_error'>;
 type StripeRefund = Pick<Stripe.Refund, Shared | 'payment_intent' | 'failure_reason'> & { readonly metadata: Stripe.Metadata };
-type Dispute = Pick<Stripe.Dispute, Shared | 'payment_intent' | 'reason' | 'balance_transactions'>;
+type Dispute = Pick<Stripe.Dispute, Shared | 'payment_intent' | 'reason' | 'balance_transactions' | 'is_charge_refundable'> & {
+  readonly evidence_details: Pick<Stripe.Dispute.EvidenceDetails, 'due_by'>;
+};
 type Decline = Pick<Stripe.PaymentIntent.LastPaymentError, 'decline_code'> & {
   readonly code: Stripe.PaymentIntent.LastPaymentError.Code;
 };
@@ -27,6 +29,7 @@ const declines: Readonly<Record<string, Decline>> = {
   4000000000000127: { code: 'incorrect_cvc', decline_code: 'incorrect_cvc' },
   4000000000000119: { code: 'processing_error', decline_code: 'processing_error' },
 };
+export const disputeDeadline = '2034-01-31T23:59:59.000Z';
 const refundPending = '4000000000007726';
 const refundFails = '4000000000005126';
 const wrongNumber = '4242424242424241';
@@ -52,6 +55,7 @@ export class StripeObjects {
       object: 'payment_intent',
       amount,
       currency: form['currency'] ?? '',
+      description: form['description'] ?? null,
       metadata: metadataOf(form),
       status: 'requires_payment_method',
       last_payment_error: null,
@@ -153,8 +157,7 @@ export class StripeObjects {
   }
 
   /** Opens or changes the dispute of an order. */
-  dispute(orderId: string, status: Dispute['status'], amount?: number): void {
-    const [charge] = this.chargesFor(orderId);
+  dispute(orderId: string, status: Dispute['status'], amount?: number, charge = this.chargesFor(orderId)[0]): void {
     if (!charge) throw new Error(`Order ${orderId} has no charge`);
     const earlier = this.disputes.get(charge.id);
     const dispute: Dispute = {
@@ -166,6 +169,8 @@ export class StripeObjects {
       status,
       reason: 'fraudulent',
       balance_transactions: [],
+      is_charge_refundable: status.startsWith('warning_') || status === 'won',
+      evidence_details: { due_by: Date.parse(disputeDeadline) / 1_000 },
     };
     this.disputes.set(charge.id, dispute);
     this.announce(earlier ? 'charge.dispute.closed' : 'charge.dispute.created', dispute);

@@ -1,7 +1,16 @@
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Stripe } from 'stripe';
-import { type Announce, type Answer, type Form, invalid, list, metadataOf, type StripeObjects } from './stripe-objects.js';
+import {
+  type Announce,
+  type Answer,
+  type Form,
+  invalid,
+  list,
+  metadataOf,
+  refused,
+  type StripeObjects,
+} from './stripe-objects.js';
 
 type Session = Pick<
   Stripe.Checkout.Session,
@@ -36,6 +45,8 @@ export class StripeSessions {
     if (form['mode'] !== 'payment' || !form['success_url'] || !amount) return invalid('parameter_missing');
     if (!(expiresAt >= created + 1_800 && expiresAt <= created + 86_400)) return invalid('parameter_invalid_integer');
     if (amount < 50) return invalid('amount_too_small');
+    if (form['customer_email']?.endsWith('.invalid'))
+      return refused(400, 'invalid_request_error', 'email_invalid', '', { param: 'customer_email' });
     const id = `cs_${randomUUID()}`;
     this.forms.set(id, form);
     this.sessions.set(id, {
@@ -80,11 +91,11 @@ export class StripeSessions {
   /** Charges a card, whatever the status of the session is. Returns false if the card is declined. */
   pay(id: string, change: Partial<Session> = {}, number = '4242424242424242'): boolean {
     const { amount_total: amount, currency } = { ...this.sessions.get(id), ...change };
-    const metadata = Object.entries(this.forms.get(id) ?? {})
-      .filter(([name]) => name.startsWith('payment_intent_data[metadata]'))
-      .map(([name, value]) => [name.replace('payment_intent_data[metadata]', 'metadata'), value] as const);
+    const forIntent = Object.entries(this.forms.get(id) ?? {})
+      .filter(([name]) => name.startsWith('payment_intent_data['))
+      .map(([name, value]) => [name.replace(/^payment_intent_data\[(\w+)\]/, '$1'), value] as const);
     const intent = idOf(
-      this.objects.createIntent({ amount: String(amount), currency: currency ?? '', ...Object.fromEntries(metadata) }),
+      this.objects.createIntent({ amount: String(amount), currency: currency ?? '', ...Object.fromEntries(forIntent) }),
     );
     const method = idOf(this.objects.createMethod({ 'card[number]': number }));
     if (this.objects.confirm(intent, { payment_method: method }).status !== 200) return false;

@@ -2,18 +2,27 @@ import { voucherOperations, type VoucherResponse } from '@ordermill/contracts';
 import { hasRole, mount, requireAnyRole, type Resolve } from '@ordermill/service-kit';
 import { ReadVouchers } from '../application/read-vouchers.js';
 import type { Voucher } from '../domain/voucher.js';
+import { PostgresVoucherUses } from './postgres.js';
 
 export const voucherRoutes = (get: Resolve) => {
   const readVouchers = get(ReadVouchers);
+  const uses = get(PostgresVoucherUses);
+  const toResponses = async (vouchers: readonly Voucher[]): Promise<VoucherResponse[]> => {
+    const usedBy = await uses.of(vouchers);
+    return vouchers.map(({ userId: _owner, version: _version, ...voucher }) => ({
+      ...voucher,
+      usedBy: usedBy.get(voucher.code) ?? null,
+    }));
+  };
   return mount(voucherOperations, {
     listVouchers: async ({ query, user, ctx }) => {
       if (query.userId !== undefined) requireAnyRole(ctx, 'storefront', 'admin');
       const { data, nextCursor } = await readVouchers.list(query.userId ?? user.userId, query);
-      return { data: data.map(toResponse), nextCursor };
+      return { data: await toResponses(data), nextCursor };
     },
-    getVoucher: async ({ params, query, user, ctx }) =>
-      toResponse(await readVouchers.find(params.code, hasRole(ctx, 'storefront') ? query.userId : user.userId)),
+    getVoucher: async ({ params, query, user, ctx }) => {
+      const voucher = await readVouchers.find(params.code, hasRole(ctx, 'storefront') ? query.userId : user.userId);
+      return (await toResponses([voucher]))[0];
+    },
   });
 };
-
-const toResponse = ({ userId: _owner, version: _version, ...voucher }: Voucher): VoucherResponse => voucher;

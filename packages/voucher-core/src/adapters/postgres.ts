@@ -16,6 +16,7 @@ import { z } from 'zod';
 import { type RedemptionRepository, VoucherQueries, type VoucherRepository } from '../application/ports.js';
 import { evolveRedemption, type RedemptionEvent, type RedemptionState } from '../domain/redemption.js';
 import { evolve, type Voucher, type VoucherEvent, type VoucherState } from '../domain/voucher.js';
+import { usedBySql } from './operations.js';
 
 type VoucherRow = Omit<ViewRow<Voucher>, 'expiresAt'> & { readonly expiresAt: Date };
 
@@ -88,6 +89,21 @@ export class PostgresVoucherQueries extends VoucherQueries {
     ] as const;
     const { rows, nextCursor } = await readPage(this.database, voucherView, 'orderId', where, query);
     return { data: rows.map(fromRow), nextCursor };
+  }
+}
+
+export class PostgresVoucherUses {
+  constructor(private readonly database: Database) {}
+
+  /** The order that uses each redeemed voucher, by code. */
+  async of(vouchers: readonly Voucher[]): Promise<ReadonlyMap<string, string | null>> {
+    const codes = vouchers.flatMap(({ code, status }) => (status === 'redeemed' ? code : []));
+    if (codes.length === 0) return new Map();
+    const rows = await this.database.query<{ code: string; usedBy: string | null }>({
+      text: `select code, ${usedBySql} as "usedBy" from vouchers where code = any($1)`,
+      values: [codes],
+    });
+    return new Map(rows.map(({ code, usedBy }) => [code, usedBy]));
   }
 }
 

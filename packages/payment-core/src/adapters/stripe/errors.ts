@@ -1,3 +1,4 @@
+import { DomainError } from '@ordermill/kernel';
 import { Stripe } from 'stripe';
 import { gatewayUnavailable } from '../../application/ports.js';
 
@@ -25,6 +26,14 @@ export const isKeyBusy = (error: unknown): boolean => error instanceof Stripe.er
 /** The key was used for another request, which Stripe may have carried out. */
 export const isKeyTaken = (error: unknown): boolean => error instanceof Stripe.errors.StripeIdempotencyError;
 
+const keyRefused = (cause: Error): DomainError =>
+  new DomainError(
+    'unavailable',
+    'gateway_unavailable',
+    'The payment gateway refused the key of this shop. Its operator must check STRIPE_SECRET_KEY.',
+    { cause },
+  );
+
 /** Replaces errors of the library: they contain Stripe's answer, which may repeat card data. Keeps only what names the kind of error. */
 export const withSafeErrors = async <Answer>(work: () => Promise<Answer>): Promise<Answer> => {
   try {
@@ -33,6 +42,7 @@ export const withSafeErrors = async <Answer>(work: () => Promise<Answer>): Promi
     if (!(error instanceof Stripe.errors.StripeError)) throw error;
     const { type, statusCode, code, requestId } = error;
     const reason = error instanceof Stripe.errors.StripeConnectionError ? error.message : undefined;
-    throw gatewayUnavailable(new Error([type, statusCode, code, requestId, reason].filter(Boolean).join(' ')));
+    const cause = new Error([type, statusCode, code, requestId, reason].filter(Boolean).join(' '));
+    throw statusCode === 401 || statusCode === 403 ? keyRefused(cause) : gatewayUnavailable(cause);
   }
 };

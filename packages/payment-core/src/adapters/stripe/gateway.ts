@@ -13,6 +13,7 @@ import type { Capture } from '../../domain/payment.js';
 import type { GatewayReport } from '../../domain/report.js';
 import { stripeAmount } from './amounts.js';
 import { isInvalid, isKeySpent, isKeyTaken, withSafeErrors } from './errors.js';
+import { labelled } from './labels.js';
 import { StripePages } from './pages.js';
 import { readReport, sendRefund } from './refunds.js';
 
@@ -87,7 +88,7 @@ export class StripeGateway extends PaymentGateway {
   }
 
   /** Creates or finds the intent of an attempt. Returns its id, or why Stripe refuses it. */
-  private async intentOf({ attemptId, orderId, amount, currency }: GatewayCharge): Promise<string | ChargeOutcome> {
+  private async intentOf({ attemptId, orderId, amount, currency, label }: GatewayCharge): Promise<string | ChargeOutcome> {
     const units = stripeAmount(amount, currency);
     if (units === undefined) return declined('amount_not_chargeable');
     try {
@@ -96,7 +97,7 @@ export class StripeGateway extends PaymentGateway {
           amount: units,
           currency: currency.toLowerCase(),
           allowed_payment_method_types: ['card'],
-          metadata: { attemptId, orderId },
+          ...labelled({ attemptId, orderId }, label),
         },
         { idempotencyKey: attemptId },
       );

@@ -5,6 +5,7 @@ import type { PageState } from '../../domain/checkout.js';
 import { failures } from '../../domain/reconcile.js';
 import { fromStripeAmount, stripeAmount } from './amounts.js';
 import { isInvalid, isKeyBusy, isKeySpent, isMissing, isRejected, withSafeErrors } from './errors.js';
+import { labelled } from './labels.js';
 
 const whileBusy = { tries: 10, pauseMs: 300 };
 const clockDifferenceSeconds = 300;
@@ -18,7 +19,7 @@ export class StripePages implements PaymentPages {
       const units = stripeAmount(checkout.amount, checkout.currency);
       if (units === undefined) return { status: 'refused', code: 'amount_not_chargeable' };
       try {
-        const session = await this.create(checkout, units);
+        const session = await this.createFor(checkout, units);
         // A repeated answer shows the session as it was at first.
         return session.lastResponse.headers['idempotent-replayed'] === 'true' ? await this.read(session.id) : stateOf(session);
       } catch (error) {
@@ -54,11 +55,27 @@ export class StripePages implements PaymentPages {
     });
   }
 
+  /** An email address that Stripe finds invalid must not keep the order from being paid. The page then asks for one. */
+  private async createFor(checkout: GatewayCheckout, units: number): Promise<Stripe.Response<Stripe.Checkout.Session>> {
+    const { checkoutId, label } = checkout;
+    const parameters = parametersOf(checkout, units);
+    if (label?.email === undefined) return this.create(parameters, checkoutId);
+    try {
+      return await this.create({ ...parameters, customer_email: label.email }, checkoutId);
+    } catch (error) {
+      if (!isInvalid(error) || (error.param !== 'customer_email' && error.code !== 'email_invalid')) throw error;
+      return this.create(parameters, `${checkoutId}-without-email`);
+    }
+  }
+
   /** Waits for another request with the same key, as after a double click. */
-  private async create(checkout: GatewayCheckout, units: number): Promise<Stripe.Response<Stripe.Checkout.Session>> {
+  private async create(
+    parameters: Stripe.Checkout.SessionCreateParams,
+    idempotencyKey: string,
+  ): Promise<Stripe.Response<Stripe.Checkout.Session>> {
     for (let tries = 1; ; tries += 1) {
       try {
-        return await this.stripe.checkout.sessions.create(parametersOf(checkout, units), { idempotencyKey: checkout.checkoutId });
+        return await this.stripe.checkout.sessions.create(parameters, { idempotencyKey });
       } catch (error) {
         if (!isKeyBusy(error) || tries === whileBusy.tries) throw error;
         await sleep(whileBusy.pauseMs);
@@ -75,10 +92,10 @@ export class StripePages implements PaymentPages {
 }
 
 const parametersOf = (
-  { checkoutId, orderId, currency, returnUrl, expiresAt }: GatewayCheckout,
+  { checkoutId, orderId, currency, returnUrl, expiresAt, label }: GatewayCheckout,
   units: number,
 ): Stripe.Checkout.SessionCreateParams => {
-  const metadata = { orderId, checkoutId };
+  const intent = labelled({ orderId, checkoutId }, label);
   const name = `Order #${orderId.slice(-8).toUpperCase()}`;
   return {
     mode: 'payment',
@@ -90,8 +107,8 @@ const parametersOf = (
     cancel_url: returnUrl,
     expires_at: secondsOf(expiresAt),
     client_reference_id: orderId,
-    metadata,
-    payment_intent_data: { metadata },
+    metadata: intent.metadata,
+    payment_intent_data: intent,
   };
 };
 

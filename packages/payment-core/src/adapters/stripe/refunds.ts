@@ -94,6 +94,9 @@ const reportedDispute = (dispute: Stripe.Dispute, { amount, currency }: Capture)
   amount: dispute.currency.toUpperCase() === currency ? fromStripeAmount(dispute.amount, currency) : amount,
   status: disputeStatus(dispute),
   reason: dispute.reason,
+  refundable: dispute.is_charge_refundable,
+  // Stripe gives 0 if the bank takes no answer.
+  dueBy: dispute.evidence_details.due_by ? new Date(dispute.evidence_details.due_by * 1_000).toISOString() : null,
 });
 
 /** Inquiries, appeals and statuses that Stripe adds later count as open. */

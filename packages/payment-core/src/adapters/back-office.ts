@@ -1,0 +1,50 @@
+import type { PaymentCaseList, PaymentTotal, PaymentTotalsQuery } from '@ordermill/contracts';
+import type { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
+import { type RefundNote, RefundNotes } from '../application/ports.js';
+import { gatewayIdSql, readOpenCases } from './operations.js';
+import { readTotals } from './payment-totals.js';
+
+/** What only admins see of a payment. */
+export interface AdminDetails {
+  readonly gatewayId: string | null;
+  readonly notes: readonly RefundNote[];
+}
+
+/**
+ * The queries of admins, and their notes. Notes have a table of their own: an instance of an earlier release would show customers any field of a
+ * refund's event.
+ */
+export class PostgresBackOffice extends RefundNotes {
+  constructor(private readonly unitOfWork: PostgresUnitOfWork) {
+    super();
+  }
+
+  override add(orderId: string, note: RefundNote): Promise<void> {
+    return this.unitOfWork.run(async (transaction) => transaction.write(insertNotes, [{ orderId, ...note }]));
+  }
+
+  /** By order id. */
+  async detailsOf(orderIds: readonly string[]): Promise<ReadonlyMap<string, AdminDetails>> {
+    const rows = await this.unitOfWork.database.query<AdminDetails & { readonly orderId: string }>({
+      text: `select order_id::text as "orderId", ${gatewayIdSql} as "gatewayId",
+               (select coalesce(jsonb_agg(jsonb_build_object('refundId', refund_id, 'note', note, 'notedBy', noted_by)), '[]')
+                from refund_notes where refund_notes.order_id = payments.order_id) as notes
+             from unnest($1::uuid[]) as payments (order_id)`,
+      values: [orderIds],
+    });
+    return new Map(rows.map(({ orderId, ...details }) => [orderId, details]));
+  }
+
+  totals(query: PaymentTotalsQuery): Promise<readonly PaymentTotal[]> {
+    return readTotals(this.unitOfWork.database, query);
+  }
+
+  async cases(limit: number): Promise<PaymentCaseList> {
+    const cases = await readOpenCases(this.unitOfWork.database);
+    return { data: cases.slice(0, limit), total: cases.length };
+  }
+}
+
+const insertNotes = (rows: string): string => `
+  insert into refund_notes (order_id, refund_id, note, noted_by) select "orderId", "refundId", note, "notedBy"
+  from jsonb_to_recordset(${rows}) as row ("orderId" uuid, "refundId" text, note text, "notedBy" text)`;

@@ -1,0 +1,52 @@
+import type { Database } from '@ordermill/eventing/event-sourcing';
+import type { Clock } from '@ordermill/kernel';
+import type { Stripe } from 'stripe';
+
+// Another instance may have stored the opposite since.
+const storeAgainAfterMs = 10_000;
+
+/**
+ * Stores which requests Stripe refuses because of our key, so that operators see it without the log. Status 401 refuses the key for all requests, and 403
+ * for one kind. A request that Stripe accepts ends both.
+ */
+export class StripeKeyWatch {
+  private readonly stored = new Map<string, { readonly status: number; readonly at: number }>();
+  private storing: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    private readonly stripe: Stripe,
+    private readonly database: Database,
+    private readonly clock: Clock,
+  ) {}
+
+  start(onError: (error: unknown) => void): void {
+    this.stripe.on('response', (response: Stripe.ResponseEvent) => {
+      this.storing = this.storing.then(() => this.store(response)).catch(onError);
+    });
+  }
+
+  async drain(): Promise<void> {
+    await this.storing;
+  }
+
+  private async store({ method, path, status }: Stripe.ResponseEvent): Promise<void> {
+    const isRefused = status === 401 || status === 403;
+    if (!isRefused && status !== 200) return;
+    const request = `${method === 'GET' ? 'read' : 'write'} ${/^\/v1\/(\w+)/.exec(path)?.[1] ?? 'objects'}`;
+    const at = this.clock.now().getTime();
+    const last = this.stored.get(request);
+    if (last?.status === status && at - last.at < storeAgainAfterMs) return;
+    await this.database.query(
+      isRefused
+        ? {
+            text: `insert into gateway_refusals (request, status) values ($1, $2)
+                   on conflict (request) do update set status = excluded.status, refused_at = now()`,
+            values: [request, status],
+          }
+        : { text: 'delete from gateway_refusals where request = $1 or status = 401', values: [request] },
+    );
+    // A refusal outdates what was stored about accepted requests, and the other way round.
+    for (const [other, known] of this.stored) if ((known.status === 200) === isRefused) this.stored.delete(other);
+    this.stored.set(request, { status, at });
+  }
+}
