@@ -215,9 +215,11 @@ describe('A shop with a storefront and a warehouse', () => {
     expect(await bodyOf(storefront.call('/api/vouchers?userId=demo'))).to.have.nested.property('data[0].code', code);
 
     const redeeming = await paidOrder({ voucherCode: typed });
+    expect(await bodyOf(storefront.call(`/api/vouchers/${code}`))).to.include({ usedBy: redeeming });
     await post(admin, `/api/payments/${redeeming}/refunds`);
     expect(await admin.reaching(redeeming)).to.include({ cancelReason: 'payment_refunded', discount: '5.00' });
     await voucherOf(earning, 'issued');
+    expect(await bodyOf(storefront.call(`/api/vouchers/${code}`))).to.include({ usedBy: null });
     await post(admin, `/api/payments/${earning}/refunds`);
     await voucherOf(earning, 'revoked');
     expect(await admin.order(earning)).to.include({ status: 'delivered' });

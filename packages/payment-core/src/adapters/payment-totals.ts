@@ -57,11 +57,11 @@ const startOfDayIn = (timeZone: string): ((utcStart: number) => number) => {
   const weekdayHere = new Intl.DateTimeFormat('en', { timeZone, weekday: 'short' });
   const weekdayInUtc = new Intl.DateTimeFormat('en', { timeZone: 'UTC', weekday: 'short' });
   return (utcStart) => {
-    const daysBefore = [1, 2].map((days) => weekdayInUtc.format(utcStart - days * dayMs));
+    const daysBefore = new Set([1, 2].map((days) => weekdayInUtc.format(utcStart - days * dayMs)));
     let [before, after] = [-96, 96];
     while (after - before > 1) {
       const middle = Math.floor((before + after) / 2);
-      if (daysBefore.includes(weekdayHere.format(utcStart + middle * quarterHourMs))) before = middle;
+      if (daysBefore.has(weekdayHere.format(utcStart + middle * quarterHourMs))) before = middle;
       else after = middle;
     }
     return utcStart + after * quarterHourMs;

@@ -14,13 +14,13 @@ export class StripeKeyWatch {
   private storing: Promise<unknown> = Promise.resolve();
 
   constructor(
-    private readonly stripe: Stripe,
+    private readonly stripe: { on(event: 'response', listener: (response: Stripe.ResponseEvent) => void): void },
     private readonly database: Database,
     private readonly clock: Clock,
   ) {}
 
   start(onError: (error: unknown) => void): void {
-    this.stripe.on('response', (response: Stripe.ResponseEvent) => {
+    this.stripe.on('response', (response) => {
       this.storing = this.storing.then(() => this.store(response)).catch(onError);
     });
   }

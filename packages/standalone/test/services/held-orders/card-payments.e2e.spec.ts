@@ -150,6 +150,9 @@ describe('Paying by card', () => {
     expect((await pay(id)).body.code).to.equal('already_paid');
     await system.client.reaching(id, new Set(['confirmed']));
     await cancel(id);
+    const [open] = (await settled(id, ({ refunds }) => refunds.length > 0)).refunds;
+    const body = JSON.stringify({ reference: 'transfer 9' });
+    await system.admin.call(`/api/payments/${id}/refunds/${open?.id}/confirm`, { method: 'POST', body });
     expect((await settled(id, ({ status }) => status === 'refunded')).refunds[0]).to.include({ status: 'succeeded' });
     expect(await chargesOf(id)).to.deep.equal([]);
   });

@@ -1,0 +1,47 @@
+import type { PaymentCase } from '@ordermill/contracts';
+import type { KeyRefusal } from '@ordermill/payment-core/operations';
+import { expect } from 'chai';
+import type { ServiceDatabase } from '../src/service-database.js';
+import { paymentProblems } from '../src/shop/payment-problems.js';
+import { shopApplication } from '../src/shop/shop.js';
+
+const messagesOf = async (refusals: readonly KeyRefusal[], cases: readonly Partial<PaymentCase>[] = []): Promise<string> => {
+  const common = { orderId: '01a1fcaa-8b52-7417-a60b-52b7150fb667', amount: '20.00', currency: 'EUR', reason: null, dueBy: null };
+  const database = {
+    service: 'payment',
+    columnsOf: async () => ['disputes'],
+    query: async ({ text }: { readonly text: string }) =>
+      text.includes('gateway_refusals') ? refusals : cases.map((each) => ({ ...common, ...each })),
+  };
+  return (await paymentProblems(database as unknown as ServiceDatabase)).map(({ message }) => message).join('\n');
+};
+
+describe('The problems of payments', () => {
+  it('name a refused key once, and each permission that it lacks', async () => {
+    const refused = (status: number) => ['read events', 'write refunds'].map((request) => ({ request, status }));
+    expect(await messagesOf([])).to.equal('');
+    expect(await messagesOf(refused(401))).to.match(/^Stripe refuses the key in STRIPE_SECRET_KEY.*$/);
+    expect(await messagesOf(refused(403))).to.include('STRIPE_SECRET_KEY read events, write refunds');
+  });
+
+  it('ask to return a bank transfer, and not to repeat its refund', async () => {
+    expect(await messagesOf([], [{ kind: 'refund', reason: 'manual_refund' }]))
+      .to.include('Return the money')
+      .and.not.include('repeat');
+  });
+
+  it('give the deadline of a dispute, and say whether refunds wait', async () => {
+    const inquiry = { kind: 'dispute', dueBy: '2034-01-31T23:59:59.000Z', refundable: true } as const;
+    expect(await messagesOf([], [inquiry])).to.match(/by 2034-01-31 23:59 UTC.*Refunds are still sent/);
+    expect(await messagesOf([], [{ ...inquiry, refundable: false }])).to.include('no refund starts');
+  });
+});
+
+describe('A failed refund in a journey', () => {
+  it('is internal if an earlier release stored it', () => {
+    const application = shopApplication([], []);
+    const stored = { type: 'payment.refund-failed', source: '/payment', data: { refundId: 'r1', code: 'declined' } };
+    expect(application.isInternal(stored)).to.equal(true);
+    expect(application.isInternal({ ...stored, data: { ...stored.data, amount: '20.00' } })).to.equal(false);
+  });
+});
