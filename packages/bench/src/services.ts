@@ -18,7 +18,7 @@ export interface ServiceProgram {
 }
 
 const variables = {
-  AUTH_STATIC_TOKENS: 'token=user',
+  AUTH_STATIC_TOKENS: 'token=user,admin=admin:admin',
   DISPATCH_DELAY_MS: '0',
   DELIVERY_DELAY_MS: '0',
   PAYMENT_POLICY: 'always',

@@ -5,6 +5,7 @@ import helmet from 'helmet';
 import type { AccessControl } from './access-control.js';
 import { docsRoutes } from './docs/routes.js';
 import { portal } from './portal.js';
+import { refundNotes } from './refund-notes.js';
 import type { UpstreamName } from './settings.js';
 import type { Upstream } from './upstream.js';
 
@@ -30,7 +31,7 @@ export const createGateway = ({ upstreams, accessControl, log, stopping }: Gatew
   const ready = async () => (stopping.aborted ? { ok: false, checks: { gateway: 'draining' } } : runChecks(checks));
   const { https, metrics, middleware } = accessControl;
   // The documents and the portal are public, so they come before access control.
-  const all = [docsRoutes(), portal(log), ...middleware, removeUntrustedHeaders, forward];
+  const all = [docsRoutes(), portal(log), ...middleware, removeUntrustedHeaders, refundNotes(upstreams), forward];
   const app = createApp({ service: 'gateway', log, ready, metrics, middleware: all });
   const setSecurityHeaders = securityHeaders(https);
   return (request, response) => setSecurityHeaders(request, response, () => app(request, response));

@@ -1,19 +1,27 @@
 import { catalog } from '@ordermill/contracts';
 import { Database, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
 import { Clock, IdGenerator } from '@ordermill/kernel';
-import { defineService, millisecondsSetting, shopSettings } from '@ordermill/service-kit';
+import { type Background, defineService, millisecondsSetting, shopSettings } from '@ordermill/service-kit';
 import { z } from 'zod';
 import { orderRoutes } from './adapters/http.js';
+import { OrderKeys } from './adapters/keys/order-keys.js';
 import { LiveUpdates } from './adapters/live/live-updates.js';
 import { Orders1764000100000 } from './adapters/migrations/1764000100000-orders.js';
 import { OrdersOfEveryone1764000100001 } from './adapters/migrations/1764000100001-orders-of-everyone.js';
 import { OrderDetails1764000100002 } from './adapters/migrations/1764000100002-order-details.js';
-import { orderStreams, PostgresOrderQueries, PostgresOrderRepository, PostgresTimeline } from './adapters/postgres.js';
+import { KeysOfStoredOrders1764000100004, OrderKeys1764000100003 } from './adapters/migrations/1764000100003-order-keys.js';
+import { LostDisputes1764000100005 } from './adapters/migrations/1764000100005-lost-disputes.js';
+import { orderStreams } from './adapters/order-view.js';
+import { noteEvents, notesCategory, PostgresNotes } from './adapters/postgres-notes.js';
+import { PostgresPaymentSummaries } from './adapters/postgres-payments.js';
+import { PostgresOrderQueries, PostgresOrderRepository, PostgresTimeline } from './adapters/postgres.js';
+import { recordedCategories } from './adapters/recorded-streams.js';
 import { orderSubscriptions, orderTimers } from './adapters/subscriptions.js';
 import { AdvanceOrder } from './application/advance-order.js';
 import { CancelOrder } from './application/cancel-order.js';
+import { ManageOrder } from './application/manage-order.js';
 import { PlaceOrder } from './application/place-order.js';
-import { OrderQueries, OrderRepository } from './application/ports.js';
+import { Notes, OrderQueries, OrderRepository, PaymentSummaries } from './application/ports.js';
 import { ReadOrders } from './application/read-orders.js';
 import { FulfilmentDelays, ShopRules } from './domain/order.js';
 
@@ -26,7 +34,7 @@ interface OrderSettings {
 
 export const orderModule = defineService<OrderSettings>({
   name: 'order',
-  catalog,
+  catalog: { ...catalog, ...noteEvents },
   settings: z.object({
     DISPATCH_DELAY_MS: millisecondsSetting(1_000),
     DELIVERY_DELAY_MS: millisecondsSetting(2_000),
@@ -34,26 +42,44 @@ export const orderModule = defineService<OrderSettings>({
     FULFILMENT: shopSettings.shape.FULFILMENT,
   }),
   projections: [projectionOf(orderStreams)],
-  migrations: [Orders1764000100000, OrdersOfEveryone1764000100001, OrderDetails1764000100002],
-  otherStreams: ['timeline'],
+  migrations: [
+    Orders1764000100000,
+    OrdersOfEveryone1764000100001,
+    OrderDetails1764000100002,
+    OrderKeys1764000100003,
+    KeysOfStoredOrders1764000100004,
+    LostDisputes1764000100005,
+  ],
+  otherStreams: [...recordedCategories, notesCategory],
 
   wire: ({ use, provide, value }, settings) => {
     value(FulfilmentDelays, { dispatch: settings.DISPATCH_DELAY_MS, delivery: settings.DELIVERY_DELAY_MS });
     value(ShopRules, { placement: settings.ORDER_PLACEMENT ?? 'customer', fulfilment: settings.FULFILMENT ?? 'timer' });
     provide(OrderRepository, PostgresOrderRepository, PostgresUnitOfWork, FulfilmentDelays, ShopRules);
-    provide(OrderQueries, PostgresOrderQueries, Database);
+    provide(OrderQueries, PostgresOrderQueries, Database, OrderKeys);
+    provide(PaymentSummaries, PostgresPaymentSummaries, Database);
+    provide(Notes, PostgresNotes, PostgresUnitOfWork);
+    use(OrderKeys, Database, PaymentSummaries);
     use(PostgresTimeline, PostgresUnitOfWork);
     use(LiveUpdates, PostgresUnitOfWork);
     use(PlaceOrder, OrderRepository, IdGenerator, Clock);
-    use(AdvanceOrder, OrderRepository, Clock);
+    use(AdvanceOrder, OrderRepository, Clock, PaymentSummaries);
+    use(ManageOrder, OrderRepository, Notes, Clock);
     use(CancelOrder, OrderRepository, Clock, ShopRules);
-    use(ReadOrders, OrderQueries, PostgresTimeline);
+    use(ReadOrders, OrderQueries, PostgresTimeline, Notes);
   },
 
   adapters: (get) => ({
     router: orderRoutes(get),
     handlers: orderSubscriptions(get),
     timers: orderTimers(get),
-    background: get(LiveUpdates),
+    background: together(get(LiveUpdates), get(OrderKeys)),
   }),
+});
+
+const together = (...tasks: readonly Background[]): Background => ({
+  start: (onError) => {
+    for (const task of tasks) task.start(onError);
+  },
+  drain: async () => void (await Promise.all(tasks.map((task) => task.drain()))),
 });

@@ -1,4 +1,4 @@
-import type { OrderHistory, OrderResponse, Page, Problem, VoucherResponse } from '@ordermill/contracts';
+import type { OrderHistory, OrderResponse, Page, PaymentTotal, Problem, VoucherResponse } from '@ordermill/contracts';
 import { mainOf, startProgram } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { cleanUp } from './support/clean-up.js';
@@ -80,12 +80,13 @@ describe('A shop with a storefront and a warehouse', () => {
         { name: 'sample', sku: null, price: '0.00', quantity: 1 },
       ],
       customer: { id: 'demo', email: 'ada@example.org', name: null },
-      shippingAddress: { ...address, line2: null, region: null, postalCode: null, country: 'GB' },
+      shippingAddress: { ...address, line2: null, region: null, postalCode: null, country: 'GB', company: null, phone: null },
       reference: 'R-1',
       metadata: { gift: 'yes' },
       shipment: null,
     });
-    for (const reader of [customer, storefront, warehouse]) expect(await reader.order(placed.id)).to.deep.equal(placed);
+    for (const reader of [customer, storefront, warehouse])
+      expect({ ...(await reader.order(placed.id)), payment: null }).to.deep.equal(placed);
     const { data } = await bodyOf<OrderHistory>(customer.call(`/api/orders/${placed.id}/history`));
     expect(data[0]).to.include({ type: 'order.created', actor: 'key:shop' });
   });
@@ -190,7 +191,7 @@ describe('A shop with a storefront and a warehouse', () => {
       'storefront:7',
     ])
       expect(await found(text), text).to.deep.equal([id]);
-    for (const text of ['%', '_zlem', '\\', "'", 'zlem', 'Web-7']) expect(await found(text), text).to.deep.equal([]);
+    for (const text of ['%', '_z', '\\', "'", 'zlem', 'Web-7']) expect(await found(text), text).to.deep.equal([]);
     const { exited, stdout } = startProgram(mainOf('cli'), {}, [
       'orders',
       '--search',
@@ -202,6 +203,87 @@ describe('A shop with a storefront and a warehouse', () => {
     ]);
     await exited;
     expect(stdout().match(/[\da-f-]{36}.*/g)).to.deep.equal([`${id}  Özlem Groß <OG@example.org>`]);
+  });
+
+  it('takes discounts and free replacements', async () => {
+    const tea = { name: 'tea', price: 12, quantity: 2 };
+    const id = await paidOrder({ amount: 19, items: [tea, { name: 'coupon', price: '−5' }] });
+    expect(await customer.order(id)).to.nested.include({
+      amount: '19.00',
+      'items[1].price': '-5.00',
+      'payment.status': 'confirmed',
+    });
+    const { data } = await bodyOf<OrderHistory>(customer.call(`/api/orders/${id}/history`));
+    expect(data[0]?.data).to.nested.include({ 'items[1].price': '5.00', 'items[1].isDiscount': true });
+    await paidOrder({ amount: 0, items: [tea, { name: 'replacement', price: -24 }], paymentMode: 'manual' });
+    const below = storefront.post({ items: [tea, { name: 'coupon', price: -25 }], customer: { id: 'demo' } });
+    expect(await bodyOf(below)).to.have.nested.property('errors[0].path', 'items');
+  });
+
+  it('lets the storefront correct an address until the order is sent, and only admins hold it', async () => {
+    const id = await paidOrder();
+    const address = { name: 'Ada', company: 'Mill Ltd', phone: '+44 113', line1: '2 Mill Lane', city: 'Leeds', country: 'GB' };
+    const change = (client: Client): Promise<Response> => post(client, `/api/orders/${id}/address`, address);
+    expect((await bodyOf(change(storefront))).shippingAddress).to.include(address);
+    expect(await bodyOf(change(admin))).to.include({ version: 3 });
+    const forbidden = [
+      ...[customer, warehouse].map(change),
+      ...['hold', 'release', 'notes'].map((action) => post(storefront, `/api/orders/${id}/${action}`)),
+      storefront.call('/api/orders/export'),
+    ];
+    expect(await Promise.all(forbidden.map(codeOf))).to.deep.equal(forbidden.map(() => 'forbidden'));
+    await step(id, 'send');
+    expect(await codeOf(change(admin))).to.equal('order_not_changeable');
+  });
+
+  it('shows notes with their authors to admins, and to nobody else', async () => {
+    const id = await paidOrder();
+    await post(admin, `/api/orders/${id}/hold`, { note: 'secret 1' });
+    expect(await post(admin, `/api/orders/${id}/notes`, { text: 'secret 2' })).to.have.property('status', 201);
+    await post(admin, `/api/payments/${id}/refunds`, { amount: 5, note: 'secret 3' });
+    await eventually(
+      () => customer.order(id),
+      ({ payment }) => payment?.refunded === '5.00',
+    );
+    const headers = { Authorization: `Bearer ${tokens.user}`, 'If-None-Match': '"3"', 'Cache-Control': 'max-age=0' };
+    const revalidated = await fetch(`${url}/api/orders/${id}`, { headers });
+    expect([revalidated.status, revalidated.headers.get('ETag')]).to.deep.equal([200, '"3"']);
+    const history = await bodyOf<OrderHistory>(admin.call(`/api/orders/${id}/history`));
+    const notes = history.data.filter(({ type }) => type.endsWith('noted')).map(({ actor, data }) => [actor, data['text']]);
+    expect(notes).to.deep.equal([1, 2, 3].map((number) => ['admin', `secret ${number}`]));
+    const others = [customer, storefront, warehouse].map((client) => client.call(`/api/orders/${id}/history`));
+    for (const answer of [...others, admin.call(`/api/events?subject=${id}`)])
+      expect(await (await answer).text())
+        .to.include('order.created')
+        .and.not.include('secret');
+  });
+
+  it('exports orders whose sums equal the totals', async () => {
+    const name = '=HYPERLINK(1)';
+    const kept = await paidOrder({ currency: 'CHF', amount: '10.50', customer: { id: 'demo', name } });
+    const returned = await paidOrder({ currency: 'CHF', amount: 20 });
+    await storefront.place({ currency: 'CHF', amount: 40, customer: { id: 'demo', name }, paymentMode: 'manual' });
+    await post(admin, `/api/payments/${returned}/refunds`, { amount: '2.25' });
+    await eventually(
+      () => admin.order(returned),
+      ({ payment }) => payment?.refunded === '2.25',
+    );
+    const response = await admin.call('/api/orders/export?sort=oldest');
+    expect(response.headers.get('Content-Type')).to.equal('text/csv; charset=utf-8');
+    const file = Buffer.from(await response.arrayBuffer()).toString();
+    expect(file[0]).to.equal('\uFEFF');
+    const [head = [], ...rows] = file.split('\r\n').map((line) => line.split(','));
+    const column = (title: string) => rows.filter((row) => row.includes('CHF')).map((row) => row[head.indexOf(title)]);
+    expect([column('id')[0], column('customerName')[0]]).to.deep.equal([kept, `'${name}`]);
+    expect([column('received'), column('refunded')]).to.deep.equal([
+      ['10.50', '20.00', '0.00'],
+      ['0.00', '2.25', '0.00'],
+    ]);
+    const [from, to] = [-1, 1].map((days) => new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10));
+    const { data } = await bodyOf<{ data: PaymentTotal[] }>(admin.call(`/api/payments/totals?from=${from}&to=${to}`));
+    const sumOf = (field: 'received' | 'refunded'): number =>
+      data.filter(({ currency }) => currency === 'CHF').reduce((sum, day) => sum + Number(day[field]), 0);
+    expect([sumOf('received'), sumOf('refunded')]).to.deep.equal([30.5, 2.25]);
   });
 
   it('settles order and vouchers after a full refund', async () => {

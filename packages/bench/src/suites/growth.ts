@@ -11,16 +11,16 @@ export const growth = (bench: Bench): Promise<readonly Check[]> =>
   withServices(bench, ordermill('order', 'payment', 'voucher'), async (running) => {
     const complete = orderFlow(running);
     const { url, pid } = running.order;
-    const get = async (path: string): Promise<unknown> => {
-      const response = await fetch(`${url}/api/orders${path}`, { headers: { authorization: 'Bearer token' } });
+    const get = async (path: string, token = 'token'): Promise<unknown> => {
+      const response = await fetch(`${url}/api/orders${path}`, { headers: { authorization: `Bearer ${token}` } });
       if (!response.ok) throw new Error(`GET /api/orders${path}: ${response.status}`);
-      return response.json();
+      return path.startsWith('/export') ? response.text() : response.json();
     };
-    const time = async (path: string): Promise<number> => {
+    const time = async (path: string, token?: string): Promise<number> => {
       const times: number[] = [];
       for (let read = 0; read < reads; read += 1) {
         const began = performance.now();
-        await get(path);
+        await get(path, token);
         times.push(performance.now() - began);
       }
       return median(times);
@@ -33,13 +33,16 @@ export const growth = (bench: Bench): Promise<readonly Check[]> =>
       const before = Math.max(orders - placed, 0);
       await complete(before);
       placed += before + sample * bench.rounds;
-      const { data } = (await get('?limit=1')) as { data: { id: string }[] };
+      const { data } = (await get('?limit=100')) as { data: { id: string; createdAt: string }[] };
+      const exported = `/export?createdFrom=${data.at(-1)?.createdAt}&createdTo=${data[0]?.createdAt}`;
       bench.print(`  after ${orders} orders`);
       const { Ordermill } = await compare(bench, {
         Ordermill: async () => ({
           'ms an order': ((await complete(sample)) * 1_000) / sample,
           'ms a list': await time('?limit=20'),
           'ms a history': await time(`/${data[0]?.id}/history`),
+          'ms a search': await time(`?search=${data[0]?.id.slice(-8)}&paymentStatus=confirmed`, 'admin'),
+          'ms an export': await time(exported, 'admin'),
           MB: memoryMb(pid),
         }),
       });
@@ -52,7 +55,7 @@ export const growth = (bench: Bench): Promise<readonly Check[]> =>
       const later = await measureAt(orders);
       const after = `after ${orders.toLocaleString('en-US')} orders`;
       checks.push(
-        ...(['an order', 'a list', 'a history'] as const).map((what) =>
+        ...(['an order', 'a list', 'a history', 'a search', 'an export'] as const).map((what) =>
           atMost(1.2, `× the time of ${what} ${after}`, ratios(later[`ms ${what}`], few[`ms ${what}`])),
         ),
         atMost(

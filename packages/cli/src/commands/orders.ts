@@ -1,4 +1,12 @@
-import { orderOperations, orderPage, type OrderResponse, type OrderStatus, orderStatus } from '@ordermill/contracts';
+import {
+  orderOperations,
+  orderPage,
+  type OrderResponse,
+  type OrderStatus,
+  orderStatus,
+  type PaymentStatus,
+  paymentStatus,
+} from '@ordermill/contracts';
 import { type Command, Option } from 'commander';
 import type { Session } from '../client.js';
 import { trimmed } from '../input.js';
@@ -8,6 +16,9 @@ interface OrdersOptions {
   readonly user?: string;
   readonly search?: string;
   readonly status?: OrderStatus;
+  readonly paymentStatus?: PaymentStatus;
+  readonly onHold?: true;
+  readonly oldest?: true;
   readonly limit: number;
 }
 
@@ -16,14 +27,27 @@ export const addOrderCommands = (program: Command, connect: () => Session): void
     .command('orders')
     .description('List the orders of all customers, newest first.')
     .option('--user <id>', 'only orders of this customer', trimmed)
-    .option('--search <text>', 'find by number, reference, email or the start of the name')
+    .option('--search <text>', 'find by number, reference, email, name, tracking number or payment id')
     .addOption(new Option('--status <status>', 'only orders with this status').choices(orderStatus.options))
+    .addOption(
+      new Option('--payment-status <status>', 'only orders whose payment has this status').choices(paymentStatus.options),
+    )
+    .option('--on-hold', 'only orders that are on hold')
+    .option('--oldest', 'oldest first')
     .option('--limit <n>', 'maximum number of orders', wholeNumber, 50)
     .action((options: OrdersOptions) => listOrders(connect(), options));
 };
 
-const listOrders = async (session: Session, { user: userId, search, status, limit }: OrdersOptions): Promise<void> => {
-  const query = userId === undefined ? { all: 'true', status, search } : { userId, status, search };
+const listOrders = async (
+  session: Session,
+  { user: userId, onHold, oldest, limit, ...filters }: OrdersOptions,
+): Promise<void> => {
+  const query = {
+    ...(userId === undefined ? { all: 'true' } : { userId }),
+    ...filters,
+    onHold: onHold && 'true',
+    sort: oldest && ('oldest' as const),
+  };
   const page = await session.client.list(orderOperations.listOrders, orderPage, query, limit);
   const hasNames = page.data.some(nameOf);
   const rows = page.data.map((order) => [

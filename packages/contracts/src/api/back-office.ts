@@ -3,7 +3,7 @@ import { orderId, textLike, timestamp } from '../events/fields.js';
 import { orderIdParam, text } from './fields.js';
 import { defineOperation, exampleIds } from './operation.js';
 import { addressInput } from './order-details.js';
-import { orderListQuery, orderResponse } from './orders.js';
+import { type HistoryEntry, longestHistory, orderListQuery, orderResponse } from './orders.js';
 
 const noteText = text(2_000).trim();
 
@@ -18,6 +18,13 @@ export const orderExportQuery = orderListQuery.omit({ limit: true, cursor: true 
 
 export type OrderNote = z.infer<typeof orderNote>;
 export type OrderExportQuery = z.infer<typeof orderExportQuery>;
+
+/** Puts each note after the events up to its time. The events keep their order. */
+export const withNotes = (history: readonly HistoryEntry[], notes: readonly HistoryEntry[]): HistoryEntry[] => {
+  const entries = [...history];
+  for (const note of notes) entries.splice(entries.findLastIndex(({ time }) => time <= note.time) + 1, 0, note);
+  return entries.slice(0, longestHistory);
+};
 
 const { openOrder, deliveredOrder, unknownOrder } = exampleIds;
 

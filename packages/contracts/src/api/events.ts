@@ -158,7 +158,7 @@ export const eventOperations = {
       201: { description: 'The new event.', body: appendedEvent },
       200: { description: 'The event was stored before.', body: appendedEvent },
     },
-    problems: ['source_reserved', 'event_id_taken'],
+    problems: ['source_reserved', 'event_id_taken', 'order_erased'],
     examples: {
       packed: {
         summary: 'An event of a warehouse',

@@ -6,6 +6,7 @@ import * as events from './events.js';
 import { healthOperations, liveResponse, readyResponse } from './health.js';
 import * as journeys from './journeys.js';
 import type { Operation } from './operation.js';
+import { addressInput } from './order-details.js';
 import * as orders from './orders.js';
 import * as reports from './payment-reports.js';
 import * as payments from './payments.js';
@@ -42,6 +43,7 @@ export const operations: Readonly<Record<string, Operation>> = {
 export const schemas = {
   requests: {
     PlaceOrder: orders.placeOrderBody,
+    Address: addressInput,
     Pay: payments.payBody,
     StripeEvent: payments.stripeEvent,
     RequestRefund: payments.refundBody,

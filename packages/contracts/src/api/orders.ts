@@ -156,7 +156,10 @@ export const longestHistory = 1_000;
 /** Each event follows the one that caused it; otherwise sorted by time. */
 export const orderHistory = z.object({
   data: z.array(historyEntry).max(longestHistory),
-  unavailable: z.array(z.string()).exactOptional().meta({ description: 'For admins: services whose notes could not be read.' }),
+  unavailable: z
+    .array(textLike('payment'))
+    .exactOptional()
+    .meta({ description: 'For admins: services whose notes are missing, because they did not answer.' }),
 });
 
 export type PlaceOrderBody = z.infer<typeof placeOrderBody>;

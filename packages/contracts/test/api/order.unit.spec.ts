@@ -42,7 +42,7 @@ describe('the body of POST /api/orders', () => {
   const bad: readonly (readonly [unknown, string])[] = [
     [{ amount: null }, 'amount'],
     [{ amount: true }, 'amount'],
-    ...[0, '0.00', -5, '1e2', 'NaN', '1,00', '', Infinity].map((amount) => [{ amount }, 'amount'] as const),
+    ...[-5, '1e2', 'NaN', '1,00', '', Infinity].map((amount) => [{ amount }, 'amount'] as const),
     [{ amount: 1, extra: 1 }, 'extra'],
     [{ amount: 1, paymentMode: 'later' }, 'paymentMode'],
     [{ items: [] }, 'items'],
@@ -91,7 +91,7 @@ describe('the query of GET /api/orders', () => {
   it('names all invalid parameters', () => {
     const body = {
       amount: '-1',
-      items: [{ name: '', price: -1 }, { price: 'x' }],
+      items: [{ name: '', price: '--1' }, { price: 'x' }],
       currency: 7,
       description: null,
       colour: 'red',

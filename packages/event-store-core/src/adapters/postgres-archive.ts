@@ -1,5 +1,12 @@
 import { randomUUID } from 'node:crypto';
-import type { ArchivedEvent, EventEnvelope, EventListQuery, EventPage } from '@ordermill/contracts';
+import {
+  type ArchivedEvent,
+  type EventEnvelope,
+  type EventListQuery,
+  type EventPage,
+  isPseudonym,
+  personalFields,
+} from '@ordermill/contracts';
 import {
   type CloudEvent,
   currentTrace,
@@ -9,6 +16,7 @@ import {
   Inbox,
   type PostgresUnitOfWork,
 } from '@ordermill/eventing/event-sourcing';
+import { DomainError } from '@ordermill/kernel';
 import { EventArchive, type PostedEvent } from '../application/ports.js';
 import type { ReplayRange } from '../domain/replay.js';
 
@@ -22,6 +30,11 @@ const sequenceDigits = 10;
 
 // Old archives contain events of Ordermill types from other sources: services reject them.
 const isFromOwner = `source = '/' || split_part(type, '.', 1)`;
+
+/** In JSON text: a personal field with a value. */
+const personalField = new RegExp(
+  `[{,]"(${[...Object.keys(personalFields.texts), personalFields.objects].join('|')})":(?!null|"")`,
+);
 
 export class PostgresEventArchive extends EventArchive {
   constructor(private readonly unitOfWork: PostgresUnitOfWork) {
@@ -57,6 +70,7 @@ export class PostgresEventArchive extends EventArchive {
       const stored = await this.find(event);
       if (stored) return { event: stored, isNew: false };
       const { id, source, type, subject, time, data, actor, correlationid, causationid, traceparent, dataschema } = event;
+      await this.expectNotErased(subject, data);
       const stream = `posted-${subject}`;
       const version = await this.nextVersion(stream);
       const metadata = {
@@ -85,6 +99,19 @@ export class PostgresEventArchive extends EventArchive {
       transaction.write(insertAuditEntries, [entry]);
       return { event: archived, isNew: true };
     });
+  }
+
+  /** Throws `order_erased` for personal data about an erased order. */
+  private async expectNotErased(subject: string, data: unknown): Promise<void> {
+    const field = personalField.exec(JSON.stringify(data))?.[1];
+    if (field === undefined) return;
+    const [order] = await this.unitOfWork.database.query<{ userId: string | null }>({
+      text: `select event -> 'data' ->> 'userId' as "userId" from (select * from archive where subject = $1 offset 0) known
+             where type = 'order.created' and ${isFromOwner} limit 1`,
+      values: [subject],
+    });
+    if (isPseudonym(order?.userId ?? ''))
+      throw new DomainError('conflict', 'order_erased', `The customer of this order was erased. Leave out "${field}".`);
   }
 
   override async head(): Promise<number> {

@@ -40,4 +40,4 @@ export type { Migration } from './migrations.js';
 export { readEvents, toDomainEvent, type StoredEvent } from './streams.js';
 export type { StoredResponse, RepeatableRequest, TimerChange } from './transaction.js';
 export { PostgresUnitOfWork } from './unit-of-work.js';
-export { firstMebibyte, type Found, readPage, toViewRow, type ViewRow, viewTimes } from './views.js';
+export { type Candidates, firstMebibyte, type Found, readPage, toViewRow, type ViewRow, viewTimes } from './views.js';

@@ -10,6 +10,8 @@ export interface PageQuery {
   readonly createdFrom?: string | undefined;
   /** ISO 8601, exclusive. */
   readonly createdTo?: string | undefined;
+  /** Default `newest`. */
+  readonly sort?: 'newest' | 'oldest' | undefined;
 }
 
 export interface ViewPage<Row> {
@@ -25,7 +27,13 @@ export type Condition = readonly [sql: string, value: unknown];
 type WrittenCondition = (parameter: (value: unknown) => string) => string;
 
 /**
- * One page of a view with a `createdAt`, newest first and stable while rows are added; `key` is its primary key, a UUID.
+ * Returns SQL that selects `created_at` and the key of the rows of a page from other tables. `page` ends a `where`: it has the period, the cursor,
+ * the order and the limit.
+ */
+export type Candidates = (parameter: (value: unknown) => string, page: string) => string;
+
+/**
+ * One page of a view with a `createdAt`, stable while rows are added; `key` is its primary key, a UUID. With `candidates`, `where` applies to them.
  * Throws DomainError `invalid_request` for a cursor that no page returned.
  */
 export const readPage = async <Row extends { readonly createdAt: Date }>(
@@ -33,11 +41,13 @@ export const readPage = async <Row extends { readonly createdAt: Date }>(
   view: EntitySchema<Row>,
   key: keyof Row & string,
   where: readonly (Condition | WrittenCondition)[],
-  { limit, cursor, createdFrom, createdTo }: PageQuery,
+  { limit, cursor, createdFrom, createdTo, sort }: PageQuery,
+  candidates?: Candidates,
 ): Promise<ViewPage<Row>> => {
   const { tablePath, columns } = database.dataSource.getMetadata(view);
   const keyColumn = columns.find(({ propertyName }) => propertyName === key)?.databaseName;
-  const order = `created_at desc, ${keyColumn} desc`;
+  const [direction, after] = sort === 'oldest' ? ['asc', '>'] : ['desc', '<'];
+  const order = `created_at ${direction}, ${keyColumn} ${direction}`;
   const conditions: typeof where = [
     ...where,
     ['created_at >=', createdFrom && new Date(createdFrom)],
@@ -50,8 +60,13 @@ export const readPage = async <Row extends { readonly createdAt: Date }>(
     const [sql, value] = condition;
     return value === undefined ? [] : `${sql} ${parameter(value)}`;
   });
-  if (cursor !== undefined) filters.push(`(created_at, ${keyColumn}) < (${readCursor(cursor).map(parameter).join(', ')})`);
-  const query = `select * from ${tablePath} where ${filters.join(' and ') || 'true'} order by ${order} limit ${limit + 1}`;
+  if (cursor !== undefined) filters.push(`(created_at, ${keyColumn}) ${after} (${readCursor(cursor).map(parameter).join(', ')})`);
+  const page = `${filters.join(' and ') || 'true'} order by ${order} limit ${limit + 1}`;
+  // `offset 0` makes PostgreSQL look up each candidate.
+  const query = candidates
+    ? `select stored.* from (${candidates(parameter, page)}) candidate
+       cross join lateral (select * from ${tablePath} where ${keyColumn} = candidate.${keyColumn} offset 0) stored`
+    : `select * from ${tablePath} where ${page}`;
   // PostgreSQL decompresses values when it puts them into an array, which is much faster than converting them to text.
   const large = columns.filter(({ type }) => type === 'jsonb').map(({ databaseName }) => databaseName);
   const size = large.length > 0 ? `pg_column_size(array[${large.join(', ')}])` : '0';

@@ -42,6 +42,7 @@ const withoutAdditions = (old: Schema, now: Schema): Schema => {
   return {
     ...now,
     ...(now.properties && { properties: Object.fromEntries(known) }),
+    ...(now.anyOf && { anyOf: now.anyOf.map((option, index) => withoutAdditions(old.anyOf?.[index] ?? option, option)) }),
     ...(now.items && { items: withoutAdditions(old.items ?? {}, now.items) }),
   };
 };

@@ -96,6 +96,8 @@ describe('Event compatibility', () => {
   const otherData: readonly (readonly Edit[])[] = [
     [moreData, [[...created, 'data', 'required', '8'], 'gift']],
     [[[...created, 'data', 'properties', 'description'], undefined]],
+    [[[...created, 'data', 'properties', 'shippingAddress', 'anyOf', '0', 'properties', 'city'], undefined]],
+    [[[...created, 'data', 'properties', 'shippingAddress', 'anyOf', '2'], { type: 'string' }]],
     [[[...created, 'data', 'properties', 'paymentMode', 'enum', '2'], 'later']],
     [[[...created, 'data', 'properties', 'items', 'items', 'properties', 'quantity', 'type'], 'string']],
   ];

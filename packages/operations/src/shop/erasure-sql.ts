@@ -1,15 +1,6 @@
+import { personalFields } from '@ordermill/contracts';
 import type { ErasureSql, PersonalData } from '@ordermill/service-kit';
 import type { ServiceDatabase } from '../service-database.js';
-
-/** The personal fields of events, views and stored responses. In addition, a pseudonym replaces the user id in `userId` and `actor`. */
-const personalFields = {
-  /** With the texts that replace them. */
-  texts: { 'description|name|email|returnUrl|trackingNumber|trackingUrl': 'erased', brand: 'unknown', lastFour: '' },
-  /** Objects without further objects in them. They become null. */
-  objects: 'customer|shippingAddress|metadata|shipment',
-  /** In other events, `reference` matches a payment with the bank or the payment gateway. */
-  referenceByType: { 'order.created': 'null', 'payment.refund-paid-elsewhere': '"erased"' },
-} as const;
 
 const jsonText = String.raw`"(?:[^"\\]|\\.)*"`;
 
@@ -17,7 +8,7 @@ const jsonText = String.raw`"(?:[^"\\]|\\.)*"`;
 const replaced = (json: string, names: string, value: string, by: string): string =>
   String.raw`regexp_replace(${json}, '("(?:${names})": ?)${value}', '\1${by}', 'g')`;
 
-// `$5` is a pattern of the user id.
+// A pseudonym replaces the user id in `userId` and `actor`. `$5` is a pattern of the user id.
 const sql: ErasureSql = {
   userId: '$1',
   pseudonym: '$2',

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import { archiveService, orderResponse, paymentResponse, type ServiceName, voucherResponse } from '@ordermill/contracts';
+import { archiveService, paymentResponse, type ServiceName, voucherResponse } from '@ordermill/contracts';
 import { eraseEvents, exportEvents } from '@ordermill/event-store-core/operations';
 import { DomainError } from '@ordermill/kernel';
-import { orderData } from '@ordermill/order-core/operations';
+import { exportOrders, orderData } from '@ordermill/order-core/operations';
 import { paymentData, withRefundNotes } from '@ordermill/payment-core/operations';
 import type { PersonalData } from '@ordermill/service-kit';
 import { voucherData } from '@ordermill/voucher-core/operations';
@@ -22,7 +22,7 @@ import {
 import { eraseIn } from './erasure-sql.js';
 
 const views = {
-  order: { ...orderData, response: orderResponse },
+  order: orderData,
   payment: { ...paymentData, response: paymentResponse },
   voucher: { ...voucherData, response: voucherResponse },
 } as const;
@@ -34,7 +34,7 @@ const cores: Readonly<Record<string, Pick<PersonalData, 'erase'>>> = { ...views,
 
 /** Everything that the services store about a user. */
 export const exportUser = async (userId: string, databases: readonly ServiceDatabase[]) => {
-  const rowsOf = async (service: ViewOwner) => {
+  const rowsOf = async (service: Exclude<ViewOwner, 'order'>) => {
     const { rows: text, response } = views[service];
     const rows = await databaseOf(databases, service).query<Record<string, unknown>>({ text, values: [userId] });
     // Empty columns, missing columns and fields within them get the defaults of the API.
@@ -45,13 +45,13 @@ export const exportUser = async (userId: string, databases: readonly ServiceData
     const fields = Object.entries<z.ZodType>(response.shape);
     return rows.map((row) => Object.fromEntries(fields.map(([name, field]) => [name, valueOf(field, row[snakeCase(name)])])));
   };
-  const [orders, payments, vouchers] = await Promise.all([
-    rowsOf('order'),
+  const [{ orders, notes }, payments, vouchers] = await Promise.all([
+    exportOrders(databaseOf(databases, 'order'), userId),
     rowsOf('payment').then((rows) => withRefundNotes(databaseOf(databases, 'payment'), rows)),
     rowsOf('voucher'),
   ]);
   const events = await exportEvents(databaseOf(databases, archiveService), (await readOrders(userId, databases)).ids);
-  return { userId, orders, payments, vouchers, events };
+  return { userId, orders, notes, payments, vouchers, events };
 };
 
 /**

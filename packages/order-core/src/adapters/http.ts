@@ -1,4 +1,12 @@
-import { keyRoles, type OrderDetails, orderOperations, type OrderResponse, type Shipment } from '@ordermill/contracts';
+import {
+  backOfficeOperations,
+  isPseudonym,
+  keyRoles,
+  type OrderDetails,
+  orderOperations,
+  type OrderResponse,
+  type Shipment,
+} from '@ordermill/contracts';
 import { invalidField } from '@ordermill/kernel';
 import {
   hasRole,
@@ -11,11 +19,18 @@ import {
 } from '@ordermill/service-kit';
 import { AdvanceOrder } from '../application/advance-order.js';
 import { CancelOrder } from '../application/cancel-order.js';
+import { ManageOrder } from '../application/manage-order.js';
 import { PlaceOrder } from '../application/place-order.js';
+import { PaymentSummaries } from '../application/ports.js';
 import { ReadOrders } from '../application/read-orders.js';
-import { isOnHold, type Order, ShopRules } from '../domain/order.js';
+import { type Order, ShopRules } from '../domain/order.js';
+import type { PaymentSummary } from '../domain/payment.js';
+import { csvOf, sendCsv } from './export.js';
 import { LargeOrderPace } from './large-orders.js';
 import { LiveUpdates } from './live/live-updates.js';
+import { toResponse } from './response.js';
+
+const operations = { ...orderOperations, ...backOfficeOperations };
 
 export const orderRoutes = (get: Resolve) => {
   const shopRules = get(ShopRules);
@@ -24,16 +39,21 @@ export const orderRoutes = (get: Resolve) => {
   const liveUpdates = get(LiveUpdates);
   const cancelOrder = get(CancelOrder);
   const advanceOrder = get(AdvanceOrder);
+  const manageOrder = get(ManageOrder);
+  const payments = get(PaymentSummaries);
   const pace = new LargeOrderPace();
-  return mount(orderOperations, {
+  const answer = async (ctx: Context, order: Order): Promise<OrderResponse> =>
+    withETag(ctx, order, (await payments.of([order])).get(order.id));
+  return mount(operations, {
     placeOrder: async ({ body, user, ctx }) => {
       if (body.customer || shopRules.placement === 'storefront' || hasRole(ctx, 'warehouse'))
         requireAnyRole(ctx, 'storefront', 'admin');
       if (!body.customer && hasRole(ctx, 'storefront')) throw invalidField('customer', 'is required from the storefront');
       await pace.takeTurn(body.customer?.id ?? user.userId, 'place', [body]);
       const customer = body.customer ?? asCustomer(user);
+      const mayDiscount = hasRole(ctx, 'storefront', 'admin');
       // No spread: in Node.js 20, a copy that gets more properties takes 2 µs longer.
-      const order = await placeOrder.execute(Object.assign({}, body, { customer, userId: user.userId }));
+      const order = await placeOrder.execute(Object.assign({}, body, { customer, userId: user.userId, mayDiscount }));
       ctx.set('Location', `/api/orders/${order.id}`);
       return withETag(ctx, order);
     },
@@ -45,8 +65,11 @@ export const orderRoutes = (get: Resolve) => {
       const owner = asksForOthers || hasRole(ctx, 'storefront', 'warehouse') ? query.userId : user.userId;
       const { data, nextCursor } = await readOrders.list(owner, query);
       await pace.takeTurn(owner ?? user.userId, 'list', data);
-      return { data: data.map(toResponse), nextCursor };
+      const summaries = await payments.of(data);
+      return { data: data.map((order) => toResponse(order, summaries.get(order.id))), nextCursor };
     },
+
+    exportOrders: ({ query, ctx }) => sendCsv(ctx, csvOf(readOrders.pages(query), payments)),
 
     streamOrders: async ({ user, ctx }) => {
       const stream = await liveUpdates.open(user, ctx.get('Last-Event-ID'));
@@ -54,7 +77,7 @@ export const orderRoutes = (get: Resolve) => {
       await stream.sendTo(ctx.res);
     },
 
-    getOrder: async (request) => withETag(request.ctx, await readOrders.find(requestedOrder(request))),
+    getOrder: async (request) => answer(request.ctx, await readOrders.find(requestedOrder(request))),
 
     getOrderStatus: async (request) => {
       const { id, status } = await readOrders.find(requestedOrder(request));
@@ -62,10 +85,15 @@ export const orderRoutes = (get: Resolve) => {
     },
 
     getOrderHistory: async (request) => {
-      const { data } = await readOrders.history(requestedOrder(request));
+      const { data } = await readOrders.history(requestedOrder(request), isAdmin(request.ctx));
       // The warehouse may not read payments and vouchers.
       const readsAll = !hasRole(request.ctx, 'warehouse') || hasRole(request.ctx, 'storefront', 'admin');
-      return { data: data.filter(({ type }) => readsAll || type.startsWith('order.')) };
+      // Only the payment service has the notes of refunds. The gateway adds them, and removes this field.
+      const lacksNotes = isAdmin(request.ctx) && data.some(({ type }) => type === 'payment.confirmed');
+      return {
+        data: data.filter(({ type }) => readsAll || type.startsWith('order.')),
+        ...(lacksNotes && { unavailable: ['payment'] }),
+      };
     },
 
     cancelOrder: async ({ params, user, ctx }) => {
@@ -78,14 +106,23 @@ export const orderRoutes = (get: Resolve) => {
         isStorefront: hasRole(ctx, 'storefront'),
         ifVersions,
       };
-      return withETag(ctx, await cancelOrder.execute(input));
+      return answer(ctx, await cancelOrder.execute(input));
     },
 
-    sendOrder: async ({ params, body, user, ctx }) =>
-      withETag(ctx, await advanceOrder.send(params.id, user.userId, ifGiven(body))),
+    sendOrder: async ({ params, body, user, ctx }) => answer(ctx, await advanceOrder.send(params.id, user.userId, ifGiven(body))),
 
     deliverOrder: async ({ params, body, user, ctx }) =>
-      withETag(ctx, await advanceOrder.deliver(params.id, user.userId, ifGiven(body))),
+      answer(ctx, await advanceOrder.deliver(params.id, user.userId, ifGiven(body))),
+
+    changeOrderAddress: async ({ params, body, user, ctx }) =>
+      answer(ctx, await manageOrder.changeAddress(params.id, user.userId, body)),
+
+    holdOrder: async ({ params, body, user, ctx }) => answer(ctx, await manageOrder.hold(params.id, user.userId, body.note)),
+
+    releaseOrder: async ({ params, body, user, ctx }) =>
+      answer(ctx, await manageOrder.release(params.id, user.userId, body.note)),
+
+    addOrderNote: ({ params, body, user }) => manageOrder.addNote(params.id, user.userId, body.text),
   });
 };
 
@@ -108,36 +145,13 @@ const asCustomer = ({ userId, name, email }: Principal): OrderDetails['customer'
 const ifGiven = (shipment: Shipment): Shipment | undefined =>
   Object.values(shipment).some((value) => value !== null) ? shipment : undefined;
 
-const pseudonym = /^erased-[\da-f-]{36}$/;
-
 /** An erasure changes an order but not its version. With the same tag, clients would keep their copy of the personal data. */
-const withETag = (ctx: Context, order: Order): OrderResponse => {
-  ctx.set('ETag', pseudonym.test(order.userId) ? `"${order.version}-${order.userId}"` : `"${order.version}"`);
-  return toResponse(order);
+const withETag = (ctx: Context, order: Order, payment?: PaymentSummary): OrderResponse => {
+  // A refund does not change the version either. The tag stays valid for If-Match, but the client's copy may be outdated.
+  if (payment?.hasOwnChanges) delete ctx.req.headers['if-none-match'];
+  ctx.set('ETag', isPseudonym(order.userId) ? `"${order.version}-${order.userId}"` : `"${order.version}"`);
+  return toResponse(order, payment);
 };
-
-const toResponse = (order: Order): OrderResponse => ({
-  id: order.id,
-  userId: order.userId,
-  amount: order.amount,
-  currency: order.currency,
-  description: order.description,
-  items: order.items.map(({ name, price, quantity, sku = null }) => ({ name, price, quantity, sku })),
-  status: order.status,
-  cancelReason: order.cancelReason,
-  paymentMode: order.paymentMode,
-  voucherCode: order.voucherCode,
-  discount: order.discount,
-  customer: order.customer ?? null,
-  shippingAddress: order.shippingAddress ?? null,
-  reference: order.reference ?? null,
-  metadata: order.metadata ?? null,
-  shipment: order.shipment ?? null,
-  onHold: isOnHold(order),
-  createdAt: order.createdAt,
-  updatedAt: order.updatedAt,
-  version: order.version,
-});
 
 const entityTags = /(W\/)?"([!#-~\u{80}-\u{ff}]*)"/gu;
 const version = /^[1-9]\d{0,8}(?:$|-erased-)/;

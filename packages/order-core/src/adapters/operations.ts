@@ -1,11 +1,16 @@
+import type { OrderNote, OrderResponse } from '@ordermill/contracts';
 import type { OperatedDatabase, PersonalData } from '@ordermill/service-kit';
+import { fromRow, type OrderRow } from './order-view.js';
+import { notesCategory } from './postgres-notes.js';
+import { PostgresPaymentSummaries } from './postgres-payments.js';
+import { toResponse } from './response.js';
 
 export const orderData: PersonalData = {
-  rows: `select *, status in ('created', 'confirmed') and jsonb_path_exists(to_jsonb(orders), '$.disputes.* ? (@ == "open")') as on_hold
-         from orders where user_id = $1 order by created_at`,
+  rows: 'select * from orders where user_id = $1 order by created_at',
   orders: `select id::text as id, status not in ('delivered', 'cancelled') as open from orders where user_id = $1`,
   erase: async ({ userId, pseudonym, orderIds, erased }, database) => {
     const columns = await database.columnsOf('orders');
+    const hasKeys = (await database.columnsOf('order_keys')).length > 0;
     const changes = Object.entries({
       user_id: pseudonym,
       description: `'erased'`,
@@ -24,9 +29,37 @@ export const orderData: PersonalData = {
       // A repeated request still gets its first response, so that it places no second order.
       `update eventing.answers set body = ${erased('body', `'order.created'`)}
        where substring(body from '"id":"([^"]+)"') = any(${orderIds})`,
+      String.raw`update eventing.answers set body = regexp_replace(body, '"text":"(?:[^"\\]|\\.)*"', '"text":"erased"')
+       where substring(body from '^\{"orderId":"([^"]+)","text":') = any(${orderIds})`,
+      // The service writes the remaining keys again.
+      ...(hasKeys ? [`delete from order_keys where id = any(${orderIds}::text[]::uuid[])`] : []),
     ];
   },
 };
+
+/** The orders of a user as the API returns them, and the notes about them. Both are oldest first. */
+export const exportOrders = async (
+  database: OperatedDatabase,
+  userId: string,
+): Promise<{ readonly orders: readonly OrderResponse[]; readonly notes: readonly OrderNote[] }> => {
+  const rows = await database.query<Record<string, unknown>>({ text: orderData.rows, values: [userId] });
+  const orders = rows.map((row) => fromRow(inCamelCase(row) as unknown as OrderRow));
+  const payments = await new PostgresPaymentSummaries(database).of(orders);
+  const notes = await database.query<Omit<OrderNote, 'createdAt'> & { readonly time: Date }>({
+    text: `select subject as "orderId", data ->> 'note' as text, metadata ->> 'actor' as author, time
+           from eventing.event_log where stream = any($1) order by position`,
+    values: [orders.map(({ id }) => `${notesCategory}-${id}`)],
+  });
+  return {
+    orders: orders.map((order) => toResponse(order, payments.get(order.id))),
+    notes: notes.map(({ time, ...note }) => ({ ...note, createdAt: time.toISOString() })),
+  };
+};
+
+const inCamelCase = (row: object): Readonly<Record<string, unknown>> =>
+  Object.fromEntries(
+    Object.entries(row).map(([name, value]) => [name.replaceAll(/_(.)/g, (_, next: string) => next.toUpperCase()), value]),
+  );
 
 /** The id of the newest order with this short number: the last eight digits of the id, in lower case. */
 export const findOrderByNumber = async (database: OperatedDatabase, number: string): Promise<string | undefined> => {

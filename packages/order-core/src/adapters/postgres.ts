@@ -4,86 +4,23 @@ import {
   type Database,
   EventSourcedRepository,
   type PostgresUnitOfWork,
-  type Projected,
   readEvents,
   readPage,
   type TimerChange,
-  toViewRow,
-  type ViewRow,
-  viewTimes,
 } from '@ordermill/eventing/event-sourcing';
-import { EntitySchema } from 'typeorm';
 import { OrderQueries, OrderRepository, Timeline } from '../application/ports.js';
 import {
-  evolve,
   type FulfilmentDelays,
-  givenDetails,
   type Order,
   type OrderEvent,
   orderNotFound,
   type OrderState,
   type ShopRules,
 } from '../domain/order.js';
-import { type SearchColumns, searchColumnsOf, searchCondition } from './search.js';
-
-type OrderRow = ViewRow<Order> & SearchColumns;
-
-const orderView = new EntitySchema<OrderRow>({
-  name: 'order',
-  tableName: 'orders',
-  columns: {
-    id: { type: 'uuid', primary: true },
-    userId: { type: 'text', name: 'user_id' },
-    amount: { type: 'numeric' },
-    currency: { type: 'text' },
-    description: { type: 'text' },
-    items: { type: 'jsonb' },
-    status: { type: 'text' },
-    cancelReason: { type: 'text', name: 'cancel_reason', nullable: true },
-    paymentMode: { type: 'text', name: 'payment_mode' },
-    voucherCode: { type: 'text', name: 'voucher_code', nullable: true },
-    discount: { type: 'numeric' },
-    createdAt: { type: 'timestamptz', name: 'created_at' },
-    updatedAt: { type: 'timestamptz', name: 'updated_at' },
-    version: { type: 'integer' },
-    customer: { type: 'jsonb', nullable: true },
-    shippingAddress: { type: 'jsonb', name: 'shipping_address', nullable: true },
-    reference: { type: 'text', nullable: true },
-    metadata: { type: 'jsonb', nullable: true },
-    shipment: { type: 'jsonb', nullable: true },
-    disputes: { type: 'jsonb', nullable: true },
-    searchReference: { type: 'text', name: 'search_reference', nullable: true },
-    searchEmail: { type: 'text', name: 'search_email', nullable: true },
-    searchName: { type: 'text', name: 'search_name', nullable: true },
-  },
-});
-
-export const orderStreams: Projected<OrderState, OrderEvent, OrderRow> = {
-  category: 'order',
-  initial: undefined,
-  evolve,
-  view: orderView,
-  toRow: (order) => order && Object.assign(searchColumnsOf(order), toViewRow(order)),
-};
-
-const fromRow = (row: OrderRow): Order => ({
-  id: row.id,
-  userId: row.userId,
-  amount: row.amount,
-  currency: row.currency,
-  description: row.description,
-  items: row.items,
-  status: row.status,
-  cancelReason: row.cancelReason,
-  paymentMode: row.paymentMode,
-  voucherCode: row.voucherCode,
-  discount: row.discount,
-  version: row.version,
-  ...viewTimes(row),
-  ...givenDetails(row),
-  ...(row.shipment && { shipment: row.shipment }),
-  ...(row.disputes && { disputes: row.disputes }),
-});
+import { candidatesOf, needsKeys } from './keys/candidates.js';
+import type { OrderKeys } from './keys/order-keys.js';
+import { fromRow, type OrderRow, orderStreams, orderView } from './order-view.js';
+import { recordedCategories, recordedStreamOf } from './recorded-streams.js';
 
 export class PostgresOrderRepository extends OrderRepository {
   private readonly streams: EventSourcedRepository<OrderState, OrderEvent, OrderRow>;
@@ -132,13 +69,17 @@ export const timersAfter = (event: OrderEvent, orderId: string, delays: Fulfilme
     case 'order.created':
     case 'order.discounted':
     case 'order.held':
+    case 'order.address-changed':
     case 'order.shipment-changed':
       return [];
   }
 };
 
 export class PostgresOrderQueries extends OrderQueries {
-  constructor(private readonly database: Database) {
+  constructor(
+    private readonly database: Database,
+    private readonly keys: OrderKeys,
+  ) {
     super();
   }
 
@@ -147,22 +88,24 @@ export class PostgresOrderQueries extends OrderQueries {
     return row ? fromRow(row) : undefined;
   }
 
-  override async list(userId: string | undefined, { status, number, search, ...query }: OrderListQuery): Promise<Page<Order>> {
+  override async list(userId: string | undefined, query: OrderListQuery): Promise<Page<Order>> {
+    const usesKeys = needsKeys(query);
+    if (usesKeys) await this.keys.catchUp();
     const where = [
       ['user_id =', userId],
-      ['status =', status],
-      ['right(id::text, 8) =', number],
-      ...(search ? [searchCondition(search)] : []),
+      ['status =', query.status],
+      ['right(id::text, 8) =', query.number],
     ] as const;
-    const { rows, nextCursor } = await readPage(this.database, orderView, 'id', where, query);
+    const { rows, nextCursor } = await (usesKeys
+      ? readPage(this.database, orderView, 'id', [], query, candidatesOf({ ...query, userId }))
+      : readPage(this.database, orderView, 'id', where, query));
     return { data: rows.map(fromRow), nextCursor };
   }
 }
 
 const orderStream = (orderId: string): string => `order-${orderId}`;
-const timelineStream = (orderId: string): string => `timeline-${orderId}`;
 
-/** The history of an order: its own stream, and a stream of the events that other services published about it. */
+/** The history of an order: its own stream, and streams of the events that other services published about it. */
 export class PostgresTimeline extends Timeline {
   constructor(private readonly unitOfWork: PostgresUnitOfWork) {
     super();
@@ -170,14 +113,14 @@ export class PostgresTimeline extends Timeline {
 
   /** Stores the event in the transaction of its message. The order may not exist yet. */
   record(event: CloudEvent): Promise<void> {
-    return this.unitOfWork.run(async (transaction) => this.unitOfWork.record(transaction, timelineStream(event.subject), event));
+    return this.unitOfWork.run(async (transaction) => this.unitOfWork.record(transaction, recordedStreamOf(event), event));
   }
 
   override async read(orderId: string): Promise<readonly HistoryEntry[]> {
     const events = await readEvents(
       this.unitOfWork.database,
       catalog,
-      [orderStream(orderId), timelineStream(orderId)],
+      [orderStream(orderId), ...recordedCategories.map((category) => `${category}-${orderId}`)],
       longestHistory,
     );
     return events.map(toHistoryEntry);

@@ -1,6 +1,7 @@
-import { orderNumberIn, uuidParam } from '@ordermill/contracts';
+import { compactCode } from '@ordermill/contracts';
 import type { Order } from '../domain/order.js';
 
+/** Only instances of earlier releases search these columns. */
 export interface SearchColumns {
   readonly searchReference: string | null;
   readonly searchEmail: string | null;
@@ -16,21 +17,42 @@ export const searchColumnsOf = ({ reference, customer, shippingAddress }: Order)
   };
 };
 
-/** SQL that finds orders by typed text. Each alternative has an index. */
-export const searchCondition =
-  (typed: string) =>
-  (parameter: (value: unknown) => string): string => {
-    const folded = fold(typed);
-    const alternatives = [
-      ['search_reference =', folded],
-      ['search_email =', folded],
-      ['search_name like', `${folded.replaceAll(/[\\%_]/g, '\\$&')}%`],
-      ['user_id =', typed],
-      ['right(id::text, 8) =', orderNumberIn(typed)],
-      ['id =', uuidParam.safeParse(folded).data],
-    ] as const;
-    return `(${alternatives.flatMap(([sql, value]) => (value === undefined ? [] : `${sql} ${parameter(value)}`)).join(' or ')})`;
-  };
+/** The keys by which a search finds an order. The first character of a key says what it is. */
+export const searchKeysOf = (
+  { reference, customer, shippingAddress, shipment }: Pick<Order, 'reference' | 'customer' | 'shippingAddress' | 'shipment'>,
+  paymentReference: string | null | undefined,
+): readonly string[] => [
+  ...new Set([
+    ...[reference, customer?.email, paymentReference].flatMap((text) => (text ? [textKey(text)] : [])),
+    ...(shipment?.trackingNumber ? [codeKey(shipment.trackingNumber)] : []),
+    ...[customer?.name, shippingAddress?.name, shippingAddress?.company].flatMap((name) => (name ? nameKeys(name) : [])),
+  ]),
+];
+
+/** Typed text finds the orders that have one of the `exact` keys, or a key that begins with `prefix`. */
+export const keysFor = (typed: string): { readonly exact: readonly string[]; readonly prefix: string | undefined } => {
+  const words = wordsOf(typed);
+  return { exact: [textKey(typed), codeKey(typed)], prefix: words.length > 0 ? wordsKey(words) : undefined };
+};
+
+const textKey = (text: string): string => `=${fold(text)}`;
+
+const codeKey = (code: string): string => `#${compactCode(fold(code))}`;
+
+/** Single words are kept apart, so that a first name does not reach the key of every full name that begins with it. */
+const wordsKey = (words: readonly string[]): string => `${words.length === 1 ? 'w' : 'n'}${words.join(' ')}`;
+
+const mostPhrases = 6;
+
+/** Each word, the name from each of its first words on, and the first and last word in both orders. */
+const nameKeys = (name: string): readonly string[] => {
+  const words = wordsOf(name);
+  const ends = [...words.slice(0, 1), ...words.slice(1).slice(-1)];
+  const phrases = [...words.slice(0, mostPhrases).map((_, index) => words.slice(index)), ends, ends.toReversed()];
+  return words.length > 0 ? [...words.map((word) => [word]), ...phrases].map(wordsKey) : [];
+};
+
+const wordsOf = (text: string): readonly string[] => fold(text).match(/[^\p{P}\s]+/gu) ?? [];
 
 /** A row of an index holds about 2,700 bytes. */
 const longestKey = 600;

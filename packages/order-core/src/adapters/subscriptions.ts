@@ -18,8 +18,11 @@ export const orderSubscriptions = (get: Resolve): Handlers => {
     'payment.refund-failed': onlyRecorded,
     'payment.reversed': ({ subject }) => cancelOrder.afterRefund(subject),
     'payment.disputed': ({ subject, sequence, data }) => advanceOrder.hold(subject, data.disputeId, versionIn(sequence)),
-    'payment.dispute-closed': ({ subject, sequence, data }) =>
-      data.reversed ? cancelOrder.afterRefund(subject) : advanceOrder.release(subject, data.disputeId, versionIn(sequence)),
+    'payment.dispute-closed': ({ subject, sequence, data }) => {
+      if (data.reversed) return cancelOrder.afterRefund(subject);
+      const tookMoney = data.outcome === 'lost' && !data.surplus;
+      return advanceOrder[tookMoney ? 'lose' : 'release'](subject, data.disputeId, versionIn(sequence));
+    },
     'payment.voided': ({ subject, data }) => cancelOrder.execute({ orderId: subject, reason: data.reason }),
     'voucher.issued': onlyRecorded,
     'voucher.redeemed': ({ subject, data }) => advanceOrder.discount(subject, data),

@@ -1,11 +1,11 @@
-import type { PlaceOrderBody } from '@ordermill/contracts';
-import { type Clock, formatMoney, type IdGenerator } from '@ordermill/kernel';
+import { isPseudonym, type PlaceOrderBody } from '@ordermill/contracts';
+import { type Clock, formatMoney, type IdGenerator, invalidField } from '@ordermill/kernel';
 import { decide, givenDetails, type Order } from '../domain/order.js';
 import { priceOrder } from '../domain/pricing.js';
 import type { OrderRepository } from './ports.js';
 
-/** `userId` is the caller. The order belongs to `customer`, or without one to the caller. */
-export type PlaceOrderInput = PlaceOrderBody & { readonly userId: string };
+/** `userId` is the caller. The order belongs to `customer`, or without one to the caller. `mayDiscount` allows negative prices and a total of zero. */
+export type PlaceOrderInput = PlaceOrderBody & { readonly userId: string; readonly mayDiscount?: boolean };
 
 export class PlaceOrder {
   constructor(
@@ -15,8 +15,10 @@ export class PlaceOrder {
   ) {}
 
   execute(input: PlaceOrderInput): Promise<Order> {
-    const { userId, customer, currency, description, paymentMode, voucherCode, amount, items } = input;
-    const price = priceOrder({ currency, amount, items });
+    const { userId, customer, currency, description, paymentMode, voucherCode, amount, items, mayDiscount = false } = input;
+    if (customer && isPseudonym(customer.id)) throw invalidField('customer.id', 'must not be the id of an erased customer');
+    const price = priceOrder({ currency, amount, items, mayDiscount });
+    if (voucherCode !== null && Number(price.amount) === 0) throw invalidField('voucherCode', 'cannot be used for a free order');
     const placement = {
       userId: customer?.id ?? userId,
       currency,

@@ -1,5 +1,6 @@
-import type { HistoryEntry, OrderListQuery, Page } from '@ordermill/contracts';
+import type { HistoryEntry, OrderListQuery, OrderNote, Page } from '@ordermill/contracts';
 import type { Order, OrderEvent, OrderState } from '../domain/order.js';
+import type { PaymentSummary } from '../domain/payment.js';
 
 /** Stores the events of a decision together with the view and the timers, atomically. */
 export abstract class OrderRepository {
@@ -13,11 +14,24 @@ export abstract class OrderRepository {
 
 export abstract class OrderQueries {
   abstract find(orderId: string): Promise<Order | undefined>;
-  /** Newest first; the orders of all customers if `userId` is undefined. */
+  /** The orders of all customers if `userId` is undefined. */
   abstract list(userId: string | undefined, query: OrderListQuery): Promise<Page<Order>>;
 }
 
 /** The events of all services about an order. */
 export abstract class Timeline {
+  abstract read(orderId: string): Promise<readonly HistoryEntry[]>;
+}
+
+export abstract class PaymentSummaries {
+  /** By the id of the order. An order without a payment has no entry. */
+  abstract of(orders: readonly Pick<Order, 'id' | 'currency'>[]): Promise<ReadonlyMap<string, PaymentSummary>>;
+}
+
+/** What admins note about orders. No event publishes it. */
+export abstract class Notes {
+  /** Stores the note and the changes of `work` atomically. `work` runs again after a conflict. */
+  abstract add<Result>(note: OrderNote, work: () => Promise<Result>): Promise<Result>;
+  /** Oldest first. */
   abstract read(orderId: string): Promise<readonly HistoryEntry[]>;
 }

@@ -1,7 +1,7 @@
-import type { OrderHistory, OrderListQuery, Page } from '@ordermill/contracts';
+import { type OrderExportQuery, type OrderHistory, type OrderListQuery, type Page, withNotes } from '@ordermill/contracts';
 import { causalOrder } from '@ordermill/kernel';
 import { type Order, orderNotFound } from '../domain/order.js';
-import type { OrderQueries, Timeline } from './ports.js';
+import type { Notes, OrderQueries, Timeline } from './ports.js';
 
 export interface RequestedOrder {
   readonly orderId: string;
@@ -13,6 +13,7 @@ export class ReadOrders {
   constructor(
     private readonly orders: OrderQueries,
     private readonly timeline: Timeline,
+    private readonly notes: Notes,
   ) {}
 
   async find({ orderId, userId, mayReadAny = false }: RequestedOrder): Promise<Order> {
@@ -26,8 +27,18 @@ export class ReadOrders {
     return this.orders.list(userId, query);
   }
 
-  async history(requested: RequestedOrder): Promise<OrderHistory> {
+  /** All orders that the query finds, a page at a time. The first page may be empty. */
+  async *pages(query: OrderExportQuery): AsyncGenerator<readonly Order[]> {
+    for (let cursor: string | null | undefined; cursor !== null;) {
+      const page: Page<Order> = await this.orders.list(query.userId, { ...query, limit: 250, cursor });
+      yield page.data;
+      cursor = page.nextCursor;
+    }
+  }
+
+  /** Only admins get the notes. */
+  async history(requested: RequestedOrder, isAdmin = false): Promise<OrderHistory> {
     const { id } = await this.find(requested);
-    return { data: [...causalOrder(await this.timeline.read(id))] };
+    return { data: withNotes(causalOrder(await this.timeline.read(id)), isAdmin ? await this.notes.read(id) : []) };
   }
 }

@@ -1,11 +1,14 @@
 import {
   type EventOf,
+  type HoldReason,
+  isPseudonym,
   type OrderDetails,
   type OrderItem,
   type OrderStatus,
   orderStatusAfter,
   type PaymentMode,
   type Shipment,
+  type ShippingAddress,
   type ShopSettings,
 } from '@ordermill/contracts';
 import { DomainError, formatMoney, parseMoney, subtractMoney } from '@ordermill/kernel';
@@ -16,6 +19,7 @@ export type OrderEvent = EventOf<
   | 'order.confirmed'
   | 'order.held'
   | 'order.released'
+  | 'order.address-changed'
   | 'order.sent'
   | 'order.shipment-changed'
   | 'order.delivered'
@@ -35,10 +39,12 @@ export interface Order extends Readonly<OrderDetails> {
   readonly voucherCode: string | null;
   readonly discount: string;
   readonly shipment?: Shipment;
-  /** Disputes of the payment before the order was sent, by id. Closed ones stay, because their opening may arrive later. */
+  /** Holds before the order was sent, by the id of the dispute or `adminHold`. Closed ones stay, because their opening may arrive later. */
   readonly disputes?: Readonly<Record<string, 'open' | 'closed'>>;
   /** The version of the payment at the newest known change of each dispute. */
   readonly disputeVersions?: Readonly<Record<string, number>>;
+  /** A lost dispute stays open in `disputes` until an admin releases the order. */
+  readonly lostDisputes?: readonly string[];
   readonly createdAt: string;
   readonly updatedAt: string;
   readonly version: number;
@@ -54,16 +60,29 @@ type Placement = Pick<
 
 export type Paid = Pick<Order, 'amount' | 'currency'>;
 
+/** `lose` is for a lost dispute that leaves a part of the money. */
+interface DisputeStep {
+  readonly type: 'hold' | 'release' | 'lose';
+  readonly disputeId: string;
+  readonly paymentVersion: number;
+}
+
+/** What a merchant changes before the order is sent. */
+export type OrderChange =
+  | { readonly type: 'change-address'; readonly shippingAddress: ShippingAddress }
+  | { readonly type: 'hold-by-admin' | 'release-by-admin' };
+
 /** A step from payment to delivery. */
 export type OrderStep =
   | { readonly type: 'discount'; readonly voucherCode: string; readonly discount: string }
   | { readonly type: 'confirm'; readonly paid: Paid }
-  | { readonly type: 'hold' | 'release'; readonly disputeId: string; readonly paymentVersion: number }
+  | DisputeStep
   | { readonly type: 'send' | 'deliver'; readonly shipment?: Shipment | undefined };
 
 export type OrderCommand = { readonly at: string; readonly actor: string } & (
   | { readonly type: 'place'; readonly placement: Placement }
   | OrderStep
+  | OrderChange
   | { readonly type: 'cancel'; readonly reason: string; readonly detail?: string | undefined }
 );
 
@@ -74,6 +93,7 @@ export const decide = (command: OrderCommand, order: OrderState): readonly Order
     return order ? [] : [{ type: 'order.created', time, actor, data: { ...placement, items: [...items] } }];
   }
   if (!order) throw orderNotFound();
+  if ('shippingAddress' in command || ('shipment' in command && command.shipment)) expectNotErased(order);
   const { userId, amount, currency, discount, status, voucherCode } = order;
   switch (command.type) {
     case 'discount':
@@ -82,16 +102,23 @@ export const decide = (command: OrderCommand, order: OrderState): readonly Order
       expectPaid(command.paid, order);
       return status === 'created' ? [{ type: 'order.confirmed', time, actor, data: { userId, amount, currency } }] : [];
     case 'hold':
-    case 'release': {
-      const { disputeId, paymentVersion } = command;
-      const known = order.disputeVersions?.[disputeId] ?? -1;
-      // Events without a sequence all have version 0.
-      const closes = command.type === 'release' && order.disputes?.[disputeId] === 'open';
-      const isNew = paymentVersion > known || (paymentVersion === known && closes);
-      const type = command.type === 'hold' ? 'order.held' : 'order.released';
-      return isNew && awaitsSending(order)
-        ? [{ type, time, actor, data: { userId, amount, currency, disputeId, paymentVersion } }]
-        : [];
+    case 'release':
+    case 'lose':
+      return awaitsSending(order) ? followDispute(command, order) : [];
+    case 'hold-by-admin':
+      expectChangeable(order);
+      return openHolds(order).includes(adminHold)
+        ? []
+        : [{ type: 'order.held', time, actor, data: { userId, amount, currency, disputeId: adminHold, reason: 'admin' } }];
+    case 'release-by-admin':
+      return releaseByAdmin(command, order);
+    case 'change-address': {
+      const { shippingAddress } = command;
+      expectChangeable(order);
+      const isSame = addressFields.every(
+        (field) => (shippingAddress[field] ?? null) === (order.shippingAddress?.[field] ?? null),
+      );
+      return isSame ? [] : [{ type: 'order.address-changed', time, actor, data: { userId, amount, currency, shippingAddress } }];
     }
     case 'send': {
       if (status !== 'confirmed') return replaceShipment(command, order);
@@ -124,9 +151,75 @@ export const decide = (command: OrderCommand, order: OrderState): readonly Order
   }
 };
 
-export const awaitsSending = ({ status }: Order): boolean => status === 'created' || status === 'confirmed';
+export const awaitsSending = ({ status }: Pick<Order, 'status'>): boolean => status === 'created' || status === 'confirmed';
 
-export const isOnHold = (order: Order): boolean => awaitsSending(order) && Object.values(order.disputes ?? {}).includes('open');
+export const isOnHold = (order: Pick<Order, 'status' | 'disputes'>): boolean => openHolds(order).length > 0;
+
+/** An admin's hold is stored as a dispute with this id, so that instances of earlier releases obey it. */
+const adminHold = 'admin';
+
+const openHolds = (order: Pick<Order, 'status' | 'disputes'>): readonly string[] =>
+  awaitsSending(order) ? Object.entries(order.disputes ?? {}).flatMap(([id, state]) => (state === 'open' ? [id] : [])) : [];
+
+/** Of several holds, the one that is hardest to end. */
+export const holdReasonOf = (order: Order): HoldReason | null => {
+  const holds = openHolds(order);
+  const disputes = holds.filter((id) => id !== adminHold);
+  if (disputes.some((id) => !order.lostDisputes?.includes(id))) return 'dispute';
+  if (disputes.length > 0) return 'dispute_lost';
+  return holds.length > 0 ? 'admin' : null;
+};
+
+const followDispute = (
+  { type, at: time, actor, disputeId, paymentVersion }: OrderCommand & DisputeStep,
+  order: Order,
+): readonly OrderEvent[] => {
+  // A lost dispute stays lost: only an admin ends its hold, and no late event begins it again.
+  if (order.lostDisputes?.includes(disputeId)) return [];
+  const { userId, amount, currency } = order;
+  const data = { userId, amount, currency, disputeId, paymentVersion };
+  if (type === 'lose') return [{ type: 'order.held', time, actor, data: { ...data, reason: 'dispute_lost' } }];
+  const known = order.disputeVersions?.[disputeId] ?? -1;
+  // Events without a sequence all have version 0.
+  const closes = type === 'release' && order.disputes?.[disputeId] === 'open';
+  if (paymentVersion < known || (paymentVersion === known && !closes)) return [];
+  if (type === 'hold') return [{ type: 'order.held', time, actor, data }];
+  const staysHeld = openHolds(order).some((id) => id !== disputeId);
+  return [{ type: 'order.released', time, actor, data: { ...data, ...(staysHeld && { onHold: true }) } }];
+};
+
+const releaseByAdmin = ({ at: time, actor }: OrderCommand, order: Order): readonly OrderEvent[] => {
+  // A repeated release may find the order sent.
+  if (order.status === 'cancelled') expectChangeable(order);
+  if (holdReasonOf(order) === 'dispute')
+    throw new DomainError(
+      'conflict',
+      'payment_disputed',
+      'The payment is disputed. Wait for the end of the dispute, or cancel the order.',
+    );
+  const { userId, amount, currency, disputeVersions } = order;
+  return openHolds(order).map((disputeId, index, { length }) => {
+    const data = { userId, amount, currency, disputeId, paymentVersion: disputeVersions?.[disputeId] ?? 0 };
+    return { type: 'order.released', time, actor, data: { ...data, ...(index < length - 1 && { onHold: true }) } };
+  });
+};
+
+const expectChangeable = (order: Order): void => {
+  if (!awaitsSending(order))
+    throw new DomainError('conflict', 'order_not_changeable', `The order is ${order.status} and can no longer be changed.`);
+};
+
+/** Call it before an order gets personal data. */
+export const expectNotErased = ({ userId }: Order): void => {
+  if (isPseudonym(userId))
+    throw new DomainError(
+      'conflict',
+      'order_erased',
+      'The customer was erased. The order takes no tracking data, address or note.',
+    );
+};
+
+const addressFields = ['name', 'company', 'line1', 'line2', 'city', 'region', 'postalCode', 'country', 'phone'] as const;
 
 const shipmentFields = ['carrier', 'trackingNumber', 'trackingUrl'] as const;
 
@@ -172,7 +265,7 @@ export const evolve = (order: OrderState, event: OrderEvent, id: string): OrderS
 
 const changeBy = (
   { type, data }: Exclude<OrderEvent, { type: 'order.created' }>,
-  { disputes, disputeVersions }: Order,
+  { disputes, disputeVersions, lostDisputes = [] }: Order,
 ): Partial<Order> => {
   switch (type) {
     case 'order.discounted':
@@ -182,7 +275,10 @@ const changeBy = (
       return {
         disputes: { ...disputes, [data.disputeId]: type === 'order.held' ? 'open' : 'closed' },
         disputeVersions: { ...disputeVersions, [data.disputeId]: data.paymentVersion ?? 0 },
+        ...(type === 'order.held' && data.reason === 'dispute_lost' && { lostDisputes: [...lostDisputes, data.disputeId] }),
       };
+    case 'order.address-changed':
+      return data.shippingAddress ? { shippingAddress: data.shippingAddress } : {};
     case 'order.sent':
       return { status: orderStatusAfter[type], ...(data.shipment && { shipment: data.shipment }) };
     case 'order.shipment-changed':
@@ -216,10 +312,17 @@ const created = ({ data, time }: Extract<OrderEvent, { type: 'order.created' }>,
 /** Leaves out the details that have no value. */
 export const givenDetails = ({ customer, shippingAddress, reference, metadata }: OrderDetails): OrderDetails => ({
   ...(customer && { customer }),
-  ...(shippingAddress && { shippingAddress }),
+  ...(shippingAddress && { shippingAddress: givenAddress(shippingAddress) }),
   ...(reference && { reference }),
   ...(metadata && { metadata }),
 });
+
+/** Leaves out `company` and `phone` without a value, as earlier releases did. */
+export const givenAddress = (address: ShippingAddress): ShippingAddress => {
+  if (address.company !== null && address.phone !== null) return address;
+  const { company, phone, ...rest } = address;
+  return { ...rest, ...(company && { company }), ...(phone && { phone }) };
+};
 
 /** Who places orders, and who sends and delivers them. */
 export abstract class ShopRules {

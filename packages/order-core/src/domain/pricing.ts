@@ -3,6 +3,8 @@ import { compareMoney, decimalsOf, DomainError, formatMoney, invalidField, type 
 
 export interface PriceInput {
   readonly currency: string;
+  /** Allows negative prices and a total of zero. */
+  readonly mayDiscount?: boolean;
   readonly amount?: string | number | undefined;
   readonly items?: readonly (Omit<OrderItem, 'price'> & { readonly price: string | number })[] | undefined;
 }
@@ -16,7 +18,7 @@ export interface Price {
  * Returns the total of an order from its amount or its items. If both are given, they must agree. Throws DomainError, which names the invalid
  * field.
  */
-export const priceOrder = ({ currency, amount, items }: PriceInput): Price => {
+export const priceOrder = ({ currency, amount, items, mayDiscount = false }: PriceInput): Price => {
   if (amount === undefined && items === undefined) throw invalidField('amount', 'amount or items is required');
   const maximum = maximumOf(currency);
   const limited = (money: Money, path: string): Money => {
@@ -25,18 +27,40 @@ export const priceOrder = ({ currency, amount, items }: PriceInput): Price => {
   };
   const priceOf = (value: string | number, path: string): Money => limited(parseMoney(value, currency, path), path);
   const stated = amount === undefined ? undefined : priceOf(amount, 'amount');
-  if (stated?.minor === 0) throw invalidField('amount', 'must be more than zero');
-  const lines = (items ?? []).map((item, index) => ({ ...item, price: priceOf(item.price, `items.${index}.price`) }));
-  // A sum that is too large to be exact is far above the maximum.
-  const minor = lines.reduce((total, { price, quantity }) => total + price.minor * quantity, 0);
-  const sum = limited({ minor, currency }, 'items');
+  if (stated?.minor === 0 && !mayDiscount) throw invalidField('amount', 'must be more than zero');
+  const lines = (items ?? []).map(({ name, price: signed, quantity, sku }, index) => {
+    const path = `items.${index}.price`;
+    const price = priceOf(String(signed).replace(/^-/, ''), path);
+    const isDiscount = Number(signed) < 0;
+    if (isDiscount && !mayDiscount)
+      throw invalidField(path, 'must not be negative: only the storefront and admins give discounts');
+    return { name, price, quantity, sku, isDiscount };
+  });
+  // With the limit on the sum before discounts, every sum that passes is exact.
+  const sumOf = (ofDiscounts: boolean): number =>
+    lines.reduce(
+      (total, { price, quantity, isDiscount }) => total + (isDiscount === ofDiscounts ? price.minor * quantity : 0),
+      0,
+    );
+  const minor = limited({ minor: sumOf(false), currency }, 'items').minor - sumOf(true);
+  if (minor < 0) throw invalidField('items', 'must not add up to less than zero');
+  const sum = { minor, currency };
   if (stated && items && compareMoney(stated, sum) !== 0) throw totalMismatch(stated, sum);
-  if (!stated && minor === 0) throw invalidField('items', 'must add up to more than zero');
+  if (!stated && minor === 0 && !mayDiscount) throw invalidField('items', 'must add up to more than zero');
   return {
     amount: formatMoney(stated ?? sum),
-    items: lines.map(({ name, price, quantity, sku }) => ({ name, price: formatMoney(price), quantity, ...(sku && { sku }) })),
+    items: lines.map(({ name, price, quantity, sku, isDiscount }) => ({
+      name,
+      price: formatMoney(price),
+      quantity,
+      ...(sku && { sku }),
+      ...(isDiscount && { isDiscount }),
+    })),
   };
 };
+
+/** The price with its sign. */
+export const signedPriceOf = ({ price, isDiscount }: OrderItem): string => (isDiscount ? `-${price}` : price);
 
 const maximumOf = (currency: string): Money =>
   parseMoney(decimalsOf(currency) === 0 ? Math.floor(Number(maximumAmount)) : maximumAmount, currency);

@@ -1,6 +1,8 @@
 import type { OrderListQuery, OrderStatus } from '@ordermill/contracts';
 import { openTestDatabase } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
+import { OrderKeys } from '../../src/adapters/keys/order-keys.js';
+import { PostgresPaymentSummaries } from '../../src/adapters/postgres-payments.js';
 import { PostgresOrderQueries, PostgresOrderRepository } from '../../src/adapters/postgres.js';
 import { decide, type OrderState, type Paid } from '../../src/domain/order.js';
 import { orderModule } from '../../src/order.module.js';
@@ -14,7 +16,10 @@ describe('orders in PostgreSQL', () => {
   before(async () => {
     server = await openTestDatabase(orderModule);
     repository = new PostgresOrderRepository(server.unitOfWork, { dispatch: 1_000, delivery: 2_000 });
-    queries = new PostgresOrderQueries(server.database);
+    queries = new PostgresOrderQueries(
+      server.database,
+      new OrderKeys(server.database, new PostgresPaymentSummaries(server.database)),
+    );
     for (let index = 0; index < 25; index += 1) await place(index, 'ada');
     await place(99, 'eve');
   });

@@ -1,12 +1,8 @@
 import { expect } from 'chai';
-import { searchCondition } from '../../src/adapters/search.js';
+import { keysFor } from '../../src/adapters/search.js';
 
 /** The text that is compared with the reference of an order. */
-const keyOf = (typed: string): unknown => {
-  const values: unknown[] = [];
-  searchCondition(typed)((value) => `$${values.push(value)}`);
-  return values[0];
-};
+const keyOf = (typed: string): unknown => keysFor(typed).exact[0]?.slice(1);
 
 describe('The text of a search', () => {
   for (const [key, spellings] of Object.entries({

@@ -30,6 +30,19 @@ describe('priceOrder', () => {
     });
   });
 
+  it('takes discounts down to a total of zero, where they are allowed', () => {
+    const priced = (price: string | number, quantity = 1) =>
+      priceOrder({ currency: 'EUR', mayDiscount: true, items: [tea, { name: 'off', price, quantity }] });
+    expect(priced(-1.5, 2)).to.deep.equal({
+      amount: '6.99',
+      items: [tea, { name: 'off', price: '1.50', quantity: 2, isDiscount: true }],
+    });
+    expect(priced('-9.99').amount).to.equal('0.00');
+    expect(priced('-0.00').items[1]).to.not.have.property('isDiscount');
+    expect(refusal(() => priced(-10)).errors[0]?.path).to.equal('items');
+    expect(refusal(() => priced('-1.001')).errors[0]?.path).to.equal('items.1.price');
+  });
+
   const faults = {
     amount: [
       {},

@@ -1,4 +1,4 @@
-import type { Refund } from '@ordermill/contracts';
+import { isPseudonym, type Refund } from '@ordermill/contracts';
 import { type Clock, formatMoney, type IdGenerator, invalidField, parseMoney } from '@ordermill/kernel';
 import { decide } from '../domain/decide.js';
 import type { EventMetadata, PaymentEvent } from '../domain/events.js';
@@ -23,8 +23,6 @@ export interface ChangedRefund {
   readonly refund: Refund;
 }
 
-const pseudonym = /^erased-[\da-f-]{36}$/;
-
 /** Records a refund. CarryOutRefunds sends it to the gateway. Run it in one unit of work, so that its note is stored with it. */
 export class RefundPayment {
   constructor(
@@ -40,7 +38,7 @@ export class RefundPayment {
     const refundId = this.ids.next();
     const payment = await this.payments.change(orderId, (state) => {
       if (!state) throw paymentNotFound();
-      if (note && pseudonym.test(state.userId))
+      if (note && isPseudonym(state.userId))
         throw conflict('order_erased', 'The personal data of this order was erased. Refund it without a note.');
       const { currency, reference } = state;
       const request = { refundId, reason: 'requested', amount: amountOf(amount, currency) };

@@ -1,4 +1,4 @@
-import { manualRefund, type Refund } from '@ordermill/contracts';
+import { isPseudonym, manualRefund, type Refund } from '@ordermill/contracts';
 import { compareMoney, DomainError, formatMoney, type Money, parseMoney } from '@ordermill/kernel';
 import type { EventMetadata, PaymentEvent } from './events.js';
 import { after, type Charge, conflict, isDisputed, isOnCredit, leftOf, type StoredPayment } from './payment.js';
@@ -82,8 +82,10 @@ export const confirmRefund = (
       'payment_disputed',
       'The payment is disputed, so the bank may return this money. Wait until the dispute ends.',
     );
+  // The step cannot go without a reference, and an erased order takes none.
+  const kept = isPseudonym(payment.userId) ? 'erased' : reference;
   const events: readonly PaymentEvent[] = [
-    { type: 'payment.refund-paid-elsewhere', ...metadata, data: { refundId: refund.id, reference } },
+    { type: 'payment.refund-paid-elsewhere', ...metadata, data: { refundId: refund.id, reference: kept } },
     refunded(payment, refund, metadata),
   ];
   return withReversal(payment, events, refund.reason, metadata);

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { text as readText } from 'node:stream/consumers';
 import { heldSubjectList, orderResponse, type UserExport, userExport } from '@ordermill/contracts';
 import { HttpServer } from '@ordermill/service-kit';
@@ -91,6 +91,18 @@ describe('Personal data', () => {
     const { id: ofOther } = await system.client.place({ amount: 207, description: 'test Zora' });
     for (const client of [ann.reaching(discounted.id), ann.reaching(declined.id), system.client.reaching(ofOther)]) await client;
 
+    const admin = clientOf(system.url, tokens.admin);
+    const post = (path: string, body: object): Promise<Response> =>
+      fetch(`${system.url}/api${path}`, {
+        method: 'POST',
+        headers: { Authorization: `Bearer ${tokens.admin}`, 'Content-Type': 'application/json', 'Idempotency-Key': randomUUID() },
+        body: JSON.stringify(body),
+      });
+    const address = { name: 'Zoe', company: 'Zoe Ltd', phone: 'Zoe 1', line1: '1 Zoe Lane', city: 'Leeds', country: 'GB' };
+    await post(`/orders/${manual.id}/address`, address);
+    await post(`/orders/${manual.id}/notes`, { text: 'Call "Zoe"\\' });
+    expect(await (await admin.call('/api/orders?search=zoe')).text()).to.include(manual.id);
+
     await expectBlocked(new RegExp(`not finished, or their payments are open: ${manual.id}`));
     await pay(manual.id, '5555555555554444');
     await ann.reaching(manual.id);
@@ -106,6 +118,8 @@ describe('Personal data', () => {
       brand: 'mastercard',
       lastFour: '4444',
     });
+    expect(before.orders.at(-1)?.shippingAddress).to.include(address);
+    expect(before.notes?.map(({ text }) => text)).to.deep.equal(['Call "Zoe"\\']);
     expect(before.vouchers).to.have.length(1);
 
     await query(
@@ -115,6 +129,7 @@ describe('Personal data', () => {
        from eventing.event_log where stream = 'payment-${manual.id}' and version = 1`,
     );
     await letTimePass();
+    await admin.call('/api/orders?all=true&onHold=false'); // brings the keys of all orders up to date
     const isOfOther = (row: string): boolean => row.includes(ofOther);
     const rowsOfOther = (await dump()).filter(isOfOther);
     await query(
@@ -133,7 +148,6 @@ describe('Personal data', () => {
     await setNewestEvent('now()');
     await expectBlocked(new RegExp(`These orders have just changed: ${manual.id}`));
     await setNewestEvent(`now() - interval '3 minutes'`);
-    const admin = clientOf(system.url, tokens.admin);
     const etag = (await admin.call(`/api/orders/${manual.id}`)).headers.get('ETag') ?? '';
     // Without Cache-Control, fetch sends `no-cache`, which never gets a 304.
     const headers = { Authorization: `Bearer ${tokens.admin}`, 'If-None-Match': etag, 'Cache-Control': 'max-age=0' };
@@ -142,8 +156,18 @@ describe('Personal data', () => {
     expect(await erase()).to.include({ code: 0, stdout: 'Erased the personal data in 4 orders.\n' });
     expect(await revalidate()).to.have.property('status', 200);
 
+    const scanned = { specversion: '1.0', id: 'late', source: '/depot', type: 'parcel.scanned', subject: manual.id };
+    const refused = [
+      post(`/orders/${manual.id}/send`, { trackingNumber: 'Zoe' }),
+      post(`/orders/${manual.id}/notes`, { text: 'Zoe' }),
+      post('/events', { ...scanned, data: { parcel: { trackingNumber: 'Zoe' } } }),
+    ];
+    for (const answer of refused) expect(await (await answer).json()).to.include({ status: 409, code: 'order_erased' });
+    expect(await post(`/orders/${manual.id}/send`, {})).to.have.property('status', 200);
+    expect(await (await admin.call('/api/orders?search=zoe')).json()).to.deep.include({ data: [] });
+
     const rows = await dump();
-    expect(rows.filter((row) => /Zoe|\bann\+1|"4444"/.test(row))).to.deep.equal([]);
+    expect(rows.filter((row) => /Zoe|wZOE|\bann\+1|"4444"/.test(row))).to.deep.equal([]);
     expect(rows.filter(isOfOther)).to.deep.equal(rowsOfOther);
     expect(new Set(rows.join('\n').match(/erased-[\da-f-]{36}/g))).to.have.property('size', 1);
     expect(
@@ -161,6 +185,7 @@ describe('Personal data', () => {
         ...order,
         userId: '',
         description: '',
+        shippingAddress: null,
         items: order.items.map((item) => ({ ...item, name: '' })),
       })),
       payments: payments.map((payment) => ({ ...payment, attempts: payment.attempts.length })),

@@ -4,6 +4,7 @@ const order = { userId: 'ada', amount: '9.99', currency: 'EUR' };
 const placed = { ...order, description: 'tea', paymentMode: 'auto', discount: '0.00' };
 const items = [{ name: 'tea', price: '3.33', quantity: 3 }];
 const voucherCode = '2222-3333-4444';
+const address = { name: 'Ada', line1: '1 Mill Lane', line2: null, city: 'Leeds', region: null, postalCode: null, country: 'GB' };
 const cancelled = { ...order, discount: '0.00', reason: 'cancelled_by_user' };
 
 export const orderEvents: StoredEvents = {
@@ -17,6 +18,8 @@ export const orderEvents: StoredEvents = {
   'order.held': [{ stored: { ...order, disputeId: 'du_1' } }],
   'order.released': [{ stored: { ...order, disputeId: 'du_1' } }],
   'order.shipment-changed': [{ stored: { ...order, shipment: { carrier: 'Post', trackingNumber: 'PX1', trackingUrl: null } } }],
+  'order.address-changed': [{ stored: { ...order, shippingAddress: address } }],
+  'order.noted': [{ stored: { note: 'Ring twice.' } }],
   'order.delivered': [{ stored: order }],
   'order.cancelled': [
     { stored: cancelled, reads: { ...cancelled, voucherCode: null, detail: null } },

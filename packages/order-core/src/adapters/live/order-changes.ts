@@ -1,5 +1,6 @@
 import { type OrderStatus, orderStatusAfter } from '@ordermill/contracts';
 import { beginning, cursorAt, type Database, type LogCursor, type LogPlace } from '@ordermill/eventing/event-sourcing';
+import { recordedStreams } from '../recorded-streams.js';
 
 /** An event about an order from any service, and the status of the order after it. */
 export interface OrderChange extends LogPlace {
@@ -24,7 +25,7 @@ interface Row extends Omit<OrderChange, 'status'> {
   readonly newest: string | null;
 }
 
-const ownStreams = `log.stream in ('order-' || log.subject, 'timeline-' || log.subject)`;
+const ownStreams = `log.stream in ('order-' || log.subject, ${recordedStreams('log.subject')})`;
 
 /** SQL: converts rows of the log to changes. `entries` selects these rows, each with the `user_id` of its order. */
 const changesIn = (entries: string): string => `
@@ -79,7 +80,7 @@ const changesFromLog = (isFirst: boolean): string =>
 /** SQL: reads the streams of each order. Fast if the user has few orders, even if much of the log is unread. */
 const changesFromStreams = changesIn(`
   select log.*, orders.user_id
-  from orders cross join lateral (values ('order-' || orders.id), ('timeline-' || orders.id)) own (stream)
+  from orders cross join unnest(array['order-' || orders.id, ${recordedStreams('orders.id')}]) own (stream)
     cross join lateral (select * from eventing.event_log log where log.stream = own.stream and ${unread} offset 0) log
   where orders.user_id = $4
   order by log.position limit $5`);

@@ -1,0 +1,65 @@
+import { type Projected, toViewRow, type ViewRow, viewTimes } from '@ordermill/eventing/event-sourcing';
+import { EntitySchema } from 'typeorm';
+import { evolve, givenDetails, type Order, type OrderEvent, type OrderState } from '../domain/order.js';
+import { type SearchColumns, searchColumnsOf } from './search.js';
+
+export type OrderRow = ViewRow<Order> & SearchColumns;
+
+export const orderView = new EntitySchema<OrderRow>({
+  name: 'order',
+  tableName: 'orders',
+  columns: {
+    id: { type: 'uuid', primary: true },
+    userId: { type: 'text', name: 'user_id' },
+    amount: { type: 'numeric' },
+    currency: { type: 'text' },
+    description: { type: 'text' },
+    items: { type: 'jsonb' },
+    status: { type: 'text' },
+    cancelReason: { type: 'text', name: 'cancel_reason', nullable: true },
+    paymentMode: { type: 'text', name: 'payment_mode' },
+    voucherCode: { type: 'text', name: 'voucher_code', nullable: true },
+    discount: { type: 'numeric' },
+    createdAt: { type: 'timestamptz', name: 'created_at' },
+    updatedAt: { type: 'timestamptz', name: 'updated_at' },
+    version: { type: 'integer' },
+    customer: { type: 'jsonb', nullable: true },
+    shippingAddress: { type: 'jsonb', name: 'shipping_address', nullable: true },
+    reference: { type: 'text', nullable: true },
+    metadata: { type: 'jsonb', nullable: true },
+    shipment: { type: 'jsonb', nullable: true },
+    disputes: { type: 'jsonb', nullable: true },
+    lostDisputes: { type: 'jsonb', name: 'lost_disputes', nullable: true },
+    searchReference: { type: 'text', name: 'search_reference', nullable: true },
+    searchEmail: { type: 'text', name: 'search_email', nullable: true },
+    searchName: { type: 'text', name: 'search_name', nullable: true },
+  },
+});
+
+export const orderStreams: Projected<OrderState, OrderEvent, OrderRow> = {
+  category: 'order',
+  initial: undefined,
+  evolve,
+  view: orderView,
+  toRow: (order) => order && Object.assign(searchColumnsOf(order), toViewRow(order)),
+};
+
+export const fromRow = (row: OrderRow): Order => ({
+  id: row.id,
+  userId: row.userId,
+  amount: row.amount,
+  currency: row.currency,
+  description: row.description,
+  items: row.items,
+  status: row.status,
+  cancelReason: row.cancelReason,
+  paymentMode: row.paymentMode,
+  voucherCode: row.voucherCode,
+  discount: row.discount,
+  version: row.version,
+  ...viewTimes(row),
+  ...givenDetails(row),
+  ...(row.shipment && { shipment: row.shipment }),
+  ...(row.disputes && { disputes: row.disputes }),
+  ...(row.lostDisputes && { lostDisputes: row.lostDisputes }),
+});

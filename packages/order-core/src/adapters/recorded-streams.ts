@@ -1,0 +1,14 @@
+/**
+ * The streams with the events of other services about an order. The release dc502a1 fails on a type in `timeline` that it does not know, so newer
+ * types go to `recorded`.
+ */
+export const recordedCategories = ['timeline', 'recorded'] as const;
+
+const newerTypes: ReadonlySet<string> = new Set(['payment.refund-failed']);
+
+export const recordedStreamOf = ({ type, subject }: { readonly type: string; readonly subject: string }): string =>
+  `${newerTypes.has(type) ? 'recorded' : 'timeline'}-${subject}`;
+
+/** SQL: the names of these streams, with commas between. `orderId` is SQL too. */
+export const recordedStreams = (orderId: string): string =>
+  recordedCategories.map((category) => `'${category}-' || ${orderId}`).join(', ');

@@ -1,0 +1,67 @@
+import type { EventData, OrderPayment } from '@ordermill/contracts';
+import { decimalsOf, formatMoney } from '@ordermill/kernel';
+
+/** The events of the payment service that a summary needs. */
+export const summarizedTypes = [
+  'payment.requested',
+  'payment.confirmed',
+  'payment.declined',
+  'payment.voided',
+  'payment.refunded',
+  'payment.refund-failed',
+  'payment.dispute-closed',
+] as const;
+
+type SummarizedType = (typeof summarizedTypes)[number];
+
+export type PaymentEvent = {
+  [Type in SummarizedType]: { readonly type: Type; readonly sequence: number; readonly data: EventData<Type> };
+}[SummarizedType];
+
+/** What the history of an order tells about its payment. */
+export interface PaymentSummary extends Readonly<OrderPayment> {
+  /** Money that has moved. For an order on credit, both are zero until its invoice is paid. */
+  readonly moved: { readonly received: string; readonly refunded: string };
+  /** The id at the payment gateway, or the reference of money that was received elsewhere. */
+  readonly reference: string | null;
+  /** Lost disputes that took a part of the order's money, each with the `sequence` of its end. */
+  readonly lostDisputes: readonly { readonly disputeId: string; readonly paymentVersion: number }[];
+  /** Whether the payment has changed in a way that does not change the version of the order. */
+  readonly hasOwnChanges: boolean;
+}
+
+/** The events may have arrived in any order. Undefined without events. */
+export const summarizePayment = (events: readonly PaymentEvent[], currency: string): PaymentSummary | undefined => {
+  if (events.length === 0) return undefined;
+  // It never throws: one odd event must not break every list that has its order.
+  const minorOf = (amount = '0'): number => Math.round(Number(amount) * 10 ** decimalsOf(currency));
+  const refunds = new Map<string, number>();
+  const lostDisputes: PaymentSummary['lostDisputes'][number][] = [];
+  let status: OrderPayment['status'] = 'pending';
+  let confirmed: EventData<'payment.confirmed'> | undefined;
+  let hasOwnChanges = false;
+  for (const { type, sequence, data } of events.toSorted((a, b) => a.sequence - b.sequence)) {
+    // Surplus money never paid the order.
+    if (('surplus' in data && data.surplus) || (data.currency ?? currency) !== currency) continue;
+    hasOwnChanges ||= type === 'payment.voided' || type === 'payment.refunded';
+    if (type === 'payment.confirmed') [status, confirmed] = ['confirmed', data];
+    else if (type === 'payment.declined') status = 'declined';
+    else if (type === 'payment.voided') status = 'voided';
+    else if (type === 'payment.refunded') refunds.set(data.refundId, minorOf(data.amount));
+    else if (type === 'payment.refund-failed') refunds.delete(data.refundId);
+    else if (type === 'payment.dispute-closed' && data.outcome === 'lost')
+      lostDisputes.push({ disputeId: data.disputeId, paymentVersion: sequence });
+  }
+  const refunded = [...refunds.values()].reduce((sum, minor) => sum + minor, 0);
+  const isAllRefunded = status === 'confirmed' && refunded > 0 && refunded >= minorOf(confirmed?.amount);
+  const ifMoved = (minor: number): string =>
+    formatMoney({ minor: confirmed?.decision.policy === 'credit-limit' ? 0 : minor, currency });
+  return {
+    status: isAllRefunded ? 'refunded' : status,
+    refunded: formatMoney({ minor: refunded, currency }),
+    moved: { received: ifMoved(minorOf(confirmed?.amount) - minorOf(confirmed?.waived)), refunded: ifMoved(refunded) },
+    reference: confirmed?.reference ?? null,
+    lostDisputes,
+    hasOwnChanges,
+  };
+};
