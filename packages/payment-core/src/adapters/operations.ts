@@ -53,6 +53,9 @@ export const withRefundNotes = async (
   return payments.map((payment) => ({ ...payment, refunds: (payment['refunds'] as readonly Refund[]).map(withNote) }));
 };
 
+/** @deprecated Use `PaymentCase` of `@ordermill/contracts`, which has more properties. */
+export type OpenCase = Readonly<Pick<PaymentCase, 'kind' | 'orderId' | 'amount' | 'currency' | 'reason'>>;
+
 /** Stopped refunds and open disputes, which wait for an admin: the nearest deadline first, then the oldest. */
 export const listOpenCases = async (database: OperatedDatabase): Promise<readonly PaymentCase[]> =>
   (await database.columnsOf('payments')).includes('disputes') ? readOpenCases(database) : [];
