@@ -58,6 +58,10 @@ const optionalText = z.string().nullable().default(null);
 const orderPayment = z.object({
   status: paymentStatus,
   refunded: decimal.meta({ description: 'Money that went back to the customer, lost disputes included.', examples: ['0.00'] }),
+  onCredit: z
+    .boolean()
+    .exactOptional()
+    .meta({ description: 'Only for an order on credit whose invoice is not paid: no money has moved.' }),
 });
 
 export const orderResponse = z.object({

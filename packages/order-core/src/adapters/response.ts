@@ -27,7 +27,7 @@ export const toResponse = (order: Order, payment: PaymentSummary | undefined): R
   shipment: order.shipment ?? null,
   onHold: isOnHold(order),
   holdReason: holdReasonOf(order),
-  payment: payment ? { status: payment.status, refunded: payment.refunded } : null,
+  payment: payment ? { status: payment.status, refunded: payment.refunded, ...(payment.onCredit && { onCredit: true }) } : null,
   createdAt: order.createdAt,
   updatedAt: order.updatedAt,
   version: order.version,

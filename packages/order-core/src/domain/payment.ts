@@ -54,11 +54,12 @@ export const summarizePayment = (events: readonly PaymentEvent[], currency: stri
   }
   const refunded = [...refunds.values()].reduce((sum, minor) => sum + minor, 0);
   const isAllRefunded = status === 'confirmed' && refunded > 0 && refunded >= minorOf(confirmed?.amount);
-  const ifMoved = (minor: number): string =>
-    formatMoney({ minor: confirmed?.decision.policy === 'credit-limit' ? 0 : minor, currency });
+  const onCredit = confirmed?.decision.policy === 'credit-limit';
+  const ifMoved = (minor: number): string => formatMoney({ minor: onCredit ? 0 : minor, currency });
   return {
     status: isAllRefunded ? 'refunded' : status,
     refunded: formatMoney({ minor: refunded, currency }),
+    ...(onCredit && { onCredit }),
     moved: { received: ifMoved(minorOf(confirmed?.amount) - minorOf(confirmed?.waived)), refunded: ifMoved(refunded) },
     reference: confirmed?.reference ?? null,
     lostDisputes,

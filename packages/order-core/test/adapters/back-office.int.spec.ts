@@ -140,11 +140,13 @@ describe('The back office of orders', () => {
 
   it('counts no money for an order on credit until its invoice is paid', async () => {
     const id = await place([['confirmed', 2, { decision: { policy: 'credit-limit' } }]]);
-    const moved = async () => (await get(PaymentSummaries).of([{ id, currency: 'EUR' }])).get(id)?.moved;
+    const summary = async () => (await get(PaymentSummaries).of([{ id, currency: 'EUR' }])).get(id);
     await deliver(id, ['refunded', 3, { refundId: 'a', amount: '1.00' }]);
-    expect(await moved()).to.deep.equal({ received: '0.00', refunded: '0.00' });
+    expect(await summary()).to.deep.include({ onCredit: true, moved: { received: '0.00', refunded: '0.00' } });
     await deliver(id, ['confirmed', 4, { decision: { policy: 'none' } }]);
-    expect(await moved()).to.deep.equal({ received: '100.00', refunded: '1.00' });
+    expect(await summary())
+      .to.deep.include({ moved: { received: '100.00', refunded: '1.00' } })
+      .and.not.have.property('onCredit');
   });
 
   it('filters by payment and hold at once, in both directions and in pages', async () => {

@@ -23,7 +23,7 @@ export const paymentStatuses: Readonly<Record<PaymentStatus, Badge>> = {
   voided: { text: 'Not charged', tone: 'neutral' },
 };
 
-const onCredit: Badge = { text: 'On credit', tone: 'waiting' };
+export const onCredit: Badge = { text: 'On credit', tone: 'waiting' };
 export const refundOpen: Badge = { text: 'Refund open', tone: 'waiting' };
 export const partlyRefunded: Badge = { text: 'Partly refunded', tone: 'neutral' };
 

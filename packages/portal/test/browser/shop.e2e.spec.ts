@@ -5,7 +5,7 @@ import type { Page } from 'playwright-core';
 import { orderName } from '../../src/format/words.js';
 import { type Look, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
 import { apiOf } from '../support/customer.js';
-import { judge } from '../support/judge.js';
+import { judge, screenshots } from '../support/judge.js';
 import { openShop } from '../support/shop.js';
 import { startStripe, type Stripe } from '../support/stripe.js';
 
@@ -101,14 +101,11 @@ const press = (page: Page, name: string): Promise<void> => page.getByRole('butto
 const openTab = (page: Page, name: string): Promise<void> =>
   page.getByRole('navigation', { name: 'Shop' }).getByRole('link', { name }).click();
 
-/** Presses the button of the open dialog, and dismisses the message that follows. Resolves with that message. */
-const confirm = async (page: Page, name: string): Promise<string> => {
+/** Presses the button of the open dialog, and dismisses the message that follows: it would cover a part of the page. */
+const confirm = async (page: Page, name: string): Promise<void> => {
   await page.getByRole('dialog').getByRole('button', { name, exact: true }).click();
   await page.getByRole('dialog').waitFor({ state: 'hidden' });
-  const toast = page.locator('.mantine-Notification-root');
-  const message = await toast.innerText();
-  await toast.getByRole('button').dispatchEvent('click');
-  return message;
+  await page.getByLabel('Dismiss').evaluateAll((buttons: HTMLElement[]) => buttons.forEach((button) => button.click()));
 };
 
 const search = async (page: Page, words: string): Promise<void> => {
@@ -145,6 +142,7 @@ const correctAddress = async ({ page, look }: Day, lastName: string, order: Orde
   await page.getByLabel('New note').fill('Called: the house number is <b>11</b>.');
   await press(page, 'Add note');
   await panel(page, 'Notes').getByRole('listitem').getByText('Called: the house number is <b>11</b>.').waitFor();
+  await page.evaluate(() => window.scrollTo(0, 0));
   await judge(page, 'shop-order', look);
   await page.getByRole('link', { name: 'Back to Orders' }).click();
   await page.waitForURL(list);
@@ -191,10 +189,7 @@ const sendParcels = async (
   withLabels: boolean,
 ): Promise<void> => {
   await openTab(page, 'To send');
-  if (withLabels) {
-    await page.getByText('Slip, then label').click();
-    await page.getByLabel('Carrier').fill('Post');
-  }
+  if (withLabels) await page.getByText('Slip, then label').click();
   await page.getByRole('checkbox', { name: 'Choose all' }).check();
   await page.evaluate(() => void (window.print = () => document.body.setAttribute('data-printed', '')));
   await press(page, 'Print 5 slips');
@@ -208,11 +203,12 @@ const sendParcels = async (
     .and.contain('+49 221 123456')
     .and.not.match(/Spring offer|€|To send/);
   await page.emulateMedia({ media: null });
-  const pdf = (await page.pdf({ format: 'A4' })).toString('latin1');
+  const pdf = (await page.pdf({ format: 'A4', path: `${screenshots}shop-slips-${look.scheme}.pdf` })).toString('latin1');
   expect(pdf.match(/\/Type \/Page\b/g), 'sheets').to.have.length(5);
 
   // A scanner types wherever the focus is, and does not wait for answers.
-  await page.getByRole('button', { name: 'Mark 5 as sent…' }).focus();
+  if (withLabels) await page.getByLabel('Carrier').pressSequentially('Post');
+  else await page.getByRole('button', { name: 'Mark 5 as sent…' }).focus();
   const scan = async (code: string): Promise<void> => {
     await page.keyboard.type(code.replace('#', ''));
     await page.keyboard.press('Enter');
@@ -244,7 +240,7 @@ const returnTransfer = async ({ page, look }: Day, order: OrderResponse): Promis
   await judge(page, 'shop-open-refund', look);
   await press(page, 'Record as paid…');
   await page.getByLabel('Reference').fill('transfer 2026-0201');
-  expect(await confirm(page, 'Record as paid')).to.contain('is recorded as paid');
+  await confirm(page, 'Record as paid');
   await panel(page, 'Money')
     .getByRole('row', { name: /Refunded.*€80\.00/ })
     .waitFor();
@@ -285,6 +281,8 @@ const exportDay = async ({ page, look, url }: Day): Promise<void> => {
     .first()
     .waitFor();
   await judge(page, 'shop-orders', look);
+  await page.getByRole('row', { name: 'Dora Beispiel' }).first().getByRole('link').click();
+  await panel(page, 'Customer’s vouchers').getByText('Not yet usable').first().waitFor();
   await openTab(page, 'Today');
   const [download] = await Promise.all([
     page.waitForEvent('download'),

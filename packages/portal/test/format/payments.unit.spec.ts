@@ -96,6 +96,13 @@ describe('The payment in a list of orders', () => {
     expect(text({ status: 'cancelled' })).to.equal('Refund open');
   });
 
+  it('is not paid while the order is on credit', () => {
+    expect(text({ payment: { status: 'confirmed', refunded: '0.00', onCredit: true } })).to.equal('On credit');
+    expect(text({ status: 'cancelled', payment: { status: 'refunded', refunded: '80.00', onCredit: true } })).to.equal(
+      'Not charged',
+    );
+  });
+
   it('is not paid if there was nothing to pay', () => {
     expect([text({ amount: '0.00', payment: null }), text({ discount: '80.00' })]).to.deep.equal([
       'Nothing to pay',

@@ -14,7 +14,7 @@ declare global {
 /** All pairs of screen and scheme. */
 export const looks = Object.keys(screens).flatMap((screen) => schemes.map((scheme) => ({ screen, scheme }))) as readonly Look[];
 
-const screenshots = fileURLToPath(new URL('../../../../../.artifacts/screenshots/', import.meta.url));
+export const screenshots = fileURLToPath(new URL('../../../../../.artifacts/screenshots/', import.meta.url));
 const rules = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
 
 /** Expects no accessibility violation and no horizontal scrolling, and takes a screenshot. */

@@ -124,7 +124,7 @@ export const OpenRefundActions = ({ order, refund }: RefundProps): ReactNode => 
 };
 
 const advice = (refund: Refund): string => {
-  if (isManual(refund)) return 'The customer is owed this money. Return it yourself, then record it as paid.';
+  if (isManual(refund)) return 'Return this money yourself, then record it as paid.';
   if (refund.failureReason === 'outcome_unknown')
     return 'The payment gateway may still pay this refund. Check there before you act.';
   return `The customer does not have this money. ${sentence(refund.failureReason ?? 'refund_failed')}.`;

@@ -3,7 +3,7 @@ import type { Dispute, OrderResponse, PaymentResponse } from '@ordermill/contrac
 import type { ReactNode } from 'react';
 import { Link } from 'react-router';
 import { CopyIcon } from '../../components/copy-button.js';
-import { PageHeader } from '../../components/page.js';
+import { PageHeader, Panel, useIsNarrow } from '../../components/page.js';
 import { dateAndTime } from '../../format/dates.js';
 import { refundableOf, showMoney } from '../../format/money.js';
 import { customerName } from '../../format/words.js';
@@ -33,6 +33,8 @@ export const OrderPage = (): ReactNode => <LoadedOrder>{(view) => <Order {...vie
 const Order = (view: OrderViewProps): ReactNode => {
   const { order } = view;
   const payment = view.payment.data ?? undefined;
+  const isNarrow = useIsNarrow();
+  const history = <HistoryPanel {...view} />;
   return (
     <>
       <PageHeader
@@ -62,17 +64,22 @@ const Order = (view: OrderViewProps): ReactNode => {
       />
       <OrderProgress order={order} />
       {order.onHold && <HoldNotice order={order} payment={payment} />}
-      {order.description && (
-        <Text mb="md" style={{ overflowWrap: 'anywhere' }}>
-          {order.description}
-        </Text>
+      {payment?.refunds.some(({ status }) => status === 'failed') && (
+        <Notice color="yellow" title="A refund is open" role="status" mb="lg">
+          The customer is owed money. Settle it under Payment.
+        </Notice>
       )}
       <Group align="flex-start">
         <Stack flex="3 1 400px" miw={0}>
           <DeliveryPanel order={order} action={isOpen(order) && <ChangeAddress order={order} />} />
+          {order.description && (
+            <Panel title="Description">
+              <Text style={{ overflowWrap: 'anywhere' }}>{order.description}</Text>
+            </Panel>
+          )}
           <ItemsPanel order={order} />
           <NotesPanel order={order} />
-          <HistoryPanel {...view} />
+          {!isNarrow && history}
         </Stack>
         <Stack flex="2 1 300px" miw={0}>
           <MoneyPanel order={order} payment={payment} />
@@ -85,6 +92,7 @@ const Order = (view: OrderViewProps): ReactNode => {
           </PaymentPanel>
           <CustomerPanel order={order} />
           <VouchersPanel order={order} />
+          {isNarrow && history}
         </Stack>
       </Group>
     </>

@@ -197,7 +197,7 @@ const NarrowRow = ({ order }: RowProps): ReactNode => (
 const AmountCell = ({ order: { amount, currency, payment } }: RowProps): ReactNode => (
   <Table.Td ta="right" fw={600}>
     <Money amount={amount} currency={currency} />
-    {payment && !isZero(payment.refunded) && (
+    {payment && !payment.onCredit && !isZero(payment.refunded) && (
       <Small>
         <Money amount={payment.refunded} currency={currency} /> back
       </Small>

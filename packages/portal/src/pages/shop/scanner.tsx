@@ -36,6 +36,12 @@ export const Scanner = ({ field }: { readonly field: RefObject<HTMLInputElement 
     act(session.scan(field.current.value, settings));
     field.current.value = '';
   };
+  /** A slip that is scanned right after typing the carrier lands in that field. */
+  const leaveCarrier = (text: string): void => {
+    const [, carrier = text, code = ''] = /^(.*)([\dA-F]{8})$/.exec(text) ?? [];
+    setSettings({ ...settings, carrier });
+    act(session.scan(code, settings));
+  };
   return (
     <Paper component="section" aria-label="Scanner" withBorder p="md" mb="md">
       <Group align="flex-end" gap="sm">
@@ -64,6 +70,7 @@ export const Scanner = ({ field }: { readonly field: RefObject<HTMLInputElement 
             label="Carrier"
             flex="1 1 100px"
             maxLength={200}
+            onKeyDown={({ key, currentTarget }) => key === 'Enter' && leaveCarrier(currentTarget.value)}
             value={settings.carrier}
             onChange={({ currentTarget }) => setSettings({ ...settings, carrier: currentTarget.value })}
           />

@@ -30,7 +30,7 @@ export const ToSendPage = (): ReactNode => {
   const chosen = orders.data?.data.filter(({ id }) => chosenIds.has(id)) ?? [];
   return (
     <>
-      <PageHeader title="To send" below="Oldest first. Print the slips, pack, and scan each slip as its parcel leaves." />
+      <PageHeader title="To send" below="Oldest first. Print the slips, pack, and scan each slip before its parcel leaves." />
       {shop?.fulfilment === 'timer' && (
         <Notice color="yellow" title="A timer marks orders as sent" mb="md">
           Set FULFILMENT=manual, so that they wait here for you.
@@ -140,7 +140,7 @@ const OrderTable = ({ orders, chosenIds, onChoose }: OrderTableProps): ReactNode
                 onChange={() => onChoose(new Set(isAll ? [] : ids))}
               />
             </Table.Td>
-            <Table.Th {...(!isNarrow && { w: 160 })}>Order</Table.Th>
+            <Table.Th {...(!isNarrow && { w: 230 })}>Order</Table.Th>
             {!isNarrow && <Table.Th w="30%">Recipient</Table.Th>}
             {!isNarrow && <Table.Th>Items</Table.Th>}
           </Table.Tr>
@@ -200,6 +200,6 @@ const Contents = ({ order }: { readonly order: OrderResponse }): ReactNode => (
     {order.items
       .filter((item) => !isDiscount(item))
       .map(({ quantity, name }) => `${quantity} × ${name}`)
-      .join(', ') || orderTitle(order)}
+      .join(' · ') || orderTitle(order)}
   </Text>
 );

@@ -1,6 +1,6 @@
 import type { OrderResponse, Refund } from '@ordermill/contracts';
 import { isZero, lessVoucher } from '../../format/money.js';
-import { partlyRefunded, paymentStatuses, refundMoney, refundOpen } from '../../format/payments.js';
+import { onCredit, partlyRefunded, paymentStatuses, refundMoney, refundOpen } from '../../format/payments.js';
 import { type Badge, orderName } from '../../format/words.js';
 
 /** For lists, which know only what the order knows about its payment. */
@@ -10,6 +10,7 @@ export const orderPaymentBadge = (
   const { payment, status, amount, discount, currency } = order;
   if (isZero(lessVoucher(amount, discount, currency))) return { text: 'Nothing to pay', tone: 'neutral' };
   if (!payment) return { text: 'Not known yet', tone: 'neutral' };
+  if (payment.onCredit) return status === 'cancelled' ? paymentStatuses.voided : onCredit;
   if (payment.status !== 'confirmed') return paymentStatuses[payment.status];
   if (status === 'cancelled') return refundOpen;
   return isZero(payment.refunded) ? paymentStatuses.confirmed : partlyRefunded;
