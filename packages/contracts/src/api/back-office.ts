@@ -105,7 +105,12 @@ export const backOfficeOperations = {
     access: 'admin',
     query: orderExportQuery,
     responses: {
-      200: { description: 'The file.', body: textLike('number,id,created_at,status,…'), contentType: 'text/csv' },
+      200: {
+        description: 'The file.',
+        body: textLike('number,id,createdAt,status,…'),
+        contentType: 'text/csv',
+        headers: ['Content-Disposition'],
+      },
     },
     examples: { day: { summary: 'One day', query: { createdFrom: '2026-11-21', createdTo: '2026-11-22' }, leadsTo: 200 } },
   }),

@@ -23,7 +23,7 @@ export interface OperationResponse {
   /** Instead of a body: the data of each server-sent event. */
   readonly events?: z.ZodType;
   readonly contentType?: string;
-  readonly headers?: readonly ('ETag' | 'Location' | 'Set-Cookie')[];
+  readonly headers?: readonly ('ETag' | 'Location' | 'Set-Cookie' | 'Content-Disposition')[];
 }
 
 /** One method of one route: its path, access and input. Services mount it, and the OpenAPI document is generated from it. */

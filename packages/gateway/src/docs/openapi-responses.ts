@@ -142,6 +142,7 @@ export const responseHeaders = {
     ...text('The address of the new resource, or the page to open next.', '/api/orders/01a1fcaa-8b52-7417-a60b-52b7150fb667'),
     ...always,
   },
+  'Content-Disposition': text('Makes a browser save the file.', 'attachment; filename="orders.csv"'),
   'Set-Cookie': text(
     'The session cookie. Scripts and other sites cannot read it.',
     'ordermill=mWn8…; Path=/; HttpOnly; SameSite=Lax; Max-Age=43200',
