@@ -64,17 +64,18 @@ interface Place {
   readonly icon: IconName;
 }
 
-const orders: Place = { to: '/orders', text: 'Orders', icon: 'orders' };
-
-const others: readonly Place[] = [
+const places: readonly Place[] = [
+  { to: '/orders', text: 'Orders', icon: 'orders' },
   { to: '/vouchers', text: 'Vouchers', icon: 'voucher' },
   { to: '/profile', text: 'Profile', icon: 'user' },
 ];
 
+/** A phone has room for four. The profile is in the account menu too. */
 const adminPlaces: readonly Place[] = [
   { to: '/shop', text: 'Shop', icon: 'shop' },
   { to: '/ops', text: 'Operations', icon: 'pulse' },
-  { ...orders, text: 'My orders' },
+  { to: '/orders', text: 'My orders', icon: 'orders' },
+  { to: '/vouchers', text: 'Vouchers', icon: 'voucher' },
 ];
 
 /** In the header; on a narrow screen at the bottom. */
@@ -83,7 +84,7 @@ const Navigation = () => {
   const { role } = useUser();
   return (
     <nav className={classes['navigation']} aria-label="Main">
-      {[...(role === 'admin' ? adminPlaces : [orders]), ...others].map(({ to, text, icon }) => {
+      {(role === 'admin' ? adminPlaces : places).map(({ to, text, icon }) => {
         const isCurrent = `${pathname}/`.startsWith(`${to}/`);
         return (
           <Button

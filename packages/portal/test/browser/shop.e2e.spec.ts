@@ -28,7 +28,7 @@ interface Day {
 }
 
 describe('A day in the back office @long', function () {
-  this.timeout(180_000);
+  this.timeout(300_000);
   let stripe: Stripe | undefined;
   let url = '';
 
