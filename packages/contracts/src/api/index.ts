@@ -1,3 +1,4 @@
+import * as backOffice from './back-office.js';
 import * as checkout from './checkout.js';
 import * as consumers from './consumers.js';
 import * as letters from './dead-letters.js';
@@ -6,7 +7,9 @@ import * as events from './events.js';
 import { healthOperations, liveResponse, readyResponse } from './health.js';
 import * as journeys from './journeys.js';
 import type { Operation } from './operation.js';
+import { addressInput } from './order-details.js';
 import * as orders from './orders.js';
+import * as reports from './payment-reports.js';
 import * as payments from './payments.js';
 import { problem } from './problems.js';
 import * as session from './session.js';
@@ -17,6 +20,8 @@ import * as vouchers from './vouchers.js';
 /** All operations of the API, by id. */
 export const operations: Readonly<Record<string, Operation>> = {
   ...orders.orderOperations,
+  ...reports.paymentReportOperations,
+  ...backOffice.backOfficeOperations,
   ...payments.paymentOperations,
   ...payments.stoppedRefundOperations,
   ...checkout.checkoutOperations,
@@ -40,6 +45,7 @@ export const operations: Readonly<Record<string, Operation>> = {
 export const schemas = {
   requests: {
     PlaceOrder: orders.placeOrderBody,
+    Address: addressInput,
     Pay: payments.payBody,
     StripeEvent: payments.stripeEvent,
     RequestRefund: payments.refundBody,
@@ -57,12 +63,15 @@ export const schemas = {
     OrderHistory: orders.orderHistory,
     HistoryEntry: orders.historyEntry,
     OrderStatus: orders.orderStatusResponse,
+    OrderNote: backOffice.orderNote,
     OrderUpdate: orders.orderUpdate,
     Payment: payments.paymentResponse,
     PaymentAttempt: payments.paymentAttempt,
     PaymentPage: payments.paymentPage,
     Refund: payments.refund,
     Dispute: payments.dispute,
+    PaymentTotal: reports.paymentTotal,
+    PaymentCase: reports.paymentCase,
     Checkout: checkout.checkoutResponse,
     Voucher: vouchers.voucherResponse,
     VoucherPage: vouchers.voucherPage,

@@ -77,7 +77,9 @@ export const problems = {
     status: 409,
     means: 'The order has been delivered, or it has been sent and only an admin can cancel it.',
   },
-  order_not_sendable: { status: 409, means: 'Only a confirmed order without an open dispute can be sent.' },
+  order_not_sendable: { status: 409, means: 'Only a confirmed order that is not on hold can be sent.' },
+  order_not_changeable: { status: 409, means: 'The order has been sent or cancelled.' },
+  order_erased: { status: 409, means: 'The personal data of the order was erased, so it takes no new personal data.' },
   order_not_deliverable: { status: 409, means: 'Only a sent order can be delivered.' },
   already_paid: { status: 409, means: 'The order is paid already.' },
   payment_not_manual: { status: 409, means: 'The order is paid automatically, not by card.' },
@@ -86,6 +88,7 @@ export const problems = {
   payment_not_captured: { status: 409, means: 'The payment was not captured, so there is nothing to refund.' },
   payment_disputed: { status: 409, means: 'The payment has an open dispute.' },
   refund_owed: { status: 409, means: 'The refund belongs to a cancellation, a full refund or a surplus payment.' },
+  refund_manual: { status: 409, means: 'The payment gateway never had this money. Return it yourself, and record it as paid.' },
   refund_not_stopped: { status: 409, means: 'The refund is in progress, or has succeeded.' },
   redrive_window_passed: { status: 409, means: 'The dead letter is too old to redrive without `force`.' },
   dead_letters_limited: {

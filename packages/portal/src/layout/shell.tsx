@@ -24,7 +24,7 @@ export const Shell = () => {
           </Text>
         )}
         <div className={classes['bar']}>
-          <Anchor component={Link} to="/orders" underline="never">
+          <Anchor component={Link} to="/" underline="never">
             <Logo />
           </Anchor>
           <Navigation />
@@ -70,7 +70,13 @@ const places: readonly Place[] = [
   { to: '/profile', text: 'Profile', icon: 'user' },
 ];
 
-const operations: Place = { to: '/ops', text: 'Operations', icon: 'pulse' };
+/** A phone has room for four. The profile is in the account menu too. */
+const adminPlaces: readonly Place[] = [
+  { to: '/shop', text: 'Shop', icon: 'shop' },
+  { to: '/ops', text: 'Operations', icon: 'pulse' },
+  { to: '/orders', text: 'My orders', icon: 'orders' },
+  { to: '/vouchers', text: 'Vouchers', icon: 'voucher' },
+];
 
 /** In the header; on a narrow screen at the bottom. */
 const Navigation = () => {
@@ -78,7 +84,7 @@ const Navigation = () => {
   const { role } = useUser();
   return (
     <nav className={classes['navigation']} aria-label="Main">
-      {(role === 'admin' ? [...places, operations] : places).map(({ to, text, icon }) => {
+      {(role === 'admin' ? adminPlaces : places).map(({ to, text, icon }) => {
         const isCurrent = `${pathname}/`.startsWith(`${to}/`);
         return (
           <Button
