@@ -106,12 +106,12 @@ describe('ordermill journey', () => {
       '2026-11-21 08:00:00.123Z  order.created  /order  demo   event-store 9 ms, voucher 1,012 ms (2 tries), payment dead letter (5 tries), order waiting',
       '',
       'Timers',
-      'DUE    SERVICE  TYPE              FAILURES  ERROR',
-      'never  order    order.expiry-due         3  Error: crashed',
+      'DUE    CONSUMER  TYPE              KEY                                   FAILURES  ERROR',
+      `never  order     order.expiry-due  ${id}         3  Error: crashed`,
       '',
       'Actions of operators',
-      'TIME                  OPERATOR  ACTION   DEAD LETTER  TYPE           EVENT',
-      '2026-11-21 08:00:00Z  ann       redrive  payment.1    order.created  e1',
+      'TIME                  OPERATOR  ACTION   ABOUT      TYPE           EVENT',
+      '2026-11-21 08:00:00Z  ann       redrive  payment.1  order.created  e1',
       '',
     ]);
   });

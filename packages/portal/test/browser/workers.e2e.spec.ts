@@ -64,7 +64,8 @@ describe('The console for workers of a team @long', () => {
     const see = async (name: string, text: RegExp | string): Promise<void> => {
       await page.getByRole('main').getByText(text).first().waitFor();
       expect(await page.getByRole('main').innerText(), name).to.not.match(/\borders?\b/i);
-      await judge(page, `workers-${name}`, look);
+      // The spec of the shop's pages judges the others.
+      if (['timers', 'schedules'].includes(name)) await judge(page, `workers-${name}`, look);
     };
 
     await page.goto('/ops/timers');

@@ -37,7 +37,7 @@ describe("An order's journey", () => {
     const { id } = await system.client.place({ amount: 207, description: 'test' });
     await arrived(id);
     // A journey is not read at one moment: the first one with all events can have a timer that has just fired.
-    const { events, timers, deadLetters, operations, unavailable } = await journey(id);
+    const { events, timers, firedTimers = [], deadLetters, operations, unavailable } = await journey(id);
     expect(events.map(({ type }) => type)).to.have.members([
       'order.created',
       'payment.requested',
@@ -58,7 +58,9 @@ describe("An order's journey", () => {
       expect(latencyMs).to.be.within(0, 60_000);
     }
     expect(timers.map(({ type }) => type)).to.deep.equal(['voucher.expiry-due']);
+    expect(firedTimers.map(({ type }) => type)).to.deep.equal(['order.dispatch-due', 'order.delivery-due']);
     expect([deadLetters, operations, unavailable]).to.deep.equal([[], [], []]);
+    expect(await journey(events[0]?.correlationId ?? '')).to.deep.include({ orderId: id, events });
   });
 
   it('counts the attempts of a handler that failed twice', async () => {

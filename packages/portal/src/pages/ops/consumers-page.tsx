@@ -85,7 +85,7 @@ const Consumers = ({ consumers }: { readonly consumers: readonly ConsumerRespons
       <Table.Tr key={consumer}>
         <Table.Th scope="row">{serviceTitle(consumer)}</Table.Th>
         <Table.Td maw="28rem">
-          {patterns.join(', ')}
+          {patterns.join(', ') || 'Only its schedules'}
           {exchange !== null && ` on the exchange ${exchange}`}
         </Table.Td>
         <Table.Td maw="16rem">{delaysText(delays) || '–'}</Table.Td>

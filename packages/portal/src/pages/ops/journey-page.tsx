@@ -96,7 +96,10 @@ const Summary = ({ journey: { orderId, order, correlationId } }: { readonly jour
       </Panel>
     );
   return (
-    <Panel title={subjectName(orderId)} aside={order && <StatusBadge badge={orderStatuses[order.status]} />}>
+    <Panel
+      title={order ? subjectName(orderId) : 'Subject'}
+      aside={order && <StatusBadge badge={orderStatuses[order.status]} />}
+    >
       <Group gap="lg">
         {order && (
           <>
