@@ -2,7 +2,7 @@ import { withChannel } from '@ordermill/eventing/testing';
 import type { PrivateRabbitmq } from '@ordermill/testbed';
 import type pg from 'pg';
 import { consumerService, type PlannedFault } from './faults.js';
-import { defaultConsumer, type EventData } from './instance/settings.js';
+import { defaultConsumer, type EventData, keyOfRun } from './instance/settings.js';
 
 export const namespace = 'chaos';
 
@@ -36,7 +36,11 @@ export const brokerOf = (database: pg.Pool, rabbitmq: PrivateRabbitmq | undefine
   };
 };
 
-const keyOf = (body: Buffer): string => (JSON.parse(body.toString()) as { data: EventData }).data.key;
+/** The run of a schedule has no data. */
+const keyOf = (body: Buffer): string => {
+  const { data, time } = JSON.parse(body.toString()) as { data: Partial<EventData>; time: string };
+  return data.key ?? keyOfRun(Date.parse(time));
+};
 
 const postgresBroker = (database: pg.Pool): Broker => ({
   fill: () => database.query('alter table eventing.dead_letters add constraint is_full check (false) not valid'),

@@ -2,6 +2,7 @@ import { consumerAndKey, deliveriesOf, type Delivery, groupBy, isOpen, versionsO
 import type { DeadLetter } from './broker.js';
 import type { Call, Effect, History } from './history.js';
 import { checkStalls, checkStoredEvents } from './stalls.js';
+import { checkTiming } from './timing.js';
 import type { Violation } from './violations.js';
 
 /** Compares a run that has come to rest with the promises of the library. */
@@ -12,6 +13,7 @@ export const checkHistory = (history: History): readonly Violation[] => {
     ...deliveries.filter(isOpen).map(lost),
     ...checkCalls(history),
     ...checkOrder(history, deliveries),
+    ...checkTiming(history),
     ...checkDeadLetters(history),
     ...checkStalls(history, deliveries),
     ...checkStoredEvents(history),
@@ -43,10 +45,11 @@ const repeats = { calls: 4, withinMs: 15_000 };
 /** An outage in `transaction(work)` repeats that transaction, and not the handler. */
 const checkCalls = (history: History): readonly Violation[] => {
   const failed = history.calls.filter(
-    ({ consumer, error, failure, timeout }) =>
+    ({ consumer, error, failure, timeout, isPutOff }) =>
       error !== undefined &&
       !failure &&
       !timeout &&
+      !isPutOff &&
       versionsOf(history, consumer).some((each) => each?.options.transaction === false),
   );
   const groups = groupBy(failed, ({ process, consumer, handler, keys }) => `${process} ${consumer} ${handler} ${keys.join()}`);

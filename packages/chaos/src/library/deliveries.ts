@@ -48,13 +48,16 @@ export const deliveriesOf = (history: History): readonly Delivery[] => {
   const names = new Set(history.versions.flatMap(({ consumers }) => consumers.map(({ name }) => name)));
   return [...names].flatMap((consumer) => {
     const versions = versionsOf(history, consumer);
-    const isOrdered = versions.some((version) => version?.options.ordered);
+    const keepsOrder = versions.some((version) => version?.options.ordered);
     const holders = new Map<string, string>();
     return history.sent.flatMap((event): Delivery[] => {
       const { key, type, source, subject, at, due } = event;
+      if (event.consumer && event.consumer !== consumer) return [];
+      // Timers have no order.
+      const isOrdered = keepsOrder && due === null;
       const own = effects.get(consumerAndKey({ consumer, key })) ?? [];
       const [deadLetter] = letters.get(consumerAndKey({ consumer, key })) ?? [];
-      const heldBy = holders.get(`${source} ${subject}`);
+      const heldBy = isOrdered ? holders.get(`${source} ${subject}`) : undefined;
       if (isOrdered && deadLetter && !heldBy) holders.set(`${source} ${subject}`, key);
 
       const handlers = versions.map((version) => (version ? handlersFor(version, type).map(({ name }) => name) : []));

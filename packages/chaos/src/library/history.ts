@@ -2,9 +2,11 @@ import type { Problem } from '@ordermill/eventing';
 import { type DeadLetter, fullNameOf } from './broker.js';
 import type { PastFault } from './faults.js';
 import { type JournalLine, readJournal } from './instance/journal.js';
+import { keyOfRun, runEachSeconds } from './instance/settings.js';
 import type { Process } from './instances.js';
+import type { PastPause } from './pauses.js';
 import type { LibrarySystem } from './system.js';
-import type { Version } from './versions.js';
+import { types, type Version } from './versions.js';
 
 /** All that the checks know of a run. Times are milliseconds since 1970. */
 export interface History {
@@ -12,7 +14,8 @@ export interface History {
   readonly versions: readonly Version[];
   readonly processes: readonly Process[];
   readonly faults: readonly PastFault[];
-  /** Committed events and timers, in the order of their commits within a subject. */
+  readonly pauses: readonly PastPause[];
+  /** Committed events and timers, in the order of their commits within a subject. Also the planned times of the schedule during the load. */
   readonly sent: readonly Sent[];
   readonly calls: readonly Call[];
   /** Committed writes of handlers, in the order in which they were made. */
@@ -30,8 +33,10 @@ export interface Sent {
   readonly subject: string;
   /** Shortly before the commit. */
   readonly at: number;
-  /** Null unless it is a timer. */
+  /** Null for an event. */
   readonly due: number | null;
+  /** The only consumer that gets it. */
+  readonly consumer?: string | null;
 }
 
 export interface Call {
@@ -45,6 +50,8 @@ export interface Call {
   error?: string;
   /** The handler failed on purpose, because of this event. */
   failure?: { readonly key: string; readonly isPermanent: boolean };
+  /** It has thrown RetryAfter. */
+  isPutOff?: true;
   timeout?: { readonly isWaiting: boolean };
 }
 
@@ -66,13 +73,18 @@ export interface Status {
   readonly problems: readonly Problem[];
 }
 
+export interface Period {
+  readonly from: number;
+  readonly to: number;
+}
+
 const millisecondsOf = (column: string): string => `(extract(epoch from ${column}) * 1000)::float8 as ${column}`;
 
 /** Works while the instances run: each part is read before the parts that explain it. */
 export const readHistory = async (
   { database, broker, instances }: LibrarySystem,
   directory: string,
-  { versions, faults }: Pick<History, 'versions' | 'faults'>,
+  { versions, faults, pauses, load }: Pick<History, 'versions' | 'faults' | 'pauses'> & { readonly load: Period },
 ): Promise<History> => {
   const now = Date.now();
   const rowsOf = async <Row extends object>(text: string): Promise<Row[]> => (await database.query<Row>(text)).rows;
@@ -81,9 +93,11 @@ export const readHistory = async (
   const effects = await rowsOf<Effect>(
     `select consumer, handler, key, call, is_late as "isLate", ${millisecondsOf('at')} from effects order by position`,
   );
-  const sent = await rowsOf<Sent>(
-    `select key, type, source, subject, ${millisecondsOf('at')}, ${millisecondsOf('due')} from sent order by position`,
+  const committed = await rowsOf<Sent>(
+    `select key, type, source, subject, consumer, ${millisecondsOf('at')}, ${millisecondsOf('due')} from sent order by position`,
   );
+  const hasSchedule = versions.some((version) => version.consumers.some(({ runs }) => runs));
+  const sent = [...committed, ...(hasSchedule ? plannedTimesIn(load) : [])];
   // Releases up to dc502a1 lack this table.
   const [jobs] = await rowsOf("select from pg_tables where schemaname = 'eventing' and tablename = 'jobs'");
   const held = await rowsOf<{ consumer: string }>(
@@ -93,7 +107,15 @@ export const readHistory = async (
   const journal = readJournal(directory);
   const statuses = journal.filter((line) => line.type === 'status');
   const processes = instances.flatMap((instance) => instance.processes.map((process) => ({ ...process })));
-  return { now, versions, processes, faults, sent, calls: callsIn(journal), effects, deadLetters, statuses, storing };
+  return { now, versions, processes, faults, pauses, sent, calls: callsIn(journal), effects, deadLetters, statuses, storing };
+};
+
+const plannedTimesIn = ({ from, to }: Period): readonly Sent[] => {
+  const eachMs = runEachSeconds * 1_000;
+  const times: Sent[] = [];
+  for (let at = Math.ceil(from / eachMs) * eachMs; at < to; at += eachMs)
+    times.push({ key: keyOfRun(at), type: types.run, source: 'schedule', subject: types.run, at, due: at });
+  return times;
 };
 
 const callsIn = (journal: readonly JournalLine[]): readonly Call[] => {
@@ -106,6 +128,7 @@ const callsIn = (journal: readonly JournalLine[]): readonly Call[] => {
       calls.set(line.call, { process, consumer, handler, keys, began });
     } else if (!call) throw new Error(`The journal has no start of the call ${line.call}`);
     else if (line.type === 'failure') call.failure = { key: line.key, isPermanent: line.isPermanent };
+    else if (line.type === 'put off') call.isPutOff = true;
     else if (line.type === 'timeout') Object.assign(call, { ended: line.at, timeout: { isWaiting: line.isWaiting } });
     else if (call.ended === undefined) Object.assign(call, { ended: line.at, error: line.error });
   }

@@ -3,6 +3,7 @@ import { type Violation, violationKinds } from './violations.js';
 import { groupBy } from './deliveries.js';
 import { faultKinds, type PastFault } from './faults.js';
 import type { History } from './history.js';
+import type { PastPause } from './pauses.js';
 
 export interface LibraryOutcome {
   /** The start of the load, in milliseconds since 1970. */
@@ -35,6 +36,7 @@ export const libraryReportOf = (outcome: LibraryOutcome, command: string): strin
     '',
     'Fault schedule:',
     ...history.faults.toSorted((one, other) => one.began - other.began).map((fault) => describeFault(fault, began)),
+    ...history.pauses.map((pause) => describePause(pause, began)),
     ...changes,
     '',
     'Violations:',
@@ -44,18 +46,23 @@ export const libraryReportOf = (outcome: LibraryOutcome, command: string): strin
   ].join('\n');
 };
 
-export const describeFault = ({ kind, instances, detail, began, ended }: PastFault, start: number): string =>
-  `${clock(began - start)}  ${kind}: ${detail ?? instances.join(', ')}, for ${((ended - began) / 1_000).toFixed(1)} s`;
+export const describeFault = (fault: PastFault, start: number): string =>
+  describe(`${fault.kind}: ${fault.detail ?? fault.instances.join(', ')}`, fault, start);
+
+export const describePause = (pause: PastPause, start: number): string => describe(`paused: ${pause.consumer}`, pause, start);
+
+const describe = (what: string, { began, ended }: Pick<PastFault, 'began' | 'ended'>, start: number): string =>
+  `${clock(began - start)}  ${what}, for ${((ended - began) / 1_000).toFixed(1)} s`;
 
 const rowsOf = ({ history, violations }: LibraryOutcome): readonly (readonly [label: string, value: string])[] => {
-  const { sent, calls, effects, deadLetters, faults, processes } = history;
+  const { sent, calls, effects, deadLetters, faults, pauses, processes } = history;
   const timers = sent.filter(({ due }) => due !== null).length;
   const deploys = faults.filter(({ kind }) => !Object.hasOwn(faultKinds, kind)).length;
   return [
-    ['events, timers', `${sent.length - timers}, ${timers}`],
+    ['events, timers and planned times', `${sent.length - timers}, ${timers}`],
     ['calls of handlers, own failures', `${calls.length}, ${calls.filter(({ failure, timeout }) => failure ?? timeout).length}`],
     ['effects, dead letters', `${effects.length}, ${deadLetters.length}`],
-    ['faults, deploys', `${faults.length - deploys}, ${deploys}`],
+    ['faults, deploys, pauses', `${faults.length - deploys}, ${deploys}, ${pauses.length}`],
     ['processes, database clients', `${processes.length}, ${new Set(processes.map(({ client }) => client)).size}`],
     ...Object.entries(violationKinds).map(
       ([kind, label]) => [label, String(violations.filter((violation) => violation.kind === kind).length)] as const,

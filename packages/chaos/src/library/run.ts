@@ -13,8 +13,8 @@ import { runFaults } from './episodes.js';
 import type { PastFault } from './faults.js';
 import { type History, readHistory } from './history.js';
 import { addLoad } from './instance/load.js';
-import type { PlannedConsumer } from './instance/settings.js';
-import { describeFault, type LibraryOutcome } from './report.js';
+import { type PastPause, runPauses } from './pauses.js';
+import { describeFault, describePause, type LibraryOutcome } from './report.js';
 import { planScenario } from './scenario.js';
 import { checkStoredEvents } from './stalls.js';
 import { startLibrarySystem } from './system.js';
@@ -55,10 +55,11 @@ const runIn = async (
   directory: string,
   { seed, minutes, broker, release, progress, signal }: LibraryOptions,
 ): Promise<LibraryOutcome> => {
-  const scenario = planScenario(seed, minutes, broker);
+  const scenario = planScenario(seed, minutes, { broker, release });
   const { durationMs, versions, eventsIn, backlogBefore } = scenario;
   const crashes: Violation[] = [];
   const faults: PastFault[] = [];
+  const pauses: PastPause[] = [];
   const prisma = await installPrisma(() => progress.print('installing Prisma'));
   const servers = broker === 'postgres' ? 'PostgreSQL' : 'PostgreSQL, RabbitMQ';
   progress.print(`starting ${servers}, a publisher and three instances of a service with consumers`);
@@ -68,7 +69,7 @@ const runIn = async (
     broker,
     program: await programFor(release),
     random: createRandom(seed).fork('instances'),
-    consumersOf: (version) => (versions[version]?.consumers ?? []).map(forRelease(release)),
+    consumersOf: (version) => versions[version]?.consumers ?? [],
     onError: (about, problem) => crashes.push({ kind: 'crash', about, problem, at: Date.now() }),
   });
   const interrupt = (): void => void Promise.allSettled(system.instances.map((instance) => instance.close()));
@@ -84,28 +85,28 @@ const runIn = async (
       faults.push(fault);
       progress.print(describeFault(fault, began));
     };
+    const onPause = (pause: PastPause): void => {
+      pauses.push(pause);
+      progress.print(describePause(pause, began));
+    };
     try {
-      await runFaults(system, scenario, { began, onDeploy, onEnd, signal });
+      await Promise.all([
+        runFaults(system, scenario, { began, onDeploy, onEnd, signal }),
+        runPauses(system.database, scenario.pauses, { began, onPause, signal }),
+      ]);
       await sleep(Math.max(afterFaultsMs, began + durationMs - Date.now()), undefined, { signal });
     } finally {
       clearInterval(load);
     }
     progress.print('waiting for the remaining work');
-    const history = await untilAtRest(() => readHistory(system, directory, { versions, faults }), signal);
+    const known = { versions, faults, pauses, load: { from: began, to: Date.now() } };
+    const history = await untilAtRest(() => readHistory(system, directory, known), signal);
     return { began, history, violations: [...crashes, ...checkHistory(history)] };
   } finally {
     signal.removeEventListener('abort', interrupt);
     await system.stop();
   }
 };
-
-/** dc502a1 refuses the option `prefetch`. */
-const forRelease =
-  (release: string | undefined) =>
-  (consumer: PlannedConsumer): PlannedConsumer => {
-    const { prefetch: _prefetch, ...options } = consumer.options;
-    return release === 'dc502a1' ? { ...consumer, options } : consumer;
-  };
 
 const pollMs = 2_000;
 /** Polls without a new effect or dead letter: until a repeat would have come, and until open work is lost. */
@@ -114,7 +115,9 @@ const polls = { finished: Math.ceil((1.2 * longestDelayMs) / pollMs), stuck: 45 
 const untilAtRest = async (read: () => Promise<History>, signal: AbortSignal): Promise<History> => {
   for (let quiet = 0, results = 0; ; quiet += 1) {
     const history = await read();
-    const found = history.effects.length + history.deadLetters.length;
+    // The schedule goes on after the load.
+    const sent = new Set(history.sent.map(({ key }) => key));
+    const found = [...history.effects, ...history.deadLetters].filter(({ key }) => sent.has(key)).length;
     if (found > results) [quiet, results] = [0, found];
     const isFinished = !deliveriesOf(history).some(isOpen) && checkStoredEvents(history).length === 0;
     if (quiet >= (isFinished ? polls.finished : polls.stuck)) return history;

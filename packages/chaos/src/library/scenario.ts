@@ -9,13 +9,15 @@ import {
   type PlannedConsumer,
   type PlannedEvent,
 } from './instance/settings.js';
+import { type PlannedPause, planPauses } from './pauses.js';
 import { type BrokerPlan, drawBrokerPlan, type Move, planMoves } from './transports.js';
-import { planVersions, types, type Version } from './versions.js';
+import { drawClock, planVersions, types, type Version } from './versions.js';
 
 export interface Scenario {
   readonly durationMs: number;
   readonly episodes: readonly Episode[];
   readonly moves: readonly Move[];
+  readonly pauses: readonly PlannedPause[];
   readonly versions: readonly Version[];
   /** The events of a second, while this version is the newest. On a busy machine, faults take longer than planned and the load goes on. */
   readonly eventsIn: (second: number, version: number) => readonly PlannedEvent[];
@@ -25,21 +27,55 @@ export interface Scenario {
 
 export const brokerOfSeed = (seed: number): BrokerPlan => drawBrokerPlan(createRandom(seed).fork('broker'));
 
-/** The same seed and length give the same scenario. The broker changes nothing but the moves. */
-export const planScenario = (seed: number, minutes: number, broker: BrokerPlan = 'rabbitmq'): Scenario => {
+interface ScenarioOptions {
+  /** It changes nothing but the moves. */
+  readonly broker?: BrokerPlan;
+  readonly release?: string | undefined;
+}
+
+/** The same seed and length give the same scenario. */
+export const planScenario = (seed: number, minutes: number, { broker, release }: ScenarioOptions = {}): Scenario => {
   const random = createRandom(seed);
   const durationMs = minutes * 60_000;
   const episodes = planEpisodes(random.fork('faults'), durationMs);
-  const versions = planVersions(random.fork('versions'), episodes.filter(({ deploy }) => deploy).length);
-  return {
+  const clock = drawSchedule(random.fork('schedule'));
+  const versions = planVersions(random.fork('versions'), episodes.filter(({ deploy }) => deploy).length).map((version) => ({
+    ...version,
+    consumers: [...version.consumers, clock],
+  }));
+  const scenario: Scenario = {
     durationMs,
     episodes,
     moves: broker === 'change' ? planMoves(random.fork('moves'), durationMs) : [],
+    pauses: planPauses(random.fork('pauses'), durationMs, versions),
     versions,
     eventsIn: (second, version) =>
       drawSecond(random.fork(`second ${second}`), second, version, versions[version]?.consumers ?? []),
     backlogBefore: (version) => drawBacklog(random.fork(`backlog ${version}`), version, versions),
   };
+  return release === 'dc502a1' ? withoutNewerFeatures(scenario) : scenario;
+};
+
+/** dc502a1 has no `prefetch`, named timers, schedules, rate limits, RetryAfter or pauses. */
+const withoutNewerFeatures = (scenario: Scenario): Scenario => {
+  const consumerOf = ({ options: { prefetch: _prefetch, rateLimit: _limit, ...options }, ...rest }: PlannedConsumer) =>
+    rest.runs ? [] : { ...rest, options };
+  const dataOf = ({ key, behaviours, next }: EventData): EventData => ({
+    key,
+    behaviours: Object.fromEntries(Object.entries(behaviours).filter(([, { kind }]) => !kind.includes('RetryAfter'))),
+    ...(next && !next.consumer && { next: { ...next, data: dataOf(next.data) } }),
+  });
+  return {
+    ...scenario,
+    pauses: [],
+    versions: scenario.versions.map((version) => ({ ...version, consumers: version.consumers.flatMap(consumerOf) })),
+    eventsIn: (second, version) => scenario.eventsIn(second, version).map((event) => ({ ...event, data: dataOf(event.data) })),
+  };
+};
+
+const drawSchedule = (random: Random): PlannedConsumer => {
+  const clock = drawClock(random);
+  return { ...clock, runs: Array.from({ length: 20 }, () => drawBehaviours(random, [clock], types.run)) };
 };
 
 /** A subject is used for ten seconds, because a dead letter holds it until the end. */
@@ -72,7 +108,24 @@ const drawEvent = (random: Random, key: string, version: number, consumers: read
     key: ownKey,
     behaviours: drawBehaviours(random, consumers, type),
   });
-  const kind = random.pick(['entry', 'entry', 'entry', 'entry', 'forward', 'timer', version > 0 ? 'news' : 'entry']);
+  const kind = random.pick([
+    'entry',
+    'entry',
+    'entry',
+    'entry',
+    'forward',
+    'timer',
+    'named timer',
+    version > 0 ? 'news' : 'entry',
+  ]);
+  if (kind === 'named timer') {
+    const type = types.namedTimer;
+    const named = consumers.filter((consumer) => consumer.name !== defaultConsumer && handlersFor(consumer, type).length > 0);
+    const chosen = random.shuffle(named).slice(0, 1);
+    const data = { key: `${key}-timer`, behaviours: drawBehaviours(random, chosen, type) };
+    const next = { type, data, inMs: random.pick([0, 3_000]), consumer: chosen[0]?.name ?? '' };
+    return { type: types.timer.request, data: { ...dataOf(key, types.timer.request), next } };
+  }
   if (kind === 'forward' || kind === 'timer') {
     const { request, result } = types[kind];
     const next = {
@@ -88,7 +141,7 @@ const drawEvent = (random: Random, key: string, version: number, consumers: read
 
 const drawBehaviours = (random: Random, consumers: readonly PlannedConsumer[], type: string): EventData['behaviours'] =>
   behavioursOf(random, consumers, type, ({ name }) => {
-    if (!random.chance(type === types.timer.result ? 0.6 : 0.15)) return undefined;
+    if (!random.chance(type === types.timer.result || type === types.namedTimer ? 0.6 : 0.15)) return undefined;
     const kind = random.pick(behaviourKinds);
     // A timer has no dead letter. One that always fails would never end.
     const mayPark = name !== defaultConsumer || type !== types.timer.result;

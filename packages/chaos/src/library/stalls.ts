@@ -3,7 +3,7 @@ import { fullNameOf } from './broker.js';
 import type { Violation } from './violations.js';
 import { type Delivery, groupBy, isOpen } from './deliveries.js';
 import { publisher } from './faults.js';
-import type { History, Status } from './history.js';
+import type { History, Period, Status } from './history.js';
 
 /**
  * The library has 30 seconds to report a stall, and 15 to give work back. Time is counted in answers of `status()`, which a process asks for every
@@ -11,12 +11,7 @@ import type { History, Status } from './history.js';
  */
 const patience = 23;
 
-interface Period {
-  readonly from: number;
-  readonly to: number;
-}
-
-/** Finds periods in which work waited, no handler of its consumer ran, and no process or fault began or ended. */
+/** Finds periods in which work waited, its consumer neither ran a handler nor was paused, and no process or fault began or ended. */
 export const checkStalls = (history: History, deliveries: readonly Delivery[]): readonly Violation[] =>
   [...groupBy(deliveries, ({ consumer }) => consumer)].flatMap(([consumer, own]) =>
     quietPeriods(history, consumer).flatMap(({ from, to }): Violation[] => {
@@ -49,13 +44,14 @@ const waitsUntil = (delivery: Delivery): number => {
   return deadLetter || heldBy ? 0 : (effects[0]?.at ?? 0);
 };
 
-const quietPeriods = ({ calls, processes, faults, now }: History, consumer: string): readonly Period[] => {
+const quietPeriods = ({ calls, processes, faults, pauses, now }: History, consumer: string): readonly Period[] => {
   const endOf = (name: string): number => processes.find((process) => process.name === name)?.ended ?? Infinity;
   const busy = [
     ...calls
       .filter((call) => call.consumer === consumer)
       .map(({ process, began, ended }) => ({ from: began, to: ended ?? endOf(process) })),
     ...[...processes, ...faults].flatMap(({ began, ended }) => [began, ended]).map((at) => ({ from: at, to: at })),
+    ...pauses.filter((pause) => pause.consumer === consumer).map(({ began, ended }) => ({ from: began, to: ended })),
     { from: now, to: now },
   ];
   const periods: Period[] = [];

@@ -18,6 +18,8 @@ export const types = {
   entries: ['entry.added', 'entry.changed'],
   forward: { request: 'forward.requested', result: 'entry.forwarded' },
   timer: { request: 'timer.requested', result: 'timer.due' },
+  namedTimer: 'entry.due',
+  run: 'clock.ticked',
   addedIn: (version: number) => `news.v${version}`,
 } as const;
 
@@ -61,13 +63,21 @@ const firstConsumers = (random: Random): readonly PlannedConsumer[] => {
   return [
     { ...first, handlers: [...first.handlers, ...requests] },
     // Any failure that is counted makes a dead letter here.
-    consumer('once', 0, { retry: { attempts: 1, delays: [] } }),
+    consumer('once', 0, { retry: { attempts: 1, delays: [] }, rateLimit: { max: 24, perMs: 4_000 } }),
     consumer('batch', 1, { batchSize: 10, ...(random.chance(0.3) && { ordered: true }) }),
     consumer('ordered', 1, { ordered: true }),
     consumer('calls', 2, { transaction: false }),
     consumer('ordered-calls', 1, { transaction: false, ordered: true }),
   ];
 };
+
+/** Has only a schedule. Its runs would hide a stall of other work. */
+export const drawClock = (random: Random): PlannedConsumer => ({
+  name: 'clock',
+  takesBatches: false,
+  options: { ...drawOptions(random), ...(random.chance(0.5) && { transaction: false }) },
+  handlers: [{ name: 'tick', pattern: types.run }],
+});
 
 const drawHandler = (random: Random, name: string): PlannedHandler => ({ name, pattern: random.pick(patterns) });
 

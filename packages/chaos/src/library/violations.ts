@@ -4,6 +4,7 @@ export const violationKinds = {
   'late write': 'writes after the end of an attempt',
   'repeated call': 'handlers that an outage called again and again',
   disorder: 'effects out of order',
+  early: 'calls before their time, over a limit or in a pause',
   'dead letter': "dead letters without the handler's own failures",
   hidden: 'work that waited while status() showed nothing',
   blocked: 'work that waited although an instance was healthy',

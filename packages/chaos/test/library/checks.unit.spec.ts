@@ -4,7 +4,7 @@ import { checkHistory } from '../../src/library/checks.js';
 import type { PastFault } from '../../src/library/faults.js';
 import type { DeadLetter } from '../../src/library/broker.js';
 import type { Call, Effect, History, Sent, Status } from '../../src/library/history.js';
-import type { PlannedConsumer } from '../../src/library/instance/settings.js';
+import { keyOfRun, type PlannedConsumer } from '../../src/library/instance/settings.js';
 import type { Process } from '../../src/library/instances.js';
 
 const seconds = (count: number): number => count * 1_000;
@@ -84,6 +84,7 @@ const found = (changes: Partial<History>): readonly string[] =>
     versions: versions(consumer()),
     processes: [processOf('ledger-1#1')],
     faults: [],
+    pauses: [],
     sent: [event('e1')],
     calls: [],
     effects: [effect('e1')],
@@ -169,6 +170,39 @@ describe('checks of the library', () => {
       const held = { ...swapped, versions: ordered, deadLetters: [letter], calls: [call(6, { failure }), call(7, { failure })] };
       expect(found({ ...held, effects: [] })).to.deep.equal([]);
       expect(found({ ...held, effects: [effect('e2')] })).to.deep.equal(['disorder: books e2']);
+    });
+  });
+
+  describe('timing', () => {
+    it('expects a named timer in its consumer only, and not before its time', () => {
+      const timer = (name: string) => [event('e1', { due: seconds(6), consumer: name })];
+      expect(found({ sent: timer('books'), calls: [call(6)] })).to.deep.equal([]);
+      expect(found({ sent: timer('books'), calls: [call(5.9)] })).to.deep.equal(['early: books e1']);
+      expect(found({ sent: timer('books'), effects: [], statuses: statuses('ledger-1#1').slice(0, 1) })).to.deep.equal([
+        'lost: books e1',
+      ]);
+      expect(found({ sent: timer('mail'), effects: [] })).to.deep.equal([]);
+    });
+
+    it('expects the runs of a schedule in their order', () => {
+      const after = (...times: readonly number[]) => found({ sent: [], effects: times.map((time) => effect(keyOfRun(time))) });
+      expect(after(9_000, 12_000)).to.deep.equal([]);
+      expect(after(12_000, 9_000)).to.deep.equal(['disorder: books run-9000']);
+    });
+
+    it('counts the calls of all processes for a rate limit', () => {
+      const limited = versions(consumer({ rateLimit: { max: 2, perMs: 4_000 } }));
+      const withThirdAt = (at: number) =>
+        found({ versions: limited, calls: [call(6), call(7), call(at, { process: 'ledger-2#1' })] });
+      expect(withThirdAt(10)).to.deep.equal([]);
+      expect(withThirdAt(8)).to.deep.equal(['early: books e1']);
+    });
+
+    it('finds a call during a pause, once its process could know of it', () => {
+      const pauses = [{ consumer: 'books', began: seconds(10), ended: seconds(20) }];
+      expect(found({ pauses, calls: [call(16)] })).to.deep.equal(['early: books e1']);
+      for (const at of [12, 21]) expect(found({ pauses, calls: [call(at)] })).to.deep.equal([]);
+      expect(found({ pauses, calls: [call(16)], faults: [fault('database silent', 9, 15)] })).to.deep.equal([]);
     });
   });
 

@@ -18,17 +18,27 @@ describe('scenario for the library', () => {
 
   it('has every kind of fault, change and behaviour within ten minutes', () => {
     const { episodes, versions, eventsIn } = planScenario(1, 10);
-    const events = Array.from({ length: 100 }, (_, second) => eventsIn(second, 0)).flat();
+    const events = Array.from({ length: 200 }, (_, second) => eventsIn(second, 0)).flat();
     const kinds = (items: readonly { readonly kind: string }[]) => [...new Set(items.map(({ kind }) => kind))];
     expect(kinds(episodes.flatMap(({ faults }) => faults))).to.have.members(Object.keys(faultKinds));
     expect(kinds(versions.flatMap(({ changes }) => changes))).to.have.members(changeKinds);
     expect(kinds(events.flatMap(({ data }) => Object.values(data.behaviours)))).to.have.members(behaviourKinds);
   });
 
+  it('has named timers, a schedule, a rate limit, RetryAfter and pauses, unless it is for dc502a1', () => {
+    const featuresFor = (release?: string) => {
+      const { versions, pauses, eventsIn } = planScenario(1, 3, { release });
+      const plan = JSON.stringify([versions, pauses, Array.from({ length: 100 }, (_, second) => eventsIn(second, 0))]);
+      return ['entry.due', 'runs', 'rateLimit', 'RetryAfter', 'isResumed'].filter((word) => plan.includes(word));
+    };
+    expect(featuresFor()).to.have.length(5);
+    expect(featuresFor('dc502a1')).to.deep.equal([]);
+  });
+
   it('has every broker, and changes to RabbitMQ in any order, rolling or not', () => {
     const seeds = Array.from({ length: 30 }, (_, seed) => seed);
     const changes = seeds.map((seed) =>
-      planScenario(seed, 1, 'change')
+      planScenario(seed, 1, { broker: 'change' })
         .moves.map(({ service, isRolling }) => (isRolling ? `${service} rolling` : service))
         .join(', '),
     );

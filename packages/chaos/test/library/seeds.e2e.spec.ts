@@ -5,15 +5,17 @@ import { runLibraryChaos } from '../../src/library/run.js';
 import { progressOn } from '../../src/report.js';
 
 describe('yarn chaos --library @long', () => {
-  // The first has two deploys among short faults. The second has an outage that is long enough for a stall.
-  for (const [broker, seed, minutes] of [
-    ['rabbitmq', 26, 1],
-    ['postgres', 44, 1],
-    ['change', 1, 1],
+  // The first has an outage that is long enough for a stall. The second has two deploys among short faults. In the third, the publisher
+  // changes first, and the consumers' old instances stop before the new ones start.
+  for (const [broker, seed] of [
+    ['rabbitmq', 138],
+    ['postgres', 29],
+    ['change', 16],
   ] as const)
     it(`finds no broken promise with --broker ${broker} and seed ${seed}`, async function () {
       if (broker !== 'postgres') skipWithoutRabbitmq(this);
       this.timeout(900_000);
+      const minutes = 1;
       const outcome = await runLibraryChaos({
         seed,
         minutes,

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type CloudEvent, type Eventing, PermanentError } from '@ordermill/eventing';
+// dc502a1 lacks some exports, which a named import would not survive.
+import * as library from '@ordermill/eventing';
 import type { Client } from './clients.js';
 import type { Journal } from './journal.js';
 import {
@@ -7,61 +8,87 @@ import {
   defaultConsumer,
   type EventData,
   handlersFor,
+  keyOfRun,
+  type NextEvent,
   type PlannedConsumer,
-  type PlannedEvent,
   type PlannedHandler,
+  runEachSeconds,
   type Settings,
 } from './settings.js';
 
 export interface Service {
   readonly settings: Settings;
-  readonly eventing: Eventing<unknown>;
+  readonly eventing: library.Eventing<unknown>;
   readonly client: Client;
   readonly journal: Journal;
   readonly stopping: AbortSignal;
 }
 
-type Event = CloudEvent<EventData>;
+type Event = library.CloudEvent<EventData>;
+
+const { PermanentError } = library;
+const everyRun = { pattern: `*/${runEachSeconds} * * * * *`, missed: 'all' } as const;
 
 /** Each handler writes one row of `effects` for each event, and behaves as the data of the event says. */
 export const addHandlers = (service: Service, consumer: PlannedConsumer): void => {
   const { eventing } = service;
-  const { name, takesBatches, handlers, options } = consumer;
+  const { name, takesBatches, handlers, options, runs } = consumer;
   const { transaction: hasTransaction = true, ...others } = options;
   if (!hasTransaction) {
     const added = eventing.consumer(name, { ...others, transaction: false });
-    for (const handler of handlers)
-      added.on(handler.pattern, (event: Event, { signal, transaction }) =>
-        new Call(service, consumer, handler, [event], signal).without(transaction),
-      );
+    for (const handler of handlers) {
+      const handle = (event: Event, { signal, transaction }: library.ContextWithoutTransaction<unknown>) =>
+        new Call(service, consumer, handler, [event], signal).without(transaction);
+      if (runs) added.cron(handler.pattern, everyRun, (run, context) => handle(eventOf(run, runs), context));
+      else added.on(handler.pattern, handle);
+    }
     return;
   }
   const added = name === defaultConsumer ? undefined : eventing.consumer(name, others);
   for (const handler of handlers) {
     const handle = (events: Event | Event[], tx: unknown, { signal }: { readonly signal: AbortSignal }) =>
       new Call(service, consumer, handler, [events].flat(), signal).within(tx);
-    if (takesBatches) added?.onBatch(handler.pattern, handle);
+    if (runs) added?.cron(handler.pattern, everyRun, (run, tx, context) => handle(eventOf(run, runs), tx, context));
+    else if (takesBatches) added?.onBatch(handler.pattern, handle);
     else (added ?? eventing).on(handler.pattern, handle);
   }
+};
+
+const eventOf = (run: library.CronEvent, behaviours: readonly EventData['behaviours'][]): Event => {
+  const time = Date.parse(run.time);
+  return {
+    ...run,
+    data: { key: keyOfRun(time), behaviours: behaviours[(time / 1_000 / runEachSeconds) % behaviours.length] ?? {} },
+  };
 };
 
 /** Publishes an event or sets a timer, and records it in `sent`. The subject is locked by then, so the rows have the order of the commits. */
 export const send = async (
   { settings, eventing, client }: Service,
   tx: unknown,
-  { type, subject, data, inMs }: PlannedEvent & { readonly inMs?: number },
+  { type, subject, data, inMs, consumer }: NextEvent & { readonly subject: string },
 ): Promise<void> => {
   const at = inMs === undefined ? undefined : new Date(Date.now() + inMs);
-  if (at) await eventing.schedule(tx, { key: data.key, at, type, subject, data });
+  if (consumer) await eventing.schedule(tx, { consumer, key: data.key, inMs: inMs ?? 0, type, subject, data });
+  else if (at) await eventing.schedule(tx, { key: data.key, at, type, subject, data });
   else await eventing.publish(tx, { type, subject, data });
-  const values = `'${data.key}', '${type}', '${settings.service}', '${subject}', clock_timestamp(), ${at ? `'${at.toISOString()}'` : 'null'}`;
-  await client.run(tx, `insert into sent (key, type, source, subject, at, due) values (${values})`);
+  const values = `'${data.key}', '${type}', '${settings.service}', '${subject}', clock_timestamp(), ${literalOf(at?.toISOString())}, ${literalOf(consumer)}`;
+  await client.run(tx, `insert into sent (key, type, source, subject, at, due, consumer) values (${values})`);
 };
 
+const literalOf = (text: string | undefined): string => (text === undefined ? 'null' : `'${text}'`);
+
 const slowMs = 700;
+const putOffMs = 1_500;
 /** Pauses before late writes: they meet the end of the transaction, and the next user of its connection. */
 const latePausesMs = [0, 0, 5, 50, 500];
-const needNoTransaction = new Set<Behaviour['kind']>(['throws', 'throws PermanentError', 'hangs', 'is slow']);
+const needNoTransaction = new Set<Behaviour['kind']>([
+  'throws',
+  'throws PermanentError',
+  'hangs',
+  'is slow',
+  'throws RetryAfter',
+]);
 
 let calls = 0;
 
@@ -170,6 +197,10 @@ class Call {
         return void (await client.run(tx, 'set local role tenant'));
       case 'is slow':
         return sleep(slowMs, undefined, { signal });
+      case 'throws RetryAfter':
+      case 'throws RetryAfter, and pauses':
+        journal.write({ type: 'put off', call: this.id });
+        throw new library.RetryAfter(putOffMs, { pauseConsumer: behaviour.kind !== 'throws RetryAfter' });
     }
   }
 

@@ -13,6 +13,8 @@ export type Entry =
     }
   /** The handler fails on purpose, because of this event. */
   | { readonly type: 'failure'; readonly call: string; readonly key: string; readonly isPermanent: boolean }
+  /** The handler throws RetryAfter. */
+  | { readonly type: 'put off'; readonly call: string }
   /** `isWaiting`: the handler was waiting for `transaction` to begin or to commit. */
   | { readonly type: 'timeout'; readonly call: string; readonly isWaiting: boolean }
   | { readonly type: 'end'; readonly call: string; readonly error?: string };

@@ -35,9 +35,18 @@ export interface PlannedConsumer {
     readonly ordered?: true;
     readonly batchSize?: number;
     readonly prefetch?: number;
+    readonly rateLimit?: { readonly max: number; readonly perMs: number };
   };
   readonly handlers: readonly PlannedHandler[];
+  /** With it, each handler runs on a schedule that has the name of its pattern. The runs take these behaviours in turn. */
+  readonly runs?: readonly EventData['behaviours'][];
 }
+
+/** The time between two runs of a schedule. */
+export const runEachSeconds = 3;
+
+export const keyOfRun = (plannedTime: number): string => `run-${plannedTime}`;
+export const plannedTimeOf = (key: string): number | undefined => (key.startsWith('run-') ? Number(key.slice(4)) : undefined);
 
 export interface PlannedHandler {
   /** Unique within its consumer, over all versions. */
@@ -56,8 +65,14 @@ export interface EventData {
   readonly key: string;
   /** By consumer. */
   readonly behaviours: Readonly<Record<string, Behaviour>>;
-  /** The handler publishes this event. With `inMs` it sets a timer. */
-  readonly next?: { readonly type: string; readonly inMs?: number; readonly data: EventData };
+  /** The handler publishes this event. */
+  readonly next?: NextEvent;
+}
+
+/** With `inMs` it is a timer, by default for the default consumer. */
+export interface NextEvent extends Omit<PlannedEvent, 'subject'> {
+  readonly inMs?: number;
+  readonly consumer?: string;
 }
 
 export const behaviourKinds = [
@@ -71,6 +86,8 @@ export const behaviourKinds = [
   'writes after it returns',
   'sets its role',
   'is slow',
+  'throws RetryAfter',
+  'throws RetryAfter, and pauses',
 ] as const;
 
 export interface Behaviour {
@@ -88,7 +105,7 @@ export const handlersFor = ({ handlers }: PlannedConsumer, type: string): readon
 
 /** No key or constraint hides a repeated row. The role `tenant` has no rights in the schema `eventing`. */
 export const tables = `
-  create table sent (position serial, key text, type text, source text, subject text, at timestamptz, due timestamptz);
+  create table sent (position serial, key text, type text, source text, subject text, at timestamptz, due timestamptz, consumer text);
   create table effects (position serial, consumer text, handler text, key text, call text, is_late boolean, at timestamptz);
   create role tenant;
   grant insert on effects to tenant;
