@@ -59,6 +59,8 @@ export class Flow {
   check(): void {
     const { limiter, options } = this;
     if (this.pause.isPaused && !this.overflow.isStoring) options.watchdog.excuse();
+    // Only a claim ends that state. After one that has failed, no poll asks for another if the table is empty.
+    if (this.overflow.isBehind) options.jobs().expect();
     const time = performance.now() - longestWaitMs[limiter ? 'limited' : options.isInMemory() ? 'inMemory' : 'otherwise'];
     const isLate = limiter?.waiting.flat().some(({ job }) => job.since < time) === true;
     if (isLate || options.places()?.hasWaitedSince(time)) this.giveBack();
