@@ -339,8 +339,8 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       );
     const listen = listenOf(this.options);
     await prepareSchema(this.database, this.options.migrate !== false);
-    for (const { name, options } of this.consumers.slice(1))
-      if (!options.ordered) await checkNoneHeld(withDeadlines(this.database), name);
+    for (const { name, options, patterns } of this.consumers.slice(1))
+      if (!options.ordered && patterns.length > 0) await checkNoneHeld(withDeadlines(this.database), name);
     const statements = (this.statements = closable(this.database));
     const { bus, runtime } = assemble({
       options: this.options,

@@ -1,7 +1,7 @@
 import { decodeEnvelope } from '../core/codec.js';
 import type { Queryable } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
-import type { Message, Outcome, Processor } from '../core/ports.js';
+import type { Message, Outcome, Problem, Processor } from '../core/ports.js';
 import { done, release } from '../handling/retries.js';
 import type { Work } from '../handling/scheduler.js';
 import { TableQueue, type TableQueueOptions } from '../postgres/table-queue.js';
@@ -49,6 +49,10 @@ export class Schedules {
     if (this.names.length === 0 || !this.queue.attached) return;
     this.queue.start();
     this.keeping ??= setInterval(() => void keepSchedules(database, consumer, this.names).catch(onError), keepEachMs).unref();
+  }
+
+  problems(): readonly Problem[] {
+    return this.queue.problems();
   }
 
   drain(): Promise<void> {

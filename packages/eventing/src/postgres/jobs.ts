@@ -51,6 +51,14 @@ interface BesideBus {
   readonly broker: () => Pick<Receiver, 'park'> | undefined;
 }
 
+/** SQL: the jobs of a consumer that one reader takes. Timers are claimed apart, so that they pass a backlog of events. */
+const kinds = {
+  jobs: 'key is null',
+  'named-timers': 'key is not null',
+  // For an instance that has schedules, and no handlers for the other jobs.
+  'redriven-runs': `key is null and strpos(envelope, '"kind":"schedule"') > 0`,
+};
+
 /** A row is visible a little after the time that it has as `due`. A poll finds those that are later still. */
 const lateMicroseconds = 1_000_000;
 const firstId = '00000000-0000-0000-0000-000000000000';
@@ -81,15 +89,16 @@ export class Jobs implements Table<Job> {
   private reported = Infinity;
   /** SQL */
   private readonly isOfKind: string;
+  private readonly areTimers: boolean;
 
   constructor(
     protected readonly database: Queryable,
     private readonly consumer: string,
-    /** Timers are claimed apart, so that they pass a backlog of events. */
-    private readonly areTimers = false,
+    private readonly kind: keyof typeof kinds = 'jobs',
     private readonly bus?: BesideBus,
   ) {
-    this.isOfKind = areTimers ? 'key is not null' : 'key is null';
+    this.isOfKind = kinds[kind];
+    this.areTimers = kind === 'named-timers';
   }
 
   firstDue(parameter: Parameter, isThorough: boolean): string {
@@ -108,7 +117,7 @@ export class Jobs implements Table<Job> {
     const [claim, began] = [randomUUID(), Date.now()];
     // A limit that the planner cannot see makes it follow the index. Without statistics it would sort all jobs.
     const rows = await this.database.query<Row>({
-      name: this.areTimers ? 'claim-named-timers' : 'claim-jobs',
+      name: `claim-${this.kind}`,
       text: `with ${claimMark} found as (
                select id, due, octet_length(body) as bytes, claim is not null as reclaimed from eventing.jobs
                where consumer = $1::text and (due, id) >= (${timeOf('$5')}, $6::text::uuid) and due <= now() and ${isUnclaimed}
@@ -153,7 +162,7 @@ export class Jobs implements Table<Job> {
     if (outcome.type === 'done') return repeat(() => this.complete(job));
     if (outcome.type === 'park') {
       const broker = job.message.envelope?.kind ? undefined : this.bus?.broker();
-      if (!broker?.park) return repeat(() => this.park({ job, failure: outcome.failure }));
+      if (!broker?.park) return aside(repeat(() => this.park({ job, failure: outcome.failure })));
       await aside(repeat(async () => broker.park?.(job.message, outcome.failure, signal)));
       return repeat(() => this.complete(job));
     }

@@ -97,7 +97,7 @@ export class NamedTimers extends Jobs {
     /** Called with the time of a timer that has waited for the handler of its predecessor. */
     private readonly onReleased: (due: number) => void,
   ) {
-    super(database, consumer, true);
+    super(database, consumer, 'named-timers');
   }
 
   override renew(timers: readonly Job[], ms: number): Promise<unknown> {

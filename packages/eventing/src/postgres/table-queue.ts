@@ -1,9 +1,10 @@
 import { setMaxListeners } from 'node:events';
 import { pauseBefore, pausedFor } from '../core/background.js';
-import type { Message, Outcome, Processor } from '../core/ports.js';
+import type { Message, Outcome, Problem, Processor } from '../core/ports.js';
 import { release } from '../handling/retries.js';
 import type { Watchdog } from '../handling/watchdog.js';
 import type { Parameter } from '../outbox/log-mark.js';
+import { RefusedCopies } from '../transports/refused-copies.js';
 import type { ClaimLoop, Source } from './claim-loop.js';
 
 export interface Claim {
@@ -54,6 +55,7 @@ export class TableQueue<Claimed extends Claim> implements Source {
   private readonly claims = new Set<Claimed>();
   private readonly working = new Set<Promise<void>>();
   private readonly settling: Settling;
+  private readonly refused = new RefusedCopies();
   private aside = 0;
   private bytes = 0;
   private misses = Infinity;
@@ -87,6 +89,10 @@ export class TableQueue<Claimed extends Claim> implements Source {
     const ms = due - Date.now();
     this.found(due, ms);
     this.options.loop.expect(this, ms);
+  }
+
+  problems(): readonly Problem[] {
+    return this.refused.problems();
   }
 
   /** While all places are busy, this waits until one statement can claim many. */
@@ -173,12 +179,29 @@ export class TableQueue<Claimed extends Claim> implements Source {
   }
 
   private async settle(claimed: Claimed, outcome: Outcome): Promise<void> {
-    await this.table.settle(claimed, outcome, this.settling).catch(this.options.onError);
+    const steps = 'failure' in outcome ? this.showingRefusals(outcome.type) : this.settling;
+    await this.table.settle(claimed, outcome, steps).catch(this.options.onError);
     if (outcome.type === 'retry') this.options.loop.expect(this, outcome.delay.ms);
     else if (outcome.type === 'release') {
       const ms = outcome.postponement?.ms ?? 0;
       this.options.loop.expect(this, ms > 0 ? ms : following.first);
     }
+  }
+
+  /** For a retry or a dead letter: `problems` shows it while it cannot be stored. */
+  private showingRefusals(type: 'retry' | 'park'): Settling {
+    const target = type === 'park' ? 'the dead letters' : 'the database';
+    const noting = async <Result>(work: () => Promise<Result>): Promise<Result> => {
+      try {
+        const result = await work();
+        this.refused.accepted(target);
+        return result;
+      } catch (error) {
+        this.refused.add(target, error);
+        throw error;
+      }
+    };
+    return { ...this.settling, repeat: (work) => this.settling.repeat(() => noting(work)) };
   }
 
   private setAside(waiting: Promise<unknown>): Promise<unknown> {

@@ -37,7 +37,8 @@ export class MissingConsumers {
     const instances = (await readInstances(database, this.namespace)).filter((instance) => instance.service === service);
     const paused = (await listPauses(database, service)).map(({ consumer }) => consumer);
     // An instance leaves the queue of the broker alone while it has older events in the database.
-    const present = new Set([...this.running, ...paused, ...instances.flatMap(({ consumers }) => Object.keys(consumers))]);
+    const handling = instances.flatMap(({ consumers }) => Object.keys(consumers).filter((name) => consumers[name]?.length));
+    const present = new Set([...this.running, ...paused, ...handling]);
     const others = known.map(({ consumer }) => consumer).filter((consumer) => !present.has(consumer));
     const backlogs = others.length > 0 ? await readBacklogs(database, others) : [];
     const problems = others.map(async (consumer, index) => {

@@ -26,7 +26,7 @@ import { counterOf, type Labels, recordDuration } from './metrics.js';
 export interface ConsumerDefinition {
   /** `SERVICE` or `SERVICE.NAME`. */
   readonly name: string;
-  /** Empty when it has only schedules. Then it needs no queue. */
+  /** Empty when it has only schedules. Then it needs no queue, and leaves events and timers to other instances. */
   readonly patterns: readonly string[];
   readonly policy: RetryPolicy;
   readonly inbox: Pick<Inbox, 'countTry' | 'forgetTries'>;
@@ -134,17 +134,17 @@ export class RunningConsumer {
     this.timers = own && timers && { process: own.processorOf(timers), maxSlow: places.concurrency, isPaused };
     const processorOf = (work: Work): Processor => own?.processorOf({ ...work, onOutcome }) ?? process;
     this.schedules = new Schedules({ ...reading, database, consumer: name, declared, processorOf });
-    const jobs = new Jobs(database, name, false, {
+    const jobs = new Jobs(database, name, this.hasHandlers ? 'jobs' : 'redriven-runs', {
       onClaimed: (time) => overflow.reach(time),
       broker: () => (this.receiver?.isInMemory ? undefined : this.receiver),
     });
     this.jobs = new TableQueue(jobs, { ...reading, process: this.schedules.withRedrives(process) });
-    if (namedTimers) {
+    if (namedTimers && this.hasHandlers) {
       const table = new NamedTimers(database, service, name, (due) => this.expectTimer(due));
       this.namedTimers = new TableQueue(table, { ...reading, process: processorOf(namedTimers) });
       log.onCommit(({ nextTimer, consumer }) => void (consumer === name && this.expectTimer(nextTimer)));
     }
-    if (own && (definition.ordered === true || (isFilled && name !== service)))
+    if (own && this.hasHandlers && (definition.ordered === true || (isFilled && name !== service)))
       this.ordered = new OrderedQueue({ ...events, ...reading, database, consumer: name, park: this.park });
     this.process = this.withoutCopies(definition.ordered && this.ordered ? this.ordered.receive : overflow.around(process));
   }
@@ -222,6 +222,7 @@ export class RunningConsumer {
 
   /** Tells the watchdog about work that waits and does not arrive. Never rejects. */
   async lookForBacklog(): Promise<void> {
+    if (!this.hasHandlers) return;
     const { log, readBacklog } = this.surroundings;
     const look = async (source: string, ms: Promise<number | undefined> | undefined): Promise<void> =>
       this.watchdog.sawBacklog(source, await ms?.catch(() => undefined));
@@ -240,9 +241,11 @@ export class RunningConsumer {
     const message = watchdog.isSuspended
       ? watchdog.suspension
       : (this.refusal?.message ?? `${this.definition.name} is not connected to its queue, and receives no events.`);
+    // Each knows of copies that are refused. The receiver also stores the dead letters of the tables, and names its queue.
+    const readers = [this.receiver, this.jobs, this.namedTimers, this.schedules, this.ordered?.queue];
     return [
       ...(this.attached ? [] : [{ code: 'consumer_detached', message }]),
-      ...(this.receiver?.problems?.() ?? []),
+      ...(readers.map((reader) => reader?.problems?.() ?? []).find((found) => found.length > 0) ?? []),
       ...(scheduler.hasRunningHandler ? scheduler.problems() : watchdog.problems()),
     ];
   }
@@ -259,8 +262,12 @@ export class RunningConsumer {
     return this.prefetch?.value ?? 2 * batchSize;
   }
 
+  private get hasHandlers(): boolean {
+    return this.definition.patterns.length > 0;
+  }
+
   private get bus(): EventBus | undefined {
-    return this.definition.patterns.length > 0 ? this.surroundings.bus : undefined;
+    return this.hasHandlers ? this.surroundings.bus : undefined;
   }
 
   /** A queue that gets shorter is read by another instance. */

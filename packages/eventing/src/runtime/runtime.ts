@@ -146,7 +146,7 @@ export class Runtime {
     return this.consumers.find(({ refusal }) => refusal)?.refusal;
   }
 
-  /** Stores the schedules, and the consumers for operators. */
+  /** Stores the schedules, and the consumers for operators. One that has only schedules here may have a queue that others read. */
   async register(): Promise<void> {
     const { database, service } = this.log;
     await Promise.all(this.consumers.map(({ schedules }) => schedules.declare()));
@@ -158,7 +158,8 @@ export class Runtime {
              select $1::text, $2::text, known.* from json_to_recordset($3::text::json)
                as known (consumer text, patterns jsonb, delays jsonb, ordered boolean, exchange text) order by consumer
              on conflict (consumer) do update set namespace = excluded.namespace, patterns = excluded.patterns, delays = excluded.delays,
-               ordered = excluded.ordered, exchange = excluded.exchange, started_at = now()`,
+               ordered = excluded.ordered, exchange = excluded.exchange, started_at = now()
+             where excluded.patterns <> '[]' or consumers.patterns = '[]'`,
       values: [service, this.options.namespace, JSON.stringify(rows)],
     });
   }
