@@ -96,10 +96,7 @@ const Summary = ({ journey: { orderId, order, correlationId } }: { readonly jour
       </Panel>
     );
   return (
-    <Panel
-      title={order ? subjectName(orderId) : 'Subject'}
-      aside={order && <StatusBadge badge={orderStatuses[order.status]} />}
-    >
+    <Panel title={order ? subjectName(orderId) : 'Subject'} aside={order && <StatusBadge badge={orderStatuses[order.status]} />}>
       <Group gap="lg">
         {order && (
           <>
