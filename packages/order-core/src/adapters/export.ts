@@ -49,7 +49,7 @@ const columns: Readonly<Record<string, Column>> = {
 const longestCell = 32_000;
 
 /** A formula can begin a cell. It can also follow a semicolon, a tab or a line end, at which a spreadsheet with other settings splits. */
-const formulaStart = /(?<=^|[;\t\r\n])(?=(?:[^\S\t\r\n]|["\p{Cf}])*[=+\-@＝＋－＠])|^(?=[\t\r\n])/gu;
+const formulaStart = /(?<=^|[;\t\r\n])(?=(?:(?![\t\r\n])[\s"\p{Cf}])*[=+\-@＝＋－＠])|^(?=[\t\r\n])/gu;
 
 /** One cell as in RFC 4180. An apostrophe keeps a spreadsheet from running text as a formula. */
 export const cellOf = (value: string): string => {

@@ -21,6 +21,13 @@ describe('The export of orders', () => {
     expect(cellOf('x'.repeat(40_000)).length).to.be.below(32_767);
   });
 
+  it('gets through a long run of invisible characters', () => {
+    // U+FEFF is both a space and a format character. A pattern that can match it in two ways never ends.
+    const invisible = '\uFEFF'.repeat(2_000);
+    expect(cellOf(`a;${invisible}b`)).to.equal(`"a;${invisible}b"`);
+    expect(cellOf(`${invisible}=1`)).to.equal(`'${invisible}=1`);
+  });
+
   let server: HttpServer | undefined;
   afterEach(() => server?.drain(0));
 
