@@ -43,7 +43,8 @@ export const summarizePayment = (events: readonly PaymentEvent[], currency: stri
   for (const { type, sequence, data } of events.toSorted((a, b) => a.sequence - b.sequence)) {
     // Surplus money never paid the order.
     if (('surplus' in data && data.surplus) || (data.currency ?? currency) !== currency) continue;
-    hasOwnChanges ||= type === 'payment.voided' || type === 'payment.refunded';
+    const paysInvoice = type === 'payment.confirmed' && confirmed !== undefined;
+    hasOwnChanges ||= paysInvoice || type === 'payment.voided' || type === 'payment.refunded';
     if (type === 'payment.confirmed') [status, confirmed] = ['confirmed', data];
     else if (type === 'payment.declined') status = 'declined';
     else if (type === 'payment.voided') status = 'voided';

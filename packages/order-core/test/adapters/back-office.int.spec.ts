@@ -149,6 +149,15 @@ describe('The back office of orders', () => {
       .and.not.have.property('onCredit');
   });
 
+  it('knows that a paid invoice changes an order without changing its version', async () => {
+    const id = await place([['confirmed', 2, { decision: { policy: 'credit-limit' } }]]);
+    const summary = async () => (await get(PaymentSummaries).of([{ id, currency: 'EUR' }])).get(id);
+    expect(await summary()).to.include({ hasOwnChanges: false });
+    await deliver(id, ['confirmed', 3, { decision: { policy: 'elsewhere' } }]);
+    expect(await stored(id)).to.include({ version: 2 });
+    expect(await summary()).to.include({ hasOwnChanges: true });
+  });
+
   it('filters by payment and hold at once, in both directions and in pages', async () => {
     const customer = { id: 'filtered', name: 'Filter Test', email: null };
     const ids: string[] = [];
