@@ -11,11 +11,11 @@ import { OrdersOfEveryone1764000100001 } from './adapters/migrations/17640001000
 import { OrderDetails1764000100002 } from './adapters/migrations/1764000100002-order-details.js';
 import { KeysOfStoredOrders1764000100004, OrderKeys1764000100003 } from './adapters/migrations/1764000100003-order-keys.js';
 import { LostDisputes1764000100005 } from './adapters/migrations/1764000100005-lost-disputes.js';
+import { otherStreams } from './adapters/operations.js';
 import { orderStreams } from './adapters/order-view.js';
-import { noteEvents, notesCategory, PostgresNotes } from './adapters/postgres-notes.js';
+import { noteEvents, PostgresNotes } from './adapters/postgres-notes.js';
 import { PostgresPaymentSummaries } from './adapters/postgres-payments.js';
 import { PostgresOrderQueries, PostgresOrderRepository, PostgresTimeline } from './adapters/postgres.js';
-import { recordedCategories } from './adapters/recorded-streams.js';
 import { orderSubscriptions, orderTimers } from './adapters/subscriptions.js';
 import { AdvanceOrder } from './application/advance-order.js';
 import { CancelOrder } from './application/cancel-order.js';
@@ -50,7 +50,7 @@ export const orderModule = defineService<OrderSettings>({
     KeysOfStoredOrders1764000100004,
     LostDisputes1764000100005,
   ],
-  otherStreams: [...recordedCategories, notesCategory],
+  otherStreams,
 
   wire: ({ use, provide, value }, settings) => {
     value(FulfilmentDelays, { dispatch: settings.DISPATCH_DELAY_MS, delivery: settings.DELIVERY_DELAY_MS });

@@ -7,6 +7,7 @@ import { readRefusedEvents } from '../held-events.js';
 import { boundTo, isDiscarded, readHandled } from '../journey.js';
 import type { ServiceDatabase } from '../service-database.js';
 import { readQueues } from '../services.js';
+import { streamsIn } from './erasure-sql.js';
 import { recipientsOf } from './shop.js';
 
 // Each check throws `erasure_blocked` while something has personal data that the erasure cannot reach, or could write it again.
@@ -51,7 +52,7 @@ export const expectAllHandled = async (orderIds: readonly string[], { databases,
       text: `select id, metadata ->> 'source' as source, type, subject from eventing.event_log
              where (stream = any($1) or (stream is null and subject = any($2))) and not internal
                and appended_at > now() - $3 * interval '1 ms'`,
-      values: [await database.streamsOf(orderIds), orderIds, inboxMs],
+      values: [await streamsIn(database, orderIds), orderIds, inboxMs],
     }),
   );
   const events = (await Promise.all(read)).flat();
@@ -88,7 +89,7 @@ export const expectNoNewEvents = async (orderIds: readonly string[], databases: 
     database.query<{ subject: string }>({
       text: `select distinct subject from eventing.event_log
              where (stream = any($1) or (stream is null and subject = any($2))) and appended_at > now() - $3 * interval '1 ms'`,
-      values: [await database.streamsOf(orderIds), orderIds, restMs],
+      values: [await streamsIn(database, orderIds), orderIds, restMs],
     }),
   );
   const changed = (await Promise.all(read)).flat().map(({ subject }) => subject);

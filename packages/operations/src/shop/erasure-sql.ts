@@ -1,4 +1,5 @@
 import { personalFields } from '@ordermill/contracts';
+import { otherStreams } from '@ordermill/order-core/operations';
 import type { ErasureSql, PersonalData } from '@ordermill/service-kit';
 import type { ServiceDatabase } from '../service-database.js';
 
@@ -36,6 +37,13 @@ const eraseHeldEvents = [
   `update eventing.held_subjects set error = 'erased' where subject = any($3) and error is not null`,
 ];
 
+/** The streams about these orders. When an instance of dc502a1 starts, it removes the newer categories from the list in the database. */
+export const streamsIn = async (database: ServiceDatabase, orderIds: readonly string[]): Promise<readonly string[]> => {
+  const categories = database.service === 'order' ? otherStreams : [];
+  const known = categories.flatMap((category) => orderIds.map((id) => `${category}-${id}`));
+  return [...new Set([...(await database.streamsOf(orderIds)), ...known])];
+};
+
 interface Erasure {
   readonly userId: string;
   readonly pseudonym: string;
@@ -56,6 +64,6 @@ export const eraseIn = async (
   await database.query({
     text: `with ${updates.map((update, index) => `update_${index} as (${update})`).join(',\n')}
            select $1::text, $2::text, $3::text[], $4::text[], $5::text`,
-    values: [userId, pseudonym, ids, await database.streamsOf(ids), pattern],
+    values: [userId, pseudonym, ids, await streamsIn(database, ids), pattern],
   });
 };

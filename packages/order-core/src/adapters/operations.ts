@@ -3,7 +3,11 @@ import type { OperatedDatabase, PersonalData } from '@ordermill/service-kit';
 import { fromRow, type OrderRow } from './order-view.js';
 import { notesCategory } from './postgres-notes.js';
 import { PostgresPaymentSummaries } from './postgres-payments.js';
+import { recordedCategories } from './recorded-streams.js';
 import { toResponse } from './response.js';
+
+/** The categories of the streams about an order, beside its own. */
+export const otherStreams: readonly string[] = [...recordedCategories, notesCategory];
 
 export const orderData: PersonalData = {
   rows: 'select * from orders where user_id = $1 order by created_at',

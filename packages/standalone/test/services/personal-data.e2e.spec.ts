@@ -283,6 +283,9 @@ describe("Personal data in a merchant's shop", () => {
     await admin.reaching(id, new Set(['confirmed']));
     await post(`/api/orders/${id}/send`, { trackingNumber: 'Zoelie-1', trackingUrl: 'https://example.org/Zoelie-1' });
     await post(`/api/orders/${id}/deliver`);
+    await post(`/api/orders/${id}/notes`, { text: 'Zoelie called.' });
+    // As an instance of dc502a1 does when it restarts during an update.
+    await query('order', `delete from eventing.streams where category not in ('order', 'timeline')`);
     const data = { subject: 'A parcel', name: 'Zoelie', userId };
     await post('/api/events', { specversion: '1.0', id: 'signed', source: '/carrier', type: 'parcel.signed', data, subject: id });
     expect(userExport.parse(await get(`/api/ops/users/${userId}`)).orders).to.deep.equal([await admin.order(id)]);
