@@ -34,7 +34,8 @@ describe('Webhooks of the standalone', () => {
 
   before(async () => {
     storefront = await startStorefront();
-    env = { ...storefront.env, DATABASE_URL: await ownPostgres(), WEBHOOK_TYPES: 'order.*,order.sent,voucher.*,stock.#' };
+    const WEBHOOK_TYPES = 'order.*,order.sent,voucher.*,stock.#,payment.refund-failed';
+    env = { ...storefront.env, DATABASE_URL: await ownPostgres(), WEBHOOK_TYPES };
     shop = await startStandalone(env);
   });
   beforeEach(() => storefront.answer(() => 204));
@@ -70,6 +71,21 @@ describe('Webhooks of the standalone', () => {
     const [request] = await storefront.until('cup', event.type);
     expect(request?.id).to.match(/^\w+$/);
     expect(request?.event.id).to.equal(event.id);
+  });
+
+  it('posts a refund that has failed, without its note @long', async () => {
+    const { id } = await shop.client.place({ ...order, paymentMode: 'manual' });
+    const body = JSON.stringify({ creditCardDetails: { number: '4000000000005126', cvt: '123', expiry: '12/99' } });
+    await eventually(
+      () => shop.client.call(`/api/payments/pay/${id}`, { method: 'POST', body }),
+      ({ ok }) => ok,
+    );
+    const refund = { method: 'POST', body: JSON.stringify({ amount: 7, note: 'secret' }) } as const;
+    const answer = await clientOf(shop.url, tokens.admin).call(`/api/payments/${id}/refunds`, refund);
+    const { id: refundId } = (await answer.json()) as { readonly id: string };
+    const [request] = await storefront.until(id, 'payment.refund-failed');
+    expect(request?.event.data).to.include({ refundId, amount: '7.00', reason: 'requested' });
+    expect(JSON.stringify(storefront.about(id))).not.to.include('secret');
   });
 
   it('shows its queue to operators', async () => {
