@@ -1,6 +1,5 @@
 import type { EventType, HistoryEntry } from '@ordermill/contracts';
 import { showMoney } from './money.js';
-import { manualRefund } from './payments.js';
 import { eventTitles, sentence } from './words.js';
 
 type Event = Pick<HistoryEntry, 'type' | 'data'>;
@@ -15,7 +14,6 @@ export const eventTitle = ({ type, data = {} }: Pick<Event, 'type'> & Partial<Ev
   if (type === 'payment.confirmed' && (policy === 'none' || policy === 'waived')) return 'Nothing to pay';
   if (type === 'payment.refunded' && isOnCredit) return 'Debt cancelled';
   if (type === 'payment.refunded' && data['reason'] === 'dispute_lost') return 'Payment charged back';
-  if (type === 'payment.refund-failed' && data['code'] === manualRefund) return 'Refund opened';
   return Object.hasOwn(eventTitles, type) ? eventTitles[type as EventType] : sentence(type.replaceAll('.', ' '));
 };
 

@@ -81,7 +81,6 @@ describe('The words for money that has not moved', () => {
     expect([cancelReason(data.reason, true), ...eventDetails({ type: 'order.cancelled', data })].join()).not.to.match(
       /refunded/i,
     );
-    expect(eventTitle({ type: 'payment.refund-failed', data: { code: 'manual_refund' } })).to.equal('Refund opened');
   });
 });
 
