@@ -19,7 +19,6 @@ import {
   type DeadLetterSummary,
   type LetterOutcome,
   type LetterSelection,
-  readLetters,
   serviceOf,
   summaryOf,
   uuidOf,
@@ -157,20 +156,19 @@ export class DeadLetterActions {
   async read(service: string | undefined, conditions: Conditions, visit: (letter: DeadLetter) => void): Promise<string[]> {
     const matches = matcherOf(conditions);
     const places = await this.placesOf(service, conditions.consumer);
-    let visited = 0;
-    const reads = places.map(({ consumer }) =>
-      readLetters(this.options.letterStores, consumer, (letter) => {
-        visited += 1;
-        if (matches(letter)) visit(letter);
-      }),
+    const visitMatching = (letter: DeadLetter): void => {
+      if (matches(letter)) visit(letter);
+    };
+    const reads = places.flatMap(({ consumer }) =>
+      this.options.letterStores.map((store) => ({ consumer, done: store.read(consumer, visitMatching) })),
     );
-    const results = await Promise.allSettled(reads);
-    if (visited === 0 && results.every(({ status }) => status === 'rejected')) await reads[0];
+    const results = await Promise.allSettled(reads.map(({ done }) => done));
+    if (results.every(({ status }) => status === 'rejected')) await reads.at(-1)?.done;
     // The list of unavailable services cannot say why.
     for (const result of results)
       if (result.status === 'rejected' && result.reason instanceof DomainError && result.reason.code === 'dead_letters_limited')
         throw result.reason;
-    return places.flatMap(({ consumer }, index) => (results[index]?.status === 'rejected' ? [consumer] : []));
+    return [...new Set(reads.flatMap(({ consumer }, index) => (results[index]?.status === 'rejected' ? [consumer] : [])))];
   }
 
   /** Acts in one store after the other, until one has the letter. */

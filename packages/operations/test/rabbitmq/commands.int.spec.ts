@@ -64,7 +64,7 @@ describe('The commands that reach RabbitMQ', () => {
     const address = await startProgram(mainOf('cli'), {}, args).says(/open on (http:\S+)\/ops/);
     expect(await ordermill(`dead-letters list --url ${address} --namespace team-a`)).to.deep.equal({
       code: 0,
-      output: 'No dead letters.\n',
+      output: 'No dead letters.\nordermill: No answer from order: the result is incomplete.\n',
     });
     const refused = await ordermill(`dead-letters redrive --all --url ${address} --namespace team-b`);
     expect(refused.code).to.equal(1);
