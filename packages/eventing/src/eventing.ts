@@ -73,7 +73,7 @@ export interface NewTimer<Type extends string = string, Data = object> extends N
 
 /** A timer that is due after a delay. */
 export interface NewTimerIn<Type extends string = string, Data = object> extends Omit<NewTimer<Type, Data>, 'at' | 'inMs'> {
-  /** Milliseconds from now. */
+  /** Milliseconds from now, by the clock of the database. */
   readonly inMs: number;
   readonly at?: undefined;
 }
@@ -193,7 +193,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     const due = checkTimer(timer);
     const event = await checkEvent({ type, subject, data }, this.schemaOf, this.namespace);
     await this.handling.deleteOwnTimer(tx, key);
-    const row = { key, id: newId(), due, ...event, metadata: this.flow() };
+    const row = { key, id: newId(), due, inMs: timer.inMs, ...event, metadata: this.flow() };
     const consumer = name && `${service}.${name}`;
     const transactionId = await (
       consumer ? setNamedTimer(this.database, tx, { service, consumer }, row) : setTimer(this.database, tx, service, row)

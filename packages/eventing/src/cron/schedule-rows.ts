@@ -2,6 +2,7 @@ import type { Queryable } from '../core/database-client.js';
 import type { Expiry } from '../outbox/retention.js';
 import { isUnclaimed } from '../postgres/jobs.js';
 import { isPaused } from '../postgres/pauses.js';
+import { isoTextOf } from '../postgres/stored-messages.js';
 import { isAlive } from '../runtime/presence.js';
 import { type ScheduleDefinition, timesOf } from './planned-times.js';
 
@@ -110,14 +111,13 @@ export const hasOpenRuns = async (database: Queryable, consumers: readonly strin
 
 /** At most 1,000 schedules, by consumer and name. By default those of all services. */
 export const listSchedules = async (database: Queryable, service?: string): Promise<readonly StoredSchedule[]> => {
-  const textOf = (time: string): string => `to_char(${time} at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')`;
   const rows = await database.query<{ schedule: string }>({
     text: `select json_build_object('service', service, 'consumer', consumer, 'name', name, 'pattern', pattern, 'timeZone', time_zone,
              'missed', missed,
              'state', case when not ${isUnclaimed} then 'running' when not ${isDeclared} then 'dormant' when ${dueAt} <= now() then 'due'
                when retry_at is not null then 'retrying' else 'waiting' end,
-             'nextRun', ${textOf('coalesce(retry_at, next_run)')}, 'currentRun', ${textOf('runs[1]')}, 'error', error,
-             'lastRun', ${textOf('last_run')}, 'lastEndedAt', ${textOf('last_ended_at')}, 'lastError', last_error,
+             'nextRun', ${isoTextOf('coalesce(retry_at, next_run)')}, 'currentRun', ${isoTextOf('runs[1]')}, 'error', error,
+             'lastRun', ${isoTextOf('last_run')}, 'lastEndedAt', ${isoTextOf('last_ended_at')}, 'lastError', last_error,
              'lastResult', case when last_error is not null then 'failed' when last_run is not null then 'succeeded' end)::text as schedule
            from eventing.schedules where service = coalesce($1::text, service) order by consumer, name limit 1000`,
     values: [service ?? null],

@@ -45,7 +45,7 @@ interface Change extends Pick<Job, 'id' | 'claim'> {
 
 /** For a consumer that also gets messages of a bus. */
 interface BesideBus {
-  /** Called after a claim, with the time by which all due jobs are claimed, in milliseconds since 1970. */
+  /** Called after a claim, with the time by which all due jobs are claimed, by the clock of `Date.now()`. */
   readonly onClaimed: (time: number) => void;
   /** Where the broker keeps the dead letters of events. Undefined without one. */
   readonly broker: () => Pick<Receiver, 'park'> | undefined;
@@ -144,7 +144,7 @@ export class Jobs implements Table<Job> {
     const last = found === limit || found > claims.length ? claims.at(-1) : undefined;
     const settled = Number(rows[0]?.now) - lateMicroseconds;
     this.cursor = last && last.due < settled ? { due: last.due, id: last.id } : { due: settled, id: firstId };
-    this.bus?.onClaimed(last ? last.due / 1_000 : began);
+    this.bus?.onClaimed(last ? began - (Number(rows[0]?.now) - last.due) / 1_000 : began);
     return { claims, next: last ? 0 : Number(rows[0]?.next ?? Infinity) };
   }
 

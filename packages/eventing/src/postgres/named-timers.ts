@@ -4,9 +4,9 @@ import { gathered } from '../core/gathered.js';
 import type { Outcome } from '../core/ports.js';
 import { firedColumns, recordFired } from './fired-timers.js';
 import { type Job, Jobs } from './jobs.js';
-import { after, arrayIn, envelopeOf } from './stored-messages.js';
+import { after, arrayIn, envelopeOf, isoTextOf } from './stored-messages.js';
 import type { Settling } from './table-queue.js';
-import { bodyOfTimer, type TimerId, type TimerToSet } from './timer-rows.js';
+import { bodyOfTimer, dueOf, dueValuesOf, type TimerId, type TimerToSet } from './timer-rows.js';
 
 // The timer of a named consumer is a row of eventing.jobs with `service` and `key`. Its `id` is that of its event. Set again, the row gets
 // another id, so the outcome of the earlier timer no longer changes it. It keeps its claim, so the new timer waits for a handler that runs.
@@ -18,23 +18,23 @@ export const setNamedTimer = async <Tx>(
   { service, consumer }: { readonly service: string; readonly consumer: string },
   timer: TimerToSet,
 ): Promise<string | undefined> => {
-  const { key, id, due, type, subject } = timer;
-  const body = bodyOfTimer({ ...timer, data: JSON.stringify(timer.data) });
+  const { key, id, type, subject, data, metadata } = timer;
+  const fields = bodyOfTimer({ key, id, type, subject, data: JSON.stringify(data), metadata }).slice(1);
   const envelope = envelopeOf({ envelope: { exchange: '', routingKey: type, properties: {}, kind: 'timer' } });
   const [row] = await writeIn<{ xid: string }, Tx>(database, tx, {
     text: `with replaced as (delete from eventing.timers where ${isOpen} and key = $1::text and service = $2::text),
            written as (
              insert into eventing.jobs (key, service, consumer, id, event_id, due, type, subject, body, envelope)
-             select $1::text, $2::text, $3::text, $4::text::uuid, $4::text, to_timestamp($5::text::float8 / 1000), $6::text, $7::text,
-               convert_to($8::text, 'UTF8'), $9::text
-             where ${isOpen}
+             select $1::text, $2::text, $3::text, $4::text::uuid, $4::text, due, $7::text, $8::text,
+               convert_to('{"time":"' || ${isoTextOf('due')} || '",' || $9::text, 'UTF8'), $10::text
+             from ${dueOf('$5', '$6')} due where ${isOpen}
              on conflict (key, service) where key is not null do update
              set consumer = excluded.consumer, id = excluded.id, event_id = excluded.event_id, due = excluded.due, type = excluded.type,
                subject = excluded.subject, body = excluded.body, envelope = excluded.envelope, rounds = 0, error = null,
                first_failed_at = null, postponed = null
              returning 1)
            select pg_current_xact_id()::text as xid from written`,
-    values: [key, service, consumer, id, `${due.getTime()}`, type, subject, body, envelope],
+    values: [key, service, consumer, id, ...dueValuesOf(timer), type, subject, fields, envelope],
   });
   return row?.xid;
 };

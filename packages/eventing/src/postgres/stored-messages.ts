@@ -5,6 +5,9 @@ import type { Message, Postponed, Postponement } from '../core/ports.js';
 /** SQL: the time that lies the milliseconds of a parameter or column after now. */
 export const after = (ms: string): string => `now() + ${ms}::text::float8 * interval '1 millisecond'`;
 
+/** SQL: a time as `toISOString` writes it. */
+export const isoTextOf = (time: string): string => `to_char(${time} at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')`;
+
 /** SQL. A lost change only repeats an event, so it need not wait for the disk. */
 export const unflushed = `set_config('synchronous_commit', 'off', true)`;
 

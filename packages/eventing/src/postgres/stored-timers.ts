@@ -1,5 +1,6 @@
 import type { Queryable } from '../core/database-client.js';
 import { isUnclaimed } from './jobs.js';
+import { isoTextOf } from './stored-messages.js';
 
 // For operators. A key is unique within its service, in eventing.timers and eventing.jobs together.
 
@@ -42,7 +43,7 @@ export const listNamedTimers = async (database: Queryable, filter: TimerFilter =
   const { service = null, consumer = null, subject = null, limit = 100 } = filter;
   const rows = await database.query<{ timer: string }>({
     text: `select json_build_object('service', service, 'consumer', name, 'key', key, 'id', id, 'type', type, 'subject', subject,
-             'due', to_char(due at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"'), 'isRunning', not ${isUnclaimed},
+             'due', ${isoTextOf('due')}, 'isRunning', not ${isUnclaimed},
              'rounds', rounds, 'error', error)::text as timer
            from (${consumersWithTimers}) consumers (name), lateral (
              select service, key, id, type, subject, due, claimed_until, rounds, error from eventing.jobs

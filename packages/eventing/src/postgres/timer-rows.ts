@@ -87,16 +87,18 @@ export interface DueTimer extends TimerId {
   readonly reclaimed: boolean;
 }
 
-/** The event of a timer as JSON. The data is not parsed here, because a timer may wait for a place. */
-export const bodyOfTimer = (timer: Omit<DueTimer, 'failedDeliveries' | 'reclaimed'>): string => {
+/** The event of a timer as JSON. The data is not parsed here, because a timer may wait for a place. Without `due`, it has no `time`. */
+export const bodyOfTimer = (
+  timer: Omit<DueTimer, 'due' | 'failedDeliveries' | 'reclaimed'> & { readonly due?: Date },
+): string => {
   const { key, id, type, subject, due, data, metadata } = timer;
-  const attributes: Omit<CloudEvent, 'data'> = {
+  const attributes: Omit<CloudEvent, 'data' | 'time'> = {
     specversion: '1.0',
     id,
     source: timerSource,
     type,
     subject,
-    time: due.toISOString(),
+    ...(due && { time: due.toISOString() }),
     datacontenttype: 'application/json',
     dataschema: dataSchemaOf(type, 1),
     correlationid: id,
@@ -235,11 +237,22 @@ export interface TimerToSet {
   readonly key: string;
   readonly id: string;
   readonly due: Date;
+  /** Takes the place of `due`, and counts by the clock of the database, which also decides when a timer fires. */
+  readonly inMs?: number | undefined;
   readonly type: string;
   readonly subject: string;
   readonly data: object;
   readonly metadata: object;
 }
+
+/** SQL: when a timer is due, in whole milliseconds. The parameters get the values of `dueValuesOf`. */
+export const dueOf = (at: string, inMs: string): string =>
+  `to_timestamp(coalesce(floor(extract(epoch from statement_timestamp()) * 1000) + ceil(${inMs}::text::float8), ${at}::text::float8) / 1000)`;
+
+export const dueValuesOf = ({ due, inMs }: TimerToSet): readonly (string | null)[] => [
+  `${due.getTime()}`,
+  inMs === undefined ? null : `${inMs}`,
+];
 
 /** Sets a timer in the caller's transaction. Replaces a timer with the same key, of any consumer. Resolves with the id of the transaction. */
 export const setTimer = async <Tx>(
@@ -248,18 +261,18 @@ export const setTimer = async <Tx>(
   service: string,
   timer: TimerToSet,
 ): Promise<string | undefined> => {
-  const { key, id, due, type, subject, data, metadata } = timer;
+  const { key, id, type, subject, data, metadata } = timer;
   const [row] = await writeIn<{ xid: string }, Tx>(database, tx, {
     text: `with replaced as (delete from eventing.jobs where ${isOpen} and key = $1::text and service = $2::text),
            written as (
              insert into eventing.timers (key, service, id, due, type, subject, data, metadata)
-             select $1::text, $2::text, $3::text::uuid, to_timestamp($4::text::float8 / 1000), $5::text, $6::text, $7::text::jsonb, $8::text::jsonb
+             select $1::text, $2::text, $3::text::uuid, ${dueOf('$4', '$5')}, $6::text, $7::text, $8::text::jsonb, $9::text::jsonb
              where ${isOpen}
              on conflict (key, service) do update set id = excluded.id, due = excluded.due, type = excluded.type,
                subject = excluded.subject, data = excluded.data, metadata = excluded.metadata, claimed_until = null, rounds = 0, error = null
              returning 1)
            select pg_current_xact_id()::text as xid from written having count(*) > 0`,
-    values: [key, service, id, `${due.getTime()}`, type, subject, JSON.stringify(data), JSON.stringify(metadata)],
+    values: [key, service, id, ...dueValuesOf(timer), type, subject, JSON.stringify(data), JSON.stringify(metadata)],
   });
   return row?.xid;
 };
