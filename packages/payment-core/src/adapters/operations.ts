@@ -44,13 +44,19 @@ export const withRefundNotes = async (
   payments: readonly Readonly<Record<string, unknown>>[],
 ): Promise<readonly Readonly<Record<string, unknown>>[]> => {
   if (!(await hasTable(database, 'refund_notes'))) return payments;
-  const rows = await database.query<{ id: string; note: string; notedBy: string }>({
-    text: 'select refund_id as id, note, noted_by as "notedBy" from refund_notes where order_id = any($1::uuid[])',
+  const rows = await database.query<{ orderId: string; id: string; note: string; notedBy: string }>({
+    text: 'select order_id::text as "orderId", refund_id as id, note, noted_by as "notedBy" from refund_notes where order_id = any($1::uuid[])',
     values: [payments.map(({ orderId }) => orderId)],
   });
-  const notes = new Map(rows.map((row) => [row.id, row]));
-  const withNote = (refund: Refund): Refund => ({ ...refund, ...notes.get(refund.id) });
-  return payments.map((payment) => ({ ...payment, refunds: (payment['refunds'] as readonly Refund[]).map(withNote) }));
+  return payments.map((payment) => {
+    const own = rows.filter(({ orderId }) => orderId === payment['orderId']);
+    const refunds = (payment['refunds'] as readonly Refund[]).map((refund) => {
+      const { note, notedBy } = own.find(({ id }) => id === refund.id) ?? {};
+      return note === undefined ? refund : { ...refund, note, notedBy };
+    });
+    const others = own.filter(({ id }) => !refunds.some((refund) => refund.id === id)).map(({ note }) => note);
+    return { ...payment, refunds, ...(others.length > 0 && { notesOfDiscardedRefunds: others }) };
+  });
 };
 
 /** @deprecated Use `PaymentCase` of `@ordermill/contracts`, which has more properties. */

@@ -279,7 +279,11 @@ describe("Personal data in a merchant's shop", () => {
     await post(`/api/payments/${id}/checkout`, { returnUrl: `${url}/thanks?name=Zoelie` }, key);
     await post(`/api/payments/${id}/confirm`, { reference: 'transfer 17' });
     await post(`/api/payments/${id}/refunds`, { amount: 1, note: 'For "Zoelie"' });
-    expect(await get(`/api/ops/users/${userId}`)).to.nested.include({ 'payments[0].refunds[0].note': 'For "Zoelie"' });
+    await query('payment', `insert into refund_notes values ('${id}', 'discarded', 'Not for Zoelie', 'admin')`);
+    expect(await get(`/api/ops/users/${userId}`)).to.nested.include({
+      'payments[0].refunds[0].note': 'For "Zoelie"',
+      'payments[0].notesOfDiscardedRefunds[0]': 'Not for Zoelie',
+    });
     await admin.reaching(id, new Set(['confirmed']));
     await post(`/api/orders/${id}/send`, { trackingNumber: 'Zoelie-1', trackingUrl: 'https://example.org/Zoelie-1' });
     await post(`/api/orders/${id}/deliver`);
