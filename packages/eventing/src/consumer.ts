@@ -13,6 +13,7 @@ export type SchemaOf<Events extends Schemas, Type extends string> = Events exten
   : undefined;
 // oxlint-disable-next-line typescript/no-explicit-any -- without a schema the handler says what it expects
 type DataToHandle<Of extends Schema | undefined> = Of extends Schema ? OutputOf<Of> : any;
+/** The event that a handler gets, such as `EventToHandle<typeof events, 'invoice.created'>`. Without a schema, its data is `any`. */
 export type EventToHandle<Events extends Schemas, Type extends string> = CloudEvent<DataToHandle<SchemaOf<Events, Type>>>;
 
 export interface RetryOptions {

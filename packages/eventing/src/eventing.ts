@@ -94,8 +94,8 @@ export interface EventingStatus {
 }
 
 type DataToPublish<Of extends Schema | undefined> = Of extends Schema ? InputOf<Of> : object;
-/** In a list of events, the data of each must fit its own type. */
-type EventToPublish<Events extends Schemas, Type extends string> = Events extends EventSchemas
+/** An event for `publish`. In a list of events, the data of each must fit its own type. */
+export type EventToPublish<Events extends Schemas, Type extends string> = Events extends EventSchemas
   ? NewEvent<Type> & (Type extends string ? NewEvent<Type, DataToPublish<SchemaOf<Events, Type>>> : never)
   : NewEvent<Type>;
 

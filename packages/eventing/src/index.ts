@@ -2,6 +2,7 @@ export { type DatabaseClient, type Loan, type Statement, TransactionRequiredErro
 export type { ConnectionEvents, OwnConnection } from './core/database-client.js';
 export type { CloudEvent } from './core/event.js';
 export { createEventing, Eventing, type EventingStatus, type NewEvent, type NewTimer, type NewTimerIn } from './eventing.js';
+export type { EventToPublish } from './eventing.js';
 export { PermanentError } from './handling/retries.js';
 export { RetryAfter, type RetryAfterOptions } from './handling/retry-after.js';
 export type { PauseOptions } from './postgres/pauses.js';
@@ -16,6 +17,7 @@ export type {
   EventConsumer,
   EventConsumerWithoutTransaction,
   EventSchemas,
+  EventToHandle,
   HandlerContext,
   HandlingOptions,
   RateLimit,

@@ -6,6 +6,7 @@ import { expect } from 'chai';
 import pg from 'pg';
 import { z } from 'zod';
 import { type CloudEvent, createEventing, InvalidValue, PermanentError, TransactionRequiredError } from '../src/index.js';
+import type { EventToHandle, EventToPublish } from '../src/index.js';
 import { fromPg } from '../src/clients/pg.js';
 import { testServerUrl } from '../src/testing/index.js';
 import { privateRabbitmq } from './support/rabbitmq.js';
@@ -396,18 +397,24 @@ for (const transport of ['within a process', 'on RabbitMQ']) {
         events: { [type]: schema },
       });
       opened.push(eventing);
+      type Events = Record<typeof type, typeof schema>;
       const years: number[] = [];
+      const yearOf = ({ data }: EventToHandle<Events, typeof type>): number => data.at.getUTCFullYear();
       eventing.on(type, (each) => {
-        years.push(each.data.at.getUTCFullYear());
+        years.push(each.data.at.getUTCFullYear(), yearOf(each));
         arrivals.emit('handled');
       });
       await eventing.start();
-      const publish = (cents: number) =>
-        inTransaction(pool, (tx) => eventing.publish(tx, { type, subject: 'a', data: { cents, at: '2026-12-17T00:00:00Z' } }));
+      const priced = (cents: number): EventToPublish<Events, typeof type> => ({
+        type,
+        subject: 'a',
+        data: { cents, at: '2026-12-17T00:00:00Z' },
+      });
+      const publish = (cents: number) => inTransaction(pool, (tx) => eventing.publish(tx, priced(cents)));
       expect(String(await publish(0.5).catch((error: unknown) => error))).to.include('cents');
       await publish(1);
       while (years.length === 0) await once(arrivals, 'handled');
-      expect(years).to.deep.equal([2026]);
+      expect(years).to.deep.equal([2026, 2026]);
     });
   });
 }
