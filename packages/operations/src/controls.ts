@@ -97,12 +97,18 @@ export class Controls {
   /** The default consumer always exists: it has the timers of the service. */
   private async findConsumer(name: string): Promise<{ readonly database: ServiceDatabase; readonly consumer: string }> {
     const database = this.databaseOf(name);
-    const known = database
-      ? [...(await database.consumerNames()), ...(await listKnownConsumers(database, database.service).catch(withoutTable))]
-      : this.databases.map(({ service }) => service);
+    if (!database) {
+      const services = this.databases.map(({ service }) => service).join(', ');
+      const detail = `The console has no service ${serviceOf(name)}. Name a consumer as SERVICE or SERVICE.NAME. Services: ${services}.`;
+      throw new DomainError('not-found', 'consumer_not_found', detail);
+    }
+    const known = [
+      ...(await database.consumerNames()),
+      ...(await listKnownConsumers(database, database.service).catch(withoutTable)),
+    ];
     const names = [...new Set(known)];
     const consumer = findByName(names, name, String);
-    if (database && consumer !== undefined) return { database, consumer };
+    if (consumer !== undefined) return { database, consumer };
     throw new DomainError('not-found', 'consumer_not_found', `There is no consumer ${name}. There are: ${names.join(', ')}.`);
   }
 }

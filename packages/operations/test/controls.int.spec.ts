@@ -80,6 +80,10 @@ describe('The console for workers on PostgreSQL @long', () => {
     await until(() => calls.includes('mail.plain ada'));
     expect(await lastActions(2)).to.deep.equal(['ann pause billing.mail for 2 h', 'ann resume billing.mail']);
     expect((await ops.call('POST', '/consumers/billing.post/pause')).body['detail']).to.include('billing.mail');
+    expect((await ops.call('POST', '/consumers/mail/pause')).body).to.include({
+      code: 'consumer_not_found',
+      detail: 'The console has no service mail. Name a consumer as SERVICE or SERVICE.NAME. Services: billing.',
+    });
   });
 
   it('shows schedules, and runs one now unless it is dormant', async () => {
