@@ -61,6 +61,7 @@ export class InMemorySystem {
     const order = this.compose(orders.orderModule, env, [
       [orders.OrderRepository, this.orders],
       [orders.PostgresTimeline, { record: () => Promise.resolve() }],
+      [orders.PaymentSummaries, { of: () => Promise.resolve(new Map()) }],
       [orders.LiveUpdates, {}],
     ]);
     this.getOrder = order.get;
