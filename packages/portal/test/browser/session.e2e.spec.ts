@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { signIn, visitEachTime } from '../support/browser.js';
 import { customerOf } from '../support/customer.js';
 
-describe('A session in the portal', () => {
+describe('A session in the portal @long', () => {
   const seen = visitEachTime();
 
   it('starts on the page that was asked for', async () => {
@@ -36,7 +36,7 @@ describe('A session in the portal', () => {
     await page.getByRole('heading', { name: 'Order not found' }).waitFor();
   });
 
-  it('is used by the API reference @long', async () => {
+  it('is used by the API reference', async () => {
     const { page, url } = seen;
     await page.goto('/docs');
     await page.getByText('You are not signed in').waitFor();

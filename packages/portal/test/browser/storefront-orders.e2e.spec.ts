@@ -7,7 +7,7 @@ import { openShop } from '../support/shop.js';
 const desktop = { screen: 'desktop', scheme: 'light' } as const;
 const phone = { screen: 'phone', scheme: 'dark' } as const;
 
-describe('The portal of a shop with a storefront and a warehouse', () => {
+describe('The portal of a shop with a storefront and a warehouse @long', () => {
   it('lets an admin send and deliver an order, and its customer follow it', async () => {
     const { url } = await openShop({ ORDER_PLACEMENT: 'storefront', FULFILMENT: 'manual' });
     const { place } = customerOf(url, 'thisisanadmintoken');

@@ -38,7 +38,7 @@ const inDatabases = (serverUrl: () => string, names: readonly string[]) => {
   return { query, dump, letTimePass };
 };
 
-describe('Personal data', () => {
+describe('Personal data @long', () => {
   let system: TestSystem;
   let ann: Client;
 
@@ -234,10 +234,10 @@ describe('Personal data', () => {
   });
 });
 
-describe("Personal data in a merchant's shop", () => {
+describe("Personal data in a merchant's shop @long", () => {
   after(cleanUp);
 
-  it('is exported, and erased from views, stored responses, refused events and webhooks that wait @long', async () => {
+  it('is exported, and erased from views, stored responses, refused events and webhooks that wait', async () => {
     let received: string[] | undefined = undefined;
     const receiver = new HttpServer((request, response) => {
       void readText(request).then((body) => response.writeHead(received?.push(body) ? 204 : 503).end());

@@ -27,7 +27,7 @@ const expectInOrder = async (storefront: Storefront, id: string): Promise<void> 
   expect(types.filter((type, index) => type !== types[index - 1])).to.deep.equal(steps);
 };
 
-describe('Webhooks of the standalone', () => {
+describe('Webhooks of the standalone @long', () => {
   let storefront: Storefront;
   let env: Environment;
   let shop: Awaited<ReturnType<typeof startStandalone>>;
@@ -73,7 +73,7 @@ describe('Webhooks of the standalone', () => {
     expect(request?.event.id).to.equal(event.id);
   });
 
-  it('posts a refund that has failed, without its note @long', async () => {
+  it('posts a refund that has failed, without its note', async () => {
     const { id } = await shop.client.place({ ...order, paymentMode: 'manual' });
     const body = JSON.stringify({ creditCardDetails: { number: '4000000000005126', cvt: '123', expiry: '12/99' } });
     await eventually(

@@ -23,7 +23,7 @@ const inboxOf = (databaseUrl: string, service: string): Promise<ReadonlySet<stri
     return new Set(rows.map(({ source, id }) => `${source}\n${id}`));
   });
 
-describe(`AMQP messages of any kind (FUZZ_SEED=${seed})`, () => {
+describe(`AMQP messages of any kind (FUZZ_SEED=${seed}) @long`, () => {
   before(function () {
     skipWithoutBroker(this);
   });
