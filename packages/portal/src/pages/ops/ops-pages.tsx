@@ -5,10 +5,10 @@ import '@mantine/core/styles/Code.css';
 import '@mantine/core/styles/Pill.css';
 import '@mantine/core/styles/Progress.css';
 import '@mantine/core/styles/Timeline.css';
-import { Box, Button, Group, Text } from '@mantine/core';
+import { Box, Group, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { type ComponentType, useEffect, useRef } from 'react';
-import { Link, Navigate, Route, Routes, useLocation } from 'react-router';
+import { Navigate, Route, Routes, useLocation } from 'react-router';
 import { consoleQuery } from '../../api/operations.js';
 import { useSession } from '../../api/session.js';
 import { ActivityPage } from './activity-page.js';
@@ -19,7 +19,7 @@ import { DeadLetterPage } from './dead-letter-page.js';
 import { DeadLettersPage } from './dead-letters-page.js';
 import { JourneyPage } from './journey-page.js';
 import { OverviewPage } from './overview-page.js';
-import { Notice } from './parts.js';
+import { Notice, SectionTab } from './parts.js';
 import { ProjectionsPage } from './projections-page.js';
 import { QueuesPage } from './queues-page.js';
 import { SchedulesPage } from './schedules-page.js';
@@ -96,19 +96,9 @@ const Navigation = ({ shown }: { readonly shown: readonly OpsPage[] }) => {
   return (
     <Group component="nav" ref={nav} aria-label="Pages for operators" gap={2} wrap="nowrap" mb="lg" style={{ overflowX: 'auto' }}>
       {shown.map(({ path, text }) => (
-        <Button
-          key={path}
-          component={Link}
-          to={`/ops/${path}`}
-          size="compact-md"
-          fz="sm"
-          flex="none"
-          {...(path === current
-            ? { variant: 'light', 'aria-current': 'page' }
-            : { variant: 'subtle', color: 'gray', c: 'dimmed' })}
-        >
+        <SectionTab key={path} section="ops" path={path}>
           {text}
-        </Button>
+        </SectionTab>
       ))}
     </Group>
   );

@@ -15,7 +15,7 @@ import {
 } from '@mantine/core';
 import { useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { type ReactNode, useEffect, useRef } from 'react';
-import { Link } from 'react-router';
+import { Link, useLocation } from 'react-router';
 import { consoleQuery } from '../../api/operations.js';
 import { CopyIcon } from '../../components/copy-button.js';
 import { RelativeTime } from '../../components/values.js';
@@ -192,3 +192,27 @@ export const TextLink = ({ to, children }: { readonly to: string; readonly child
     {children}
   </Anchor>
 );
+
+interface SectionTabProps {
+  readonly section: 'shop' | 'ops';
+  /** Empty for the first page of the section. */
+  readonly path: string;
+  readonly children: ReactNode;
+}
+
+/** A link to a page of a section. It is marked on that page and on those below it. */
+export const SectionTab = ({ section, path, children }: SectionTabProps): ReactNode => {
+  const current = useLocation().pathname.split('/')[2] ?? '';
+  return (
+    <Button
+      component={Link}
+      to={`/${section}/${path}`}
+      size="compact-md"
+      fz="sm"
+      flex="none"
+      {...(path === current ? { variant: 'light', 'aria-current': 'page' } : { variant: 'subtle', color: 'gray', c: 'dimmed' })}
+    >
+      {children}
+    </Button>
+  );
+};

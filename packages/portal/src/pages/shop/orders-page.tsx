@@ -162,6 +162,7 @@ const WideRow = ({ order }: RowProps): ReactNode => (
       <Text size="sm" truncate title={customerName(order)}>
         {customerName(order)}
       </Text>
+      {order.shippingAddress?.company && <Small>{order.shippingAddress.company}</Small>}
       {order.customer?.email !== customerName(order) && <Small>{order.customer?.email}</Small>}
     </Table.Td>
     <Table.Td c="dimmed" style={{ whiteSpace: 'nowrap' }}>
