@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { formatMoney } from '@ordermill/kernel';
+import { formatMoney, parseMoney } from '@ordermill/kernel';
 import type { OperationRequest } from '@ordermill/service-kit';
 import type { PaymentSummaries } from '../application/ports.js';
 import { holdReasonOf, type Order } from '../domain/order.js';
@@ -9,6 +9,12 @@ import type { PaymentSummary } from '../domain/payment.js';
 import { signedPriceOf } from '../domain/pricing.js';
 
 type Column = (order: Order, payment: PaymentSummary | undefined) => string | null | undefined;
+
+/** An order on credit is `confirmed` before it is paid, so the status of its payment does not tell. */
+const unpaidInvoiceOf: Column = ({ status, amount, discount, currency }, payment) => {
+  const isOpen = payment?.onCredit && status !== 'cancelled';
+  return formatMoney({ minor: isOpen ? parseMoney(amount, currency).minor - parseMoney(discount, currency).minor : 0, currency });
+};
 
 const columns: Readonly<Record<string, Column>> = {
   // Without the #, a spreadsheet reads 1234E567 as a number.
@@ -26,6 +32,7 @@ const columns: Readonly<Record<string, Column>> = {
   refunded: ({ currency }, payment) => payment?.moved.refunded ?? formatMoney({ minor: 0, currency }),
   paymentStatus: (_, payment) => payment?.status,
   paymentId: (_, payment) => payment?.reference,
+  unpaidInvoice: unpaidInvoiceOf,
   voucherCode: ({ voucherCode }) => voucherCode,
   customerId: ({ userId }) => userId,
   customerName: ({ customer }) => customer?.name,

@@ -1,8 +1,11 @@
+import { Readable } from 'node:stream';
+import { text as textOf } from 'node:stream/consumers';
 import type { OrderListQuery } from '@ordermill/contracts';
 import { type CloudEvent, dataSchemaOf, InProcessEventBus, newId } from '@ordermill/eventing/event-sourcing';
 import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/eventing/testing';
 import { type Resolve, wireService } from '@ordermill/service-kit';
 import { expect } from 'chai';
+import { csvOf } from '../../src/adapters/export.js';
 import { OrderKeys } from '../../src/adapters/keys/order-keys.js';
 import { AdvanceOrder } from '../../src/application/advance-order.js';
 import { ManageOrder } from '../../src/application/manage-order.js';
@@ -147,6 +150,25 @@ describe('The back office of orders', () => {
     expect(await summary())
       .to.deep.include({ moved: { received: '100.00', refunded: '1.00' } })
       .and.not.have.property('onCredit');
+  });
+
+  it('exports what is still owed for an order on credit', async () => {
+    const onCredit: Step = ['confirmed', 2, { decision: { policy: 'credit-limit' } }];
+    const open = await stored(await place([onCredit]));
+    const settled = await stored(await place([onCredit, ['confirmed', 3, { decision: { policy: 'elsewhere' } }]]));
+    const orders = [
+      open,
+      { ...open, discount: '5.00' },
+      { ...open, status: 'cancelled' },
+      settled,
+      await stored(await place([])),
+    ];
+    const file = await textOf(csvOf(Readable.from([orders]), get(PaymentSummaries)));
+    const [head = [], ...rows] = file
+      .trim()
+      .split('\r\n')
+      .map((line) => line.split(','));
+    expect(rows.map((row) => row[head.indexOf('unpaidInvoice')])).to.deep.equal(['100.00', '95.00', '0.00', '0.00', '0.00']);
   });
 
   it('knows that a paid invoice changes an order without changing its version', async () => {
