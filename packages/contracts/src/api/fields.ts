@@ -65,10 +65,12 @@ export const withAtMost = <Schema extends z.ZodType>(entries: number, schema: Sc
 export const maximumAmount = '99999999.99';
 
 /** A limit of a period in a query: a day or a point in time. */
-export const dateOrTime = z.union(
-  [z.iso.datetime({ offset: true }), z.iso.date()],
-  'must be a date or a time with its offset, such as 2026-11-21 or 2026-11-21T05:53:17Z',
-);
+export const dateOrTime = z.union([z.iso.datetime({ offset: true }), z.iso.date()], {
+  error: ({ input }) =>
+    typeof input === 'string' && /T[\d:.]+ \d\d:\d\d$/.test(input)
+      ? 'has a space before its offset. In a URL, write + as %2B'
+      : 'must be a date or a time with its offset, such as 2026-11-21 or 2026-11-21T05:53:17Z',
+});
 
 const aCursor = 'must be the nextCursor of a page of this list';
 

@@ -75,6 +75,14 @@ describe('the query of GET /api/orders', () => {
     ).to.equal(100);
   });
 
+  it('says how to write the + of an offset, which a URL turns into a space', () => {
+    const faultOf = (search: string): string | undefined =>
+      orderListQuery.safeParse(Object.fromEntries(new URLSearchParams(search))).error?.issues[0]?.message;
+    expect(faultOf('createdFrom=2026-01-01T00:00:00+09:00')).to.include('write + as %2B');
+    expect(faultOf('createdFrom=2026-01-01T00:00:00%2B09:00')).to.equal(undefined);
+    expect(faultOf('createdFrom=2026-01-01T00:00:00')).to.include('a time with its offset');
+  });
+
   for (const query of [
     { limit: '0' },
     { limit: '101' },

@@ -63,7 +63,10 @@ export const eraseUser = async (userId: string, actor: string, sources: Sources)
   const archive = databaseOf(databases, archiveService);
   const { ids, open } = await readOrders(userId, databases);
   if (ids.length === 0 && (await pseudonymOf(archive, userId)) === undefined) return { orders: 0 };
-  if (open.length > 0) throw blocked(`These orders are not finished, or their payments are open: ${listOf(open)}.`);
+  if (open.length > 0)
+    throw blocked(
+      `These orders are not finished, or their payments are open: ${listOf(open)}. Deliver or cancel each, and settle its invoice, refunds and disputes.`,
+    );
   await expectNoRebuild(databases);
   await expectNoDeadLetters(userId, ids, sources);
   await expectNoRefusedEvents(ids, databases);

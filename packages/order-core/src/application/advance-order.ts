@@ -71,6 +71,12 @@ const expectPossible = ({ type }: OrderStep, order: Order): void => {
   if (status === 'sent' || status === 'delivered') return;
   if (type === 'deliver')
     throw new DomainError('conflict', 'order_not_deliverable', `The order is ${status}. Only a sent order can be delivered.`);
+  if (status === 'created')
+    throw new DomainError(
+      'conflict',
+      'order_not_sendable',
+      'The order waits for its payment. Only a confirmed order can be sent.',
+    );
   if (status !== 'confirmed')
     throw new DomainError('conflict', 'order_not_sendable', `The order is ${status}. Only a confirmed order can be sent.`);
   const hold = holdReasonOf(order);

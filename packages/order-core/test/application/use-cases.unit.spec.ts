@@ -83,7 +83,10 @@ describe('order use cases', () => {
 
   it('lets an admin send confirmed orders only', async () => {
     const advance = new AdvanceOrder(orders, clock);
-    expect(await failure(advance.send('o1', 'root'))).to.include({ code: 'order_not_sendable' });
+    expect(await failure(advance.send('o1', 'root'))).to.include({
+      code: 'order_not_sendable',
+      message: 'The order waits for its payment. Only a confirmed order can be sent.',
+    });
     await advance.confirm('o1', { amount: '207.00', currency: 'EUR' });
     expect(await advance.send('o1', 'root')).to.include({ status: 'sent' });
     expect(await advance.send('o1', 'root')).to.include({ status: 'sent', version: 3 });

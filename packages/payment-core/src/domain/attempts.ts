@@ -48,7 +48,13 @@ export const expectPayable = (payment: StoredPayment): void => {
   const { status, paymentMode } = payment;
   if (status === 'confirmed' || status === 'refunded') throw conflict('already_paid', 'The order is paid already.');
   if (status === 'voided') throw conflict('payment_not_payable', 'The payment is voided. It can no longer be paid.');
-  if (paymentMode === 'auto') throw conflict('payment_not_manual', 'The order is paid automatically, not by card.');
+  if (paymentMode === 'auto')
+    throw conflict(
+      'payment_not_manual',
+      status === 'declined'
+        ? 'The payment was declined, and can no longer be paid. Place a new order with the paymentMode "manual".'
+        : 'The order is paid automatically, not by card.',
+    );
   if (status !== 'pending') throw conflict('payment_not_payable', `The payment is ${status}. It can no longer be paid.`);
   if (openAttempt(payment)) throw conflict('payment_in_progress', 'Another attempt to pay the order is in progress.');
 };

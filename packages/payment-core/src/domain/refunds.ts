@@ -95,11 +95,16 @@ export const confirmRefund = (
 export const discardRefund = (payment: StoredPayment, refundId: string, metadata: EventMetadata): readonly PaymentEvent[] => {
   const refund = refundOf(payment, refundId);
   expectStopped(refund);
-  if (isOwed(payment, refund))
+  if (isOwed(payment, refund)) {
+    const remedy =
+      refund.failureReason === manualRefund
+        ? 'Return it yourself, and record the refund as paid.'
+        : 'Repeat the refund, or record it as paid.';
     throw conflict(
       'refund_owed',
-      'After a cancellation, a full refund or a surplus payment, the customer is owed this money. Repeat the refund, or record it as paid.',
+      `After a cancellation, a full refund or a surplus payment, the customer is owed this money. ${remedy}`,
     );
+  }
   const amount = formatMoney({ minor: 0, currency: payment.currency });
   return [{ type: 'payment.refund-resized', ...metadata, data: { refundId: refund.id, amount } }];
 };

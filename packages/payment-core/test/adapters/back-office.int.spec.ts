@@ -46,7 +46,9 @@ describe('The back office of payments', () => {
     expect(await cases('?limit=1')).to.nested.include({ total: 2, 'data.length': 1 });
     const path = `/${id}/refunds/${refunds[0]?.id}`;
     expect((await service.asAdmin(`${path}/retry`)).body).to.include({ status: 409, code: 'refund_manual' });
-    expect((await service.asAdmin(`${path}/discard`)).body.code).to.equal('refund_owed');
+    const { body: notDiscarded } = await service.asAdmin(`${path}/discard`);
+    expect(notDiscarded.code).to.equal('refund_owed');
+    expect(notDiscarded).to.have.property('detail').that.includes('Return it yourself');
     expect(await service.published(id)).to.have.length(2);
     await service.asAdmin(`${path}/confirm`, { reference: 'transfer 2' });
     expect(await service.settled(id)).to.include({ status: 'refunded' });

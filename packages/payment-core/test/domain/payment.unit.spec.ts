@@ -158,6 +158,12 @@ describe('A manual payment', () => {
     payment(manual, voided('payment_expired')).when(receive).thenThrows(code('payment_not_payable'));
   });
 
+  it('says that the payment was declined when money arrives for a declined order', () => {
+    payment(automatic(), declined)
+      .when(receive)
+      .thenThrows((error) => expect(error).to.have.property('message').that.includes('was declined'));
+  });
+
   it('opens a refund for an admin when money that was received elsewhere must go back', () => {
     const data = { refundId: 'r1', amount: '207.00', reason: 'order_cancelled', manual: true } as const;
     payment(manual, received)
