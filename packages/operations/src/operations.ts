@@ -298,7 +298,7 @@ export class Operations {
         getJourney: ({ params }) => findJourney(params.orderId, sources, application),
         listProblems: ({ query }) =>
           this.list(query, async (database) => [
-            ...(await readProblems(database, this.namespace)),
+            ...(await readProblems(database, this.namespace, this.broker !== undefined)),
             ...(await application.problemsOf(database)),
           ]),
       },

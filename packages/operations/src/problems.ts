@@ -3,12 +3,17 @@ import { countHeld, readRelayProblems } from '@ordermill/eventing/internal';
 import { type ServiceDatabase, withoutTable } from './service-database.js';
 
 /** The problems that the schema `eventing` of a service shows. */
-export const readProblems = async (database: ServiceDatabase, namespace: string): Promise<readonly SystemProblem[]> => {
+export const readProblems = async (
+  database: ServiceDatabase,
+  namespace: string,
+  hasBroker: boolean,
+): Promise<readonly SystemProblem[]> => {
   const { service } = database;
   const ofRelay = await readRelayProblems(database, service).catch(withoutTable);
   return [
     ...ofRelay.map(({ code, message }): SystemProblem => ({ service, code, severity: 'error', message })),
     ...(await problemsOfConsumers(database, namespace)),
+    ...(hasBroker ? [] : await hiddenBroker(database)),
     ...(await pausedConsumers(database)),
     ...(await unroutedEvents(database)),
   ];
@@ -30,6 +35,14 @@ const problemsOfConsumers = async (database: ServiceDatabase, namespace: string)
     found.push({ service: consumer, code: 'subjects_held', severity: parked > 0 ? 'error' : 'warning', message });
   }
   return found;
+};
+
+/** For a console without a broker, after a service has changed to RabbitMQ. */
+const hiddenBroker = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
+  if (!(await database.instances()).some(({ transport }) => transport === 'rabbitmq')) return [];
+  const message =
+    'It runs on RabbitMQ, whose queues and dead letters are not shown. Start the console with --broker and its URL.';
+  return [{ service: database.service, code: 'other_broker', severity: 'error', message }];
 };
 
 const pausedConsumers = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> =>

@@ -106,6 +106,8 @@ describe('Dead letters in the table @long', () => {
     expect(await ops.list('/dead-letters/groups')).to.have.nested.property('[0].count', 3);
     expect((await ops.call('GET', '/journeys/table')).body).to.have.nested.property('events[0].deliveries[0].status', 'dead');
 
+    expect(await (await team.open()).list('/problems')).to.have.nested.property('[0].code', 'other_broker');
+
     const cutOff = await team.open({ broker: new RabbitMqBroker([`amqp://${brokenServer}`], team.namespace) });
     const { data, unavailable } = (await cutOff.call<{ data: Letter[]; unavailable: string[] }>('GET', '/dead-letters')).body;
     expect(data.map(({ subject }) => subject)).to.have.members(['table', 'discarded']);
