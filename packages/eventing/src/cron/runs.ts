@@ -27,6 +27,8 @@ interface RunsOptions {
   readonly names: readonly string[];
   /** Called when a run has ended, because the next one may be due. */
   readonly onEnd: () => void;
+  /** Called when a due run cannot be claimed. Each poll tries it again. */
+  readonly onStuck: (error: unknown) => void;
   readonly onError: (error: unknown) => void;
 }
 
@@ -63,8 +65,15 @@ export class Runs implements Table<Run> {
             where consumer = ${parameter(this.options.consumer)}::text and ${isAmong(parameter(this.names))} and ${isUnclaimed}`;
   }
 
+  claim(limit: number, ms: number): ReturnType<Table<Run>['claim']> {
+    return this.claimDue(limit, ms).catch((error: unknown) => {
+      this.options.onStuck(error);
+      throw error;
+    });
+  }
+
   /** The stored definition decides, not the one of this instance. A row that changes between reading and claiming is read again. */
-  async claim(limit: number, ms: number): Promise<{ readonly claims: readonly Run[]; readonly next: number }> {
+  private async claimDue(limit: number, ms: number): ReturnType<Table<Run>['claim']> {
     const { database, consumer } = this.options;
     const plans: object[] = [];
     let next = Infinity;
@@ -158,7 +167,9 @@ export class Runs implements Table<Run> {
       const { runs, next } = planOf(found, due, now);
       return [{ name, version, runs, next: `${next}` }];
     } catch (cause) {
-      this.options.onError(new Error(`This instance cannot plan the schedule "${name}": ${String(cause)}`, { cause }));
+      const error = new Error(`This instance cannot plan the schedule "${name}": ${String(cause)}`, { cause });
+      this.options.onStuck(error);
+      this.options.onError(error);
       return [];
     }
   }

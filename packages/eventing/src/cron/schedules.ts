@@ -30,11 +30,15 @@ export class Schedules {
   private keeping: NodeJS.Timeout | undefined;
 
   constructor(private readonly options: SchedulesOptions) {
-    const { declared, processorOf } = options;
+    const { declared, processorOf, watchdog } = options;
     const processors = new Map(declared.map(({ name, work }) => [name, processorOf(work)]));
     const process = oneByOne((message) => processors.get(message.envelope?.routingKey ?? ''));
     this.names = [...processors.keys()];
-    const runs = new Runs({ ...options, names: this.names, onEnd: () => this.queue.expect() });
+    const onStuck = (error: unknown): void => {
+      watchdog?.begin();
+      watchdog?.failed(error);
+    };
+    const runs = new Runs({ ...options, names: this.names, onEnd: () => this.queue.expect(), onStuck });
     this.queue = new TableQueue(runs, { ...options, process });
   }
 

@@ -40,6 +40,7 @@ export interface Permit {
 interface Waiter<Work> {
   readonly work: Work;
   readonly calls: number;
+  readonly isUrgent: boolean;
   readonly resolve: (permit: Permit | undefined) => void;
 }
 
@@ -74,10 +75,11 @@ export class RateLimiter<Work> {
     return this.waiters.map(({ work }) => work);
   }
 
-  /** Waits for the slots of `calls` calls. Resolves with undefined when it is cancelled. */
-  take(work: Work, calls: number): Promise<Permit | undefined> {
+  /** Waits for the slots of `calls` calls. Urgent work passes other work. Resolves with undefined when it is cancelled. */
+  take(work: Work, calls: number, isUrgent = false): Promise<Permit | undefined> {
     return new Promise((resolve) => {
-      this.waiters.push({ work, calls: Math.min(calls, this.options.max), resolve });
+      const place = isUrgent ? this.waiters.findLastIndex((waiter) => waiter.isUrgent) + 1 : this.waiters.length;
+      this.waiters.splice(place, 0, { work, calls: Math.min(calls, this.options.max), isUrgent, resolve });
       this.plan(this.freeAt - performance.now());
     });
   }

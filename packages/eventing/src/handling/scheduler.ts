@@ -214,7 +214,7 @@ export class Scheduler {
         limiter.cancel((waiting) => waiting.some(({ job }) => job.deadline.signal === signal)),
       );
     }
-    return limiter.take(jobs, calls);
+    return limiter.take(jobs, calls, jobs[0]?.job.work.isUrgent);
   }
 
   private async handleCarefully(jobs: readonly ReadJob[]): Promise<void> {

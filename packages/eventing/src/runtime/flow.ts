@@ -30,6 +30,9 @@ interface FlowOptions extends Pick<Work, 'decode'> {
 /** How long a message may wait in an instance. Then all that wait are given back, so that they keep their order. */
 const longestWaitMs = { limited: 15_000, inMemory: 30_000, otherwise: 300_000 };
 
+/** Timers and runs of schedules keep their turn at the rate limit. Otherwise a backlog of events could pass them again and again. */
+const areEvents = (jobs: readonly ReadJob[]): boolean => jobs[0]?.job.work.isUrgent !== true;
+
 /** Holds back the work of a consumer: during its pause, for its rate limit, and while it is slow. What waits for long waits in PostgreSQL. */
 export class Flow {
   readonly pause: PauseSwitch;
@@ -37,7 +40,7 @@ export class Flow {
   readonly overflow: Overflow;
 
   constructor(private readonly options: FlowOptions) {
-    const { database, consumer, rateLimit, watchdog, jobs } = options;
+    const { database, consumer, rateLimit, watchdog } = options;
     this.pause = new PauseSwitch({ ...options, onChange: () => this.followPause() });
     this.overflow = new Overflow({ ...options, isDiverting: () => this.isDiverting });
     this.limiter =
@@ -46,7 +49,10 @@ export class Flow {
         ...rateLimit,
         slots: slotsOf(database, consumer, randomUUID(), rateLimit),
         onFull: () => watchdog.progress(),
-        onError: (error) => jobs().onError(error),
+        onError: (error) => {
+          watchdog.failed(error);
+          options.onError(error);
+        },
       });
   }
 
@@ -62,13 +68,13 @@ export class Flow {
     // Only a claim ends that state. After one that has failed, no poll asks for another if the table is empty.
     if (this.overflow.isBehind) options.jobs().expect();
     const time = performance.now() - longestWaitMs[limiter ? 'limited' : options.isInMemory() ? 'inMemory' : 'otherwise'];
-    const isLate = limiter?.waiting.flat().some(({ job }) => job.since < time) === true;
-    if (isLate || options.places()?.hasWaitedSince(time)) this.giveBack();
+    const isLate = limiter?.waiting.some((jobs) => areEvents(jobs) && jobs.some(({ job }) => job.since < time)) === true;
+    if (isLate || options.places()?.hasWaitedSince(time)) this.giveBack(areEvents);
   }
 
   /** Returns the messages that wait for a place or for the rate limit. */
-  giveBack(): void {
-    this.limiter?.cancel(() => true);
+  giveBack(leavesLimiter: (jobs: readonly ReadJob[]) => boolean = () => true): void {
+    this.limiter?.cancel(leavesLimiter);
     this.options.places()?.release();
   }
 

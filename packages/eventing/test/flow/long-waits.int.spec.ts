@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
-import { gate, Services, writeEffect } from '../support/services.js';
+import { gate, Services, subjects, writeEffect } from '../support/services.js';
 import { until } from '../support/test-log.js';
 import { countOf } from './support.js';
 
@@ -59,16 +59,56 @@ const slow = async (services: Services): Promise<void> => {
   expect(await services.effects(texts.length)).to.deep.equal(texts);
 };
 
+/** The first slot frees a place for the timer. The second is its own, although two events have waited for longer. */
+const timerBehindBacklog = async (services: Services): Promise<void> => {
+  const worker = services.open();
+  worker.consumer('mail', { concurrency: 3, rateLimit: { max: 1, perMs: 3_600_000 } }).on('thing.*', writeEffect);
+  const allowOne = async (count: number): Promise<string[]> => {
+    await services.pool.query('delete from eventing.rates');
+    return services.effects(count);
+  };
+  await worker.start();
+  await services.publish(worker, subjects(20));
+  await services.effects(1);
+  const timer = { consumer: 'mail', key: 'k', inMs: 0, type: 'thing.due', subject: 't', data: { text: 'timer' } };
+  await services.database.transaction((tx) => worker.schedule(tx, timer));
+  await until(async () => (await countOf(services, 'jobs where key is not null and claim is not null')) === 1);
+  // The slot must count as used first, or a late report would fill the limit again.
+  await until(async () => (await countOf(services, `rates where slots @> '[{"holder": null}]'`)) === 1);
+  await allowOne(2);
+  await until(async () => (await countOf(services, `rates where slots @> '[{"holder": null}]'`)) === 1);
+  expect(await allowOne(3)).to.include('timer');
+};
+
+const stuck = async (services: Services): Promise<void> => {
+  const onError = (): void => undefined;
+  const mail = services.open({ onError, rateLimit: { max: 5, perMs: 1_000 } }).on('thing.made', writeEffect);
+  const clock = services.open({ onError, service: 'clock' }).cron('report', { pattern: '0 0 1 1 *' }, () => undefined);
+  await mail.start();
+  await clock.start();
+  await services.pool.query('alter table eventing.rates add constraint closed check (false)');
+  await services.pool.query(`update eventing.schedules set time_zone = 'Mars/Base', next_run = now()`);
+  await services.publish(mail, ['a']);
+  const untilStalled = (eventing: typeof mail, cause: string): Promise<void> =>
+    until(async () =>
+      (await eventing.status()).problems.some(({ code, message }) => code === 'stalled' && message.includes(cause)),
+    );
+  await sleep(stallMs);
+  await Promise.all([untilStalled(mail, 'closed'), untilStalled(clock, 'Mars/Base')]);
+};
+
 describe('events that wait for long @long', function () {
   this.timeout(180_000);
   const opened: Services[] = [];
   after(() => Promise.all(opened.map((services) => services.close())));
 
-  it('move to PostgreSQL with their order and their failures, and are no stall', async function () {
+  it('move to PostgreSQL with their order and their failures, let timers pass, and are a stall only after a fault', async function () {
     const plays = [
       [limited, 'on RabbitMQ'],
       [paused, 'on RabbitMQ'],
       [slow, 'within a process'],
+      [timerBehindBacklog, 'on PostgreSQL'],
+      [stuck, 'on PostgreSQL'],
     ] as const;
     for (const [, transport] of plays) opened.push(await Services.create(this, transport));
     await Promise.all(opened.map(async (services, index) => plays[index]?.[0](services)));
