@@ -45,9 +45,10 @@ export const exportUser = async (userId: string, databases: readonly ServiceData
     const fields = Object.entries<z.ZodType>(response.shape);
     return rows.map((row) => Object.fromEntries(fields.map(([name, field]) => [name, valueOf(field, row[snakeCase(name)])])));
   };
+  const [ofOrders, ofPayments] = [databaseOf(databases, 'order'), databaseOf(databases, 'payment')];
   const [{ orders, notes }, payments, vouchers] = await Promise.all([
-    exportOrders(databaseOf(databases, 'order'), userId),
-    rowsOf('payment').then((rows) => withRefundNotes(databaseOf(databases, 'payment'), rows)),
+    exportOrders(ofOrders, userId),
+    rowsOf('payment').then((rows) => withRefundNotes(ofPayments, rows)),
     rowsOf('voucher'),
   ]);
   const events = await exportEvents(databaseOf(databases, archiveService), (await readOrders(userId, databases)).ids);
