@@ -52,17 +52,16 @@ describe('the transaction of a handler', () => {
       const proxy = await TcpProxy.listen(Number(url.port), () => ({
         async *fromServer(bytes) {
           const end = bytes.indexOf(failedTransaction);
-          if (end < 0) return yield bytes;
-          yield bytes.subarray(0, end);
-          await sleep(50);
-          return yield bytes.subarray(end);
+          if (end > 0) yield bytes.subarray(0, end);
+          if (end >= 0) await sleep(50);
+          yield bytes.subarray(Math.max(0, end));
         },
       }));
       const slow = new pg.Pool({ connectionString: Object.assign(new URL(url), { port: proxy.port }).href, max: 1 });
       const database = fromPg(slow);
       const statement = { text: 'select 1 / $1::text::integer', values: ['0'] };
       await failureOf(database.transaction((tx) => database.queryIn(tx, statement), { startsWithQueryIn: true }));
-      const next = await slow.query('select 1 as one').then(({ rows }) => rows, String);
+      const next = await slow.query<{ one: number }>('select 1 as one').then(({ rows }) => rows, String);
       await slow.end();
       await proxy.close();
       expect(next).to.deep.equal([{ one: 1 }]);

@@ -119,7 +119,7 @@ export class RabbitMqReceiver implements Receiver {
   private async run(): Promise<void> {
     const { connection, declaration } = this.options;
     const { service, ordered } = this.subscription;
-    while (ordered && this.prefetch === 0) {
+    while (this.subscription.ordered && this.prefetch === 0) {
       if (this.stopping.signal.aborted) return;
       await new Promise<void>((resolve) => (this.onLimit = resolve));
     }
