@@ -35,8 +35,9 @@ const dayOf = (day: string): Date | undefined => {
 
 /** The API's time window for two days of the reader's calendar, both included. */
 export const dayWindow = (from: string | undefined, to: string | undefined) => {
-  const end = to === undefined ? undefined : dayOf(to);
-  end?.setDate(end.getDate() + 1);
+  const last = to === undefined ? undefined : dayOf(to);
+  // Where clocks skip midnight, the last day may begin at 01:00. The next one does not.
+  const end = last && new Date(last.getFullYear(), last.getMonth(), last.getDate() + 1);
   return { createdFrom: from === undefined ? undefined : dayOf(from)?.toISOString(), createdTo: end?.toISOString() };
 };
 

@@ -18,6 +18,18 @@ describe('Dates', () => {
     expect(createdTo).to.equal(new Date(2026, 10, 22).toISOString());
   });
 
+  it('end a window at midnight, also after a day that began at 01:00', () => {
+    const { TZ: zone } = process.env;
+    process.env['TZ'] = 'America/Santiago';
+    const windows = ['2024-09-07', '2024-09-08'].map((day) => dayWindow(day, day));
+    if (zone === undefined) delete process.env['TZ'];
+    else process.env['TZ'] = zone;
+    expect(windows).to.deep.equal([
+      { createdFrom: '2024-09-07T04:00:00.000Z', createdTo: '2024-09-08T04:00:00.000Z' },
+      { createdFrom: '2024-09-08T04:00:00.000Z', createdTo: '2024-09-09T03:00:00.000Z' },
+    ]);
+  });
+
   it('count back in days of the local calendar', () => {
     for (const hour of [0, 23]) expect(calendarDay(new Date(2026, 3, 1, hour, 30).getTime(), 29)).to.equal('2026-03-03');
   });
