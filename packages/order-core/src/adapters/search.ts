@@ -39,20 +39,32 @@ const textKey = (text: string): string => `=${fold(text)}`;
 
 const codeKey = (code: string): string => `#${compactCode(fold(code))}`;
 
+const mostWords = 16;
+
 /** Single words are kept apart, so that a first name does not reach the key of every full name that begins with it. */
-const wordsKey = (words: readonly string[]): string => `${words.length === 1 ? 'w' : 'n'}${words.join(' ')}`;
+const wordsKey = (words: readonly string[]): string => `${words.length === 1 ? 'w' : 'n'}${words.slice(0, mostWords).join(' ')}`;
 
-const mostPhrases = 6;
+/** People type O'Brien and Anne-Marie as two words, or as one. */
+const nameKeys = (name: string): readonly string[] =>
+  [name, fold(name).replaceAll(/['-]/g, '')].flatMap((spelling) => phrasesOf(wordsOf(spelling))).map(wordsKey);
 
-/** Each word, the name from each of its first words on, and the first and last word in both orders. */
-const nameKeys = (name: string): readonly string[] => {
-  const words = wordsOf(name);
-  const ends = [...words.slice(0, 1), ...words.slice(1).slice(-1)];
-  const phrases = [...words.slice(0, mostPhrases).map((_, index) => words.slice(index)), ends, ends.toReversed()];
-  return words.length > 0 ? [...words.map((word) => [word]), ...phrases].map(wordsKey) : [];
-};
+/** Each word alone. Then the name from each later word on: after the first word, and before the words that it has skipped. */
+const phrasesOf = (words: readonly string[]): readonly (readonly string[])[] => [
+  ...words.map((word) => [word]),
+  ...words.slice(1, mostWords).flatMap((_, index) => {
+    const [skipped, rest] = [words.slice(0, index + 1), words.slice(index + 1)];
+    return [skipped.slice(0, 1).concat(rest), rest.concat(skipped)];
+  }),
+];
 
-const wordsOf = (text: string): readonly string[] => fold(text).match(/[^\p{P}\s]+/gu) ?? [];
+/** The vowel signs of Hebrew and Arabic, which most people do not type. */
+const optionalMarks = /(?=\p{Mn})[\u0591-\u05C7\u064B-\u065F\u0670]/gu;
+
+/** Chinese, Japanese and Korean names are written with or without spaces, so each of their characters counts as a word. */
+const oneWord = /[\p{sc=Han}\p{sc=Hangul}]|[^\p{P}\s\p{sc=Han}\p{sc=Hangul}]+/gu;
+
+const wordsOf = (text: string): readonly string[] =>
+  fold(text).normalize('NFD').replaceAll(optionalMarks, '').normalize('NFC').match(oneWord) ?? [];
 
 /** A row of an index holds about 2,700 bytes. */
 const longestKey = 600;

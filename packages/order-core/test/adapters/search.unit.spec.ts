@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { keysFor } from '../../src/adapters/search.js';
+import { keysFor, searchKeysOf } from '../../src/adapters/search.js';
 
 /** The text that is compared with the reference of an order. */
 const keyOf = (typed: string): unknown => keysFor(typed).exact[0]?.slice(1);
@@ -17,5 +17,29 @@ describe('The text of a search', () => {
   }))
     it(`is ${key} however it is typed`, () => {
       for (const typed of spellings) expect(keyOf(typed), typed).to.equal(key);
+    });
+});
+
+describe('A search by name', () => {
+  const finds = (name: string, typed: string): boolean => {
+    const { prefix = '?' } = keysFor(typed);
+    const order = { customer: { id: 'c', name, email: null } };
+    return searchKeysOf(order, null).some((key) => key.startsWith(prefix));
+  };
+
+  for (const [name, found, other] of [
+    ['Inés María Ortega Ruiz', ['ines ortega', 'ines ruiz', 'ortega ruiz', 'Ortega Ruiz, Inés', 'ruiz ines'], 'ines lopez'],
+    ['Anne-Marie O’Dea', ['odea', "o'dea", 'dea', 'annemarie odea', 'anne marie'], 'nne'],
+    ['山田太郎', ['山田', '太郎', '山田 太郎', '太郎 山田'], '山本'],
+    ['佐藤 さくら', ['佐藤さくら', 'さくら'], '加藤'],
+    ['特定非営利活動法人 青空', ['青空'], '青山'],
+    ['김민준', ['김', '민준', '김 민준'], '민서'],
+    ['مُحَمَّد أحمد', ['محمد', 'احمد', 'أحمد'], 'محمود'],
+    ['שָׂרָה כהן', ['שרה'], 'שירה'],
+    ['किरण', ['किरण'], 'करण'],
+  ] as const)
+    it(`finds ${name} as people type it`, () => {
+      for (const typed of [name, ...found]) expect(finds(name, typed), typed).to.equal(true);
+      expect(finds(name, other), other).to.equal(false);
     });
 });
