@@ -46,9 +46,15 @@ export const backOfficeOperations = {
     summary: 'Replace the shipping address',
     description: 'Possible until the order is sent or cancelled. The same address again changes nothing.',
     alsoFor: ['storefront'],
+    headers: z.object({
+      'If-Match': z
+        .string()
+        .optional()
+        .meta({ description: 'Replace the address only if the order has one of these ETags, quotes included; `*` for any.' }),
+    }),
     body: addressInput,
     responses: { 200: { description: 'The order.', ...order } },
-    problems: ['order_not_found', 'order_not_changeable', 'order_erased'],
+    problems: ['order_not_found', 'order_not_changeable', 'order_erased', 'version_mismatch'],
     examples: {
       open: { summary: 'An order that was not sent', params: { id: openOrder }, body: address, leadsTo: 200 },
       late: { summary: 'A delivered order', params: { id: deliveredOrder }, body: address, leadsTo: 'order_not_changeable' },

@@ -115,7 +115,7 @@ export const orderRoutes = (get: Resolve) => {
       answer(ctx, await advanceOrder.deliver(params.id, user.userId, ifGiven(body))),
 
     changeOrderAddress: async ({ params, body, user, ctx }) =>
-      answer(ctx, await manageOrder.changeAddress(params.id, user.userId, body)),
+      answer(ctx, await manageOrder.changeAddress(params.id, user.userId, body, versionsIn(ctx.headers['if-match']))),
 
     holdOrder: async ({ params, body, user, ctx }) => answer(ctx, await manageOrder.hold(params.id, user.userId, body.note)),
 

@@ -1,5 +1,5 @@
 import { type Clock, DomainError } from '@ordermill/kernel';
-import { awaitsSending, decide, type Order, orderNotFound, type ShopRules } from '../domain/order.js';
+import { awaitsSending, decide, expectVersion, type Order, orderNotFound, type ShopRules } from '../domain/order.js';
 import type { OrderRepository } from './ports.js';
 
 export interface CancelOrderInput {
@@ -46,7 +46,7 @@ export class CancelOrder {
       const byUser = isOwner ? 'cancelled_by_user' : 'cancelled_by_admin';
       const events = decide({ type: 'cancel', reason: reason ?? byUser, detail, actor: requestedBy ?? 'order', at }, order);
       // After the decision: a precondition counts only where the request would succeed without it (RFC 9110, 13.2.1).
-      if (order && ifVersions?.includes(order.version) === false) throw versionMismatch(order.version);
+      expectVersion(order, ifVersions);
       return events;
     });
   }
@@ -62,10 +62,3 @@ export class CancelOrder {
 
 const alreadySent = (): DomainError =>
   new DomainError('conflict', 'order_not_cancellable', 'The order has been sent. Ask the shop to cancel it.');
-
-const versionMismatch = (version: number): DomainError =>
-  new DomainError(
-    'precondition-failed',
-    'version_mismatch',
-    `The order has changed: it is at version ${version}, which is not in If-Match.`,
-  );

@@ -1,6 +1,6 @@
 import type { OrderNote, ShippingAddress } from '@ordermill/contracts';
 import type { Clock } from '@ordermill/kernel';
-import { decide, expectNotErased, givenAddress, type Order, type OrderChange } from '../domain/order.js';
+import { decide, expectNotErased, expectVersion, givenAddress, type Order, type OrderChange } from '../domain/order.js';
 import type { Notes, OrderRepository } from './ports.js';
 
 /** What a merchant does with an order: correct its address, hold it, release it, and write notes. */
@@ -11,8 +11,14 @@ export class ManageOrder {
     private readonly clock: Clock,
   ) {}
 
-  changeAddress(orderId: string, actor: string, address: ShippingAddress): Promise<Order> {
-    return this.change(orderId, actor, { type: 'change-address', shippingAddress: givenAddress(address) });
+  /** With `ifVersions`, it does not overwrite a change that the caller has not seen. A repeat succeeds at any version. */
+  changeAddress(orderId: string, actor: string, address: ShippingAddress, ifVersions?: readonly number[]): Promise<Order> {
+    const at = this.clock.now().toISOString();
+    return this.orders.change(orderId, (order) => {
+      const events = decide({ type: 'change-address', shippingAddress: givenAddress(address), actor, at }, order);
+      if (events.length > 0) expectVersion(order, ifVersions);
+      return events;
+    });
   }
 
   hold(orderId: string, actor: string, note?: string | null): Promise<Order> {

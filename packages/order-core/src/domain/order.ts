@@ -335,3 +335,13 @@ export abstract class FulfilmentDelays {
   abstract readonly dispatch: number;
   abstract readonly delivery: number;
 }
+
+/** Throws `version_mismatch` if versions are given and the order has another. */
+export const expectVersion = (order: OrderState, ifVersions: readonly number[] | undefined): void => {
+  if (order && ifVersions?.includes(order.version) === false)
+    throw new DomainError(
+      'precondition-failed',
+      'version_mismatch',
+      `The order has changed: it is at version ${order.version}, which is not in If-Match.`,
+    );
+};

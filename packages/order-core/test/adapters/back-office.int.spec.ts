@@ -225,6 +225,17 @@ describe('The back office of orders', () => {
     for (const search of ['wrong', 'aria', '1z', '%']) expect(await found({ search }), search).to.deep.equal([]);
   });
 
+  it('takes one of two addresses for the same version, and takes that one again', async () => {
+    const id = await place([paid], { shippingAddress: address });
+    const { version } = await stored(id);
+    const save = (line1: string) => failure(get(ManageOrder).changeAddress(id, 'admin', { ...address, line1 }, [version]));
+    const lines = ['2 Mill Lane', '3 Mill Lane'];
+    const answers = await Promise.all(lines.map(save));
+    const saved = (await stored(id)).shippingAddress?.line1 ?? '';
+    expect(answers[1 - lines.indexOf(saved)]).to.include({ code: 'version_mismatch' });
+    expect(await save(saved)).to.include({ version: version + 1 });
+  });
+
   it('finds all of many different names with the same start', async () => {
     const ids: string[] = [];
     for (const letter of 'abcdefghijkl')

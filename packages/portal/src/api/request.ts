@@ -36,6 +36,8 @@ interface RequestOptions {
   readonly method?: 'GET' | 'POST' | 'DELETE';
   readonly body?: unknown;
   readonly idempotencyKey?: string;
+  /** The version of the order that the user has seen. */
+  readonly ifVersion?: number;
   readonly signal?: AbortSignal;
   /** An error status that is a valid answer if its body is plain JSON. */
   readonly alsoAnswers?: number;
@@ -59,10 +61,11 @@ export const request = async <Body>(path: string, options: RequestOptions = {}):
   return (response.status === 204 ? undefined : await response.json()) as Body;
 };
 
-const headersOf = ({ body, idempotencyKey }: RequestOptions): Record<string, string> => ({
+const headersOf = ({ body, idempotencyKey, ifVersion }: RequestOptions): Record<string, string> => ({
   Accept: 'application/json',
   ...(body === undefined ? {} : { 'Content-Type': 'application/json' }),
   ...(idempotencyKey === undefined ? {} : { 'Idempotency-Key': idempotencyKey }),
+  ...(ifVersion === undefined ? {} : { 'If-Match': `"${ifVersion}"` }),
 });
 
 const contentType = ({ headers }: Response): string => headers.get('Content-Type') ?? '';

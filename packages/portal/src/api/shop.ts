@@ -14,7 +14,7 @@ import { keepPreviousData, type QueryClient, queryOptions, useMutation, useQuery
 import { useState } from 'react';
 import { orderKey, orderPath, ordersKey, reload, useChangeOrder } from './orders.js';
 import { paymentPath, usePaymentAction } from './payments.js';
-import { IdempotentAction, queryOf, request, withQuery } from './request.js';
+import { ApiProblem, IdempotentAction, queryOf, request, withQuery } from './request.js';
 
 type Parameters = Readonly<Record<string, string | undefined>>;
 
@@ -71,7 +71,20 @@ const useOrderAction = <Body, Answer = OrderResponse>(id: string, step: string) 
   });
 };
 
-export const useChangeAddress = (id: string) => useChangeOrder<Parameters>(id, 'POST', '/address');
+/** Refused if the order is no longer at `ifVersion`, so that a form does not undo the correction of another admin. */
+export const useChangeAddress = (id: string, ifVersion: number) => {
+  const client = useQueryClient();
+  return useMutation({
+    mutationFn: (body: Parameters) =>
+      request<OrderResponse>(`${orderPath(id)}/address`, { method: 'POST', body, ifVersion }).catch((error: unknown) => {
+        if (error instanceof ApiProblem && error.code === 'version_mismatch')
+          error.message = 'The order has changed since you opened this form. Close it, check the address, and try again.';
+        throw error;
+      }),
+    onSuccess: (order) => client.setQueryData(orderKey(id), order),
+    onSettled: () => reload(client, id),
+  });
+};
 
 export const useHoldOrder = (id: string) => useOrderAction<{ readonly note?: string }>(id, 'hold');
 

@@ -53,14 +53,16 @@ interface FormDialogProps<Name extends string, Body, Answer> extends FormProps<N
   readonly button?: Pick<ButtonProps, 'variant' | 'size'>;
   readonly title: string;
   readonly size?: 'md' | 'lg';
+  readonly onOpen?: () => void;
 }
 
 /** A button, and the dialog with a form that it opens. */
 export const FormDialog = <Name extends string, Body, Answer>(props: FormDialogProps<Name, Body, Answer>): ReactNode => {
-  const { label, isOffered = true, button, title, size = 'md', ...form } = props;
+  const { label, isOffered = true, button, title, size = 'md', onOpen, ...form } = props;
   const [isOpen, { open, close }] = useDisclosure();
   const ask = (): void => {
     form.action.reset();
+    onOpen?.();
     open();
   };
   return (

@@ -1,7 +1,7 @@
 import { Button } from '@mantine/core';
 import { useDisclosure } from '@mantine/hooks';
 import type { OrderResponse } from '@ordermill/contracts';
-import type { ReactNode } from 'react';
+import { type ReactNode, useState } from 'react';
 import { useChangeAddress, useDeliverOrder, useHoldOrder, useReleaseOrder, useSendOrder } from '../../api/shop.js';
 import { ConfirmDialog } from '../../components/dialog.js';
 import { toast } from '../../components/toasts.js';
@@ -16,6 +16,7 @@ export const isReadyToSend = ({ status, onHold }: OrderResponse): boolean => sta
 
 export const ChangeAddress = ({ order }: OrderProps): ReactNode => {
   const { shippingAddress: address, customer } = order;
+  const [seenVersion, setSeenVersion] = useState(order.version);
   return (
     <FormDialog
       label={address ? 'Correct address…' : 'Add address…'}
@@ -35,7 +36,8 @@ export const ChangeAddress = ({ order }: OrderProps): ReactNode => {
       ]}
       act="Save address"
       failed="The address was not changed"
-      action={useChangeAddress(order.id)}
+      onOpen={() => setSeenVersion(order.version)}
+      action={useChangeAddress(order.id, seenVersion)}
       toBody={(values) => values}
       done={() => 'The address is saved.'}
     >
