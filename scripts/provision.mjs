@@ -101,7 +101,8 @@ export const provisionPromtool = async () => {
 
 /** Installs PgBouncer, behind which the long tests run the library. Where apt cannot, that test is skipped or, with CI=true, fails. */
 export const provisionPgbouncer = async () => {
-  if (!existsSync('/usr/sbin/pgbouncer') && spawnSync('pgbouncer', ['--version']).error && canUseApt()) await installWithApt('pgbouncer');
+  if (!existsSync('/usr/sbin/pgbouncer') && spawnSync('pgbouncer', ['--version']).error && canUseApt())
+    await installWithApt('pgbouncer');
 };
 
 /** Installs helm before the specs run, because two of them would install it into the same folder. They report if it is missing. */

@@ -39,7 +39,9 @@ export const startLibrarySystem = async (options: SystemOptions): Promise<Librar
   const instances: Instance[] = [];
   const stop = async (): Promise<void> => {
     await Promise.all(instances.map((instance) => instance.close()));
-    await Promise.all(instances.flatMap(({ proxies }) => [proxies.database.close(), proxies.rabbitmq?.close() ?? Promise.resolve()]));
+    await Promise.all(
+      instances.flatMap(({ proxies }) => [proxies.database.close(), proxies.rabbitmq?.close() ?? Promise.resolve()]),
+    );
     await database.end();
     await servers.stop();
   };

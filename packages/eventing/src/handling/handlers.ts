@@ -165,8 +165,7 @@ export class HandlerList<Tx> {
     const { namespace, onError } = this.shared;
     // Both have been redriven.
     if (message.envelope?.kind === 'timer') return timersWork.decode(message);
-    if (message.envelope?.kind === 'schedule')
-      throw new UnreadableMessage('invalid', 'this is no run of a schedule that exists');
+    if (message.envelope?.kind === 'schedule') throw new UnreadableMessage('invalid', 'this is no run of a schedule that exists');
     const event = decode ? decodeWith(decode, message, exchange ?? `${namespace}.events`) : decodeEnvelope({}, message.body);
     const { type, id, source } = event;
     const owner = exchange === undefined || exchange === `${namespace}.events` ? reservedFor(type, namespace) : undefined;

@@ -117,7 +117,9 @@ describe('A deploy', () => {
     await until(async () => (await after.status()).problems.length === 2);
     const { problems, ready } = await after.status();
     expect([ready, ...problems.map(({ code }) => code)]).to.deep.equal([true, 'consumer_missing', 'consumer_missing']);
-    expect(JSON.stringify(problems)).to.include('database for the consumer shop.stock').and.include(`${services.namespace}.shop.mail: 1`);
+    expect(JSON.stringify(problems))
+      .to.include('database for the consumer shop.stock')
+      .and.include(`${services.namespace}.shop.mail: 1`);
   });
 
   it('brings a new type back to a new instance without a retry queue, and lets other events pass it @long', async () => {
