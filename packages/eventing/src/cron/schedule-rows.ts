@@ -55,7 +55,7 @@ export const declareSchedules = async (
   consumer: string,
   schedules: readonly NamedSchedule[],
 ): Promise<void> => {
-  const isKept = `schedules.declared_at > now() - interval '${dormantMs} milliseconds'`;
+  const isKept = `schedules.declared_at > now() - interval '${dormantMs / 1_000} seconds'`;
   const starts = await database.query<{ after: number | string }>({
     text: `select ${millisecondsOf(`least(now(), next_run - interval '1 millisecond')`)} as after
            from json_array_elements_text($2::text::json) with ordinality declared (name, place)

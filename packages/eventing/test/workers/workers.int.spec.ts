@@ -83,8 +83,9 @@ describe("Workers with broker: 'postgres'", () => {
     await web.idle();
     expect(services.errors.all.join()).to.match(/thing.made \S+ reached no queue/);
     expect(await command('consumers', 'remove', 'shop')).to.match(/^1 Events or timers wait/);
+    await web.pause();
     expect(await command('consumers', 'remove', 'shop', '--force')).to.match(/^0 shop is removed. Deleted events: 1/);
-    expect([await count('jobs'), await count('queues')]).to.deep.equal([0, 0]);
+    expect([await count('jobs'), await count('queues'), await count('pauses')]).to.deep.equal([0, 0, 0]);
   });
 
   it('do not start without their subscription', async () => {

@@ -104,6 +104,7 @@ const removeQueue = (database: Queryable, consumer: string): Promise<unknown> =>
   database.query({
     text: `with queue as (delete from eventing.queues where consumer = $1::text returning has_broker),
            jobs as (delete from eventing.jobs where consumer = $1::text),
+           pause as (delete from eventing.pauses where consumer = $1::text),
            subjects as (delete from eventing.held_subjects where consumer = $1::text returning id),
            events as (delete from eventing.held_events where subject_id in (select id from subjects))
            delete from eventing.consumers where consumer = $1::text and exists (select from queue where not has_broker)
