@@ -32,7 +32,7 @@ const insertOne = (service: string, { id, type, subject, time, data, metadata }:
     insert into eventing.event_log (service, id, type, schema_version, subject, time, data, metadata)
     select $1::text, $2::text, $3::text, 1, $4::text, $5::text::timestamptz, $6::text::jsonb, $7::text::jsonb
     where ${isOpen} and pg_advisory_xact_lock(hashtextextended($1::text || ' ' || $4::text, 0)) is not null
-    returning transaction_id::text as xid`,
+    returning pg_current_xact_id()::text as xid`,
   values: [service, id, type, subject, time, JSON.stringify(data), JSON.stringify(metadata)],
 });
 
