@@ -20,10 +20,10 @@ const inDatabases = (serverUrl: () => string, names: readonly string[]) => {
         service,
         `select format('%I.%I', schemaname, tablename) as name from pg_tables where schemaname in ('public', 'eventing')`,
       );
-      const texts = tables.map(({ name }) =>
-        query(service, `select '${service} ${String(name)} ' || row::text as text from ${String(name)} row`),
+      const selects = tables.map(
+        ({ name }) => `select '${service} ${String(name)} ' || row::text as text from ${String(name)} row`,
       );
-      return (await Promise.all(texts)).flat().map(({ text }) => String(text));
+      return (await query(service, selects.join(' union all '))).map(({ text }) => String(text));
     });
     return (await Promise.all(rows)).flat().toSorted();
   };

@@ -51,7 +51,14 @@ describe('Cancelling an order @long', () => {
     return { status: answer.status, etag: answer.headers.get('etag'), body };
   };
 
-  const refund = { amount: '207.00', status: 'succeeded', reason: 'order_cancelled', failureReason: null, surplus: null };
+  const refund = {
+    amount: '207.00',
+    status: 'succeeded',
+    reason: 'order_cancelled',
+    failureReason: null,
+    surplus: null,
+    waitsForDispute: false,
+  };
   const cases = [
     {
       state: 'created',
