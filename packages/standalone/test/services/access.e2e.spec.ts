@@ -209,7 +209,10 @@ describe('Access', () => {
     const { open } = belongings;
     const admin = clientOf(system.url, tokens.admin);
     for (const path of [`/api/orders/${open.id}`, `/api/orders/${open.id}/history`, `/api/payments/${open.id}`])
-      expect(await (await admin.call(path)).json(), path).to.deep.equal(await (await system.client.call(path)).json());
+      expect(await (await admin.call(path)).json(), path).to.deep.equal({
+        ...((await (await system.client.call(path)).json()) as object),
+        ...(path.startsWith('/api/payments') && { gatewayId: null }),
+      });
 
     const ids = async (query: string) =>
       ((await (await admin.call(`/api/orders?${query}`)).json()) as Page<OrderResponse>).data.map(({ id }) => id);
