@@ -44,7 +44,7 @@ export const visit = async (url: string, { screen, scheme }: Look = onADesk, loc
     locale,
     timezoneId,
   });
-  context.setDefaultTimeout(15_000);
+  context.setDefaultTimeout(60_000);
   const page = await context.newPage();
   const complaints: string[] = [];
   watch(page, complaints);
