@@ -1,6 +1,7 @@
 import { inspect } from 'node:util';
 import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
+import sinon from 'sinon';
 import fc from 'fast-check';
 import {
   byType,
@@ -163,14 +164,17 @@ describe('createProcessor', () => {
   });
 
   describe('when a delivery takes too long', () => {
-    const slow = (ms: number) => (): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+    /** The clock stands, so that only a handler's `tick` passes time. */
+    const stopClock = () => sinon.useFakeTimers({ toFake: ['performance'] });
+    afterEach(() => sinon.restore());
     const messages = numbered(3).map((event) => message({ ...event, subject: 'one' }));
 
     it('releases the remaining messages', async () => {
       const seen: number[] = [];
-      const { process } = build({ longestDeliveryMs: 50 }, async ({ data }) => {
+      const clock = stopClock();
+      const { process } = build({ longestDeliveryMs: 50 }, ({ data }) => {
         seen.push(data.n);
-        await slow(60)();
+        clock.tick(60);
       });
       const again = messages.map((each) => ({ ...each, redelivered: true }));
       expect(typesOf(await process(again, never))).to.deep.equal(['done', 'release', 'release']);
@@ -179,8 +183,9 @@ describe('createProcessor', () => {
     });
 
     it('retries a failed message after a delay instead of at once', async () => {
-      const { process, inbox } = build({ longestDeliveryMs: 50 }, async () => {
-        await slow(60)();
+      const clock = stopClock();
+      const { process, inbox } = build({ longestDeliveryMs: 50 }, () => {
+        clock.tick(60);
         throw new Error('no');
       });
       expect(typesOf(await process(messages.slice(0, 1), never))).to.deep.equal(['retry']);

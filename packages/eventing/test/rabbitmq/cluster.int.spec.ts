@@ -46,7 +46,8 @@ const rabbitmqCluster = () => {
 const publishers = 5;
 const meanwhile = 100;
 
-describe('RabbitMqEventBus on a cluster @long', () => {
+describe('RabbitMqEventBus on a cluster @long', function () {
+  this.timeout(900_000); // three brokers restart beside other jobs
   const { nodes, queues } = rabbitmqCluster();
   const opened: RabbitMqEventBus[] = [];
   let namespace = '';

@@ -170,9 +170,10 @@ describe('Messages in a format of your own', () => {
     expect(errors.map((error) => /subscribers: (\w+) is listed/.exec(error)?.[1])).to.deep.equal(['usual']);
   });
 
-  for (const transport of transports)
+  // On PostgreSQL, no message waits for a confirm.
+  for (const transport of transports.filter((one) => one !== 'on PostgreSQL'))
     it(`take no more memory than their bytes while they wait, ${transport} @long`, async function () {
-      const { transport: broker, namespace, url, pool } = (services = await Services.create(this, transport));
+      const { broker, namespace, url, pool } = (services = await Services.create(this, transport));
       const eventing = services.open();
       await eventing.start();
       await eventing.stop();
