@@ -11,7 +11,9 @@ export const userExport = z.object({
   userId,
   orders: z.array(orderResponse),
   notes: z.array(orderNote).exactOptional().meta({ description: 'What admins noted about these orders.' }),
-  payments: z.array(paymentResponse.extend({ notesOfDiscardedRefunds: z.array(z.string()).exactOptional() })),
+  payments: z.array(
+    paymentResponse.extend({ notesOfDiscardedRefunds: z.array(z.string().meta({ examples: ['Sent twice.'] })).exactOptional() }),
+  ),
   vouchers: z.array(voucherResponse),
   events: z.array(archivedEvent).meta({ description: 'The history of these orders, oldest first. The `subject` is the order.' }),
 });
