@@ -236,7 +236,7 @@ describe('A shop with a storefront and a warehouse', () => {
     expect(await codeOf(change(admin))).to.equal('order_not_changeable');
   });
 
-  it('shows notes with their authors to admins, and to nobody else', async () => {
+  it('shows notes with their authors only to admins', async () => {
     const id = await paidOrder();
     await post(admin, `/api/orders/${id}/hold`, { note: 'secret 1' });
     expect(await post(admin, `/api/orders/${id}/notes`, { text: 'secret 2' })).to.have.property('status', 201);

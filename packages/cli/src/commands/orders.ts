@@ -6,6 +6,7 @@ import {
   orderStatus,
   type PaymentStatus,
   paymentStatus,
+  orderNumberOf,
 } from '@ordermill/contracts';
 import { type Command, Option } from 'commander';
 import type { Session } from '../client.js';
@@ -72,4 +73,4 @@ const nameOf = ({ customer, shippingAddress }: OrderResponse): string =>
     .trim();
 
 /** The number that customers see. */
-export const numberOf = (orderId: string): string => `#${orderId.slice(-8).toUpperCase()}`;
+export const numberOf = (orderId: string): string => `#${orderNumberOf(orderId)}`;

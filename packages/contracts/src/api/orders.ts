@@ -64,6 +64,9 @@ const orderPayment = z.object({
     .meta({ description: 'Only for an order on credit whose invoice is not paid: no money has moved.' }),
 });
 
+/** The short number of an order that customers see after a `#`. */
+export const orderNumberOf = (id: string): string => id.slice(-8).toUpperCase();
+
 export const orderResponse = z.object({
   id: z.uuid().meta({ examples: ['01a1fcaa-8b52-7417-a60b-52b7150fb667'] }),
   userId,

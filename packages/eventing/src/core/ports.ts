@@ -27,7 +27,7 @@ export interface Postponed {
   readonly times: number;
 }
 
-/** The message waits in PostgreSQL, and comes again with `postponed`. That is no failure and no crash. */
+/** The message waits in PostgreSQL, and comes again with `postponed`. It counts neither as a failure nor as a crash. */
 export interface Postponement {
   /** Whole milliseconds. With 0 it keeps its place. */
   readonly ms: number;

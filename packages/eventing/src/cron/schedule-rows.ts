@@ -1,6 +1,6 @@
 import type { Queryable } from '../core/database-client.js';
 import type { Expiry } from '../outbox/retention.js';
-import { isUnclaimed } from '../postgres/jobs.js';
+import { isUnclaimed } from '../postgres/claim-loop.js';
 import { isPaused } from '../postgres/pauses.js';
 import { isoTextOf } from '../postgres/stored-messages.js';
 import { isAlive } from '../runtime/presence.js';

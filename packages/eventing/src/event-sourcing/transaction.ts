@@ -3,8 +3,7 @@ import type { EntityMetadata, EntitySchema } from 'typeorm';
 import { isLocked, isOutage, nameOf } from '../core/database-client.js';
 import type { DomainEvent } from '../core/event.js';
 import type { EventMetadata } from '../outbox/outbox.js';
-import { recordFired } from '../postgres/fired-timers.js';
-import type { TimerId } from '../postgres/timer-rows.js';
+import { type TimerId, recordFired } from '../postgres/timer-rows.js';
 import type { Database, DatabaseStatement } from './database.js';
 import { toRecords, upsertRows } from './views.js';
 

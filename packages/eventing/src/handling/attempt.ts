@@ -34,7 +34,7 @@ export class Attempt {
   hasFailedByItself = false;
   /** Its slots of the rate limit, if the consumer has one. */
   permit: Permit | undefined;
-  /** Set when a pause or the rate limit has kept handlers from beginning: the number of their calls. That is no failure. */
+  /** The number of handler calls that a pause or the rate limit has prevented. The attempt does not count as failed. */
   heldBack: number | undefined;
   private calls = 0;
   private hasEntered = false;

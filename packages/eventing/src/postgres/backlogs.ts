@@ -1,5 +1,5 @@
 import type { Queryable } from '../core/database-client.js';
-import { isUnclaimed } from './jobs.js';
+import { isUnclaimed } from './claim-loop.js';
 import { isPaused } from './pauses.js';
 
 /** What waits for a consumer in eventing.jobs and in the tables of ordered consumers. */

@@ -31,6 +31,9 @@ interface State {
 /** Every statement that claims has this comment, so that it shows in `pg_stat_activity`. */
 export const claimMark = '/* eventing claims */';
 
+/** SQL: a row has no claim, or its claim has expired. */
+export const isUnclaimed = '(claimed_until is null or claimed_until < now())';
+
 const pollMs = 1_000;
 /** A thorough poll passes over finished rows that an old transaction keeps. It gets one part in this many of the time. */
 const thoroughShare = 20;

@@ -3,9 +3,9 @@ import type { Queryable } from '../core/database-client.js';
 import { gathered } from '../core/gathered.js';
 import type { Failure, Message, Outcome, Receiver } from '../core/ports.js';
 import type { Parameter } from '../outbox/log-mark.js';
-import { claimMark } from './claim-loop.js';
+import { claimMark, isUnclaimed } from './claim-loop.js';
 import { insertLetters, letterFields, letterOf } from './dead-letters.js';
-import { firedColumns, recordFired } from './fired-timers.js';
+import { firedColumns, recordFired } from './timer-rows.js';
 import { storable } from './inbox.js';
 import { after, areClaimed, type MessageRow, mostClaimedBytes, postponedOf, toMessage, unflushed } from './stored-messages.js';
 import type { Settling, Table } from './table-queue.js';
@@ -63,8 +63,6 @@ const kinds = {
 const lateMicroseconds = 1_000_000;
 const firstId = '00000000-0000-0000-0000-000000000000';
 
-/** SQL */
-export const isUnclaimed = '(claimed_until is null or claimed_until < now())';
 /** SQL. The next poll finds what is due later. */
 const isDueSoon = `due < now() + interval '2 seconds'`;
 const microsecondsOf = (time: string): string => `round(extract(epoch from ${time}) * 1000000)::float8`;

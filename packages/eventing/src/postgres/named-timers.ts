@@ -2,11 +2,10 @@ import { pauseBefore, pausedFor } from '../core/background.js';
 import { type DatabaseClient, isOpen, type Queryable, writeIn } from '../core/database-client.js';
 import { gathered } from '../core/gathered.js';
 import type { Outcome } from '../core/ports.js';
-import { firedColumns, recordFired } from './fired-timers.js';
 import { type Job, Jobs } from './jobs.js';
 import { after, arrayIn, envelopeOf, isoTextOf } from './stored-messages.js';
 import type { Settling } from './table-queue.js';
-import { bodyOfTimer, dueOf, dueValuesOf, type TimerId, type TimerToSet } from './timer-rows.js';
+import { bodyOfTimer, dueOf, dueValuesOf, type TimerId, type TimerToSet, firedColumns, recordFired } from './timer-rows.js';
 
 // The timer of a named consumer is a row of eventing.jobs with `service` and `key`. Its `id` is that of its event. Set again, the row gets
 // another id, so the outcome of the earlier timer no longer changes it. It keeps its claim, so the new timer waits for a handler that runs.

@@ -1,5 +1,5 @@
 import type { Queryable } from '../core/database-client.js';
-import { isUnclaimed } from './jobs.js';
+import { isUnclaimed } from './claim-loop.js';
 
 /** The messages of a consumer in the tables. Counted up to 100,000 jobs and 5,000 subjects. */
 export interface QueueCounts {

@@ -280,7 +280,7 @@ export const schemaVersions: readonly (readonly string[])[] = [
     'create unique index jobs_key on eventing.jobs (key, service) where key is not null',
     'create index jobs_timers_due on eventing.jobs (consumer, due, id) where key is not null',
     'create index jobs_timers_subject on eventing.jobs (subject) where key is not null',
-    // For journeys, see fired-timers.ts.
+    // For journeys, see timer-rows.ts.
     `create table eventing.fired_timers (
       subject text not null,
       id uuid not null,

@@ -1,5 +1,5 @@
 import type { Queryable } from '../core/database-client.js';
-import { isUnclaimed } from './jobs.js';
+import { isUnclaimed } from './claim-loop.js';
 import { isoTextOf } from './stored-messages.js';
 
 // For operators. A key is unique within its service, in eventing.timers and eventing.jobs together.

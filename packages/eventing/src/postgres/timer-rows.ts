@@ -5,11 +5,9 @@ import type { RetryPolicy } from '../handling/retries.js';
 import type { ServiceLog } from '../outbox/log.js';
 import type { Parameter } from '../outbox/log-mark.js';
 import type { EventMetadata } from '../outbox/outbox.js';
-import { claimMark } from './claim-loop.js';
-import { firedColumns, recordFired } from './fired-timers.js';
-import { arrayIn } from './stored-messages.js';
+import { claimMark, isUnclaimed } from './claim-loop.js';
 import { isPaused } from './pauses.js';
-import { after, postponedOf } from './stored-messages.js';
+import { after, arrayIn, postponedOf } from './stored-messages.js';
 
 /** A search for recent timers leaves out those that have been due for longer. */
 export const recentMs = 2_000;
@@ -45,7 +43,7 @@ export const readTimersStatus = async ({ database, service }: ServiceLog, { dela
 export const findUnclaimedTimer = async ({ database, service }: ServiceLog): Promise<number | undefined> => {
   const [row] = await database.query<{ ms: number | string }>({
     text: `select (extract(epoch from now() - greatest(due, claimed_until)) * 1000)::float8 as ms from eventing.timers
-           where service = $1::text and due < now() and (claimed_until is null or claimed_until < now()) order by due limit 1`,
+           where service = $1::text and due < now() and ${isUnclaimed} order by due limit 1`,
     values: [service],
   });
   return row && Number(row.ms);
@@ -134,7 +132,7 @@ const isRecent = `due > now() - interval '${recentMs} milliseconds'`;
 /** SQL: when the first timer without a claim is due. */
 export const firstDueTimer = (service: string, parameter: Parameter, onlyRecent: boolean): string =>
   `select due from eventing.timers where service = ${parameter(service)}::text ${onlyRecent ? `and ${isRecent}` : ''}
-     and (claimed_until is null or claimed_until < now()) order by due limit 1`;
+     and ${isUnclaimed} order by due limit 1`;
 
 /**
  * Claims due timers, and finds the milliseconds until the next one. The claim commits before the handler starts, so that it survives a crash:
@@ -151,7 +149,7 @@ export const claimTimers = async (
     name: onlyRecent ? 'claim-timers-recent' : 'claim-timers',
     text: `with ${claimMark} found as (
              select key, due, data, claimed_until is not null as reclaimed from eventing.timers
-             where service = $1::text and due <= now() ${recent} and (claimed_until is null or claimed_until < now())
+             where service = $1::text and due <= now() ${recent} and ${isUnclaimed}
                and type <> all ($3::text::text[])
              order by due limit $4::integer for update skip locked),
            fitting as (
@@ -282,6 +280,17 @@ export const findTimer = async (database: Queryable, { key, id }: TimerId): Prom
   const text = `select current_setting('role') as role from eventing.timers where ${isTimer}`;
   return (await database.query<{ role: string }>({ text, values: [key, id] }))[0];
 };
+
+/**
+ * SQL: records that timers have fired, for the journeys of their subjects. It is part of the statement that deletes them. `rows` is a table or a
+ * `with` query, and `consumer` the column that names their consumer.
+ */
+export const recordFired = (rows: string, consumer: 'service' | 'consumer'): string =>
+  `insert into eventing.fired_timers (subject, id, consumer, key, type)
+   select subject, id, ${consumer}, key, type from ${rows} on conflict do nothing`;
+
+/** SQL: the columns that `recordFired` needs. */
+export const firedColumns = 'subject, id, key, type';
 
 /** Deletes a fired timer in the caller's transaction, while it has the given id. Resolves with false when there is none. */
 export const deleteTimer = async <Tx>(

@@ -246,11 +246,11 @@ export class Runtime {
     const { service: name } = this.log;
     if (events.length > 0 && (!this.relay.leads || transactionId !== undefined))
       this.wakeups?.send({ kind: 'log', name, due: 0 }, transactionId);
-    this.wakeups?.send({ kind: 'timers', name: consumer ?? name, due: nextTimer }, transactionId);
+    if (nextTimer < Infinity) this.wakeups?.send({ kind: 'timers', name: consumer ?? name, due: nextTimer }, transactionId);
   }
 
   private readonly wake = ({ kind, name, due }: Wakeup): void => {
-    const consumer = this.consumers.find(({ definition }) => definition.name === name);
+    const consumer = this.find(name);
     if (kind === 'log') this.relay.wake();
     else if (kind === 'queue') consumer?.expect();
     else if (name === this.log.service) this.timers?.expectSet(due);

@@ -1,3 +1,4 @@
+import { expectWithin } from '../support/services.js';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,7 +9,6 @@ import { type CloudEvent, createEventing, RetryAfter } from '../../src/index.js'
 import { migrateDatabase } from '../../src/postgres/schema.js';
 import { listNamedTimers } from '../../src/postgres/stored-timers.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
-import { expectWithin } from '../flow/support.js';
 import { until } from '../support/test-log.js';
 import type { Service } from './service.js';
 import { failureOf } from './loans.js';

@@ -138,7 +138,7 @@ describe('wake-ups @long', () => {
     expect(seen).to.include({ opened: 1, closed: 1 });
   });
 
-  it('open no connection with `listen: false`, and refuse a value that is no URL', async function () {
+  it('open no connection with `listen: false`, and refuse an invalid URL', async function () {
     services = await Services.create(this, 'on PostgreSQL');
     const { seen, database } = recording(services.database);
     await services.open({ database, listen: false }).start();
@@ -212,7 +212,7 @@ describe('wake-ups @long', () => {
 
   it('do not listen behind PgBouncer in transaction mode, and do in session mode', async function () {
     services = await Services.create(this, 'on PostgreSQL');
-    // `npm run test:long` installs it where apt can.
+    // Skipped where apt cannot install PgBouncer. With CI=true, the test fails instead.
     if (!pgbouncerProgram && process.env['CI'] !== 'true') this.skip();
     const pgbouncer = await startPgbouncer(services.url);
     ends.push(pgbouncer.stop);

@@ -5,9 +5,8 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect } from 'chai';
-import { Services, subjects } from '../support/services.js';
+import { Services, subjects, countOf } from '../support/services.js';
 import { until } from '../support/test-log.js';
-import { countOf } from './support.js';
 
 const guide = await readFile(new URL('../../../../../docs/guides/control-the-flow.md', import.meta.url), 'utf8');
 const [program, pause, resume] = [...guide.matchAll(/^```js\n([^]*?)^```$/gm)].map(([, code]) => code);

@@ -1,8 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
-import { gate, Services, subjects, writeEffect } from '../support/services.js';
+import { gate, Services, subjects, writeEffect, countOf } from '../support/services.js';
 import { until } from '../support/test-log.js';
-import { countOf } from './support.js';
 
 /** Work that waits for this long without a reason is a stall. */
 const stallMs = 31_000;

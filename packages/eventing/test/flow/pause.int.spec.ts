@@ -1,9 +1,8 @@
 import { expect } from 'chai';
 import { InvalidValue } from '../../src/index.js';
 import { withChannel } from '../../src/testing/index.js';
-import { gate, Services, subjects, textOf, transports, writeEffect } from '../support/services.js';
+import { gate, Services, subjects, textOf, transports, writeEffect, countOf } from '../support/services.js';
 import { until } from '../support/test-log.js';
-import { countOf } from './support.js';
 
 describe('a paused consumer', () => {
   let services: Services;

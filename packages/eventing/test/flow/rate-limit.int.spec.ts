@@ -6,9 +6,8 @@ import { InvalidValue } from '../../src/index.js';
 import { RateLimiter } from '../../src/handling/rate-limiter.js';
 import { slotsOf } from '../../src/postgres/rates.js';
 import { migrateDatabase } from '../../src/postgres/schema.js';
-import { gate, Services, subjects, textOf, transports, writeEffect } from '../support/services.js';
+import { gate, Services, subjects, textOf, transports, writeEffect, countOf, expectWithin } from '../support/services.js';
 import { until } from '../support/test-log.js';
-import { countOf, expectWithin } from './support.js';
 
 const hourly = { max: 2, perMs: 3_600_000 };
 

@@ -1,15 +1,14 @@
 import { expect } from 'chai';
 import { InvalidValue, PermanentError, RetryAfter } from '../../src/index.js';
 import { listPauses } from '../../src/postgres/pauses.js';
-import { Services, subjects, textOf, transports, writeEffect } from '../support/services.js';
+import { Services, subjects, textOf, transports, writeEffect, countOf } from '../support/services.js';
 import { until } from '../support/test-log.js';
-import { countOf } from './support.js';
 
 const hourMs = 3_600_000;
 const once = { attempts: 1, delays: [] };
 
 describe('RetryAfter', () => {
-  it('refuses a time that is no number from 0 to 14 days', () => {
+  it('accepts only a number of milliseconds from 0 to 14 days', () => {
     for (const ms of [NaN, -1, Infinity, 14 * 24 * hourMs + 1, '120', undefined])
       expect(() => new RetryAfter(ms as number)).to.throw(InvalidValue, 'RetryAfter: ms must be a number from 0 to');
     expect(() => new RetryAfter(1, { pauseConsumer: 'yes' as never })).to.throw(InvalidValue, 'pauseConsumer');

@@ -2,9 +2,10 @@ import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
-import { createEventing, type EventingOptions, type NewEvent } from '../../src/index.js';
+import { createEventing, type EventingOptions, type NewEvent, type RateLimit } from '../../src/index.js';
 import { Arrivals, testServerUrl, withChannel } from '../../src/testing/index.js';
 import { peek, privateRabbitmq } from './rabbitmq.js';
 import { until } from './test-log.js';
@@ -107,4 +108,15 @@ export const gate = () => {
   let open = (): void => undefined;
   const opened = new Promise<void>((resolve) => (open = resolve));
   return { open, opened };
+};
+
+/** Counts rows of a table of the schema `eventing`. */
+export const countOf = async ({ pool }: Services, rows: string): Promise<number> =>
+  (await pool.query<{ count: number }>(`select count(*)::integer as count from eventing.${rows}`)).rows[0]?.count ?? 0;
+
+/** `starts` are times in their order. */
+export const expectWithin = ({ max, perMs }: RateLimit, starts: readonly number[]): void => {
+  const spans = starts.slice(max).map((start, index) => start - (starts[index] ?? 0));
+  expect(spans).to.have.length.above(0);
+  expect(Math.min(...spans)).to.be.at.least(perMs);
 };

@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { startProgram } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { InvalidValue } from '../../src/index.js';
-import { gate, Services, subjects, textOf, writeEffect } from '../support/services.js';
+import { gate, Services, subjects, textOf, writeEffect, countOf } from '../support/services.js';
 import { until } from '../support/test-log.js';
 
 const codesOf = async (eventing: { status(): Promise<{ readonly problems: readonly { code: string }[] }> }) =>
@@ -23,7 +23,6 @@ describe("Workers with broker: 'postgres'", () => {
     );
     return `${await program.exited} ${program.stdout()}${program.stderr()}`;
   };
-  const count = async (table: string) => (await services.pool.query(`select from eventing.${table}`)).rowCount;
 
   it('share the events of an instance that only publishes, also those that came while they were down', async () => {
     const [web, both] = [services.open(), gate()];
@@ -39,11 +38,11 @@ describe("Workers with broker: 'postgres'", () => {
     await workers[0]?.start();
     await workers[0]?.stop();
     await services.publish(web, subjects(30));
-    await until(async () => (await count('jobs')) === 30);
+    await until(async () => (await countOf(services, 'jobs')) === 30);
     for (const worker of workers) await worker.start();
     await web.idle();
     expect(await services.effects()).to.have.members(subjects(30));
-    expect(await count('jobs')).to.equal(0);
+    expect(await countOf(services, 'jobs')).to.equal(0);
     expect(services.errors.all).to.deep.equal([]);
   });
 
@@ -85,7 +84,9 @@ describe("Workers with broker: 'postgres'", () => {
     expect(await command('consumers', 'remove', 'shop')).to.match(/^1 Events or timers wait/);
     await web.pause();
     expect(await command('consumers', 'remove', 'shop', '--force')).to.match(/^0 shop is removed. Deleted events: 1/);
-    expect([await count('jobs'), await count('queues'), await count('pauses')]).to.deep.equal([0, 0, 0]);
+    expect([await countOf(services, 'jobs'), await countOf(services, 'queues'), await countOf(services, 'pauses')]).to.deep.equal(
+      [0, 0, 0],
+    );
   });
 
   it('do not start without their subscription', async () => {

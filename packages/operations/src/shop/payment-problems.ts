@@ -1,4 +1,4 @@
-import { manualRefund, type PaymentCase, type SystemProblem } from '@ordermill/contracts';
+import { manualRefund, type PaymentCase, type SystemProblem, orderNumberOf } from '@ordermill/contracts';
 import { type KeyRefusal, listKeyRefusals, listOpenCases } from '@ordermill/payment-core/operations';
 import { Gauge, register } from 'prom-client';
 import type { ServiceDatabase } from '../service-database.js';
@@ -26,7 +26,7 @@ const explainKey = (refusals: readonly KeyRefusal[]): string =>
     : `Stripe does not let the key in STRIPE_SECRET_KEY ${refusals.map(({ request }) => request).join(', ')}. Add the permissions in Stripe's dashboard.`;
 
 const explainCase = ({ kind, orderId, amount, currency, reason, dueBy, refundable }: PaymentCase): string => {
-  const money = `${amount} ${currency} for order #${orderId.slice(-8).toUpperCase()}`;
+  const money = `${amount} ${currency} for order #${orderNumberOf(orderId)}`;
   const why = reason === null ? '' : ` (${reason})`;
   if (kind === 'dispute') {
     const deadline = dueBy === null ? '' : ` by ${dueBy.slice(0, 16).replace('T', ' ')} UTC`;

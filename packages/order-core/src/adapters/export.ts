@@ -1,3 +1,4 @@
+import { orderNumberOf } from '@ordermill/contracts';
 import type { ServerResponse } from 'node:http';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -18,7 +19,7 @@ const unpaidInvoiceOf: Column = ({ status, amount, discount, currency }, payment
 
 const columns: Readonly<Record<string, Column>> = {
   // Without the #, a spreadsheet reads 1234E567 as a number.
-  number: ({ id }) => `#${id.slice(-8).toUpperCase()}`,
+  number: ({ id }) => `#${orderNumberOf(id)}`,
   id: ({ id }) => id,
   createdAt: ({ createdAt }) => createdAt,
   status: ({ status }) => status,

@@ -36,7 +36,7 @@ const choices: readonly (readonly Partial<OrderListQuery>[])[] = [
   [{}, { sort: 'oldest' }, { createdFrom: '2026-01-01T02:00:00Z', createdTo: '2026-01-01T04:00:00Z' }],
   [
     {},
-    ...['smith', 'smi', 'ann smith', 'ann', '77@example.org', 'px 77', 'pi_77', 'user-7', '#a6f75849', 'nobody'].map(
+    ...['smith', 'smi', 'ann smith', 'ann', '77@example.org', 'px 77', 'pi_77', 'user-7', '#a6f75849', 'unknown'].map(
       (search) => ({ search }),
     ),
   ],

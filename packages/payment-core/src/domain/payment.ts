@@ -5,6 +5,7 @@ import {
   type PaymentMode,
   type PaymentStatus,
   type Refund,
+  orderNumberOf,
 } from '@ordermill/contracts';
 import { addMoney, DomainError, formatMoney, type Money, parseMoney, subtractMoney } from '@ordermill/kernel';
 import type { OrderLabel, PaymentEvent } from './events.js';
@@ -97,7 +98,7 @@ export const openAttempt = (payment: StoredPayment): PaymentAttempt | undefined 
   payment.attempts.find(({ status }) => status === 'processing');
 
 export const labelOf = ({ orderId, email }: StoredPayment): OrderLabel => ({
-  orderNumber: orderId.slice(-8).toUpperCase(),
+  orderNumber: orderNumberOf(orderId),
   ...(email !== undefined && { email }),
 });
 

@@ -25,7 +25,7 @@ const scanAll = async (codes: readonly string[], withLabels: boolean, others: re
   });
   const settings = { withLabels, carrier: 'Post' };
   const steps: Readonly<Record<string, () => Promise<void>>> = {
-    skip: () => session.skip(),
+    skip: () => session.skipOrder(),
     'no label': () => session.sendWithoutLabel(settings),
   };
   await Promise.all(codes.map((code) => steps[code]?.() ?? session.scan(code, settings)));

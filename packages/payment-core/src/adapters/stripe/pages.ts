@@ -1,3 +1,4 @@
+import { orderNumberOf } from '@ordermill/contracts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Stripe } from 'stripe';
 import type { GatewayCheckout, PaymentPages } from '../../application/ports.js';
@@ -96,7 +97,7 @@ const parametersOf = (
   units: number,
 ): Stripe.Checkout.SessionCreateParams => {
   const intent = labelled({ orderId, checkoutId }, label);
-  const name = `Order #${orderId.slice(-8).toUpperCase()}`;
+  const name = `Order #${orderNumberOf(orderId)}`;
   return {
     mode: 'payment',
     line_items: [{ quantity: 1, price_data: { currency: currency.toLowerCase(), unit_amount: units, product_data: { name } } }],

@@ -43,7 +43,7 @@ export class ScanSession {
   }
 
   /** Leaves the waiting order unsent. */
-  skip(): Promise<void> {
+  skipOrder(): Promise<void> {
     return this.enqueue(() => Promise.resolve());
   }
 

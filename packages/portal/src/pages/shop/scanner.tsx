@@ -62,7 +62,7 @@ export const Scanner = ({ field }: { readonly field: RefObject<HTMLInputElement 
           value={settings.withLabels ? 'labels' : 'slip'}
           onChange={(mode) => {
             setSettings({ ...settings, withLabels: mode === 'labels' });
-            void session.skip();
+            void session.skipOrder();
           }}
         />
         {settings.withLabels && (
@@ -82,7 +82,7 @@ export const Scanner = ({ field }: { readonly field: RefObject<HTMLInputElement 
             <Button size="compact-sm" variant="default" onClick={() => act(session.sendWithoutLabel(settings))}>
               Send without a label
             </Button>
-            <Button size="compact-sm" variant="default" onClick={() => act(session.skip())}>
+            <Button size="compact-sm" variant="default" onClick={() => act(session.skipOrder())}>
               Skip
             </Button>
           </Banner>
