@@ -340,6 +340,45 @@ export const schemaVersions: readonly (readonly string[])[] = [
       used_at timestamptz not null default now()
     )`,
   ],
+  [
+    // One row for each subject of a saga, see sagas/saga-rows.ts. `since` is when the present step began.
+    `create table eventing.sagas (
+      consumer text not null,
+      subject text not null,
+      step text not null,
+      since timestamptz not null,
+      started_at timestamptz,
+      ended_at timestamptz,
+      state jsonb not null default '{}',
+      undo jsonb not null default '[]',
+      reason text,
+      deadline timestamptz,
+      deadline_id text,
+      metadata jsonb not null default '{}',
+      history jsonb not null default '[]',
+      has_events boolean not null default false,
+      ignored integer not null default 0,
+      primary key (consumer, subject)
+    )`,
+    'create index sagas_step on eventing.sagas (consumer, step, since, subject)',
+    'create index sagas_ended_at on eventing.sagas (ended_at) where ended_at is not null',
+    'create index sagas_not_started on eventing.sagas (since) where started_at is null',
+    // Events that have come too early, see sagas/early-events.ts.
+    `create table eventing.saga_events (
+      consumer text not null,
+      subject text not null,
+      id uuid not null,
+      position bigint generated always as identity,
+      event_id text not null,
+      type text not null,
+      body text not null,
+      is_offered boolean not null default false,
+      stored_at timestamptz not null default now(),
+      primary key (consumer, subject, id),
+      foreign key (consumer, subject) references eventing.sagas on delete cascade
+    )`,
+    'create index saga_events_stored_at on eventing.saga_events (stored_at)',
+  ],
 ];
 
 /** The version of the schema in a database; 0 when there is none. */
