@@ -1,18 +1,23 @@
 import type { CloudEvent } from './core/event.js';
+import type { NewExtensions, WithExtensions } from './core/extensions.js';
 import type { MessageProperties } from './core/ports.js';
 import type { OutputOf, Schema } from './core/validation.js';
+import type { Middleware } from './handling/middleware.js';
 
 /** Schemas of event data by event type. */
 export type EventSchemas = Readonly<Record<string, Schema>>;
 
+/** The type of the option `events`. */
 export type Schemas = EventSchemas | undefined;
+/** The schema of a type, or undefined. */
 export type SchemaOf<Events extends Schemas, Type extends string> = Events extends EventSchemas
   ? Type extends keyof Events
     ? Events[Type]
     : undefined
   : undefined;
+/** The data that a schema returns. */
 // oxlint-disable-next-line typescript/no-explicit-any -- without a schema the handler says what it expects
-type DataToHandle<Of extends Schema | undefined> = Of extends Schema ? OutputOf<Of> : any;
+export type DataToHandle<Of extends Schema | undefined> = Of extends Schema ? OutputOf<Of> : any;
 /** The event that a handler gets, such as `EventToHandle<typeof events, 'invoice.created'>`. Without a schema, its data is `any`. */
 export type EventToHandle<Events extends Schemas, Type extends string> = CloudEvent<DataToHandle<SchemaOf<Events, Type>>>;
 
@@ -49,6 +54,8 @@ export interface ConsumerOptions extends HandlingOptions {
   readonly transaction?: boolean | undefined;
   /** The most events for one call of an `onBatch` handler: 1 to 10,000. Default 100. */
   readonly batchSize?: number | undefined;
+  /** Names of extensions, such as `['tenant']`. A batch holds only events with equal values for them. */
+  readonly batchBy?: readonly string[] | undefined;
   /** Events of one source and subject take effect in the order in which they were published. Default false. */
   readonly ordered?: boolean | undefined;
   /** An exchange that exists. The patterns of the handlers are bound to it. Default: the exchange of the namespace. */
@@ -75,6 +82,8 @@ export interface DecodedEvent {
   readonly source?: string | undefined;
   /** Default: now. */
   readonly time?: string | Date | undefined;
+  /** Such as a tenant from a header. */
+  readonly extensions?: NewExtensions | undefined;
 }
 
 export interface CronOptions {
@@ -112,15 +121,17 @@ export interface EventConsumer<Tx, Events extends Schemas = undefined> {
   /** As `on` of the service. */
   on<Type extends string>(
     type: Type,
-    handler: (event: EventToHandle<Events, Type>, tx: Tx, context: HandlerContext) => unknown,
+    handler: (event: WithExtensions<EventToHandle<Events, Type>>, tx: Tx, context: HandlerContext) => unknown,
   ): this;
   /** Adds a handler for the events that have gathered, without repeats, in one transaction. A batch that fails is split. */
   onBatch<Type extends string>(
     type: Type,
-    handler: (events: EventToHandle<Events, Type>[], tx: Tx, context: BatchContext) => unknown,
+    handler: (events: WithExtensions<EventToHandle<Events, Type>>[], tx: Tx, context: BatchContext) => unknown,
   ): this;
   /** As `cron` of the service, with the options of this consumer. */
   cron(name: string, options: CronOptions, handler: (event: CronEvent, tx: Tx, context: HandlerContext) => unknown): this;
+  /** As `use` of the service, for this consumer only. */
+  use(middleware: Middleware<Tx>): this;
 }
 
 /** A consumer with `transaction: false`. */
@@ -128,8 +139,10 @@ export interface EventConsumerWithoutTransaction<Tx, Events extends Schemas = un
   /** Adds a handler that holds no connection. An event that was handled before is not passed to it. */
   on<Type extends string>(
     type: Type,
-    handler: (event: EventToHandle<Events, Type>, context: ContextWithoutTransaction<Tx>) => unknown,
+    handler: (event: WithExtensions<EventToHandle<Events, Type>>, context: ContextWithoutTransaction<Tx>) => unknown,
   ): this;
   /** As `cron` of the service, with the options of this consumer. */
   cron(name: string, options: CronOptions, handler: (event: CronEvent, context: ContextWithoutTransaction<Tx>) => unknown): this;
+  /** As `use` of the service, for this consumer only. Where several handlers match an event, it wraps each of them. */
+  use(middleware: Middleware<Tx>): this;
 }

@@ -13,17 +13,20 @@ import type {
 } from './consumer.js';
 import { withDeadline } from './core/background.js';
 import { closable, type DatabaseClient, type Queryable, withDeadlines } from './core/database-client.js';
-import { type CloudEvent, newId } from './core/event.js';
-import type { EventBus, Problem } from './core/ports.js';
-import { currentTrace } from './core/tracing.js';
-import { checkEvent, type InputOf, InvalidValue, type Schema } from './core/validation.js';
+import type { CloudEvent } from './core/event.js';
+import { EventTypes } from './core/event-types.js';
+import type { WithExtensions } from './core/extensions.js';
+import type { Problem } from './core/ports.js';
+import { InvalidValue } from './core/validation.js';
 import { HandlerList, type HandlerService } from './handling/handlers.js';
 import { Handling } from './handling/handling.js';
+import type { Middleware } from './handling/middleware.js';
+import type { DataToPublish, EventToPublish, NewEvent, NewTimer, NewTimerIn } from './new-events.js';
 import { LocalBus } from './transports/in-process/local-bus.js';
 import {
   checkConsumer,
+  checkFunction,
   checkOptions,
-  checkTimer,
   checkPause,
   defaults,
   type EventingOptions,
@@ -34,85 +37,67 @@ import {
 import { checkNoneHeld } from './postgres/held-subjects.js';
 import { PostgresDeadLetterStore } from './postgres/dead-letters.js';
 import type { ServiceLog, Written } from './outbox/log.js';
-import { appendToOutbox } from './outbox/outbox.js';
 import { pauseConsumer, type PauseOptions, resumeConsumer } from './postgres/pauses.js';
-import { setNamedTimer } from './postgres/named-timers.js';
 import { explainMissingSchema } from './postgres/schema.js';
-import { cancelTimerIn, causationOf, setTimer } from './postgres/timer-rows.js';
 import { assemble, type BusOptions, listenOf, prepareSchema } from './runtime/assembly.js';
 import type { Runtime } from './runtime/runtime.js';
 import { findConsumer, shortNameOf } from './runtime/consumer-names.js';
 import { unlessTimersAreFake } from './runtime/fake-timers.js';
 import { MissingConsumers } from './runtime/missing-consumers.js';
 import { Reports } from './runtime/reports.js';
-import { readStoredStatus } from './runtime/status.js';
+import { type Running, shutDown } from './runtime/shutdown.js';
+import { type EventingStatus, readStoredStatus } from './runtime/status.js';
+import { Writer } from './runtime/writer.js';
+import type {
+  EventOf,
+  KnownPattern,
+  NewEventOf,
+  NewTimerOf,
+  StrictConsumer,
+  StrictConsumerWithoutTransaction,
+} from './strict.js';
 
+/** With `strict: true`, the service takes only the types of `events`. */
+export function createEventing<Tx, Events extends EventSchemas>(
+  options: EventingOptions<Tx, Events> & { readonly strict: true; readonly events: Events },
+): StrictEventing<Tx, Events>;
 /**
  * Adds reliable messaging to a service: events are published if, and only if, the service's own transaction commits, and the effect of each
  * handler happens once.
  */
-export const createEventing = <Tx, Events extends Schemas = undefined>(
+export function createEventing<Tx, Events extends Schemas = undefined>(
   options: EventingOptions<Tx, Events>,
-): Eventing<Tx, Events> => new Eventing(options);
-
-export interface NewEvent<Type extends string = string, Data = object> {
-  readonly type: Type;
-  /** What the event is about, such as an order's id. Events of one subject are published in order. */
-  readonly subject: string;
-  readonly data: Data;
+): Eventing<Tx, Events>;
+export function createEventing<Tx, Events extends Schemas>(options: EventingOptions<Tx, Events>): unknown {
+  return new Eventing(options);
 }
 
-export interface NewTimer<Type extends string = string, Data = object> extends NewEvent<Type, Data> {
-  /** Unique within the service: the same key replaces a timer. */
-  readonly key: string;
-  readonly at: Date;
-  readonly inMs?: undefined;
-  /** The name of a consumer of this service, which may run in another process. Default: the handlers of `eventing.on`. */
-  readonly consumer?: string | undefined;
+/** A service with `strict: true`. These methods take only the types of `events`. */
+export interface StrictEventing<Tx, Events extends EventSchemas> extends Eventing<Tx, Events> {
+  publish(tx: Tx, events: NewEventOf<Events> | readonly NewEventOf<Events>[]): Promise<void>;
+  schedule(tx: Tx, timer: NewTimerOf<Events>): Promise<void>;
+  on<Type extends keyof Events & string>(
+    type: Type,
+    handler: (event: EventOf<Events, Type>, tx: Tx, context: HandlerContext) => unknown,
+  ): this;
+  on<Pattern extends string>(
+    type: KnownPattern<Events, Pattern>,
+    handler: (event: EventOf<Events, Pattern>, tx: Tx, context: HandlerContext) => unknown,
+  ): this;
+  consumer(
+    name: string,
+    options: ConsumerOptions & { readonly transaction: false },
+  ): StrictConsumerWithoutTransaction<Tx, Events>;
+  consumer(name: string, options?: ConsumerOptions & { readonly transaction?: true | undefined }): StrictConsumer<Tx, Events>;
 }
 
-/** A timer that is due after a delay. */
-export interface NewTimerIn<Type extends string = string, Data = object> extends Omit<NewTimer<Type, Data>, 'at' | 'inMs'> {
-  /** Milliseconds from now, by the clock of the database. */
-  readonly inMs: number;
-  readonly at?: undefined;
-}
-
-export interface EventingStatus {
-  /** This instance has started, is not stopping, and reaches its database and its broker. For readiness probes. */
-  readonly ready: boolean;
-  /** Whether events can arrive. */
-  readonly attached: boolean;
-  /** Events that are committed and not yet published, counted up to 5,000. */
-  readonly pending: number;
-  /** Age of the oldest of them in seconds. */
-  readonly lagSeconds: number;
-  /** The names of the paused consumers. The default consumer has the name of the service. */
-  readonly paused: readonly string[];
-  /** Empty only when nothing is stuck, refused or disconnected. */
-  readonly problems: readonly Problem[];
-}
-
-type DataToPublish<Of extends Schema | undefined> = Of extends Schema ? InputOf<Of> : object;
-/** An event for `publish`. In a list of events, the data of each must fit its own type. */
-export type EventToPublish<Events extends Schemas, Type extends string> = Events extends EventSchemas
-  ? NewEvent<Type> & (Type extends string ? NewEvent<Type, DataToPublish<SchemaOf<Events, Type>>> : never)
-  : NewEvent<Type>;
-
-const milliseconds = {
-  attach: 10_000,
-  poll: 20,
-  cleanUp: 3_000,
-  broker: 2_000,
-  close: 10_000,
-  look: 3_000,
-};
+const milliseconds = { attach: 10_000, poll: 20, look: 3_000 };
 
 /** What `createEventing` returns. The class is exported as a token for dependency injection. */
 export class Eventing<Tx, Events extends Schemas = undefined> {
   private readonly database: DatabaseClient<Tx>;
   private readonly namespace: string;
-  private readonly handling: Handling<Tx>;
+  private readonly writer: Writer<Tx>;
   private readonly shared: HandlerService<Tx>;
   /** The first one is the default consumer. */
   private readonly consumers: [HandlerList<Tx>, ...HandlerList<Tx>[]];
@@ -141,22 +126,21 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       timeoutMs,
       prefetch,
       rateLimit,
+      extensions,
     } = options;
     this.namespace = namespace;
     this.reports = new Reports(service, options.onError);
-    const { onError } = this.reports;
-    for (const error of unknownOptions) onError(error);
+    for (const error of unknownOptions) this.reports.onError(error);
     this.database = this.statements = database;
     this.log = { service, database: this.database, onCommit: (listener) => void this.listeners.push(listener) };
-    this.handling = new Handling(this.database, service);
-    this.shared = {
-      service,
-      namespace,
-      handling: this.handling,
-      schemaOf: this.schemaOf,
-      checkStopped: this.checkStopped,
-      onError,
+    const handling = new Handling(database, service);
+    const types = new EventTypes(options.events, options.strict);
+    const onWritten = (written: Written): void => {
+      for (const listener of this.listeners) listener(written);
     };
+    this.writer = new Writer({ service, namespace, database, handling, types, extensions, onWritten });
+    const { checkStopped, reports } = this;
+    this.shared = { service, namespace, handling, types, middleware: [], checkStopped, onError: reports.report };
     this.consumers = [new HandlerList(service, { concurrency, retry, timeoutMs, prefetch, rateLimit }, this.shared)];
     if (!broker) this.local = this.joinProcess();
   }
@@ -165,46 +149,27 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * Publishes events once the transaction has committed, at least once and never after a rollback. Until it ends, other transactions that
    * publish for the same subjects wait. Rejects before anything is written when an event is not valid.
    */
-  async publish<Type extends string>(
+  publish<Type extends string>(
     tx: Tx,
     events: EventToPublish<Events, Type> | readonly EventToPublish<Events, Type>[],
   ): Promise<void> {
-    const list = Array.isArray(events) ? (events as readonly NewEvent[]) : [events as NewEvent];
-    if (list.length === 0) return;
-    const { service } = this.options;
-    const checked = await Promise.all(Array.from(list, (event) => checkEvent(event, this.schemaOf, this.namespace)));
-    const metadata = { source: `/${service}`, actor: service, ...this.flow() };
-    const time = new Date().toISOString();
-    const rows = checked.map(({ type, subject, data }) => ({ id: newId(), type, subject, time, data, metadata }));
-    const transactionId = await appendToOutbox(this.database, tx, service, rows).catch(explainMissingSchema);
-    this.notifyAfter(tx, { events: rows.map(({ id }) => ({ id })), nextTimer: Infinity, transactionId });
+    return this.writer.publish(tx, Array.isArray(events) ? (events as readonly NewEvent[]) : [events as NewEvent]);
   }
 
   /**
    * Sets a durable timer: the handlers for `type` run at `at` or after `inMs`, also after a restart. They are those of `consumer`, or else those
    * that `eventing.on` has added. A timer with the same key is replaced.
    */
-  async schedule<Type extends string>(
+  schedule<Type extends string>(
     tx: Tx,
     timer: NewTimer<Type, DataToPublish<SchemaOf<Events, Type>>> | NewTimerIn<Type, DataToPublish<SchemaOf<Events, Type>>>,
   ): Promise<void> {
-    const { service } = this.options;
-    const { key, type, subject, data, consumer: name } = timer as NewTimer;
-    const due = checkTimer(timer);
-    const event = await checkEvent({ type, subject, data }, this.schemaOf, this.namespace);
-    await this.handling.deleteOwnTimer(tx, key);
-    const row = { key, id: newId(), due, inMs: timer.inMs, ...event, metadata: this.flow() };
-    const consumer = name && `${service}.${name}`;
-    const transactionId = await (
-      consumer ? setNamedTimer(this.database, tx, { service, consumer }, row) : setTimer(this.database, tx, service, row)
-    ).catch(explainMissingSchema);
-    this.notifyAfter(tx, { events: [], nextTimer: due.getTime(), consumer, transactionId });
+    return this.writer.schedule(tx, timer as NewTimer);
   }
 
   /** Cancels a timer, which then never fires. Resolves with false when there is none or it has fired. */
-  async cancel(tx: Tx, key: string): Promise<boolean> {
-    await this.handling.deleteOwnTimer(tx, key);
-    return cancelTimerIn(this.database, tx, this.options.service, key).catch(explainMissingSchema);
+  cancel(tx: Tx, key: string): Promise<boolean> {
+    return this.writer.cancel(tx, key);
   }
 
   /**
@@ -214,7 +179,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    */
   on<Type extends string>(
     type: Type,
-    handler: (event: EventToHandle<Events, Type>, tx: Tx, context: HandlerContext) => unknown,
+    handler: (event: WithExtensions<EventToHandle<Events, Type>>, tx: Tx, context: HandlerContext) => unknown,
   ): this {
     this.consumers[0].on(type, handler);
     return this;
@@ -226,6 +191,17 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    */
   cron(name: string, options: CronOptions, handler: (event: CronEvent, tx: Tx, context: HandlerContext) => unknown): this {
     this.consumers[0].cron(name, options, handler);
+    return this;
+  }
+
+  /**
+   * Wraps each attempt of all consumers: of events, batches, timers and schedules. Middleware runs inside the transaction and within `timeoutMs`.
+   * That of the service and of a consumer runs in the order in which it was added.
+   */
+  use(middleware: Middleware<Tx>): this {
+    this.checkStopped();
+    checkFunction('middleware', middleware);
+    this.shared.middleware.push({ middleware });
     return this;
   }
 
@@ -275,7 +251,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     const stop = async (): Promise<void> => {
       const running = await this.running?.catch(() => undefined);
       this.running = undefined;
-      if (running) await this.finish(running, timeoutMs);
+      if (running) await shutDown(running, timeoutMs, this.reports.onError);
     };
     await (this.stopped ??= stop().finally(() => (this.stopped = undefined)));
   }
@@ -364,33 +340,11 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       if (runtime.refusal) throw runtime.refusal;
       await runtime.register();
     } catch (error) {
-      await this.finish(running, defaults.stopMs);
+      await shutDown(running, defaults.stopMs, this.reports.onError);
       throw error;
     }
     runtime.start();
     return running;
-  }
-
-  /** Each deadline removes one cause of a wait: first handlers, then a silent database, then a silent broker. */
-  private async finish({ runtime, bus, statements }: Running, timeoutMs: number): Promise<void> {
-    const { onError } = this.reports;
-    const finish = async (): Promise<void> => {
-      await runtime.drain().catch(onError);
-      await bus.close();
-      await runtime.relay.drain();
-    };
-    const finished = finish();
-    await withDeadline(finished, timeoutMs, () => {
-      const aborted = runtime.abandon();
-      if (aborted > 0)
-        onError(new Error(`stop() has waited ${timeoutMs} ms, and aborts handlers: ${aborted}. Their events come again.`));
-    });
-    await withDeadline(finished, milliseconds.cleanUp, () => undefined);
-    statements.close();
-    await withDeadline(finished, milliseconds.broker, () => bus.destroy?.());
-    await withDeadline(finished, milliseconds.close, () =>
-      onError(new Error('stop() could not close the connections to the broker')),
-    );
   }
 
   /** From now on, other services of this process wait for this one to start before they publish events that it handles. */
@@ -412,43 +366,10 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       this.runtime?.countUnrouted();
       if (reportUnrouted) this.reports.onUnrouted(event, Boolean(broker));
     };
-    return { encode, onUnrouted, onError: this.reports.onError };
+    return { encode, onUnrouted, onError: (error) => this.reports.report(error, { part: 'broker' }) };
   }
 
   private readonly checkStopped = (): void => {
     if (this.running) throw new Error('Add handlers before start()');
   };
-
-  private readonly schemaOf = (type: string): Schema | undefined => {
-    const { events } = this.options;
-    return events && Object.hasOwn(events, type) ? events[type] : undefined;
-  };
-
-  /** Correlation, cause and trace of the event that is being handled, or new ones. */
-  private flow() {
-    const cause = this.handling.event;
-    const causationid = cause && causationOf(cause);
-    return {
-      correlationid: cause?.correlationid ?? newId(),
-      ...(causationid === undefined ? {} : { causationid }),
-      traceparent: currentTrace(cause),
-    };
-  }
-
-  /** Where the client does not report the end of a transaction, notifies at once. */
-  private notifyAfter(tx: Tx, { transactionId, ...work }: Written): void {
-    const end = this.database.endOf?.(tx);
-    const written = end ? { ...work, isOpen: false } : { ...work, isOpen: true, transactionId };
-    const notify = (): void => {
-      for (const listener of this.listeners) listener(written);
-    };
-    if (end) end.then(notify, notify);
-    else notify();
-  }
-}
-
-interface Running {
-  readonly bus: EventBus;
-  readonly runtime: Runtime;
-  readonly statements: { close(): void };
 }

@@ -1,8 +1,21 @@
 export { type DatabaseClient, type Loan, type Statement, TransactionRequiredError } from './core/database-client.js';
-export type { ConnectionEvents, OwnConnection } from './core/database-client.js';
-export type { CloudEvent } from './core/event.js';
-export { createEventing, Eventing, type EventingStatus, type NewEvent, type NewTimer, type NewTimerIn } from './eventing.js';
-export type { EventToPublish } from './eventing.js';
+export type { ConnectionEvents, OwnConnection, Queryable } from './core/database-client.js';
+export type { ErrorContext } from './core/errors.js';
+export type { CloudEvent, Extensions } from './core/event.js';
+export type { ExtensionValue, NewExtensions, WithExtensions } from './core/extensions.js';
+export { createEventing, Eventing, type StrictEventing } from './eventing.js';
+export type { Middleware, MiddlewareCall } from './handling/middleware.js';
+export type { DataToPublish, EventToPublish, NewEvent, NewTimer, NewTimerIn } from './new-events.js';
+export type { EventingStatus } from './runtime/status.js';
+export type {
+  EventOf,
+  KnownPattern,
+  NewEventOf,
+  NewTimerOf,
+  StrictConsumer,
+  StrictConsumerWithoutTransaction,
+  TypesOf,
+} from './strict.js';
 export { PermanentError } from './handling/retries.js';
 export { RetryAfter, type RetryAfterOptions } from './handling/retry-after.js';
 export type { PauseOptions } from './postgres/pauses.js';
@@ -13,6 +26,7 @@ export type {
   ContextWithoutTransaction,
   CronEvent,
   CronOptions,
+  DataToHandle,
   DecodedEvent,
   EventConsumer,
   EventConsumerWithoutTransaction,
@@ -23,8 +37,17 @@ export type {
   RateLimit,
   ReceivedMessage,
   RetryOptions,
+  SchemaOf,
+  Schemas,
 } from './consumer.js';
 export type { EventingOptions, StopOptions, Subscribers } from './options.js';
 export type { EncodedMessage } from './transports/rabbitmq/encode.js';
-export { InvalidValue, type Schema } from './core/validation.js';
+export {
+  type InputOf,
+  InvalidValue,
+  type OutputOf,
+  type Schema,
+  type SchemaIssue,
+  type SchemaResult,
+} from './core/validation.js';
 export * from './deprecated.js';

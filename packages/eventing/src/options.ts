@@ -1,7 +1,9 @@
 import type { ConnectionOptions as TlsOptions } from 'node:tls';
 import type { ConsumerOptions, CronOptions, EventSchemas, HandlingOptions } from './consumer.js';
 import type { DatabaseClient } from './core/database-client.js';
+import type { ErrorContext } from './core/errors.js';
 import type { CloudEvent } from './core/event.js';
+import { checkExtensionName, type NewExtensions } from './core/extensions.js';
 import { defaultRetryPolicy, type RetryPolicy } from './handling/retries.js';
 import { checkService, checkText, InvalidValue } from './core/validation.js';
 import type { EncodedMessage } from './transports/rabbitmq/encode.js';
@@ -25,6 +27,10 @@ export interface EventingOptions<Tx, Events extends EventSchemas | undefined> ex
   readonly subscribers?: Subscribers | undefined;
   /** Schemas that check and type the data in `publish`, `schedule` and `on`. Data of other types is any JSON object. */
   readonly events?: Events;
+  /** True: a type that `events` lacks does not compile, and is an `InvalidValue`. A pattern stands for the types of `events` that it matches. */
+  readonly strict?: boolean | undefined;
+  /** Called in each `publish` and `schedule`. Returns extensions for their events, such as the tenant of the request. */
+  readonly extensions?: (() => NewExtensions | undefined) | undefined;
   /** Returns the message for an event in your own format, or undefined for a CloudEvent. */
   // oxlint-disable-next-line typescript/no-explicit-any -- the function says what it expects
   readonly encode?: ((event: CloudEvent<any>) => EncodedMessage | undefined) | undefined;
@@ -37,7 +43,7 @@ export interface EventingOptions<Tx, Events extends EventSchemas | undefined> ex
   /** False when a deploy step migrates the schema `eventing`: `start` then rejects while it is behind. */
   readonly migrate?: boolean | undefined;
   /** Called when the immediate attempts to handle an event have failed, and with all other errors. Default: `console.error`. */
-  readonly onError?: ((error: unknown) => void) | undefined;
+  readonly onError?: ((error: unknown, context: ErrorContext) => void) | undefined;
 }
 
 /** Patterns by `SERVICE` or `SERVICE.CONSUMER`. `ordered` and `exchange` are those of the consumer. */
@@ -67,6 +73,7 @@ export const checkOptions = <Tx>(options: EventingOptions<Tx, EventSchemas | und
   checkService(options.service, options.namespace);
   if (typeof (options.database as Partial<DatabaseClient> | undefined)?.queryIn !== 'function')
     throw new InvalidValue('database: must be fromPg(pool), fromTypeOrm(dataSource) or the like');
+  if (options.strict && !options.events) throw new InvalidValue('strict: needs the option events');
   if (brokerUrlsOf(options)?.some((url) => options.tls && !/^amqps:/i.test(url)))
     throw new InvalidValue('tls: needs a broker URL that begins with amqps://');
   for (const [name, queue] of Object.entries(options.subscribers ?? {}))
@@ -268,6 +275,7 @@ const consumerChecks: Checks<ConsumerOptions> = {
   ...handlingChecks,
   transaction: flag,
   batchSize: whole(1, 10_000),
+  batchBy: listOf(32, checkExtensionName),
   ordered: flag,
   exchange: checkText,
   decode: checkFunction,
@@ -286,6 +294,8 @@ const serviceChecks: Checks<EventingOptions<unknown, undefined>> = {
   database: anything,
   broker: anything,
   events: tolerated(schemas),
+  strict: flag,
+  extensions: checkFunction,
   migrate: tolerated(flag),
   onError: tolerated(checkFunction),
   listen: mustBe(

@@ -1,8 +1,12 @@
 import { randomFillSync } from 'node:crypto';
 import type { Schema } from './validation.js';
 
+/** The types of your extensions. Declare them with `declare module '@ordermill/eventing' { interface Extensions { tenant: string } }`. */
+// oxlint-disable-next-line typescript/no-empty-object-type, typescript/no-empty-interface -- applications add to it
+export interface Extensions {}
+
 /** CloudEvents 1.0 with the extensions that Ordermill sets; `Data` and `dataschema` are of the newest version once decoded. */
-export interface CloudEvent<Data = unknown> {
+export interface CloudEvent<Data = unknown> extends Readonly<Partial<Extensions>> {
   readonly specversion: '1.0';
   readonly id: string;
   readonly source: string;

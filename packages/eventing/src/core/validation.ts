@@ -9,14 +9,19 @@ export interface Schema<Input = unknown, Output = Input> {
   };
 }
 
-type SchemaResult<Output> = { readonly value: Output; readonly issues?: undefined } | { readonly issues: readonly SchemaIssue[] };
+/** What a schema returns. */
+export type SchemaResult<Output> =
+  { readonly value: Output; readonly issues?: undefined } | { readonly issues: readonly SchemaIssue[] };
 
-interface SchemaIssue {
+/** Why a value does not fit a schema. */
+export interface SchemaIssue {
   readonly message: string;
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
 }
 
+/** What a schema accepts. */
 export type InputOf<Of extends Schema> = NonNullable<Of['~standard']['types']>['input'];
+/** The value that a schema returns. */
 export type OutputOf<Of extends Schema> = NonNullable<Of['~standard']['types']>['output'];
 
 /** A value does not fit its schema. The message names the fields. */

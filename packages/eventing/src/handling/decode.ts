@@ -2,6 +2,7 @@ import type { DecodedEvent, ReceivedMessage } from '../consumer.js';
 import { readAttributes } from '../core/attributes.js';
 import { decodeEnvelope, UnreadableMessage } from '../core/codec.js';
 import type { CloudEvent } from '../core/event.js';
+import { addExtensions } from '../core/extensions.js';
 import type { Message } from '../core/ports.js';
 import { senderHeaders } from '../transports/rabbitmq/messages.js';
 
@@ -19,7 +20,7 @@ export const decodeWith = (
     if (decoded instanceof Promise) decoded.catch(() => undefined); // reported in the next line
     if (typeof decoded !== 'object' || decoded === null || decoded instanceof Promise)
       throw new TypeError('it must return { id, type, data }, and must not be async');
-    const { id, type, data, subject, source = `/${encodeURIComponent(exchange)}`, time } = decoded as DecodedEvent;
+    const { id, type, data, subject, source = `/${encodeURIComponent(exchange)}`, time, extensions } = decoded as DecodedEvent;
     const { traceparent } = headers;
     const flow = {
       correlationid: properties.correlationId,
@@ -38,7 +39,11 @@ export const decodeWith = (
     };
     const faults = readAttributes(attributes);
     if (faults.length > 0) throw new TypeError(`in its result, ${faults.join('; ')}`);
-    return { ...decodeEnvelope({}, Buffer.from(JSON.stringify({ ...attributes, ...flow }))), data };
+    return {
+      ...decodeEnvelope({}, Buffer.from(JSON.stringify({ ...attributes, ...flow }))),
+      ...addExtensions('extensions', extensions),
+      data,
+    };
   } catch (error) {
     throw new UnreadableMessage('invalid', `decode: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
   }

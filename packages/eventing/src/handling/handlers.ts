@@ -1,11 +1,14 @@
 import type { ConsumerOptions, CronOptions } from '../consumer.js';
 import { decodeEnvelope, roundedNumbersIn, UnreadableMessage } from '../core/codec.js';
 import { type Queryable, throwOutage } from '../core/database-client.js';
+import { type OnError, summaryOf } from '../core/errors.js';
 import type { CloudEvent } from '../core/event.js';
+import { EventTypes } from '../core/event-types.js';
+import { type WithExtensions, withGivenId } from '../core/extensions.js';
 import { gathered } from '../core/gathered.js';
 import type { Message } from '../core/ports.js';
 import { matchesTopic } from '../core/topics.js';
-import { checkText, InvalidValue, reservedFor, type Schema, validate } from '../core/validation.js';
+import { checkText, InvalidValue, reservedFor, validate } from '../core/validation.js';
 import { checkTimes, type ScheduleDefinition } from '../cron/planned-times.js';
 import type { DeclaredSchedule } from '../cron/schedules.js';
 import { checkCron, checkFunction, defaults } from '../options.js';
@@ -14,6 +17,7 @@ import { findNamedTimers } from '../postgres/named-timers.js';
 import type { Attempt } from './attempt.js';
 import { decodeWith } from './decode.js';
 import { type Firing, type Handling, TimerCancelled } from './handling.js';
+import { type Middleware, type MiddlewareCall, SetUps, throughMiddleware, type Transaction } from './middleware.js';
 import type { Work } from './scheduler.js';
 import { findSteps, handleWithoutTransaction, recordThroughOutage } from './without-transaction.js';
 
@@ -22,14 +26,17 @@ export interface HandlerService<Tx> {
   readonly service: string;
   readonly namespace: string;
   readonly handling: Handling<Tx>;
-  readonly schemaOf: (type: string) => Schema | undefined;
+  readonly types: EventTypes;
+  /** In the order in which it was added. Without `consumer`, it is for all. */
+  readonly middleware: { readonly middleware: Middleware<Tx>; readonly consumer?: string }[];
   /** Throws while the service runs. */
   readonly checkStopped: () => void;
-  readonly onError: (error: unknown) => void;
+  readonly onError: OnError;
 }
 
 interface Handler {
   readonly pattern: string;
+  readonly bindings: readonly string[];
   readonly handle: (...args: readonly unknown[]) => unknown;
 }
 
@@ -43,7 +50,7 @@ interface Prepared {
 type Means<Tx> =
   | { readonly tx: Tx; readonly firing?: Firing<Tx> }
   | {
-      readonly transaction: unknown;
+      readonly transaction: Transaction<Tx>;
       readonly prepared: readonly Prepared[];
       /** Called when the handler has ended. The attempt lasts until its promise settles. */
       readonly afterwards: (hasThrown: boolean) => Promise<unknown> | undefined;
@@ -67,7 +74,7 @@ export class HandlerList<Tx> {
   ) {}
 
   get patterns(): readonly string[] {
-    return [...new Set(this.handlers.map(({ pattern }) => pattern))];
+    return [...new Set(this.handlers.flatMap(({ bindings }) => bindings))];
   }
 
   on(type: string, handler: unknown): this {
@@ -79,6 +86,13 @@ export class HandlerList<Tx> {
     return this.add(type, handler, true);
   }
 
+  use(middleware: Middleware<Tx>): this {
+    this.shared.checkStopped();
+    checkFunction('middleware', middleware);
+    this.shared.middleware.push({ middleware, consumer: this.name });
+    return this;
+  }
+
   cron(name: string, options: CronOptions, handler: unknown): this {
     this.shared.checkStopped();
     checkCron(name, options);
@@ -87,7 +101,7 @@ export class HandlerList<Tx> {
     checkTimes(definition);
     if (this.crons.has(name)) throw new InvalidValue(`name: ${this.name} has a schedule "${name}" already`);
     // A list of its own: no pattern of the consumer matches a run, and no schema applies.
-    const list = new HandlerList(this.name, this.options, { ...this.shared, schemaOf: () => undefined }).on('#', handler);
+    const list = new HandlerList(this.name, this.options, { ...this.shared, types: new EventTypes(undefined) }).on('#', handler);
     this.crons.set(name, { definition, list });
     return this;
   }
@@ -155,8 +169,11 @@ export class HandlerList<Tx> {
     checkFunction('handler', handle);
     if (this.handlers.length > 0 && takesBatches !== this.takesBatches)
       throw new InvalidValue(`onBatch: ${this.name} cannot have both on and onBatch handlers; add another consumer`);
+    const known = this.shared.types.bindingsOf(pattern);
+    // In a team's own format, the routing key can differ from the type.
+    const bindings = (this.options.decode ?? this.options.exchange) ? [pattern] : known;
     this.takesBatches = takesBatches;
-    this.handlers.push({ pattern, handle: handle as Handler['handle'] });
+    this.handlers.push({ pattern, bindings, handle: handle as Handler['handle'] });
     return this;
   }
 
@@ -180,6 +197,7 @@ export class HandlerList<Tx> {
       new Error(
         `${type} ${id} is handled with rounded numbers: JavaScript cannot hold ${rounded.join(', ')}. Send them as text.`,
       ),
+      { part: 'consumer', consumer: this.name, event: summaryOf(event) },
     );
     return event;
   }
@@ -193,14 +211,16 @@ export class HandlerList<Tx> {
   }
 
   /** Returns a promise only when a schema must check the data. */
-  private prepare(event: CloudEvent, handlers = this.matching(event)): Prepared | Promise<Prepared> {
+  private prepare(read: CloudEvent, handlers = this.matching(read)): Prepared | Promise<Prepared> {
+    const event = withGivenId(read);
+    const { types } = this.shared;
     const { type } = event;
-    if (handlers.length === 0)
+    if (handlers.length === 0 || !types.allows(type))
       throw new UnreadableMessage(
         'unknown_type',
         `no handler for "${type}" in this instance; all instances of a service need the same handlers`,
       );
-    const schema = this.shared.schemaOf(type);
+    const schema = types.schemaOf(type);
     if (!schema) return { event, handlers };
     return validate(schema, event.data).then(
       (data) => ({ event: { ...event, data }, handlers }),
@@ -214,30 +234,76 @@ export class HandlerList<Tx> {
   private call(attempt: Attempt, events: readonly CloudEvent[], means: Means<Tx>): Promise<void> {
     const [first] = events;
     if (!first) return Promise.resolve();
-    const callEach = async (): Promise<void> => {
-      const prepared = 'prepared' in means ? [...means.prepared] : [];
-      for (const event of events.slice(prepared.length)) {
-        const one = this.prepare(event);
-        prepared.push(one instanceof Promise ? await one : one);
-      }
-      try {
-        attempt.admit(() => new Set(prepared.flatMap(({ handlers }) => handlers)).size);
-        for (const handler of this.handlers) {
-          const own = prepared.filter(({ handlers }) => handlers.includes(handler)).map(({ event }) => ({ ...event }));
-          if (own.length === 0) continue;
-          attempt.enter();
-          await handler.handle(this.takesBatches ? own : own[0], ...this.argumentsOf(attempt, first, means));
-        }
-      } catch (error) {
-        if ('afterwards' in means) await means.afterwards(true);
-        throw error;
-      }
-      const ending = 'afterwards' in means && means.afterwards(false);
-      if (ending) await ending;
-    };
     // A batch has no single cause.
     const cause = this.takesBatches ? undefined : first;
-    return attempt.call(first, () => this.shared.handling.within(cause, 'tx' in means ? means.firing : undefined, callEach));
+    const firing = 'tx' in means ? means.firing : undefined;
+    const middleware = this.shared.middleware.length > 0 ? this.ownMiddleware() : undefined;
+    const call = (): Promise<void> =>
+      middleware ? this.callThrough(middleware, attempt, first, events, means) : this.callEach(attempt, first, events, means);
+    return attempt.call(first, () => this.shared.handling.within(cause, firing, call));
+  }
+
+  private ownMiddleware(): readonly Middleware<Tx>[] | undefined {
+    const own = this.shared.middleware.filter(({ consumer = this.name }) => consumer === this.name);
+    return own.length > 0 ? own.map(({ middleware }) => middleware) : undefined;
+  }
+
+  /** Middleware sees no event that is invalid or unknown, and no attempt that a pause or the rate limit prevents. */
+  private async callThrough(
+    middleware: readonly Middleware<Tx>[],
+    attempt: Attempt,
+    first: CloudEvent,
+    events: readonly CloudEvent[],
+    means: Means<Tx>,
+  ): Promise<void> {
+    const prepared = 'prepared' in means ? means.prepared : await Promise.all(events.map(async (event) => this.prepare(event)));
+    admit(attempt, prepared);
+    const setUps = new SetUps<Tx>();
+    const call: MiddlewareCall<Tx> = {
+      consumer: this.name,
+      events: prepared.map(({ event }) => ({ ...event })) as [WithExtensions<CloudEvent>],
+      attempt: Math.max(...events.map(attempt.numberOf)),
+      get signal() {
+        return attempt.signal;
+      },
+      ...('tx' in means && { tx: means.tx }),
+      onTransaction: setUps.add,
+    };
+    await throughMiddleware(middleware, call, async () => {
+      setUps.close();
+      if ('tx' in means) await setUps.run(means.tx);
+      const own = 'tx' in means ? means : { ...means, transaction: setUps.before(means.transaction) };
+      await this.callEach(attempt, first, events, own, prepared);
+    });
+  }
+
+  /** Prepares and admits the events, unless that has happened. */
+  private async callEach(
+    attempt: Attempt,
+    first: CloudEvent,
+    events: readonly CloudEvent[],
+    means: Means<Tx>,
+    admitted?: readonly Prepared[],
+  ): Promise<void> {
+    const prepared = [...(admitted ?? ('prepared' in means ? means.prepared : []))];
+    for (const event of events.slice(prepared.length)) {
+      const one = this.prepare(event);
+      prepared.push(one instanceof Promise ? await one : one);
+    }
+    if (!admitted) admit(attempt, prepared);
+    try {
+      for (const handler of this.handlers) {
+        const own = prepared.filter(({ handlers }) => handlers.includes(handler)).map(({ event }) => ({ ...event }));
+        if (own.length === 0) continue;
+        attempt.enter();
+        await handler.handle(this.takesBatches ? own : own[0], ...this.argumentsOf(attempt, first, means));
+      }
+    } catch (error) {
+      if ('afterwards' in means) await means.afterwards(true);
+      throw error;
+    }
+    const ending = 'afterwards' in means && means.afterwards(false);
+    if (ending) await ending;
   }
 
   private argumentsOf(attempt: Attempt, event: CloudEvent, means: Means<Tx>): readonly unknown[] {
@@ -251,8 +317,14 @@ export class HandlerList<Tx> {
   }
 
   private async handleDetached(inbox: TransactionInbox<Tx>, attempt: Attempt): Promise<undefined> {
-    const { onError } = this.shared;
     for (const event of attempt.events) {
+      const onError = (error: unknown): void =>
+        this.shared.onError(error, {
+          part: 'handler',
+          consumer: this.name,
+          attempt: attempt.numberOf(event),
+          event: summaryOf(event),
+        });
       const handlers = this.matching(event);
       const patterns = handlers.map(({ pattern }) => pattern);
       // The records are read before each handler, because another instance may have gone on with the event.
@@ -272,6 +344,9 @@ export class HandlerList<Tx> {
     return undefined;
   }
 }
+
+const admit = (attempt: Attempt, prepared: readonly Prepared[]): void =>
+  attempt.admit(() => new Set(prepared.flatMap(({ handlers }) => handlers)).size);
 
 /** Each event has a span until it is committed. The spans of the library's statements and of a batch belong to the first one. */
 const inSpans =

@@ -1,3 +1,4 @@
+import { groupOf } from '../core/extensions.js';
 import type { Processor } from '../core/ports.js';
 import type { Hand, Prefetch } from './prefetch.js';
 import { isLate, release } from './retries.js';
@@ -10,6 +11,8 @@ interface PlacesOptions {
   readonly concurrency: number;
   /** The most events in one place. */
   readonly batchSize: number;
+  /** The events in a place have equal values for these extensions. */
+  readonly batchBy?: readonly string[] | undefined;
   readonly onError: (error: unknown) => void;
 }
 
@@ -17,6 +20,8 @@ interface Waiting {
   readonly job: Job;
   /** Undefined when it was dropped to save memory. The message is then read again. */
   readonly read: ReadJob | undefined;
+  /** Its values for `batchBy`. */
+  readonly group: string | undefined;
 }
 
 /** The messages of a place. */
@@ -24,6 +29,7 @@ interface Taken {
   readonly jobs: ReadJob[];
   readonly subjects: string[];
   bytes: number;
+  group: string | undefined;
 }
 
 /** Bodies lie outside the heap, but a parsed event can take 20 times their size in it. */
@@ -99,13 +105,17 @@ export class Places implements Hand {
   }
 
   private readonly add = (jobs: readonly Job[]): void => {
-    const { scheduler, prefetch } = this.options;
+    const { scheduler, prefetch, batchBy } = this.options;
     for (const job of jobs) {
       const read = scheduler.read(job);
       if (!read) continue;
       const { subject } = read.event;
       const { length } = job.message.body;
-      const waiting = { job, read: this.bytes.waiting < mostParsedBytes ? read : undefined };
+      const waiting = {
+        job,
+        read: this.bytes.waiting < mostParsedBytes ? read : undefined,
+        group: batchBy && groupOf(read.event, batchBy),
+      };
       const earlier = this.subjects.get(subject);
       this.waiting += 1;
       this.bytes.waiting += length;
@@ -154,18 +164,28 @@ export class Places implements Hand {
   /** All places share the bytes of one batch, but each can take one message. */
   private take(): Taken {
     const { batchSize, scheduler } = this.options;
-    const taken: Taken = { jobs: [], subjects: [], bytes: 0 };
+    const taken: Taken = { jobs: [], subjects: [], bytes: 0, group: undefined };
+    const isOfGroup = ({ group }: Waiting): boolean => taken.jobs.length === 0 || group === taken.group;
     const fits = ({ job }: Waiting): boolean =>
       taken.jobs.length === 0 ||
       (taken.jobs.length < batchSize &&
         job.work === taken.jobs[0]?.job.work &&
         this.bytes.inPlaces + taken.bytes + job.message.body.length <= mostBatchBytes);
-    for (;;) {
+    // Subjects of other groups are passed over, and keep their turn.
+    for (let passed = 0; ;) {
       const ready = this.ready.urgent.length > 0 ? this.ready.urgent : this.ready.others;
-      const list = ready[0] === undefined ? undefined : this.subjects.get(ready[0]);
-      if (!list || (list[0] && !fits(list[0]))) return taken;
-      taken.subjects.push(ready.shift() ?? '');
-      for (let next = list[0]; next && fits(next); next = list[0]) {
+      const subject = ready[passed];
+      const list = subject === undefined ? undefined : this.subjects.get(subject);
+      if (subject === undefined || !list || (list[0] && !fits(list[0]))) return taken;
+      if (list[0] && !isOfGroup(list[0])) {
+        passed += 1;
+        continue;
+      }
+      if (passed === 0) ready.shift();
+      else ready.splice(passed, 1);
+      taken.subjects.push(subject);
+      for (let next = list[0]; next && fits(next) && isOfGroup(next); next = list[0]) {
+        taken.group = next.group;
         list.shift();
         const job = this.leave(next);
         const read = next.read ?? scheduler.read(job);

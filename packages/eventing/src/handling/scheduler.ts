@@ -1,6 +1,7 @@
 import { pauseBefore, pausedFor } from '../core/background.js';
 import { ConnectionLost, isLocked, isOutage } from '../core/database-client.js';
 import { type CloudEvent, timerSource } from '../core/event.js';
+import { withGivenId } from '../core/extensions.js';
 import type { Inbox, Message, Outcome, Problem } from '../core/ports.js';
 import { Attempt, type AttemptOptions, HandlerTimeout, stoppingError } from './attempt.js';
 import { Crashes, runAlone, runningSuspect } from './crashes.js';
@@ -150,7 +151,7 @@ export class Scheduler {
     job.resolve = undefined;
     this.held -= 1;
     if ('failure' in outcome && event) {
-      const { id, type, subject } = event;
+      const { id, type, subject } = withGivenId(event);
       resolve({ ...outcome, failure: { ...outcome.failure, event: { id, type, subject } } });
     } else resolve(outcome);
     job.work.onOutcome?.(outcome, event);

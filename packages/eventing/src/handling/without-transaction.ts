@@ -1,8 +1,8 @@
-import type { ContextWithoutTransaction } from '../consumer.js';
 import { isOutage, throwOutage } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import type { TransactionInbox } from '../postgres/inbox.js';
 import type { Attempt } from './attempt.js';
+import type { Transaction } from './middleware.js';
 import { Outage } from './outage.js';
 
 /** A handler without a transaction that has not finished for an event. Its records have the id of the event, and a suffix. */
@@ -52,8 +52,6 @@ interface Call<Tx> {
   readonly step: Step;
   readonly onError: (error: unknown) => void;
 }
-
-type Transaction<Tx> = ContextWithoutTransaction<Tx>['transaction'];
 
 /**
  * Runs a handler that holds no connection. If it calls `transaction`, the result of that call decides whether the event is handled, even when the

@@ -1,5 +1,6 @@
 import { type DatabaseClient, isOpen, type Statement, writeIn } from '../core/database-client.js';
 import { type CloudEvent, dataSchemaOf } from '../core/event.js';
+import type { ExtensionValues } from '../core/extensions.js';
 
 interface OutboxEvent {
   readonly id: string;
@@ -64,6 +65,7 @@ export interface EventMetadata {
   readonly dataschema?: string;
   /** For events recorded from another service: the sequence that their source gave them. */
   readonly sequence?: string;
+  readonly extensions?: ExtensionValues;
 }
 
 /** What `eventColumns` selects. */
@@ -104,6 +106,7 @@ export const toCloudEvent = (row: EventRow): CloudEvent => {
     sequence: row.sequence.padStart(10, '0'),
     ...(metadata.actor === undefined ? {} : { actor: metadata.actor }),
     ...(metadata.traceparent === undefined ? {} : { traceparent: metadata.traceparent }),
+    ...metadata.extensions,
   };
 };
 

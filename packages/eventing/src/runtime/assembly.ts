@@ -45,7 +45,9 @@ export const assemble = <Tx>(parts: Parts<Tx>): { readonly bus: EventBus; readon
   const places = consumers.map(({ options: { transaction = true, concurrency = 0 } }) => (transaction ? concurrency : 0));
   const limit = options.maxTransactions ?? Math.max(defaults.concurrency, ...places);
   const database = withDeadlines(log.database);
-  const transactions = new Transactions(options.database, database, limit, reports.onError);
+  const transactions = new Transactions(options.database, database, limit, (error) =>
+    reports.report(error, { part: 'consumer' }),
+  );
   const transport = transportOf(options);
   const tables =
     transport === 'process'
@@ -67,7 +69,9 @@ export const assemble = <Tx>(parts: Parts<Tx>): { readonly bus: EventBus; readon
     onFailure: reports.onFailure,
     onTimerFailure: reports.onTimerFailure,
     // While services of this process stop, they refuse events. These are published after the next start.
-    onError: (error, part) => void ((part === 'relay' && parts.isStopping()) || reports.onError(error)),
+    onError: (error, part, consumer) => {
+      if (part !== 'relay' || !parts.isStopping()) reports.report(error, { part, ...(consumer && { consumer }) });
+    },
   });
   return { bus, runtime };
 };
@@ -90,7 +94,7 @@ const definitionOf = <Tx>(
   transactions: Transactions<Tx>,
 ): ConsumerDefinition => {
   const { name, patterns, options, batchSize } = handlers;
-  const { concurrency = defaults.concurrency, ordered = false, exchange, prefetch, rateLimit } = options;
+  const { concurrency = defaults.concurrency, ordered = false, exchange, prefetch, rateLimit, batchBy } = options;
   const inbox = new TransactionInbox(database, transactions, name);
   const isDefault = name === service;
   return {
@@ -103,6 +107,7 @@ const definitionOf = <Tx>(
     namedTimers: isDefault ? undefined : handlers.namedTimers(inbox, database),
     schedules: handlers.schedules(inbox),
     places: { concurrency, batchSize, prefetch },
+    batchBy,
     ordered,
     exchange,
     rateLimit,

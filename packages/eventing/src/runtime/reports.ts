@@ -1,4 +1,5 @@
-import type { CloudEvent } from '../core/event.js';
+import { type ErrorContext, type OnError, summaryOf } from '../core/errors.js';
+import { type CloudEvent, timerSource } from '../core/event.js';
 import type { Failure } from '../core/ports.js';
 import type { Failed } from '../handling/retries.js';
 
@@ -16,27 +17,39 @@ export class Reports {
 
   constructor(
     private readonly service: string,
-    private readonly listener: (error: unknown) => void = printError,
+    private readonly listener: OnError = printError,
   ) {}
 
   /** A listener that throws does not stop the service. */
-  readonly onError = (error: unknown): void =>
-    void Promise.resolve(error)
-      .then(typeof this.listener === 'function' ? this.listener : printError)
+  readonly report = (error: unknown, context: ErrorContext): void => {
+    const listener = typeof this.listener === 'function' ? this.listener : printError;
+    void Promise.resolve()
+      .then(() => listener(error, context))
       .catch(printError);
+  };
+
+  /** For errors of the service as a whole. */
+  readonly onError = (error: unknown): void => this.report(error, { part: 'service' });
 
   readonly onFailure = (outcome: Failed, event: CloudEvent | undefined, consumer: string): void => {
-    const what = event ? `${event.type} ${event.id}` : 'a message';
+    const summary = event && summaryOf(event);
+    const what = summary ? `${summary.type} ${summary.id}` : 'a message';
     const where = consumer === this.service ? '' : ` in ${consumer}`;
     const next = outcome.type === 'retry' ? `it is tried again in ${outcome.delay.ms} ms` : 'it is a dead letter now';
-    this.onError(new Error(`${what} failed${where}, ${next}: ${outcome.failure.error}`, { cause: errorOf(outcome.failure) }));
+    this.reportFailure(`${what} failed${where}, ${next}`, outcome.failure, consumer, summary);
   };
 
   readonly onTimerFailure = (failure: Failure, { key }: { readonly key: string }): void =>
-    this.onError(new Error(`the timer "${key}" failed: ${failure.error}`, { cause: errorOf(failure) }));
+    this.reportFailure(
+      `the timer "${key}" failed`,
+      failure,
+      this.service,
+      failure.event && { ...failure.event, source: timerSource },
+    );
 
   /** Reports the first event of each type. */
-  onUnrouted({ type, id, time }: CloudEvent, hasBroker: boolean): void {
+  onUnrouted(event: CloudEvent, hasBroker: boolean): void {
+    const { type, id, time } = event;
     if (this.unrouted.has(type) || this.unrouted.size >= mostUnroutedTypes) return;
     this.unrouted.add(type);
     const since = new Date(Date.parse(time) - republishMarginMs).toISOString();
@@ -44,11 +57,18 @@ export class Reports {
       ? 'no queue. Start its subscriber, or list it in `subscribers`'
       : 'no handler in this process. Add one, or set `broker`';
     const command = `npx @ordermill/eventing republish --service ${this.service} --since ${since}`;
-    this.onError(
+    this.report(
       new Error(
         `${type} ${id} reached ${cure}. If no service needs it, set reportUnrouted: false. To send it again, run: ${command}`,
       ),
+      { part: 'relay', event: summaryOf(event) },
     );
+  }
+
+  /** An attempt that an outage has prevented has no number. */
+  private reportFailure(what: string, failure: Failure, consumer: string, event: ErrorContext['event']): void {
+    const known = { ...(failure.tries > 0 && { attempt: failure.tries }), ...(event && { event }) };
+    this.report(new Error(`${what}: ${failure.error}`, { cause: errorOf(failure) }), { part: 'handler', consumer, ...known });
   }
 }
 

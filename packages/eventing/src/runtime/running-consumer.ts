@@ -39,6 +39,8 @@ export interface ConsumerDefinition {
   readonly schedules?: readonly DeclaredSchedule[];
   /** For handlers that can be slow. Without it, one batch follows the other, as the shop's store needs it. */
   readonly places?: PrefetchOptions;
+  /** Needs `places`. */
+  readonly batchBy?: readonly string[] | undefined;
   readonly ordered?: boolean;
   readonly exchange?: string | undefined;
   readonly timeoutMs?: number | undefined;
@@ -90,7 +92,15 @@ export class RunningConsumer {
     readonly definition: ConsumerDefinition,
     private readonly surroundings: Surroundings,
   ) {
-    const { name, places, timers, namedTimers, schedules: declared = [], throttleAfter = batchesThrottleAfter } = definition;
+    const {
+      name,
+      places,
+      batchBy,
+      timers,
+      namedTimers,
+      schedules: declared = [],
+      throttleAfter = batchesThrottleAfter,
+    } = definition;
     const { log, loop, isFilled, onFailure, onError } = surroundings;
     const { service, database } = log;
     this.labels = name === service ? { service } : { service, consumer: name };
@@ -125,7 +135,7 @@ export class RunningConsumer {
     const scheduler = new Scheduler({ ...definition, throttleAfter, concurrency, watchdog, pause, limiter, onAttempt });
     [this.watchdog, this.scheduler] = [watchdog, scheduler];
     this.prefetch = places && new Prefetch(places, this.regulate);
-    const own = places && this.prefetch && new Places({ ...places, scheduler, prefetch: this.prefetch, onError });
+    const own = places && this.prefetch && new Places({ ...places, batchBy, scheduler, prefetch: this.prefetch, onError });
     const process = own?.processorOf(events) ?? processorOfBatches(scheduler, events);
     const isPaused = (): boolean => this.limit === 0;
     const hasFreePlace = own && ((): boolean => own.hasFreePlace);

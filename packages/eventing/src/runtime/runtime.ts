@@ -46,7 +46,7 @@ export interface RuntimeOptions {
   readonly onFailure: (outcome: Failed, event: CloudEvent | undefined, consumer: string) => void;
   readonly onTimerFailure: NonNullable<TimersOptions['onFailure']>;
   /** Called with every other error. The part continues. */
-  readonly onError: (error: unknown, part: 'relay' | 'consumer' | 'timers' | 'retention' | 'samples') => void;
+  readonly onError: (error: unknown, part: 'relay' | 'consumer' | 'timers' | 'retention' | 'samples', consumer?: string) => void;
 }
 
 const longestLookMs = 3_000;
@@ -99,7 +99,8 @@ export class Runtime {
         options.onFailure(outcome, event, definition.name);
       };
       const queueId = (): string | undefined => this.presence?.queues.get(definition.name);
-      return new RunningConsumer(definition, { ...shared, queueId, onFailure, onError: errorsOf('consumer') });
+      const onError = (error: unknown): void => options.onError(error, 'consumer', definition.name);
+      return new RunningConsumer(definition, { ...shared, queueId, onFailure, onError });
     });
     if (tables) tables.onCopied = (names) => this.expect(names);
     this.presence =

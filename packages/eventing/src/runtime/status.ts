@@ -10,6 +10,21 @@ import { isRateLimited } from '../postgres/rates.js';
 import { explainMissingSchema } from '../postgres/schema.js';
 import { readTimersStatus, type TimersStatus } from '../postgres/timer-rows.js';
 
+export interface EventingStatus {
+  /** This instance has started, is not stopping, and reaches its database and its broker. For readiness probes. */
+  readonly ready: boolean;
+  /** Whether events can arrive. */
+  readonly attached: boolean;
+  /** Events that are committed and not yet published, counted up to 5,000. */
+  readonly pending: number;
+  /** Age of the oldest of them in seconds. */
+  readonly lagSeconds: number;
+  /** The names of the paused consumers. The default consumer has the name of the service. */
+  readonly paused: readonly string[];
+  /** Empty only when nothing is stuck, refused or disconnected. */
+  readonly problems: readonly Problem[];
+}
+
 /** What the database knows of a service, whether it runs or not. */
 export interface StoredStatus {
   /** Absent when it cannot be read. */

@@ -1,0 +1,70 @@
+import { type CloudEvent, type Extensions, timerSource } from './event.js';
+import { InvalidValue } from './validation.js';
+
+/** Text of up to 1,024 bytes, a boolean, or an integer of 32 bits. */
+export type ExtensionValue = string | number | boolean;
+
+/** Up to 32 extensions. A name has 1 to 20 lower-case letters and digits. Values that are `undefined` are left out. */
+export type NewExtensions = [keyof Extensions] extends [never]
+  ? Readonly<Record<string, ExtensionValue | undefined>>
+  : { readonly [Name in keyof Extensions]?: Extensions[Name] | undefined };
+
+/** An event as a handler gets it. Until you declare `Extensions`, it has any other name as `unknown`. */
+export type WithExtensions<Event> = [keyof Extensions] extends [never] ? Event & Readonly<Record<string, unknown>> : Event;
+
+export type ExtensionValues = Readonly<Record<string, ExtensionValue>>;
+
+const most = { extensions: 32, bytes: 1_024, integer: 2 ** 31 - 1 };
+
+/** The attributes of CloudEvents, and the extensions that the library sets. */
+const reserved: ReadonlySet<string> = new Set([
+  ...['specversion', 'id', 'source', 'type', 'subject', 'time', 'datacontenttype', 'dataschema', 'data'],
+  ...['correlationid', 'causationid', 'sequence', 'actor', 'traceparent', 'timerkey', 'eventid'],
+]);
+
+export const checkExtensionName = (field: string, name: unknown): void => {
+  if (typeof name !== 'string' || !/^[a-z\d]{1,20}$/.test(name))
+    throw new InvalidValue(`${field}: the name of an extension must have 1 to 20 lower-case letters and digits`);
+  if (reserved.has(name)) throw new InvalidValue(`${field}: "${name}" is reserved; choose another name`);
+};
+
+/** Returns a copy of `others` with the given extensions added, or undefined for none. Throws InvalidValue for a bad name or value. */
+export const addExtensions = (field: string, given: unknown, others?: ExtensionValues): ExtensionValues | undefined => {
+  if (given === undefined) return others;
+  if (given instanceof Promise) given.catch(() => undefined); // reported in the next line
+  if (Object.prototype.toString.call(given) !== '[object Object]')
+    throw new InvalidValue(`${field}: must be a plain object such as { tenant: 'acme' }, and no promise`);
+  const all = { ...others };
+  for (const [name, value] of Object.entries(given as Record<string, unknown>)) {
+    checkExtensionName(`${field}.${name}`, name);
+    if (value === undefined) continue;
+    if (!isValue(value))
+      throw new InvalidValue(
+        `${field}.${name}: must be a boolean, an integer of 32 bits, or text of up to ${most.bytes} bytes without NUL or half of a surrogate pair`,
+      );
+    all[name] = value;
+  }
+  const { length } = Object.keys(all);
+  if (length > most.extensions) throw new InvalidValue(`${field}: an event can have at most ${most.extensions} extensions`);
+  return length > 0 ? all : undefined;
+};
+
+const isValue = (value: unknown): value is ExtensionValue => {
+  if (typeof value === 'string') return Buffer.byteLength(value) <= most.bytes && !/[\0\p{Cs}]/u.test(value);
+  if (typeof value === 'number') return Number.isInteger(value) && value >= -most.integer - 1 && value <= most.integer;
+  return typeof value === 'boolean';
+};
+
+/** A text that is equal for events with equal values for these extensions. */
+export const groupOf = (event: CloudEvent, names: readonly string[]): string =>
+  JSON.stringify(names.map((name): unknown => Reflect.get(event, name)));
+
+/**
+ * The event with the id that its sender knows. Within the library, a timer has the id of its row, which is new each time its key is set.
+ * The `eventId` of `schedule` travels as the extension `eventid`.
+ */
+export const withGivenId = (event: CloudEvent): CloudEvent => {
+  if (event.source !== timerSource || !('eventid' in event)) return event;
+  const { eventid, ...others } = event;
+  return typeof eventid === 'string' ? { ...others, id: eventid } : event;
+};

@@ -1,0 +1,85 @@
+import type {
+  BatchContext,
+  ContextWithoutTransaction,
+  EventConsumer,
+  EventConsumerWithoutTransaction,
+  EventSchemas,
+  EventToHandle,
+  HandlerContext,
+} from './consumer.js';
+import type { WithExtensions } from './core/extensions.js';
+import type { InputOf } from './core/validation.js';
+import type { NewEvent, NewTimer, NewTimerIn } from './new-events.js';
+
+/** Whether a topic pattern matches a type, as `matchesTopic` decides it. Each word of both ends with a dot. */
+type Matches<Pattern, Type> = Pattern extends `${infer First}.${infer Rest}`
+  ? First extends '#'
+    ? Matches<Rest, Type> | (Type extends `${string}.${infer Others}` ? Matches<Pattern, Others> : never)
+    : Type extends `${First extends '*' ? string : First}.${infer Others}`
+      ? Matches<Rest, Others>
+      : never
+  : Type extends ''
+    ? true
+    : never;
+
+/** The types of `events` that a pattern matches. */
+export type TypesOf<Events extends EventSchemas, Pattern extends string = '#'> = {
+  [Type in keyof Events & string]: true extends Matches<`${Pattern}.`, `${Type}.`> ? Type : never;
+}[keyof Events & string];
+
+/** `Pattern` if it matches a type of `events`. Otherwise those types, which the compiler then suggests. */
+export type KnownPattern<Events extends EventSchemas, Pattern extends string> = Pattern extends unknown
+  ? [TypesOf<Events, Pattern>] extends [never]
+    ? keyof Events & string
+    : Pattern
+  : never;
+
+/** The event that a handler of a strict service gets, such as `EventOf<typeof events, 'invoice.created'>`. For a pattern, the union of its events. */
+export type EventOf<Events extends EventSchemas, Pattern extends string = '#'> = {
+  [Type in keyof Events & string]: WithExtensions<EventToHandle<Events, Type> & { readonly type: Type }>;
+}[TypesOf<Events, Pattern>];
+
+/** An event of one of the types of `events`, for `publish`. */
+export type NewEventOf<Events extends EventSchemas> = {
+  [Type in keyof Events & string]: NewEvent<Type, InputOf<Events[Type]>>;
+}[keyof Events & string];
+
+/** A timer of one of the types of `events`, for `schedule`. */
+export type NewTimerOf<Events extends EventSchemas> = {
+  [Type in keyof Events & string]: NewTimer<Type, InputOf<Events[Type]>> | NewTimerIn<Type, InputOf<Events[Type]>>;
+}[keyof Events & string];
+
+/** A consumer of a strict service. */
+export interface StrictConsumer<Tx, Events extends EventSchemas> extends EventConsumer<Tx, Events> {
+  on<Type extends keyof Events & string>(
+    type: Type,
+    handler: (event: EventOf<Events, Type>, tx: Tx, context: HandlerContext) => unknown,
+  ): this;
+  on<Pattern extends string>(
+    type: KnownPattern<Events, Pattern>,
+    handler: (event: EventOf<Events, Pattern>, tx: Tx, context: HandlerContext) => unknown,
+  ): this;
+  onBatch<Type extends keyof Events & string>(
+    type: Type,
+    handler: (events: EventOf<Events, Type>[], tx: Tx, context: BatchContext) => unknown,
+  ): this;
+  onBatch<Pattern extends string>(
+    type: KnownPattern<Events, Pattern>,
+    handler: (events: EventOf<Events, Pattern>[], tx: Tx, context: BatchContext) => unknown,
+  ): this;
+}
+
+/** A consumer of a strict service with `transaction: false`. */
+export interface StrictConsumerWithoutTransaction<Tx, Events extends EventSchemas> extends EventConsumerWithoutTransaction<
+  Tx,
+  Events
+> {
+  on<Type extends keyof Events & string>(
+    type: Type,
+    handler: (event: EventOf<Events, Type>, context: ContextWithoutTransaction<Tx>) => unknown,
+  ): this;
+  on<Pattern extends string>(
+    type: KnownPattern<Events, Pattern>,
+    handler: (event: EventOf<Events, Pattern>, context: ContextWithoutTransaction<Tx>) => unknown,
+  ): this;
+}
