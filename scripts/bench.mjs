@@ -23,6 +23,7 @@ const SUITES = {
   relay: 'events from the log to RabbitMQ',
   transaction: 'what publish(tx) adds to a transaction',
   handle: 'a message that changes a row and causes an event',
+  sagas: 'a step of a saga, also beside a million ended ones',
   growth: 'the same work after 30,000 orders',
   idle: 'services without work, and the start of the standalone',
 };

@@ -8,6 +8,7 @@ import { lifecycle } from './suites/lifecycle.js';
 import { place } from './suites/place.js';
 import { publish } from './suites/publish.js';
 import { relay } from './suites/relay.js';
+import { sagas } from './suites/sagas.js';
 import { snapshot } from './suites/snapshot.js';
 import { transaction } from './suites/transaction.js';
 import { wake } from './suites/wake.js';
@@ -29,6 +30,7 @@ export const suites = {
   relay,
   transaction,
   handle,
+  sagas,
   growth,
   idle,
 };

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 import { parseArgs } from 'node:util';
-import type { DatabaseClient } from './core/database-client.js';
+import type { DatabaseClient, Queryable } from './core/database-client.js';
 import { discardRefusedEvent, listRefusedEvents } from './outbox/refused-events.js';
 import { republish, servicesIn } from './outbox/republish.js';
 import {
@@ -11,6 +11,7 @@ import {
   schemaVersions,
   statementsAfter,
 } from './postgres/schema.js';
+import { removeOpenSagas } from './sagas/stored-sagas.js';
 import { listConsumers, removeSubscription } from './transports/postgres/subscriptions.js';
 
 const help = `Manages the schema "eventing" of a service that uses @ordermill/eventing.
@@ -35,7 +36,7 @@ Options
   --service NAME with republish, refused and discard: only this service, default: all in the database
   --id ID        with discard: the id of the event
   --pattern P    with consumers remove: only this pattern
-  --force        with consumers remove: also while events wait; without --pattern they are deleted
+  --force        with consumers remove: also while events wait or sagas run; without --pattern they are deleted
   -h, --help     prints this help
 
 All commands except sql need the npm package "pg".`;
@@ -142,7 +143,8 @@ const run = async (): Promise<number> => {
   if (command === 'consumers' && others[0] === 'remove') {
     const [, name, ...rest] = others;
     if (!name || rest.length > 0) throw new Error('Name one consumer, for example: consumers remove accounts.mail');
-    const deleted = await withDatabase(url, (database) => removeSubscription(database, name, values));
+    const also = (database: Queryable): Promise<void> => removeOpenSagas(database, name, values.force);
+    const deleted = await withDatabase(url, (database) => removeSubscription(database, name, { ...values, also }));
     print(values.pattern ? `${name} no longer gets ${values.pattern}.` : `${name} is removed. Deleted events: ${deleted}.`);
     return 0;
   }

@@ -17,7 +17,7 @@ import type { CloudEvent } from './core/event.js';
 import { EventTypes } from './core/event-types.js';
 import type { WithExtensions } from './core/extensions.js';
 import type { Problem } from './core/ports.js';
-import { InvalidValue } from './core/validation.js';
+import { InvalidValue, type Schema } from './core/validation.js';
 import { HandlerList, type HandlerService } from './handling/handlers.js';
 import { Handling } from './handling/handling.js';
 import type { Middleware } from './handling/middleware.js';
@@ -28,6 +28,7 @@ import {
   checkFunction,
   checkOptions,
   checkPause,
+  checkSaga,
   defaults,
   type EventingOptions,
   policyOf,
@@ -48,6 +49,8 @@ import { Reports } from './runtime/reports.js';
 import { type Running, shutDown } from './runtime/shutdown.js';
 import { type EventingStatus, readStoredStatus } from './runtime/status.js';
 import { Writer } from './runtime/writer.js';
+import { DeclaredSaga } from './sagas/declared-saga.js';
+import type { Saga, SagaOptions, StrictSaga } from './sagas/saga.js';
 import type {
   EventOf,
   KnownPattern,
@@ -89,6 +92,10 @@ export interface StrictEventing<Tx, Events extends EventSchemas> extends Eventin
     options: ConsumerOptions & { readonly transaction: false },
   ): StrictConsumerWithoutTransaction<Tx, Events>;
   consumer(name: string, options?: ConsumerOptions & { readonly transaction?: true | undefined }): StrictConsumer<Tx, Events>;
+  saga<const Step extends string, State extends Schema | undefined = undefined>(
+    name: string,
+    options: SagaOptions<Step, State>,
+  ): StrictSaga<Tx, Events, Step, State>;
 }
 
 const milliseconds = { attach: 10_000, poll: 20, look: 3_000 };
@@ -211,12 +218,21 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   consumer(name: string, options?: ConsumerOptions): EventConsumer<Tx, Events> | EventConsumerWithoutTransaction<Tx, Events> {
     this.checkStopped();
     checkConsumer(name, options ?? {}, this.options);
-    const fullName = `${this.options.service}.${name}`;
-    if (this.consumers.some((other) => other.name === fullName))
-      throw new InvalidValue(`name: the consumer "${name}" exists already; add handlers to what the first call has returned`);
-    const consumer = new HandlerList(fullName, { ...options }, this.shared);
+    const consumer = new HandlerList(this.freeNameOf(name), { ...options }, this.shared);
     this.consumers.push(consumer);
     return consumer;
+  }
+
+  /** Adds a saga: a named consumer that keeps a step, a state and a deadline for each subject. */
+  saga<const Step extends string, State extends Schema | undefined = undefined>(
+    name: string,
+    options: SagaOptions<Step, State>,
+  ): Saga<Tx, Events, Step, State> {
+    this.checkStopped();
+    checkSaga(name, options);
+    const saga = new DeclaredSaga(this.freeNameOf(name), options, { ...this.shared, database: this.database, writer: this.writer });
+    this.consumers.push(saga.consumer);
+    return saga as unknown as Saga<Tx, Events, Step, State>;
   }
 
   /**
@@ -296,6 +312,13 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     const running = await this.running;
     if (!running) throw new Error('Call start() before idle()');
     await unlessTimersAreFake(running.runtime.idle());
+  }
+
+  private freeNameOf(name: string): string {
+    const fullName = `${this.options.service}.${name}`;
+    if (this.consumers.some((other) => other.name === fullName))
+      throw new InvalidValue(`name: the consumer "${name}" exists already; add handlers to what the first call has returned`);
+    return fullName;
   }
 
   private async changePause(name: unknown, change: (database: Queryable, consumer: string) => Promise<unknown>): Promise<void> {

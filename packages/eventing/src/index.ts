@@ -50,4 +50,5 @@ export {
   type SchemaIssue,
   type SchemaResult,
 } from './core/validation.js';
+export type * from './sagas/saga.js';
 export * from './deprecated.js';

@@ -6,6 +6,8 @@ import type { CloudEvent } from './core/event.js';
 import { checkExtensionName, type NewExtensions } from './core/extensions.js';
 import { defaultRetryPolicy, type RetryPolicy } from './handling/retries.js';
 import { checkService, checkText, InvalidValue } from './core/validation.js';
+import { isEnd, notStarted } from './sagas/names.js';
+import type { SagaOptions } from './sagas/saga.js';
 import type { EncodedMessage } from './transports/rabbitmq/encode.js';
 import type { Topology } from './transports/rabbitmq/topology.js';
 import { parseBrokerUrls } from './transports/rabbitmq/urls.js';
@@ -93,6 +95,16 @@ export const checkCron = (name: string, options: CronOptions): void => {
   checkText('name', name);
   only(cronChecks)('', options);
   aPattern('pattern', options.pattern);
+};
+
+/** Throws InvalidValue for a bad name, and for a bad or unknown option. */
+export const checkSaga = (name: string, options: SagaOptions): void => {
+  consumerName('name', name);
+  only({ steps: anything, state: aSchema, ...handlingChecks, ordered: flag })('', options);
+  listOf(1_000, checkText)('steps', options.steps);
+  if (options.steps.length === 0) throw new InvalidValue('steps: must name at least one step');
+  const taken = options.steps.find((step) => isEnd(step) || step === notStarted);
+  if (taken) throw new InvalidValue(`steps: every saga has the step "${taken}"; choose another name`);
 };
 
 const lastTime = Date.parse('9999-12-31T00:00:00Z');

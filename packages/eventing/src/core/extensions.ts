@@ -15,6 +15,7 @@ export type WithExtensions<Event> = [keyof Extensions] extends [never] ? Event &
 export type ExtensionValues = Readonly<Record<string, ExtensionValue>>;
 
 const most = { extensions: 32, bytes: 1_024, integer: 2 ** 31 - 1 };
+const validName = /^[a-z\d]{1,20}$/;
 
 /** The attributes of CloudEvents, and the extensions that the library sets. */
 const reserved: ReadonlySet<string> = new Set([
@@ -23,7 +24,7 @@ const reserved: ReadonlySet<string> = new Set([
 ]);
 
 export const checkExtensionName = (field: string, name: unknown): void => {
-  if (typeof name !== 'string' || !/^[a-z\d]{1,20}$/.test(name))
+  if (typeof name !== 'string' || !validName.test(name))
     throw new InvalidValue(`${field}: the name of an extension must have 1 to 20 lower-case letters and digits`);
   if (reserved.has(name)) throw new InvalidValue(`${field}: "${name}" is reserved; choose another name`);
 };
@@ -54,6 +55,14 @@ const isValue = (value: unknown): value is ExtensionValue => {
   if (typeof value === 'number') return Number.isInteger(value) && value >= -most.integer - 1 && value <= most.integer;
   return typeof value === 'boolean';
 };
+
+/** The extensions of an event that `publish` would take. */
+export const extensionsOf = (event: object): ExtensionValues =>
+  Object.fromEntries(
+    Object.entries(event)
+      .filter(([name, value]) => !reserved.has(name) && validName.test(name) && isValue(value))
+      .slice(0, most.extensions),
+  );
 
 /** A text that is equal for events with equal values for these extensions. */
 export const groupOf = (event: CloudEvent, names: readonly string[]): string =>

@@ -97,10 +97,7 @@ export const checkEvent = async (
     throw new InvalidValue(
       `type: "${owner}." is reserved for the service ${owner} of Ordermill; choose another type, ${useNamespace}`,
     );
-  const json = jsonOf(data);
-  if (Buffer.byteLength(json) > maxBytes) throw tooLarge();
-  if (unstorable.test(json))
-    throw new InvalidValue('data: has characters that PostgreSQL cannot store: NUL or half of a surrogate pair');
+  const json = storableJsonOf(data);
   // As the handler receives it: a Date is text by then.
   const schema = schemaOf(type);
   if (schema)
@@ -108,6 +105,23 @@ export const checkEvent = async (
       throw error instanceof InvalidValue ? new InvalidValue(`data of ${type}: ${error.message}`) : error;
     });
   return { type, subject, data: JSON.parse(json) as object };
+};
+
+/** A copy of an object as JSON has it. Throws InvalidValue unless it could be the data of an event. */
+export const jsonObjectOf = (field: string, value: object): object => {
+  try {
+    return JSON.parse(storableJsonOf(value)) as object;
+  } catch (error) {
+    throw error instanceof InvalidValue ? new InvalidValue(error.message.replace(/^data/, field)) : error;
+  }
+};
+
+const storableJsonOf = (data: object): string => {
+  const json = jsonOf(data);
+  if (Buffer.byteLength(json) > maxBytes) throw tooLarge();
+  if (unstorable.test(json))
+    throw new InvalidValue('data: has characters that PostgreSQL cannot store: NUL or half of a surrogate pair');
+  return json;
 };
 
 const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null && !Array.isArray(value);

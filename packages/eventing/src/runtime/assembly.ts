@@ -10,6 +10,7 @@ import { publishedEvents } from '../outbox/retention.js';
 import { crashCounts, TransactionInbox } from '../postgres/inbox.js';
 import { checkSchema, migrateDatabase, readSchemaVersion, schemaVersions } from '../postgres/schema.js';
 import { Transactions } from '../postgres/transactions.js';
+import { expiriesOfSagas } from '../sagas/saga-rows.js';
 import { PostgresBus } from '../transports/postgres/bus.js';
 import type { QueueDefinition } from '../transports/postgres/queues.js';
 import { RabbitMqEventBus, type RabbitMqOptions } from '../transports/rabbitmq/bus.js';
@@ -64,7 +65,7 @@ export const assemble = <Tx>(parts: Parts<Tx>): { readonly bus: EventBus; readon
     consumers: consumers.map((consumer) => definitionOf(consumer, log.service, database, transactions)),
     policy: policyOf(options),
     inboxMs,
-    expiries: [publishedEvents(log.service, eventsMs), dormantSchedules(log.service)],
+    expiries: [publishedEvents(log.service, eventsMs), dormantSchedules(log.service), ...expiriesOfSagas(log.service, inboxMs)],
     longestConfirmMs: tables ? confirmMs.broker : confirmMs.inProcess,
     onFailure: reports.onFailure,
     onTimerFailure: reports.onTimerFailure,

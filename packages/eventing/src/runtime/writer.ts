@@ -11,7 +11,7 @@ import type { Written } from '../outbox/log.js';
 import { appendToOutbox, type EventMetadata } from '../outbox/outbox.js';
 import { setNamedTimer } from '../postgres/named-timers.js';
 import { explainMissingSchema } from '../postgres/schema.js';
-import { cancelTimerIn, causationOf, setTimer } from '../postgres/timer-rows.js';
+import { cancelTimerIn, causationOf, setTimer, type TimerToSet } from '../postgres/timer-rows.js';
 
 interface WriterOptions<Tx> {
   readonly service: string;
@@ -35,9 +35,13 @@ export class Writer<Tx> {
 
   async publish(tx: Tx, events: readonly NewEvent[]): Promise<void> {
     if (events.length === 0) return;
-    const { service, database } = this.options;
     const common = this.commonExtensions();
-    const checked = await Promise.all(Array.from(events, (event) => this.check(event, common)));
+    await this.append(tx, await Promise.all(Array.from(events, (event) => this.check(event, common))));
+  }
+
+  /** Publishes events that were checked before. */
+  async append(tx: Tx, checked: readonly Checked[]): Promise<void> {
+    const { service, database } = this.options;
     const usual = { source: `/${service}`, actor: service, ...this.flow() };
     const time = new Date().toISOString();
     const rows = checked.map(({ type, subject, data, eventId = newId(), correlationId = usual.correlationid, extensions }) => {
@@ -49,24 +53,27 @@ export class Writer<Tx> {
   }
 
   async schedule(tx: Tx, timer: NewTimer | NewTimerIn): Promise<void> {
-    const { service, database, handling } = this.options;
     const { key, inMs, consumer: name } = timer;
     const due = checkTimer(timer);
     const { eventId, correlationId, extensions, ...event } = await this.check(timer, this.commonExtensions());
-    await handling.deleteOwnTimer(tx, key);
     // Every release makes each field of this an attribute of the timer's event.
     const metadata = {
       ...extensions,
-      ...this.flow(),
       ...(correlationId && { correlationid: correlationId }),
       ...(eventId && { eventid: eventId }),
     };
-    const row = { key, id: newId(), due, inMs, ...event, metadata };
-    const consumer = name && `${service}.${name}`;
+    await this.setTimer(tx, { key, due, inMs, ...event, metadata }, name && `${this.options.service}.${name}`);
+  }
+
+  /** Sets a timer that was checked before. `consumer` is `SERVICE.NAME`. */
+  async setTimer(tx: Tx, timer: Omit<TimerToSet, 'id'>, consumer: string | undefined): Promise<void> {
+    const { service, database, handling } = this.options;
+    await handling.deleteOwnTimer(tx, timer.key);
+    const row = { ...timer, id: newId(), metadata: { ...this.flow(), ...timer.metadata } };
     const transactionId = await (
       consumer ? setNamedTimer(database, tx, { service, consumer }, row) : setTimer(database, tx, service, row)
     ).catch(explainMissingSchema);
-    this.notifyAfter(tx, { events: [], nextTimer: due.getTime(), consumer, transactionId });
+    this.notifyAfter(tx, { events: [], nextTimer: timer.due.getTime(), consumer, transactionId });
   }
 
   async cancel(tx: Tx, key: string): Promise<boolean> {
@@ -75,7 +82,8 @@ export class Writer<Tx> {
     return cancelTimerIn(database, tx, service, key).catch(explainMissingSchema);
   }
 
-  private commonExtensions(): ExtensionValues | undefined {
+  /** Those of the option `extensions`. */
+  commonExtensions(): ExtensionValues | undefined {
     const { extensions } = this.options;
     return addExtensions('extensions()', extensions?.());
   }

@@ -1,9 +1,7 @@
 /** The step of a row that only has early events. */
 export const notStarted = 'not started';
 
-export type EndStep = 'done' | 'failed';
-
-export const isEnd = (step: string): step is EndStep => step === 'done' || step === 'failed';
+export const isEnd = (step: string): boolean => step === 'done' || step === 'failed';
 
 /** The types of a saga's own timers. The timer that offers an early event has the type of that event. */
 export const timerTypes = { deadline: 'saga.deadline', fail: 'saga.fail' } as const;

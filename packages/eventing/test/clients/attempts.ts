@@ -8,6 +8,7 @@ import { listSchedules, runScheduleNow } from '../../src/cron/schedule-rows.js';
 import { type CloudEvent, createEventing, RetryAfter } from '../../src/index.js';
 import { migrateDatabase } from '../../src/postgres/schema.js';
 import { listNamedTimers } from '../../src/postgres/stored-timers.js';
+import { readSaga, requestSagaFailure } from '../../src/sagas/stored-sagas.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
 import { until } from '../support/test-log.js';
 import type { Service } from './service.js';
@@ -204,6 +205,33 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     });
     expect(await outcome()).to.include('timed out');
     expect(await column(`select pid from pg_stat_activity where pid = ${pid}`)).to.deep.equal([pid]);
+  },
+
+  'runs a saga with early events, a deadline and a request to fail': async ({ eventing, service, retry, notes, column }) => {
+    const saga = eventing
+      .saga('c', { steps: ['one', 'two'], retry, concurrency: 1 })
+      .start('note.begun', (_, begin) => begin('one', { text: 'ü "\\' }).undoWith('note.undone', {}).deadline(3_600_000))
+      .on('one', 'note.first', (_, saga) => saga.goTo('two', { first_name: 1 }))
+      .on('two', 'note.second', (_, saga) => service.insert(saga.deadline(0).tx, 1))
+      .onDeadline((saga) => service.insert(saga.tx, 2))
+      .on('failed', 'note.late', (_, saga) => service.insert(saga.tx, 3));
+    await eventing.start();
+    const subject = 'ü "\\';
+    const events = ['note.late', 'note.second', 'note.first', 'note.begun'].map((type) => ({ type, subject, data: {} }));
+    await service.begin((tx) => eventing.publish(tx, events));
+    const reaches = (count: number) =>
+      until(async () => {
+        expect(await column('select error from eventing.dead_letters')).to.deep.equal([]);
+        return (await notes()).length === count;
+      });
+    await reaches(2);
+    expect((await readSaga(service.database, 'notes.c', subject))?.waiting).to.have.length(1);
+    expect(await requestSagaFailure(service.database, 'notes.c', subject, 'by hand')).to.equal(true);
+    await reaches(3);
+    const status = { step: 'failed', state: { text: subject, first_name: 1 }, deadline: null, reason: 'by hand' };
+    expect(await saga.get(subject)).to.deep.equal(status);
+    expect((await saga.list()).data[0]).to.deep.include({ subject, ...status });
+    expect(await column(`select subject from eventing.event_log where type = 'note.undone'`)).to.deep.equal([subject]);
   },
 
   'sets, replaces and cancels timers of a consumer, and runs a schedule': async (system) => {

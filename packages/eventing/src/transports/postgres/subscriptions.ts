@@ -39,6 +39,8 @@ interface Removal {
   readonly pattern?: string | undefined;
   /** Also while events wait, or an instance has the subscription. */
   readonly force?: boolean | undefined;
+  /** Removes what else belongs to the consumer, in the transaction that removes its whole queue. It can refuse. */
+  readonly also?: (database: Queryable) => Promise<void>;
 }
 
 /** Ends a subscription. Resolves with the number of stored events that it has deleted. Rejects with the reason when it refuses. */
@@ -63,6 +65,7 @@ export const removeSubscription = <Tx>(client: DatabaseClient<Tx>, consumer: str
     const losesType = (type: string): boolean =>
       pattern === undefined || (matchesTopic(pattern, type) && !kept.some((one) => matchesTopic(one, type)));
     const waiting = stored.filter(({ type }) => losesType(type)).reduce((sum, { count }) => sum + Number(count), 0);
+    if (pattern === undefined) await removal.also?.(database);
     if (!force) await checkUnused(database, consumer, pattern, waiting);
     if (pattern === undefined) await removeQueue(database, consumer);
     else

@@ -1,0 +1,124 @@
+import { isOpen, type Queryable } from '../core/database-client.js';
+import type { CloudEvent } from '../core/event.js';
+import { hashOf, storable } from '../postgres/inbox.js';
+import { keyPrefixOf, serviceOf } from './names.js';
+import { isSaga, type SagaRow } from './saga-rows.js';
+import { isBeingOffered } from './stored-sagas.js';
+
+// An early event stays in its table until a handler has taken it. When the saga reaches a step that takes it, a timer with its type, data and
+// extensions offers it. So it has an attempt of its own, with middleware, retries and a dead letter, and its failure rolls back no other step.
+//
+// Events keep their order: one whose turn has come lets the later ones wait, until it has taken effect or failed. Its transaction then makes
+// the next timer due. A failure commits nothing, so the next few timers are set in advance, one second apart.
+
+export interface EarlyEvent {
+  readonly id: string;
+  readonly type: string;
+  /** `failed`: it waits for a retry, or is a dead letter. The next change of step offers it again. */
+  status: 'waiting' | 'offered' | 'failed';
+}
+
+/** Sets the timer that offers an event. */
+type Offer = (key: string, event: CloudEvent, inMs: number) => Promise<unknown>;
+
+const mostEvents = 1_000;
+const offeredAhead = 10;
+const turnMs = 1_000;
+
+/** The same for each copy of an event. */
+export const earlyIdOf = ({ source, id }: CloudEvent): string =>
+  hashOf(JSON.stringify([source, id])).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5');
+
+/** The early events of one subject, in the order of their arrival. The transaction must have locked its saga. */
+export class EarlyEvents {
+  private events: EarlyEvent[] = [];
+
+  constructor(
+    private readonly tx: Queryable,
+    private readonly saga: SagaRow,
+    private readonly setTimer: Offer,
+  ) {}
+
+  async load(): Promise<void> {
+    const { consumer } = this.saga;
+    this.events = await this.run<EarlyEvent>(
+      `select id::text as id, type,
+         case when not is_offered then 'waiting' when ${isBeingOffered('$3', '$4')} then 'offered' else 'failed' end as status
+       from eventing.saga_events where ${isSaga} order by position`,
+      serviceOf(consumer),
+      keyPrefixOf(consumer, 'offer'),
+    );
+  }
+
+  get isEmpty(): boolean {
+    return this.events.length === 0;
+  }
+
+  find(id: string): EarlyEvent | undefined {
+    return this.events.find((event) => event.id === id);
+  }
+
+  /** The number of events whose turn comes before that of `own`, or before that of a new event. */
+  countAhead(own?: EarlyEvent): number {
+    return this.events.slice(0, own && this.events.indexOf(own)).filter(({ status }) => status === 'offered').length;
+  }
+
+  async read({ id }: EarlyEvent): Promise<CloudEvent | undefined> {
+    const [row] = await this.run<{ body: string }>(`select body from eventing.saga_events where ${isSaga} and id = $3::text::uuid`, id);
+    return row && (JSON.parse(row.body) as CloudEvent);
+  }
+
+  /** Throws when the subject has too many. Then the event is tried again, and ends as a dead letter. */
+  async add(event: CloudEvent): Promise<void> {
+    const { consumer, subject } = this.saga;
+    if (this.events.length >= mostEvents)
+      throw new Error(`${mostEvents} early events wait for the saga ${consumer} of "${subject}", and it can store no more`);
+    const [id, type] = [earlyIdOf(event), storable(event.type)];
+    await this.run(
+      `insert into eventing.saga_events (consumer, subject, id, event_id, type, body)
+       select $1::text, $2::text, $3::text::uuid, $4::text, $5::text, $6::text where ${isOpen}`,
+      id,
+      storable(event.id),
+      type,
+      JSON.stringify(event),
+    );
+    this.events.push({ id, type, status: 'waiting' });
+  }
+
+  /** Resolves with their number. */
+  async remove(isRemoved: (event: EarlyEvent) => boolean): Promise<number> {
+    const ids = this.events.filter(isRemoved).map(({ id }) => id);
+    if (ids.length === 0) return 0;
+    this.events = this.events.filter((event) => !isRemoved(event));
+    await this.run(`delete from eventing.saga_events where ${isSaga} and id = any ($3::text::uuid[]) and ${isOpen}`, `{${ids.join()}}`);
+    return ids.length;
+  }
+
+  /** For a change of step. A timer that is left finds no handler, or is replaced. */
+  async withdrawOffers(): Promise<void> {
+    if (this.events.every(({ status }) => status === 'waiting')) return;
+    await this.run(`update eventing.saga_events set is_offered = false where ${isSaga} and is_offered and ${isOpen}`);
+    for (const event of this.events) event.status = 'waiting';
+  }
+
+  /** Offers the first events that the present step takes. `hasMoved`: an event has taken effect, so it is the turn of the next. */
+  async offerNext(takes: (type: string) => boolean, hasMoved: boolean): Promise<void> {
+    const next = this.events.filter(({ type, status }) => status !== 'failed' && takes(type)).slice(0, offeredAhead);
+    for (const [place, event] of next.entries())
+      if (event.status === 'waiting' || (place === 0 && hasMoved)) await this.offer(event, place);
+  }
+
+  async offer(early: EarlyEvent, ahead: number): Promise<void> {
+    const event = await this.read(early);
+    // It has expired just before the start.
+    if (!event) return;
+    if (early.status === 'waiting')
+      await this.run(`update eventing.saga_events set is_offered = true where ${isSaga} and id = $3::text::uuid and ${isOpen}`, early.id);
+    early.status = 'offered';
+    await this.setTimer(keyPrefixOf(this.saga.consumer, 'offer') + early.id, event, ahead * turnMs);
+  }
+
+  private run<Row extends object>(text: string, ...values: readonly string[]): Promise<Row[]> {
+    return this.tx.query<Row>({ text, values: [this.saga.consumer, this.saga.subject, ...values] });
+  }
+}

@@ -1,0 +1,150 @@
+import { isOpen, type Queryable } from '../core/database-client.js';
+import type { CloudEvent } from '../core/event.js';
+import type { Expiry } from '../outbox/retention.js';
+import { storable } from '../postgres/inbox.js';
+import { isoTextOf } from '../postgres/stored-messages.js';
+import { isEnd, notStarted } from './names.js';
+
+// Every transaction of a saga locks its row first. The handler's rows, the subject of `publish` and the timers follow, and the early events
+// change only under this lock. So the steps of a subject never overlap, and they cannot deadlock with each other.
+
+export interface SagaKey {
+  /** `SERVICE.NAME`. */
+  readonly consumer: string;
+  readonly subject: string;
+}
+
+export interface SagaEvent {
+  readonly type: string;
+  readonly data: object;
+}
+
+export interface SagaRow extends SagaKey {
+  readonly step: string;
+  /** As it was given, so with fields that the schema of this instance does not know. */
+  readonly state: object;
+  /** Oldest first. */
+  readonly undo: readonly SagaEvent[];
+  readonly reason: string | null;
+  /** The id of the timer. Any other deadline is stale. */
+  readonly deadlineId: string | null;
+  /** The correlation id and the extensions of its start. */
+  readonly metadata: Readonly<Record<string, unknown>>;
+  /** False only when there is no early event. */
+  readonly hasEvents: boolean;
+}
+
+/** What is undefined stays as it is. */
+export interface SagaChange {
+  /** Another step than the present one, and the event that leads there. */
+  readonly step?: { readonly name: string; readonly cause: CloudEvent } | undefined;
+  readonly state?: object | undefined;
+  readonly undo?: readonly SagaEvent[] | undefined;
+  readonly reason?: string | undefined;
+  readonly deadline?: { readonly id: string; readonly due: Date } | null | undefined;
+  readonly metadata?: object | undefined;
+  readonly hasEvents?: boolean | undefined;
+  /** Is added. */
+  readonly ignored?: number | undefined;
+}
+
+const historyLength = 50;
+const earlyEventsMs = 86_400_000;
+
+export const isSaga = 'consumer = $1::text and subject = $2::text';
+/** SQL. A cursor has milliseconds. */
+const now = `date_trunc('milliseconds', statement_timestamp())`;
+const columns = `step, state::text as state, undo::text as undo, reason, deadline_id as timer, metadata::text as metadata,
+  has_events::integer as early`;
+
+interface Row extends Record<'step' | 'state' | 'undo' | 'metadata', string> {
+  readonly reason: string | null;
+  readonly timer: string | null;
+  readonly early: number | string;
+}
+
+const read = async (tx: Queryable, { consumer, subject }: SagaKey, text: string): Promise<SagaRow | undefined> => {
+  const [row] = await tx.query<Row>({ text, values: [consumer, subject] });
+  return (
+    row && {
+      consumer,
+      subject,
+      step: row.step,
+      state: JSON.parse(row.state) as object,
+      undo: JSON.parse(row.undo) as SagaEvent[],
+      reason: row.reason,
+      deadlineId: row.timer,
+      metadata: JSON.parse(row.metadata) as SagaRow['metadata'],
+      hasEvents: Number(row.early) === 1,
+    }
+  );
+};
+
+export const lockSaga = (tx: Queryable, key: SagaKey): Promise<SagaRow | undefined> =>
+  read(tx, key, `select ${columns} from eventing.sagas where ${isSaga} for update`);
+
+/** Waits for a transaction that inserts the same row, and then has that one. */
+export const lockOrInsertSaga = (tx: Queryable, key: SagaKey): Promise<SagaRow | undefined> =>
+  read(
+    tx,
+    key,
+    `insert into eventing.sagas (consumer, subject, step, since) values ($1::text, $2::text, '${notStarted}', ${now})
+     on conflict (consumer, subject) do update set ignored = sagas.ignored returning ${columns}`,
+  );
+
+export const deleteSaga = (tx: Queryable, { consumer, subject }: SagaKey): Promise<unknown> =>
+  tx.query({ text: `delete from eventing.sagas where ${isSaga} and ${isOpen}`, values: [consumer, subject] });
+
+/**
+ * Names only the columns that change, because PostgreSQL plans the statement each time. It writes the row in any case, so that a transaction
+ * with an older snapshot fails instead of missing an early event.
+ */
+export const saveSaga = (tx: Queryable, row: SagaRow, change: SagaChange): Promise<unknown> => {
+  const { step, reason, deadline, hasEvents = row.hasEvents, ignored } = change;
+  const values: (string | null)[] = [row.consumer, row.subject];
+  const text = (value: string | null): string => `$${values.push(value)}::text`;
+  const sets = [`has_events = ${hasEvents}`];
+  // Before the start, the row must outlast its newest early event.
+  if (step || row.step === notStarted) sets.push(`since = ${now}`);
+  if (step) {
+    const entry = JSON.stringify({ step: step.name, type: storable(step.cause.type), eventId: storable(step.cause.id) });
+    sets.push(
+      `step = ${text(step.name)}`,
+      `history = (history - (-${historyLength})) || jsonb_set(${text(entry)}::jsonb, '{at}', to_jsonb(${isoTextOf('statement_timestamp()')}))`,
+    );
+    if (row.step === notStarted) sets.push(`started_at = ${now}`);
+    if (isEnd(step.name)) sets.push(`ended_at = ${now}`);
+  }
+  for (const column of ['state', 'undo', 'metadata'] as const)
+    if (change[column]) sets.push(`${column} = ${text(JSON.stringify(change[column]))}::jsonb`);
+  if (reason !== undefined) sets.push(`reason = ${text(reason)}`);
+  if (deadline !== undefined)
+    sets.push(`deadline_id = ${text(deadline && deadline.id)}`, `deadline = ${text(deadline && deadline.due.toISOString())}::timestamptz`);
+  if (ignored) sets.push(`ignored = least(ignored, 2000000000) + ${text(`${ignored}`)}::integer`);
+  return tx.query({ text: `update eventing.sagas set ${sets.join(', ')} where ${isSaga} and ${isOpen}`, values });
+};
+
+/** Ended sagas, and early events without a start. An ended saga stays while one of its early events waits for a retry or is a dead letter. */
+export const expiriesOfSagas = (service: string, inboxMs: number): readonly Expiry[] => {
+  const isOwn = `split_part(consumer, '.', 1) = '${service.replaceAll("'", "''")}'`;
+  const hasOffers = `(
+    exists (select from eventing.jobs where key is not null and jobs.subject = sagas.subject and jobs.consumer = sagas.consumer offset 0) or
+    exists (select from eventing.dead_letters letter where letter.subject = sagas.subject and letter.service = sagas.consumer offset 0))`;
+  return [
+    {
+      table: 'eventing.sagas',
+      column: 'ended_at',
+      ms: inboxMs,
+      indexed: 'ended_at is not null',
+      condition: `${isOwn} and not (has_events and ${hasOffers})`,
+    },
+    { table: 'eventing.sagas', column: 'since', ms: earlyEventsMs, indexed: 'started_at is null', condition: isOwn },
+    {
+      table: 'eventing.saga_events',
+      column: 'stored_at',
+      ms: earlyEventsMs,
+      condition: `${isOwn} and (select started_at is null from eventing.sagas
+        where sagas.consumer = saga_events.consumer and sagas.subject = saga_events.subject)`,
+    },
+  ];
+};

@@ -1,0 +1,275 @@
+import type { HandlerContext } from '../consumer.js';
+import { UnreadableMessage } from '../core/codec.js';
+import type { DatabaseClient, Queryable } from '../core/database-client.js';
+import { summaryOf } from '../core/errors.js';
+import { type CloudEvent, newId, timerSource } from '../core/event.js';
+import { extensionsOf, type ExtensionValues } from '../core/extensions.js';
+import { checkEvent, checkText, type Schema, validate } from '../core/validation.js';
+import type { HandlerService } from '../handling/handlers.js';
+import { storable } from '../postgres/inbox.js';
+import type { Writer } from '../runtime/writer.js';
+import { Decision, type Rules } from './decision.js';
+import { type EarlyEvent, EarlyEvents, earlyIdOf } from './early-events.js';
+import { isEnd, keyPrefixOf, notStarted, timerTypes } from './names.js';
+import { deleteSaga, lockOrInsertSaga, lockSaga, type SagaChange, type SagaRow, saveSaga } from './saga-rows.js';
+
+/** What a saga uses of its service. */
+export interface SagaService<Tx> extends HandlerService<Tx> {
+  readonly database: DatabaseClient<Tx>;
+  readonly writer: Writer<Tx>;
+}
+
+export type StepHandler<Tx> = (event: CloudEvent, saga: Decision<Tx>) => unknown;
+
+/** A saga as this instance declares it. */
+export interface Declared<Tx> {
+  /** `SERVICE.NAME`. */
+  readonly consumer: string;
+  readonly steps: readonly string[];
+  readonly state: Schema | undefined;
+  /** A start is the handler of the step `notStarted`. */
+  handlerOf(step: string, type: string): StepHandler<Tx> | undefined;
+  /** Whether a step after the start has a handler for the type. */
+  awaits(type: string): boolean;
+  readonly onDeadline: (saga: Decision<Tx>) => unknown;
+}
+
+/** A deadline lets early events pass whose turn has come. */
+const deadlineYieldsMs = 100;
+
+/** Handles one event or timer of a saga, in the transaction of its attempt. */
+export const takeStep = async <Tx>(
+  saga: Declared<Tx>,
+  service: SagaService<Tx>,
+  event: CloudEvent,
+  tx: Tx,
+  context: HandlerContext,
+): Promise<void> => {
+  const { consumer } = saga;
+  const { type, subject, source, timerkey } = event;
+  const purpose = (['deadline', 'fail', 'offer'] as const).find(
+    (one) => source === timerSource && String(timerkey).startsWith(keyPrefixOf(consumer, one)),
+  );
+  const starts = saga.handlerOf(notStarted, type) !== undefined;
+  if (purpose !== 'deadline' && purpose !== 'fail' && !starts && !saga.awaits(type)) throw unknown(`no handler for "${type}"`);
+  checkSubject(subject);
+  const statements: Queryable = { query: (statement) => service.database.queryIn(tx, statement) };
+  const key = { consumer, subject };
+  // Most starts find no row, and most other events find one.
+  const found = purpose || !starts ? await lockSaga(statements, key) : undefined;
+  const row = found ?? (purpose ? undefined : await lockOrInsertSaga(statements, key));
+  if (!row) return;
+  const step = new Step(saga, service, { event, tx, context, statements, row });
+  if (row.hasEvents) await step.early.load();
+  await step[purpose ?? 'receive']();
+};
+
+interface Locked<Tx> {
+  readonly event: CloudEvent;
+  readonly tx: Tx;
+  readonly context: HandlerContext;
+  readonly statements: Queryable;
+  readonly row: SagaRow;
+}
+
+/** What can happen to a saga whose row is locked. */
+class Step<Tx> {
+  readonly early: EarlyEvents;
+  /** The correlation id and the extensions of the start. */
+  private metadata: SagaRow['metadata'];
+
+  constructor(
+    private readonly saga: Declared<Tx>,
+    private readonly service: SagaService<Tx>,
+    private readonly locked: Locked<Tx>,
+  ) {
+    this.metadata = locked.row.metadata;
+    this.early = new EarlyEvents(locked.statements, locked.row, this.setOffer);
+  }
+
+  /** An event has arrived. It can be a copy of an early one, whose inbox record has expired. */
+  async receive(): Promise<void> {
+    const { saga, early } = this;
+    const { event, row } = this.locked;
+    this.checkStep();
+    const stored = early.isEmpty ? undefined : early.find(earlyIdOf(event));
+    const handler = saga.handlerOf(row.step, event.type);
+    if (handler && early.countAhead(stored) === 0) return this.handle(event, handler, stored);
+    const isSecondStart = !saga.awaits(event.type);
+    if (isSecondStart)
+      this.service.onError(
+        new Error(`${event.type} ${event.id} is ignored: the saga ${saga.consumer} of "${row.subject}" has started already`),
+        { part: 'handler', consumer: saga.consumer, event: summaryOf(event) },
+      );
+    if (isSecondStart || (!handler && isEnd(row.step))) return this.save({ ignored: 1 });
+    if (!stored) {
+      await this.checked(event);
+      await early.add(event);
+    }
+    return this.save({});
+  }
+
+  /** It is the turn of an early event, unless the saga has moved on. */
+  async offer(): Promise<void> {
+    const { saga, early } = this;
+    const { event: timer, row } = this.locked;
+    const stored = early.find(String(timer.timerkey).slice(keyPrefixOf(saga.consumer, 'offer').length));
+    if (!stored) return;
+    this.checkStep();
+    const handler = saga.handlerOf(row.step, stored.type);
+    if (!handler) return this.save({});
+    const ahead = early.countAhead(stored);
+    if (ahead > 0) return early.offer(stored, ahead);
+    const event = await early.read(stored);
+    // An operator can have corrected the data of its dead letter.
+    if (event) await this.handle({ ...event, data: timer.data }, handler, stored);
+  }
+
+  async deadline(): Promise<void> {
+    const { event, row } = this.locked;
+    if (event.id !== row.deadlineId) return;
+    this.checkStep();
+    if (this.early.countAhead() > 0) await this.setDeadline(deadlineYieldsMs, event.id);
+    else await this.decide(event, await this.readState(), this.saga.onDeadline, { deadline: null });
+  }
+
+  /** An operator has asked for it. That also works in a step or with a state that this instance does not know. */
+  async fail(): Promise<void> {
+    const { event, row } = this.locked;
+    if (row.step === notStarted || isEnd(row.step)) return;
+    await this.decide(event, row.state, (saga) => saga.fail((event.data as { reason?: unknown } | null)?.reason));
+  }
+
+  private async handle(event: CloudEvent, handler: StepHandler<Tx>, stored: EarlyEvent | undefined): Promise<void> {
+    const checked = await this.checked(event);
+    const state = this.locked.row.step === notStarted ? {} : await this.readState();
+    if (stored) await this.early.remove((one) => one === stored);
+    await this.decide(event, state, (saga) => handler(checked, saga));
+  }
+
+  /** Calls a handler, and writes what it has decided. */
+  private async decide(
+    cause: CloudEvent,
+    state: object,
+    handler: (saga: Decision<Tx>) => unknown,
+    defaults: SagaChange = {},
+  ): Promise<void> {
+    const { row, tx, context, statements } = this.locked;
+    const { writer } = this.service;
+    const { step, events, deadlineMs, ...change } = await Decision.gather(new Decision(this.rules(), row, state, tx, context), handler);
+    if (step === notStarted) return void (await (row.hasEvents ? undefined : deleteSaga(statements, row)));
+    const isStart = row.step === notStarted;
+    if (isStart) this.metadata = { ...writer.commonExtensions(), ...extensionsOf(cause), correlationid: storable(cause.correlationid) };
+    if (events.length > 0) {
+      const extensions = this.extensions();
+      await writer.append(
+        tx,
+        events.map((event) => ({ ...event, subject: row.subject, extensions })),
+      );
+    }
+    const deadline = deadlineMs === undefined ? defaults.deadline : await this.replaceDeadline(deadlineMs);
+    await this.save(
+      { ...change, deadline, ...(isStart && { metadata: this.metadata }), ...(step !== row.step && { step: { name: step, cause } }) },
+      true,
+    );
+  }
+
+  /** Offers the early events that the step takes, and writes the row. */
+  private async save(change: SagaChange, hasMoved = false): Promise<void> {
+    const { saga, early } = this;
+    const { row, statements } = this.locked;
+    const step = change.step?.name ?? row.step;
+    let { ignored = 0 } = change;
+    if (!early.isEmpty && step !== notStarted) {
+      // A newer instance has stored a type that this one does not know. It decides.
+      const takes = (type: string): boolean => saga.handlerOf(step, type) !== undefined || !saga.awaits(type);
+      if (change.step) await early.withdrawOffers();
+      if (isEnd(step)) ignored += await early.remove(({ type }) => !takes(type));
+      await early.offerNext(takes, hasMoved);
+    }
+    await saveSaga(statements, row, { ...change, ignored, hasEvents: !early.isEmpty });
+  }
+
+  private async replaceDeadline(ms: number | null): Promise<SagaChange['deadline']> {
+    const { row, tx } = this.locked;
+    if (ms !== null) {
+      const id = newId();
+      return { id, due: await this.setDeadline(ms, id) };
+    }
+    if (row.deadlineId === null) return undefined;
+    await this.service.writer.cancel(tx, keyPrefixOf(row.consumer, 'deadline') + row.subject);
+    return null;
+  }
+
+  private setDeadline(inMs: number, eventid: string): Promise<Date> {
+    const { consumer, subject } = this.locked.row;
+    const timer = { key: keyPrefixOf(consumer, 'deadline') + subject, type: timerTypes.deadline, data: {}, inMs };
+    return this.setTimer(timer, { ...this.extensions(), eventid });
+  }
+
+  /** Middleware, `onError` and the events that the handler publishes take the timer for the event. */
+  private readonly setOffer = (key: string, event: CloudEvent, inMs: number): Promise<Date> => {
+    const { id, type, data, correlationid, traceparent } = event;
+    const flow = { correlationid, causationid: id, eventid: id, ...(traceparent && { traceparent }) };
+    return this.setTimer({ key, type, data: data as object, inMs }, { ...extensionsOf(this.metadata), ...extensionsOf(event), ...flow });
+  };
+
+  private async setTimer(timer: { key: string; type: string; data: object; inMs: number }, metadata: object): Promise<Date> {
+    const { row, tx } = this.locked;
+    const due = new Date(Date.now() + timer.inMs);
+    await this.service.writer.setTimer(tx, { ...timer, subject: row.subject, due, metadata }, row.consumer);
+    return due;
+  }
+
+  /** Those of the start, and of the option `extensions`. */
+  private extensions(): ExtensionValues | undefined {
+    const all = { ...extensionsOf(this.metadata), ...this.service.writer.commonExtensions() };
+    return Object.keys(all).length > 0 ? all : undefined;
+  }
+
+  private rules(): Rules {
+    const { types, namespace } = this.service;
+    const check: Rules['check'] = async (event) => {
+      const checked = await checkEvent(event, types.schemaOf, namespace);
+      types.check(event.type);
+      return checked;
+    };
+    return { steps: this.saga.steps, state: this.saga.state, check };
+  }
+
+  private checkStep(): void {
+    const { step } = this.locked.row;
+    if (step !== notStarted && !isEnd(step) && !this.saga.steps.includes(step)) throw unknown(`no step "${step}"`);
+  }
+
+  /** A newer instance may have written it, so a refusal is no failure at first. */
+  private async readState(): Promise<object> {
+    const state = structuredClone(this.locked.row.state);
+    if (!this.saga.state) return state;
+    return (await validate(this.saga.state, state).catch((error: unknown) => {
+      throw unknown(`a schema that refuses its stored state (${String(error)})`);
+    })) as object;
+  }
+
+  /** The event as its schema returns it. An early one is stored as it came, so that the schema transforms it once. */
+  private async checked(event: CloudEvent): Promise<CloudEvent> {
+    const schema = this.service.types.schemaOf(event.type);
+    if (!schema) return { ...event };
+    const data = await validate(schema, event.data).catch((error: unknown) => {
+      throw new UnreadableMessage('invalid', `data of ${event.type}: ${String(error)}`, { cause: error });
+    });
+    return { ...event, data };
+  }
+}
+
+const unknown = (what: string): Error =>
+  new UnreadableMessage('unknown_type', `the saga has ${what} in this instance; all instances of a service need the same sagas`);
+
+/** Other producers can send subjects that `publish` refuses. */
+const checkSubject = (subject: string): void => {
+  try {
+    checkText('subject', subject);
+  } catch (error) {
+    throw new UnreadableMessage('invalid', (error as Error).message, { cause: error });
+  }
+};
