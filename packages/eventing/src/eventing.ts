@@ -24,6 +24,7 @@ import type { Middleware } from './handling/middleware.js';
 import type { DataToPublish, EventToPublish, NewEvent, NewTimer, NewTimerIn } from './new-events.js';
 import { LocalBus } from './transports/in-process/local-bus.js';
 import {
+  checkAdvance,
   checkConsumer,
   checkFunction,
   checkOptions,
@@ -34,6 +35,7 @@ import {
   policyOf,
   type StopOptions,
   stopTimeoutOf,
+  transportOf,
 } from './options.js';
 import { checkNoneHeld } from './postgres/held-subjects.js';
 import { PostgresDeadLetterStore } from './postgres/dead-letters.js';
@@ -41,6 +43,7 @@ import type { ServiceLog, Written } from './outbox/log.js';
 import { pauseConsumer, type PauseOptions, resumeConsumer } from './postgres/pauses.js';
 import { explainMissingSchema } from './postgres/schema.js';
 import { assemble, type BusOptions, listenOf, prepareSchema } from './runtime/assembly.js';
+import { Clock } from './runtime/clock.js';
 import type { Runtime } from './runtime/runtime.js';
 import { findConsumer, shortNameOf } from './runtime/consumer-names.js';
 import { unlessTimersAreFake } from './runtime/fake-timers.js';
@@ -104,6 +107,7 @@ const milliseconds = { attach: 10_000, poll: 20, look: 3_000 };
 export class Eventing<Tx, Events extends Schemas = undefined> {
   private readonly database: DatabaseClient<Tx>;
   private readonly namespace: string;
+  private readonly clock: Clock;
   private readonly writer: Writer<Tx>;
   private readonly shared: HandlerService<Tx>;
   /** The first one is the default consumer. */
@@ -139,13 +143,14 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     this.reports = new Reports(service, options.onError);
     for (const error of unknownOptions) this.reports.onError(error);
     this.database = this.statements = database;
+    this.clock = new Clock({ service, namespace, database, transport: transportOf(options) });
     this.log = { service, database: this.database, onCommit: (listener) => void this.listeners.push(listener) };
     const handling = new Handling(database, service);
     const types = new EventTypes(options.events, options.strict);
     const onWritten = (written: Written): void => {
       for (const listener of this.listeners) listener(written);
     };
-    this.writer = new Writer({ service, namespace, database, handling, types, extensions, onWritten });
+    this.writer = new Writer({ clock: this.clock, service, namespace, database, handling, types, extensions, onWritten });
     const { checkStopped, reports } = this;
     this.shared = { service, namespace, handling, types, middleware: [], checkStopped, onError: reports.report };
     this.consumers = [new HandlerList(service, { concurrency, retry, timeoutMs, prefetch, rateLimit }, this.shared)];
@@ -230,7 +235,11 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   ): Saga<Tx, Events, Step, State> {
     this.checkStopped();
     checkSaga(name, options);
-    const saga = new DeclaredSaga(this.freeNameOf(name), options, { ...this.shared, database: this.database, writer: this.writer });
+    const saga = new DeclaredSaga(this.freeNameOf(name), options, {
+      ...this.shared,
+      database: this.database,
+      writer: this.writer,
+    });
     this.consumers.push(saga.consumer);
     return saga as unknown as Saga<Tx, Events, Step, State>;
   }
@@ -267,6 +276,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     const stop = async (): Promise<void> => {
       const running = await this.running?.catch(() => undefined);
       this.running = undefined;
+      this.clock.leave();
       if (running) await shutDown(running, timeoutMs, this.reports.onError);
     };
     await (this.stopped ??= stop().finally(() => (this.stopped = undefined)));
@@ -311,7 +321,23 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   async idle(): Promise<void> {
     const running = await this.running;
     if (!running) throw new Error('Call start() before idle()');
-    await unlessTimersAreFake(running.runtime.idle());
+    await unlessTimersAreFake('idle', running.runtime.idle());
+  }
+
+  /**
+   * For tests without RabbitMQ. Moves the time of timers, schedules, deadlines, retries, pauses and rates forward by `ms` milliseconds. It stops at
+   * each due time in order, and waits for the work that is due by then. Services of this process move together when they share a database, or a
+   * namespace without a broker. Rejects with NODE_ENV=production.
+   */
+  async advance(ms: number): Promise<void> {
+    checkAdvance(ms);
+    await this.running;
+    await this.clock.advance(ms);
+  }
+
+  /** The real time, plus what `advance` has added in a test. */
+  now(): Date {
+    return this.clock.now();
   }
 
   private freeNameOf(name: string): string {
@@ -351,10 +377,12 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       busOptions: this.busOptions(),
       joinProcess: () => this.local ?? this.joinProcess(),
       isStopping: () => this.isStopping,
+      offsetMs: () => this.clock.offsetMs,
     });
     [this.runtime, this.local] = [runtime, undefined];
     const running = { bus, runtime, statements };
     try {
+      await this.clock.join(runtime);
       await runtime.attach();
       const late = performance.now() + milliseconds.attach;
       const isOver = (): boolean => this.isStopping || performance.now() > late;
@@ -363,6 +391,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       if (runtime.refusal) throw runtime.refusal;
       await runtime.register();
     } catch (error) {
+      this.clock.leave();
       await shutDown(running, defaults.stopMs, this.reports.onError);
       throw error;
     }

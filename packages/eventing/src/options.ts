@@ -138,6 +138,9 @@ export const stopTimeoutOf = (options: unknown): number => {
 /** Throws InvalidValue for a bad or unknown option of `pause`. */
 export const checkPause = (options: unknown): void => void only({ forMs: whole(0, 36_500 * dayMs) })('', options);
 
+/** Throws InvalidValue for a bad argument of `advance`. */
+export const checkAdvance = (ms: unknown): void => void whole(0, 36_500 * dayMs)('ms', ms);
+
 type BrokerOption = Pick<EventingOptions<unknown, undefined>, 'broker'>;
 
 export const transportOf = ({ broker }: BrokerOption): 'process' | 'postgres' | 'rabbitmq' => {

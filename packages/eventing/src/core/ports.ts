@@ -138,10 +138,19 @@ export interface Receiver {
   park?(message: Message, failure: Failure, signal: AbortSignal): Promise<void>;
   /** Changes the most messages that it takes ahead. With 0 it leaves the queue to other instances. */
   limit?(prefetch: number): void;
+  /** Passes the messages that wait in memory for a retry to `store`. They count as handled when that has resolved. */
+  handOverRetries?(store: (retries: readonly Retry[]) => Promise<void>): Promise<void>;
   /** What keeps it from settling messages. */
   problems?(): readonly Problem[];
   /** Takes no more messages, finishes those that it has begun, and returns the rest. */
   drain(): Promise<void>;
+}
+
+/** A failed message that is tried again in `ms` milliseconds. */
+export interface Retry {
+  readonly message: Message;
+  readonly ms: number;
+  readonly error: string;
 }
 
 /** Delivers events to every service whose patterns match, at least once. Events of one subject keep their order. */

@@ -24,6 +24,8 @@ interface RunsOptions {
   readonly consumer: string;
   /** The schedules that this instance declares. */
   readonly names: readonly string[];
+  /** How far tests have moved the time. Patterns and events have the moved time, and rows that of the database. */
+  readonly offsetMs: () => number;
   /** Called when a run has ended, because the next one may be due. */
   readonly onEnd: () => void;
   /** Called when a due run cannot be claimed. Each poll tries it again. */
@@ -163,8 +165,9 @@ export class Runs implements Table<Run> {
     const { name, version, hasRuns, due, now } = found;
     if (hasRuns) return [{ name, version, runs: [] }];
     try {
-      const { runs, next } = planOf(found, due, now);
-      return [{ name, version, runs, next: `${next}` }];
+      const offsetMs = this.options.offsetMs();
+      const { runs, next } = planOf(found, due + offsetMs, now + offsetMs);
+      return [{ name, version, runs: runs.map((time) => time - offsetMs), next: `${next - offsetMs}` }];
     } catch (cause) {
       const error = new Error(`This instance cannot plan the schedule "${name}": ${String(cause)}`, { cause });
       this.options.onStuck(error);
@@ -175,7 +178,7 @@ export class Runs implements Table<Run> {
 
   /** Every instance makes the same event for a planned time. */
   private messageOf({ name, time, rounds, failed, postponed }: Row, redelivered: boolean): Message {
-    const planned = new Date(Number(time)).toISOString();
+    const planned = new Date(Number(time) + this.options.offsetMs()).toISOString();
     const id = uuidOf(JSON.stringify([this.options.consumer, name, planned]));
     const body = encodeEvent({
       specversion: '1.0',

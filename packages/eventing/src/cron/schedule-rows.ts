@@ -54,6 +54,7 @@ export const declareSchedules = async (
   database: Queryable,
   consumer: string,
   schedules: readonly NamedSchedule[],
+  offsetMs = 0,
 ): Promise<void> => {
   const isKept = `schedules.declared_at > now() - interval '${dormantMs / 1_000} seconds'`;
   const starts = await database.query<{ after: number | string }>({
@@ -63,7 +64,7 @@ export const declareSchedules = async (
     values: [consumer, JSON.stringify(schedules.map(({ name }) => name))],
   });
   const rows = schedules.map(({ name, pattern, timeZone, missed }, index) => {
-    const next = timesOf({ pattern, timeZone })(Number(starts[index]?.after));
+    const next = timesOf({ pattern, timeZone })(Number(starts[index]?.after) + offsetMs) - offsetMs;
     return { name, pattern, time_zone: timeZone, missed, next: `${next}` };
   });
   await database.query({
@@ -95,8 +96,12 @@ export const dormantSchedules = (service: string): Expiry => ({
 });
 
 /** Lines up a planned time again. Resolves with false when there is no such schedule. */
-export const addRun = (database: Queryable, consumer: string, name: string, time: string): Promise<boolean> =>
-  changeSchedule(database, 'runs = runs || $3::text::timestamptz', [consumer, name, time]);
+export const addRun = (database: Queryable, consumer: string, name: string, time: string, offsetMs = 0): Promise<boolean> =>
+  changeSchedule(database, `runs = runs || ($3::text::timestamptz - ${offsetMs} * interval '1 millisecond')`, [
+    consumer,
+    name,
+    time,
+  ]);
 
 /** Whether a schedule of these consumers is due or will be tried again. Dormant, paused and postponed ones do not count. */
 export const hasOpenRuns = async (database: Queryable, consumers: readonly string[]): Promise<boolean> => {

@@ -17,6 +17,8 @@ interface SchedulesOptions extends Omit<TableQueueOptions, 'process'> {
   readonly database: Queryable;
   readonly consumer: string;
   readonly declared: readonly DeclaredSchedule[];
+  /** How far tests have moved the time. */
+  readonly offsetMs: () => number;
   /** Gives work to the places of the consumer. */
   readonly processorOf: (work: Work) => Processor;
 }
@@ -25,7 +27,7 @@ const keepEachMs = 3_600_000;
 
 /** Runs the schedules of one consumer. Any number of instances can do so at once. */
 export class Schedules {
-  private readonly names: readonly string[];
+  readonly names: readonly string[];
   private readonly queue: TableQueue<Run>;
   private keeping: NodeJS.Timeout | undefined;
 
@@ -44,8 +46,8 @@ export class Schedules {
 
   /** From now on, the definitions of this instance hold. */
   async declare(): Promise<void> {
-    const { database, consumer, declared } = this.options;
-    if (declared.length > 0) await declareSchedules(database, consumer, declared);
+    const { database, consumer, declared, offsetMs } = this.options;
+    if (declared.length > 0) await declareSchedules(database, consumer, declared, offsetMs());
   }
 
   start(): void {
@@ -69,10 +71,10 @@ export class Schedules {
    * deleted, `process` gets it.
    */
   withRedrives(process: Processor): Processor {
-    const { database, consumer } = this.options;
+    const { database, consumer, offsetMs } = this.options;
     const giveBack: Processor = async (messages, signal) => {
       const run = messages[0] && readRun(messages[0]);
-      if (!run || !(await addRun(database, consumer, run.type, run.time))) return process(messages, signal);
+      if (!run || !(await addRun(database, consumer, run.type, run.time, offsetMs()))) return process(messages, signal);
       this.queue.expect();
       return [done];
     };

@@ -30,6 +30,9 @@ export class TimerCancelled extends Error {
 /** One for all services: in Node.js 20, each that has been used slows down every promise of the process. */
 const current = new AsyncLocalStorage<Current>();
 
+/** Whether the caller is a handler of any service. */
+export const isInHandler = (): boolean => current.getStore() !== undefined;
+
 /** Knows the event or timer that the caller is handling. */
 export class Handling<Tx> {
   constructor(

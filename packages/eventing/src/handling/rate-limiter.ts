@@ -58,6 +58,8 @@ export class RateLimiter<Work> {
   /** The slots that each permit has left. Permits whose lease has expired are missing. */
   private readonly permits = new Map<Permit, number>();
   private readonly signal = new Signal();
+  /** Calls of `askNow` that wait for the next request. */
+  private readonly asking: ((ms: number) => void)[] = [];
   private begun = 0;
   /** All times are by the clock of `performance.now()`. */
   private begunAt = 0;
@@ -90,6 +92,15 @@ export class RateLimiter<Work> {
       else this.waiters.push(waiter);
   }
 
+  /** Reports and asks at once. Resolves with the milliseconds for which the limit now holds back all work of this instance. */
+  askNow(): Promise<number> {
+    if (!this.running) return Promise.resolve(0);
+    return new Promise((resolve) => {
+      this.asking.push(resolve);
+      this.plan(0);
+    });
+  }
+
   /** Reports what is left to report. Never rejects. */
   async drain(): Promise<void> {
     this.isDraining = true;
@@ -117,6 +128,8 @@ export class RateLimiter<Work> {
   private async request(): Promise<void> {
     const { slots, max, perMs, onFull, onError } = this.options;
     const { begun, waiters } = this;
+    const asking = this.asking.splice(0);
+    let fullMs = 0;
     const sentAt = performance.now();
     const wanted = Math.min(max, sum(waiters.map(({ calls }) => calls)));
     const asked = { begun, agoMs: sentAt - this.begunAt, wanted, least: waiters[0]?.calls ?? 0, leaseMs: milliseconds.lease };
@@ -130,6 +143,7 @@ export class RateLimiter<Work> {
       if (granted < wanted) {
         const sharedMs = isShared ? Math.min(Math.max(perMs / 4, 5), milliseconds.shared) : Infinity;
         this.freeAt = performance.now() + Math.min(nextMs, sharedMs, milliseconds.longestWait);
+        if (this.permits.size === 0 && this.begun === 0) fullMs = nextMs;
         onFull();
       }
     } catch (error) {
@@ -137,6 +151,7 @@ export class RateLimiter<Work> {
       this.freeAt = performance.now() + pauseBefore((this.failures += 1), 1);
       onError(error);
     }
+    for (const resolve of asking) resolve(fullMs);
     if (this.isDraining) return;
     if (this.waiters.length > 0) this.plan(this.freeAt - performance.now());
     if (this.permits.size > 0) this.plan(milliseconds.lease / 3);

@@ -163,6 +163,10 @@ export class Scheduler {
     return !pause || deadline.signal.aborted || watchdog?.isSuspended ? release : givenBack(message, failed);
   }
 
+  get hasAttempts(): boolean {
+    return this.attempts.size > 0;
+  }
+
   get hasRunningHandler(): boolean {
     return [...this.attempts.keys()].some(({ isRunning }) => isRunning);
   }

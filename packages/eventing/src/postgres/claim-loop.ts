@@ -10,6 +10,8 @@ export interface Source {
   readonly claimMs: number;
   /** While it is false, `claim` is not called. Call `wake` of the loop when it turns true. */
   readonly hasRoom: boolean;
+  /** Whether it is storing the outcome of work. */
+  readonly isSettling?: boolean;
   /** SQL: a query for the time when the first unclaimed work is due. Unless `isThorough`, it may leave out work that is long overdue. */
   firstDue(parameter: Parameter, isThorough: boolean): string;
   /** Called with the result of `firstDue`, in milliseconds since 1970, and with how long that is from now. */
@@ -47,6 +49,7 @@ export class ClaimLoop {
   private readonly sources = new Map<Source, State>();
   private readonly signal = new Signal();
   private isRunning = false;
+  private holds = 0;
   private polling: Promise<void> | undefined;
   private pollAt = 0;
   private thoroughAt = 0;
@@ -94,11 +97,32 @@ export class ClaimLoop {
     this.signal.notify();
   }
 
+  get isSettling(): boolean {
+    return [...this.sources.keys()].some(({ isSettling }) => isSettling);
+  }
+
+  /** Neither claims nor polls until `goOn`. Resolves when those that run have ended. */
+  async hold(): Promise<void> {
+    this.holds += 1;
+    await Promise.all([this.polling, ...[...this.sources.values()].map(async ({ claiming }) => claiming)]);
+  }
+
+  /** Due times may have changed in any way since `hold`. */
+  goOn(): void {
+    this.holds -= 1;
+    this.pollAt = this.thoroughAt = 0;
+    this.wake();
+  }
+
   private async run(): Promise<void> {
     this.isRunning = true;
     this.pollAt = performance.now() + pollMs;
     // Sources that are added together, and places that become free together, share a turn.
     for (await nextTurn(); this.sources.size > 0; await nextTurn()) {
+      if (this.holds > 0) {
+        await this.signal.wait(pollMs);
+        continue;
+      }
       const now = performance.now();
       if (now >= this.pollAt) {
         this.pollAt = now + pollMs;

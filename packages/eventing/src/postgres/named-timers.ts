@@ -14,18 +14,19 @@ import { bodyOfTimer, dueOf, dueValuesOf, type TimerId, type TimerToSet, firedCo
 export const setNamedTimer = async <Tx>(
   database: DatabaseClient<Tx>,
   tx: Tx,
-  { service, consumer }: { readonly service: string; readonly consumer: string },
+  { service, consumer, offsetMs = 0 }: { readonly service: string; readonly consumer: string; readonly offsetMs?: number },
   timer: TimerToSet,
 ): Promise<string | undefined> => {
   const { key, id, type, subject, data, metadata } = timer;
   const fields = bodyOfTimer({ key, id, type, subject, data: JSON.stringify(data), metadata }).slice(1);
   const envelope = envelopeOf({ envelope: { exchange: '', routingKey: type, properties: {}, kind: 'timer' } });
+  const time = offsetMs === 0 ? 'due' : `(due + ${offsetMs} * interval '1 millisecond')`;
   const [row] = await writeIn<{ xid: string }, Tx>(database, tx, {
     text: `with replaced as (delete from eventing.timers where ${isOpen} and key = $1::text and service = $2::text),
            written as (
              insert into eventing.jobs (key, service, consumer, id, event_id, due, type, subject, body, envelope)
              select $1::text, $2::text, $3::text, $4::text::uuid, $4::text, due, $7::text, $8::text,
-               convert_to('{"time":"' || ${isoTextOf('due')} || '",' || $9::text, 'UTF8'), $10::text
+               convert_to('{"time":"' || ${isoTextOf(time)} || '",' || $9::text, 'UTF8'), $10::text
              from ${dueOf('$5', '$6')} due where ${isOpen}
              on conflict (key, service) where key is not null do update
              set consumer = excluded.consumer, id = excluded.id, event_id = excluded.event_id, due = excluded.due, type = excluded.type,

@@ -378,6 +378,8 @@ export const schemaVersions: readonly (readonly string[])[] = [
       foreign key (consumer, subject) references eventing.sagas on delete cascade
     )`,
     'create index saga_events_stored_at on eventing.saga_events (stored_at)',
+    // Only tests write its one row, see moved-time.ts.
+    'create table eventing.clock (id boolean primary key default true check (id), offset_ms bigint not null)',
   ],
 ];
 

@@ -57,6 +57,7 @@ export class TableQueue<Claimed extends Claim> implements Source {
   private readonly settling: Settling;
   private readonly refused = new RefusedCopies();
   private aside = 0;
+  private unsettled = 0;
   private bytes = 0;
   private misses = Infinity;
   private drained: Promise<void> | undefined;
@@ -72,6 +73,10 @@ export class TableQueue<Claimed extends Claim> implements Source {
 
   get attached(): boolean {
     return !this.stopping.signal.aborted;
+  }
+
+  get isSettling(): boolean {
+    return this.unsettled > 0;
   }
 
   start(): void {
@@ -180,7 +185,9 @@ export class TableQueue<Claimed extends Claim> implements Source {
 
   private async settle(claimed: Claimed, outcome: Outcome): Promise<void> {
     const steps = 'failure' in outcome ? this.showingRefusals(outcome.type) : this.settling;
+    this.unsettled += 1;
     await this.table.settle(claimed, outcome, steps).catch(this.options.onError);
+    this.unsettled -= 1;
     if (outcome.type === 'retry') this.options.loop.expect(this, outcome.delay.ms);
     else if (outcome.type === 'release') {
       const ms = outcome.postponement?.ms ?? 0;

@@ -49,6 +49,8 @@ export interface TimersOptions {
   readonly loop?: ClaimLoop;
   /** No timers are claimed while this is true. */
   readonly isPaused?: () => boolean;
+  /** How far tests have moved the time. */
+  readonly offsetMs?: () => number;
 }
 
 /** Timers whose handlers take the places of a consumer. `process` also deletes each timer that it has handled. */
@@ -81,6 +83,7 @@ export class Timers implements Source {
   /** As `searchAllAt`, for a search that must pass over the due timers of busy types. */
   private searchPastBusyAt = -Infinity;
   private readonly claimed = new Set<DueTimer>();
+  private unsettled = 0;
 
   constructor(private readonly options: TimersOptions | ScheduledTimersOptions) {
     this.claimMs = options.claimMs ?? milliseconds.claim;
@@ -114,6 +117,10 @@ export class Timers implements Source {
   get hasRoom(): boolean {
     const { options } = this;
     return options.isPaused?.() !== true && (!('process' in options) || this.slow.size < this.maxSlow);
+  }
+
+  get isSettling(): boolean {
+    return this.unsettled > 0;
   }
 
   firstDue(parameter: Parameter, isThorough: boolean): string {
@@ -193,9 +200,12 @@ export class Timers implements Source {
     if (timers.length === 0) return;
     for (const timer of timers) this.claimed.add(timer);
     try {
+      const offsetMs = this.options.offsetMs?.() ?? 0;
       await after;
-      const outcomes = await this.process(timers.map(toMessage), this.stopping.signal);
-      await Promise.all(timers.map((timer, index) => this.settle(timer, outcomes[index])));
+      const messages = timers.map((timer) => toMessage(timer, offsetMs));
+      const outcomes = await this.process(messages, this.stopping.signal);
+      this.unsettled += 1;
+      await Promise.all(timers.map((timer, index) => this.settle(timer, outcomes[index]))).finally(() => (this.unsettled -= 1));
     } finally {
       for (const timer of timers) this.claimed.delete(timer);
     }
@@ -228,9 +238,9 @@ const processorOf = (options: TimersOptions): Processor => {
   return createProcessor({ catalog: {}, handle, inbox: options.inbox, policy: options.policy, decode: decodeEnvelope });
 };
 
-const toMessage = ({ metadata: { _postponed: postponed, ...metadata }, ...timer }: DueTimer): Message => ({
+const toMessage = ({ metadata: { _postponed: postponed, ...metadata }, ...timer }: DueTimer, offsetMs: number): Message => ({
   failedDeliveries: timer.failedDeliveries,
   redelivered: timer.reclaimed,
   postponed,
-  body: Buffer.from(bodyOfTimer({ ...timer, metadata })),
+  body: Buffer.from(bodyOfTimer({ ...timer, due: new Date(timer.due.getTime() + offsetMs), metadata })),
 });

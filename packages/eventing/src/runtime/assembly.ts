@@ -32,6 +32,7 @@ interface Parts<Tx> {
   /** Opens the bus of a service without `broker`. */
   readonly joinProcess: () => EventBus;
   readonly isStopping: () => boolean;
+  readonly offsetMs: () => number;
 }
 
 const confirmMs = { broker: 6_000, inProcess: 2_000 };
@@ -64,6 +65,7 @@ export const assemble = <Tx>(parts: Parts<Tx>): { readonly bus: EventBus; readon
     presence: { transport, subscribers: transport === 'postgres' ? queuesOf(options) : [] },
     consumers: consumers.map((consumer) => definitionOf(consumer, log.service, database, transactions)),
     policy: policyOf(options),
+    offsetMs: parts.offsetMs,
     inboxMs,
     expiries: [publishedEvents(log.service, eventsMs), dormantSchedules(log.service), ...expiriesOfSagas(log.service, inboxMs)],
     longestConfirmMs: tables ? confirmMs.broker : confirmMs.inProcess,

@@ -6,11 +6,10 @@ const { setTimeout: setRealTimeout, clearTimeout: clearRealTimeout } = timers;
 const [waits, waitMs] = [10, 300];
 
 /** Settles as `work` does. Rejects when the timers of the process stand still, because the background work needs them. */
-export const unlessTimersAreFake = async (work: Promise<void>): Promise<void> => {
+export const unlessTimersAreFake = async (call: 'idle' | 'advance', work: Promise<unknown>): Promise<void> => {
   let real: NodeJS.Timeout | undefined;
   const standing = new Promise<never>((_resolve, reject) => {
-    const message =
-      'idle() cannot resolve while fake timers stand still. Let them advance, or do not fake setTimeout and setImmediate';
+    const message = `${call}() cannot resolve while fake timers stand still. Let them advance, or do not fake setTimeout and setImmediate`;
     // Several short waits, so that one long block of the event loop is no proof.
     const wait = (left: number): void => {
       real = setRealTimeout(() => (left > 0 ? wait(left - 1) : reject(new Error(message))), waitMs);

@@ -17,12 +17,13 @@ export interface Quiet {
 }
 
 /** Work moves between services while they are looked at, so this needs two quiet looks with one revision. */
-export const untilQuiet = async (look: () => Promise<Quiet>): Promise<void> => {
+export const untilQuiet = async <Look extends Quiet>(look: () => Promise<Look>, pauseMs = 10): Promise<Look> => {
   for (let quietAt: string | undefined; ;) {
-    const { isIdle, revision } = await look();
-    if (isIdle && quietAt === revision) return;
+    const found = await look();
+    const { isIdle, revision } = found;
+    if (isIdle && quietAt === revision) return found;
     quietAt = isIdle ? revision : undefined;
-    if (!isIdle) await sleep(10);
+    if (!isIdle) await sleep(pauseMs);
   }
 };
 
@@ -33,13 +34,17 @@ interface Service {
   readonly timers: RetryPolicy | undefined;
 }
 
+/** Whether committed events of a service have not left yet. Rejects when one cannot be published. */
+export const hasPendingEvents = async (database: Queryable, service: string): Promise<boolean> => {
+  if ((await readRelayStatus(database, service)).pending === 0) return false;
+  const [refused] = await listRefusedEvents(database, service, 1);
+  if (refused) throw new Error(`${refused.type} ${refused.id} cannot be published: ${refused.error}`);
+  return true;
+};
+
 /** Whether the database has no work for a service. Rejects when an event cannot be published. */
 export const hasNoStoredWork = async (database: Queryable, { service, consumers, timers }: Service): Promise<boolean> => {
-  if ((await readRelayStatus(database, service)).pending > 0) {
-    const [refused] = await listRefusedEvents(database, service, 1);
-    if (refused) throw new Error(`${refused.type} ${refused.id} cannot be published: ${refused.error}`);
-    return false;
-  }
+  if (await hasPendingEvents(database, service)) return false;
   if (timers && (await hasDueTimers({ database, service }, timers))) return false;
   return !(await hasOpenWork(database, consumers)) && !(await hasOpenRuns(database, consumers));
 };

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Queryable } from '../core/database-client.js';
 import { gathered } from '../core/gathered.js';
-import type { Message, Outcome, Postponement, Processor } from '../core/ports.js';
+import type { Message, Outcome, Postponement, Processor, Retry } from '../core/ports.js';
 import { done, release } from '../handling/retries.js';
 import type { Work } from '../handling/scheduler.js';
 import type { Watchdog } from '../handling/watchdog.js';
@@ -57,6 +57,16 @@ export class Overflow {
       );
     };
   }
+
+  /** Stores messages that a bus would try again. */
+  readonly storeRetries = async (retries: readonly Retry[]): Promise<void> => {
+    const { database, consumer, jobs } = this.options;
+    const all = retries.map(({ message, ms, error }) => {
+      return { message, error, event: this.read(message), postponement: { ms, postponed: undefined } };
+    });
+    await storePostponed(database, consumer, all);
+    for (const { ms } of retries) jobs().expect(Date.now() + ms);
+  };
 
   /** The table may have older messages than the bus. */
   fallBehind(): void {

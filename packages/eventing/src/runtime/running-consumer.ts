@@ -15,6 +15,7 @@ import type { ClaimLoop } from '../postgres/claim-loop.js';
 import { storeDeadLetter } from '../postgres/dead-letters.js';
 import { probeInbox } from '../postgres/inbox.js';
 import { type Job, Jobs } from '../postgres/jobs.js';
+import { readMsUntilDue } from '../postgres/moved-time.js';
 import { NamedTimers } from '../postgres/named-timers.js';
 import { OrderedQueue } from '../postgres/ordered-queue.js';
 import { TableQueue } from '../postgres/table-queue.js';
@@ -58,9 +59,21 @@ interface Surroundings {
   readonly isFilled: boolean;
   /** The id of its queue in the database. */
   readonly queueId: () => string | undefined;
+  /** How far tests have moved the time. */
+  readonly offsetMs: () => number;
   readonly readBacklog: (consumer: string) => Promise<Backlog>;
   readonly onFailure: (outcome: Failed, event: CloudEvent | undefined) => void;
   readonly onError: (error: unknown) => void;
+}
+
+/** What keeps a consumer in one instance from working, and for how many milliseconds. */
+export interface Outlook {
+  readonly consumer: string;
+  readonly isBusy: boolean;
+  /** Until stored work is due, and a pause has ended. */
+  readonly dueMs: number;
+  /** Until the rate limit has a slot for the work in hand. */
+  readonly limitedMs: number;
 }
 
 const batchSize = 200;
@@ -101,7 +114,7 @@ export class RunningConsumer {
       schedules: declared = [],
       throttleAfter = batchesThrottleAfter,
     } = definition;
-    const { log, loop, isFilled, onFailure, onError } = surroundings;
+    const { log, loop, isFilled, offsetMs, onFailure, onError } = surroundings;
     const { service, database } = log;
     this.labels = name === service ? { service } : { service, consumer: name };
     const counter = (outcome: string) => counterOf('ordermill_messages_total', { ...this.labels, outcome });
@@ -143,7 +156,7 @@ export class RunningConsumer {
     this.places = own;
     this.timers = own && timers && { process: own.processorOf(timers), maxSlow: places.concurrency, isPaused };
     const processorOf = (work: Work): Processor => own?.processorOf({ ...work, onOutcome }) ?? process;
-    this.schedules = new Schedules({ ...reading, database, consumer: name, declared, processorOf });
+    this.schedules = new Schedules({ ...reading, database, consumer: name, declared, offsetMs, processorOf });
     const jobs = new Jobs(database, name, this.hasHandlers ? 'jobs' : 'redriven-runs', {
       onClaimed: (time) => overflow.reach(time),
       broker: () => (this.receiver?.isInMemory ? undefined : this.receiver),
@@ -228,6 +241,17 @@ export class RunningConsumer {
 
   get isIdle(): boolean {
     return this.places?.isIdle ?? true;
+  }
+
+  /** For `advance`. It first moves retries from memory to the database, so that all that waits for a time waits there. */
+  async lookAhead(): Promise<Outlook> {
+    const { definition, flow, hasHandlers, surroundings } = this;
+    const { name: consumer, policy } = definition;
+    await this.receiver?.handOverRetries?.(flow.overflow.storeRetries);
+    const limitedMs = (await flow.limiter?.askNow()) ?? 0;
+    const isBusy = surroundings.loop.isSettling || (limitedMs > 0 ? this.scheduler.hasAttempts : !this.isIdle);
+    const work = { consumer, hasHandlers, schedules: this.schedules.names, timerDelays: this.timers && policy.delays.length };
+    return { consumer, isBusy, limitedMs, dueMs: isBusy ? 0 : await readMsUntilDue(surroundings.log.database, work) };
   }
 
   /** Tells the watchdog about work that waits and does not arrive. Never rejects. */

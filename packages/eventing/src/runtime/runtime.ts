@@ -1,5 +1,5 @@
 import { withDeadline } from '../core/background.js';
-import { withDeadlines } from '../core/database-client.js';
+import { type Queryable, withDeadlines } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import { gathered } from '../core/gathered.js';
 import type { EventBus, Problem } from '../core/ports.js';
@@ -16,10 +16,10 @@ import { Timers, type TimersOptions } from '../postgres/timers.js';
 import { type Wakeup, Wakeups, type WakeupsOptions } from '../postgres/wakeups.js';
 import { type ConsumerShape, definitionOf } from './consumer-shapes.js';
 import { readGauges } from './gauges.js';
-import { hasNoStoredWork, lookAtNamespace, type Quiet, untilQuiet } from './idle.js';
+import { hasNoStoredWork, hasPendingEvents, lookAtNamespace, type Quiet, untilQuiet } from './idle.js';
 import { MissingConsumers } from './missing-consumers.js';
 import { Presence, type PresenceOptions } from './presence.js';
-import { RunningConsumer } from './running-consumer.js';
+import { type Outlook, RunningConsumer } from './running-consumer.js';
 import { addGauges, counterOf, exportMetrics, type Reading } from './metrics.js';
 
 export interface RuntimeOptions {
@@ -38,6 +38,8 @@ export interface RuntimeOptions {
   readonly timers?: Pick<TimersOptions, 'inbox' | 'begin' | 'handle' | 'isSlow'> | undefined;
   /** The retries of timers. */
   readonly policy: RetryPolicy;
+  /** How far tests have moved the time. */
+  readonly offsetMs?: () => number;
   readonly inboxMs: number;
   /** More rows to delete. */
   readonly expiries: readonly Expiry[];
@@ -57,6 +59,7 @@ const local = new Set<Runtime>();
 /** Assembles the background work of a service, for `createEventing` and for the shop. Call `attach` and `register`, then `start`. */
 export class Runtime {
   readonly relay: Relay;
+  readonly loop: ClaimLoop;
   private readonly log: ServiceLog;
   private readonly consumers: readonly RunningConsumer[];
   private readonly timers: Timers | undefined;
@@ -71,7 +74,7 @@ export class Runtime {
   private removeGauges: (() => void) | undefined;
 
   constructor(private readonly options: RuntimeOptions) {
-    const { bus, tables, namespace, policy, inboxMs } = options;
+    const { bus, tables, namespace, policy, inboxMs, offsetMs = (): number => 0 } = options;
     const { service, database } = options.log;
     const log: ServiceLog = {
       service,
@@ -90,8 +93,9 @@ export class Runtime {
       for (const { watchdog } of this.consumers) watchdog.note(error);
       options.onError(error, 'timers');
     });
+    this.loop = loop;
     const readBacklog = gathered((consumers: readonly string[]) => readBacklogs(log.database, consumers));
-    const shared = { log, bus: bus === tables ? undefined : bus, loop, isFilled: tables !== undefined, readBacklog };
+    const shared = { log, bus: bus === tables ? undefined : bus, loop, isFilled: tables !== undefined, offsetMs, readBacklog };
     this.consumers = options.consumers.map(definitionOf).map((definition) => {
       const onFailure = (outcome: Failed, event: CloudEvent | undefined): void => {
         this.sampler.count(definition.name, 'failed');
@@ -128,13 +132,22 @@ export class Runtime {
       options.onError(error, 'timers');
     };
     this.timers =
-      timers && new Timers({ ...timers, log, loop, policy, onFailure: options.onTimerFailure, onError: onTimersError });
+      timers && new Timers({ ...timers, log, loop, policy, offsetMs, onFailure: options.onTimerFailure, onError: onTimersError });
     const names = options.consumers.flatMap(({ name, patterns }) => (patterns.length > 0 ? name : []));
     this.missing = new MissingConsumers(log, namespace, names, bus);
     const others = [...options.expiries, ...expiriesOfService(service, inboxMs)];
     this.retention = new Retention({ log, inboxMs, others, onError: errorsOf('retention') });
     this.sampler = new Sampler({ log, read: () => this.readSamples(), onError: errorsOf('samples') });
     this.unrouted = counterOf('ordermill_unrouted_events_total', { service });
+  }
+
+  get database(): Queryable {
+    return this.log.database;
+  }
+
+  /** Grows whenever work has been done. */
+  get revision(): number {
+    return this.consumers.reduce((sum, { revision }) => sum + revision, this.commits);
   }
 
   /** Whether events can arrive. */
@@ -222,15 +235,22 @@ export class Runtime {
   }
 
   /** Resolves when no work is left: in the services of this process without a broker, or in those that share its tables. */
-  idle(): Promise<void> {
+  async idle(): Promise<void> {
     const { bus, tables, namespace, policy } = this.options;
-    return untilQuiet(async () => {
+    await untilQuiet(async () => {
       if (local.has(this)) return this.lookAtProcess();
       if (bus === tables && this.isRunning) return lookAtNamespace(this.log.database, namespace, policy);
       throw new Error(
         "idle() needs a service that runs without a broker: call start() first, and leave out `broker` or set it to 'postgres'",
       );
     });
+  }
+
+  /** For `advance`: whether events of this service are on their way, and when its consumers have work. */
+  async lookAhead(): Promise<{ readonly isPublishing: boolean; readonly consumers: readonly Outlook[] }> {
+    const isPublishing = await hasPendingEvents(this.log.database, this.log.service);
+    if (isPublishing) this.relay.wake();
+    return { isPublishing, consumers: await Promise.all(this.consumers.map((consumer) => consumer.lookAhead())) };
   }
 
   /** The relay has filled the tables of these consumers. Other instances may have free places, also where this one handles. */
@@ -268,10 +288,6 @@ export class Runtime {
       [...local].map((other) => (other === this ? this.isIdle() : other.isIdle().catch(() => true))),
     );
     return { isIdle: states.every(Boolean), revision: `${[...local].reduce((sum, runtime) => sum + runtime.revision, 0)}` };
-  }
-
-  private get revision(): number {
-    return this.consumers.reduce((sum, { revision }) => sum + revision, this.commits);
   }
 
   private async isIdle(): Promise<boolean> {

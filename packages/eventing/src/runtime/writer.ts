@@ -12,12 +12,14 @@ import { appendToOutbox, type EventMetadata } from '../outbox/outbox.js';
 import { setNamedTimer } from '../postgres/named-timers.js';
 import { explainMissingSchema } from '../postgres/schema.js';
 import { cancelTimerIn, causationOf, setTimer, type TimerToSet } from '../postgres/timer-rows.js';
+import type { Clock } from './clock.js';
 
 interface WriterOptions<Tx> {
   readonly service: string;
   readonly namespace: string;
   readonly database: DatabaseClient<Tx>;
   readonly handling: Handling<Tx>;
+  readonly clock: Clock;
   readonly types: EventTypes;
   /** The option `extensions`. */
   readonly extensions: (() => unknown) | undefined;
@@ -41,9 +43,9 @@ export class Writer<Tx> {
 
   /** Publishes events that were checked before. */
   async append(tx: Tx, checked: readonly Checked[]): Promise<void> {
-    const { service, database } = this.options;
+    const { service, database, clock } = this.options;
     const usual = { source: `/${service}`, actor: service, ...this.flow() };
-    const time = new Date().toISOString();
+    const time = clock.now().toISOString();
     const rows = checked.map(({ type, subject, data, eventId = newId(), correlationId = usual.correlationid, extensions }) => {
       const metadata = { ...usual, correlationid: correlationId, ...(extensions && { extensions }) };
       return { id: eventId, type, subject, time, data, metadata };
@@ -54,7 +56,8 @@ export class Writer<Tx> {
 
   async schedule(tx: Tx, timer: NewTimer | NewTimerIn): Promise<void> {
     const { key, inMs, consumer: name } = timer;
-    const due = checkTimer(timer);
+    // Rows have the time of the database.
+    const due = new Date(checkTimer(timer).getTime() - (inMs === undefined ? this.options.clock.offsetMs : 0));
     const { eventId, correlationId, extensions, ...event } = await this.check(timer, this.commonExtensions());
     // Every release makes each field of this an attribute of the timer's event.
     const metadata = {
@@ -65,15 +68,17 @@ export class Writer<Tx> {
     await this.setTimer(tx, { key, due, inMs, ...event, metadata }, name && `${this.options.service}.${name}`);
   }
 
-  /** Sets a timer that was checked before. `consumer` is `SERVICE.NAME`. */
-  async setTimer(tx: Tx, timer: Omit<TimerToSet, 'id'>, consumer: string | undefined): Promise<void> {
+  /** Sets a timer that was checked before. `consumer` is `SERVICE.NAME`. Resolves with when it is due, by the clock of `now()`. */
+  async setTimer(tx: Tx, timer: Omit<TimerToSet, 'id'>, consumer: string | undefined): Promise<Date> {
     const { service, database, handling } = this.options;
+    const { offsetMs } = this.options.clock;
     await handling.deleteOwnTimer(tx, timer.key);
     const row = { ...timer, id: newId(), metadata: { ...this.flow(), ...timer.metadata } };
     const transactionId = await (
-      consumer ? setNamedTimer(database, tx, { service, consumer }, row) : setTimer(database, tx, service, row)
+      consumer ? setNamedTimer(database, tx, { service, consumer, offsetMs }, row) : setTimer(database, tx, service, row)
     ).catch(explainMissingSchema);
     this.notifyAfter(tx, { events: [], nextTimer: timer.due.getTime(), consumer, transactionId });
+    return new Date(timer.due.getTime() + offsetMs);
   }
 
   async cancel(tx: Tx, key: string): Promise<boolean> {

@@ -156,10 +156,14 @@ class Step<Tx> {
   ): Promise<void> {
     const { row, tx, context, statements } = this.locked;
     const { writer } = this.service;
-    const { step, events, deadlineMs, ...change } = await Decision.gather(new Decision(this.rules(), row, state, tx, context), handler);
+    const { step, events, deadlineMs, ...change } = await Decision.gather(
+      new Decision(this.rules(), row, state, tx, context),
+      handler,
+    );
     if (step === notStarted) return void (await (row.hasEvents ? undefined : deleteSaga(statements, row)));
     const isStart = row.step === notStarted;
-    if (isStart) this.metadata = { ...writer.commonExtensions(), ...extensionsOf(cause), correlationid: storable(cause.correlationid) };
+    if (isStart)
+      this.metadata = { ...writer.commonExtensions(), ...extensionsOf(cause), correlationid: storable(cause.correlationid) };
     if (events.length > 0) {
       const extensions = this.extensions();
       await writer.append(
@@ -169,7 +173,12 @@ class Step<Tx> {
     }
     const deadline = deadlineMs === undefined ? defaults.deadline : await this.replaceDeadline(deadlineMs);
     await this.save(
-      { ...change, deadline, ...(isStart && { metadata: this.metadata }), ...(step !== row.step && { step: { name: step, cause } }) },
+      {
+        ...change,
+        deadline,
+        ...(isStart && { metadata: this.metadata }),
+        ...(step !== row.step && { step: { name: step, cause } }),
+      },
       true,
     );
   }
@@ -211,14 +220,16 @@ class Step<Tx> {
   private readonly setOffer = (key: string, event: CloudEvent, inMs: number): Promise<Date> => {
     const { id, type, data, correlationid, traceparent } = event;
     const flow = { correlationid, causationid: id, eventid: id, ...(traceparent && { traceparent }) };
-    return this.setTimer({ key, type, data: data as object, inMs }, { ...extensionsOf(this.metadata), ...extensionsOf(event), ...flow });
+    return this.setTimer(
+      { key, type, data: data as object, inMs },
+      { ...extensionsOf(this.metadata), ...extensionsOf(event), ...flow },
+    );
   };
 
-  private async setTimer(timer: { key: string; type: string; data: object; inMs: number }, metadata: object): Promise<Date> {
+  private setTimer(timer: { key: string; type: string; data: object; inMs: number }, metadata: object): Promise<Date> {
     const { row, tx } = this.locked;
     const due = new Date(Date.now() + timer.inMs);
-    await this.service.writer.setTimer(tx, { ...timer, subject: row.subject, due, metadata }, row.consumer);
-    return due;
+    return this.service.writer.setTimer(tx, { ...timer, subject: row.subject, due, metadata }, row.consumer);
   }
 
   /** Those of the start, and of the option `extensions`. */

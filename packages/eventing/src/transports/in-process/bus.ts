@@ -11,6 +11,7 @@ import {
   type DeadLetterStore,
   type Problem,
   type Receiver,
+  type Retry,
   type Subscription,
 } from '../../core/ports.js';
 import { RefusedCopies } from '../refused-copies.js';
@@ -134,6 +135,10 @@ class InProcessReceiver implements Receiver, QueueReader {
     return this.refused.problems();
   }
 
+  handOverRetries(store: (retries: readonly Retry[]) => Promise<void>): Promise<void> {
+    return this.options.queue.handOverRetries(store);
+  }
+
   /** Waits one turn of the event loop, so that events that are published together are handled together. */
   notify(): void {
     if (this.isGathering || this.options.queue.length === 0) return;
@@ -194,7 +199,7 @@ class InProcessReceiver implements Receiver, QueueReader {
 
   private async settle(delivery: Delivery, outcome: Outcome | undefined): Promise<void> {
     if (outcome?.type === 'done') delivery.resolve();
-    if (outcome?.type === 'retry') this.options.queue.retry(delivery, outcome.delay.ms, outcome.uncounted);
+    if (outcome?.type === 'retry') this.options.queue.retry(delivery, outcome);
     if (outcome?.type === 'park') await this.parkOrRequeue(delivery, outcome.failure);
   }
 

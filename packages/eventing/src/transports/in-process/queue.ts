@@ -1,4 +1,4 @@
-import type { EarlierFailures, Envelope, Message } from '../../core/ports.js';
+import type { EarlierFailures, Envelope, Message, Outcome, Retry } from '../../core/ports.js';
 import { matchesTopic } from '../../core/topics.js';
 
 /** A message in memory. It is settled when it is handled or parked, or when no consumer is left. */
@@ -7,6 +7,13 @@ export interface Delivery extends Message {
   readonly number: number;
   readonly resolve: () => void;
   readonly reject: (error: Error) => void;
+}
+
+interface Delayed {
+  readonly message: Delivery;
+  readonly error: string;
+  /** By the clock of `performance.now()`. */
+  readonly dueAt: number;
 }
 
 export interface QueueLengths {
@@ -28,7 +35,7 @@ export class InProcessQueue {
   private exchange: string | undefined;
   private readonly patterns = new Set<string>();
   private readonly consumers = new Set<QueueReader>();
-  private readonly delayed = new Map<NodeJS.Timeout, Delivery>();
+  private readonly delayed = new Map<NodeJS.Timeout, Delayed>();
   private readonly waiting: Delivery[] = [];
 
   constructor(readonly service: string) {}
@@ -62,9 +69,7 @@ export class InProcessQueue {
   detach(consumer: QueueReader): void {
     this.consumers.delete(consumer);
     if (this.consumers.size > 0) return this.notify();
-    for (const timeout of this.delayed.keys()) clearTimeout(timeout);
-    const left = [...this.waiting.splice(0), ...this.delayed.values()];
-    this.delayed.clear();
+    const left = [...this.waiting.splice(0), ...this.takeDelayed().map(({ message }) => message)];
     for (const { reject } of left) reject(this.noConsumer());
   }
 
@@ -91,19 +96,44 @@ export class InProcessQueue {
     for (const other of others) other.notify();
   }
 
-  /** Delivers a failed message again after `ms` milliseconds. */
-  retry(delivery: Delivery, ms: number, uncounted = false): void {
-    if (this.consumers.size === 0) return delivery.reject(this.noConsumer());
+  /** Delivers a failed message again after its delay. */
+  retry(delivery: Delivery, { delay, failure, uncounted }: Extract<Outcome, { type: 'retry' }>): void {
     const { firstFailedAt = new Date() } = delivery;
-    const timeout = setTimeout(() => {
-      this.delayed.delete(timeout);
-      this.add({ ...delivery, failedDeliveries: delivery.failedDeliveries + (uncounted ? 0 : 1), firstFailedAt });
-    }, ms);
-    this.delayed.set(timeout, delivery);
+    const message = { ...delivery, failedDeliveries: delivery.failedDeliveries + (uncounted ? 0 : 1), firstFailedAt };
+    this.delay({ message, error: failure.error, dueAt: performance.now() + delay.ms }, delay.ms);
+  }
+
+  /** When `store` rejects, the messages go on waiting here. */
+  async handOverRetries(store: (retries: readonly Retry[]) => Promise<void>): Promise<void> {
+    const taken = this.takeDelayed();
+    const msUntil = (time: number): number => Math.max(0, time - performance.now());
+    try {
+      await store(taken.map(({ message, error, dueAt }) => ({ message, error, ms: msUntil(dueAt) })));
+    } catch (error) {
+      for (const delayed of taken) this.delay(delayed, msUntil(delayed.dueAt));
+      throw error;
+    }
+    for (const { message } of taken) message.resolve();
   }
 
   notify(): void {
     for (const consumer of this.consumers) consumer.notify();
+  }
+
+  private delay(delayed: Delayed, ms: number): void {
+    if (this.consumers.size === 0) return delayed.message.reject(this.noConsumer());
+    const timeout = setTimeout(() => {
+      this.delayed.delete(timeout);
+      this.add(delayed.message);
+    }, ms);
+    this.delayed.set(timeout, delayed);
+  }
+
+  private takeDelayed(): readonly Delayed[] {
+    const taken = [...this.delayed.values()];
+    for (const timeout of this.delayed.keys()) clearTimeout(timeout);
+    this.delayed.clear();
+    return taken;
   }
 
   private add(delivery: Delivery): void {

@@ -1,0 +1,168 @@
+import type { Queryable } from '../core/database-client.js';
+import { groupBy } from '../core/ports.js';
+import { isInHandler } from '../handling/handling.js';
+import { moveStoredTimes, readClock } from '../postgres/moved-time.js';
+import { unlessTimersAreFake } from './fake-timers.js';
+import { untilQuiet } from './idle.js';
+import { readInstances } from './presence.js';
+import type { Runtime } from './runtime.js';
+
+interface ClockOptions {
+  readonly service: string;
+  readonly namespace: string;
+  readonly transport: 'process' | 'postgres' | 'rabbitmq';
+  readonly database: Queryable;
+}
+
+/** A running service whose time can be moved. */
+interface Member extends ClockOptions {
+  readonly runtime: Runtime;
+  schemaId: string;
+  offsetMs: number;
+  /** Settles when the calls of `advance` that concern it have ended. */
+  turn: Promise<unknown>;
+}
+
+const running = new Set<Member>();
+
+/**
+ * The time of a service, which tests can move forward.
+ *
+ * - The offset is stored in the database. So it lasts over a restart, and ends with the schema.
+ * - Services of this process move together when they share a database, or hear each other without a broker.
+ * - Time moves in steps, from one due time to the next, and only while no work is due or running.
+ */
+export class Clock {
+  private member: Member | undefined;
+
+  constructor(private readonly options: ClockOptions) {}
+
+  /** How far the time has been moved. An instance that does not run follows a running one. */
+  get offsetMs(): number {
+    const { member, options } = this;
+    if (member && running.has(member)) return member.offsetMs;
+    for (const other of running) if (other.database === options.database || hearEachOther(other, options)) return other.offsetMs;
+    return member?.offsetMs ?? 0;
+  }
+
+  now(): Date {
+    return new Date(Date.now() + this.offsetMs);
+  }
+
+  /** Takes the time of the database and of the other services. Call it before the runtime attaches. */
+  async join(runtime: Runtime): Promise<void> {
+    if (this.refusal) return;
+    this.member = { ...this.options, runtime, ...(await readClock(runtime.database)), turn: Promise.resolve() };
+    running.add(this.member);
+    if (groupOf(this.member).some(({ offsetMs }) => offsetMs !== this.offsetMs)) await move(await checkGroup(this.member), 0);
+  }
+
+  leave(): void {
+    if (this.member) running.delete(this.member);
+  }
+
+  /** Calls that overlap take turns. */
+  async advance(ms: number): Promise<void> {
+    const { member, refusal } = this;
+    if (refusal) throw new Error(refusal);
+    if (isInHandler()) throw new Error('advance() waits for all handlers, so a handler cannot call it');
+    if (!member || !running.has(member)) throw new Error('Call start() before advance()');
+    const group = groupOf(member);
+    const advancing = Promise.all(group.map(({ turn }) => turn)).then(() => advance(member, ms));
+    const turn = Promise.allSettled([advancing]).then(() => undefined);
+    for (const other of group) other.turn = turn;
+    await unlessTimersAreFake('advance', advancing);
+  }
+
+  private get refusal(): string | undefined {
+    if (process.env['NODE_ENV'] === 'production') return 'advance() is for tests, and is refused with NODE_ENV=production';
+    if (this.options.transport !== 'rabbitmq') return undefined;
+    return "advance() cannot move the time of RabbitMQ: in tests, leave out `broker` or set it to 'postgres'";
+  }
+}
+
+const hearEachOther = (a: ClockOptions, b: ClockOptions): boolean =>
+  a.transport === 'process' && b.transport === 'process' && a.namespace === b.namespace;
+
+/** The services that move together with this one, and itself. */
+const groupOf = (member: Member): readonly Member[] => {
+  const group = new Set([member]);
+  for (const one of group)
+    for (const other of running) if (other.schemaId === one.schemaId || hearEachOther(one, other)) group.add(other);
+  return [...group];
+};
+
+/** As `groupOf`. But an earlier test may have left a service running, and then closed its client or dropped its schema. */
+const checkGroup = async (member: Member): Promise<readonly Member[]> => {
+  const checks = groupOf(member).map(async (one) => {
+    try {
+      one.schemaId = (await readClock(one.runtime.database)).schemaId;
+      return [one];
+    } catch (error) {
+      if (one === member) throw error;
+      return [];
+    }
+  });
+  return (await Promise.all(checks)).flat();
+};
+
+const advance = async (member: Member, ms: number): Promise<void> => {
+  const known = new Set(groupOf(member));
+  const reachable = new Set(await checkGroup(member));
+  /** Services can start and stop meanwhile. */
+  const group = (): readonly Member[] => {
+    if (!running.has(member)) throw new Error(`${member.service} has stopped during advance()`);
+    return groupOf(member).filter((one) => reachable.has(one) || !known.has(one));
+  };
+  await checkNoneOutside(group());
+  for (let left = ms; ;) {
+    const { nextMs } = await untilQuiet(() => lookAt(group()), 2);
+    if (left === 0) return;
+    const step = Math.min(left, Math.ceil(nextMs));
+    await move(group(), step);
+    left -= step;
+  }
+};
+
+/** A service in another process, or on RabbitMQ, would not learn of the moved time. */
+const checkNoneOutside = async (group: readonly Member[]): Promise<void> => {
+  const instances = await Promise.all(group.map(({ runtime }) => readInstances(runtime.database)));
+  const outside = instances.flat().find(({ service }) => !group.some((one) => one.service === service));
+  if (outside)
+    throw new Error(
+      `advance() cannot move the time of ${outside.service}, which uses the same database in another process or with RabbitMQ. Run it in this process without RabbitMQ, or give this test a database of its own`,
+    );
+};
+
+/** `nextMs`: until work is due. The instances of a consumer share its rate limit, so it waits as a whole when one of them does. */
+const lookAt = async (group: readonly Member[]) => {
+  const looks = await Promise.all(group.map(({ runtime }) => runtime.lookAhead()));
+  const consumers = groupBy(
+    looks.flatMap((look) => look.consumers),
+    ({ consumer }) => consumer,
+  );
+  const waits = [...consumers.values()].map((instances) => {
+    if (instances.some(({ isBusy }) => isBusy)) return 0;
+    return Math.max(Math.min(...instances.map(({ dueMs }) => dueMs)), ...instances.map(({ limitedMs }) => limitedMs));
+  });
+  const nextMs = Math.min(...waits);
+  const isIdle = nextMs > 0 && looks.every(({ isPublishing }) => !isPublishing);
+  return { isIdle, nextMs, revision: group.map(({ runtime }) => runtime.revision).join() };
+};
+
+/** Moves all services `ms` beyond the one that is furthest. No claim runs meanwhile, because it would mix old and new times. */
+const move = async (group: readonly Member[], ms: number): Promise<void> => {
+  const furthest = (members: readonly Member[]): number => Math.max(...members.map(({ offsetMs }) => offsetMs));
+  const offsetMs = furthest(group) + ms;
+  await Promise.all(group.map(({ runtime }) => runtime.loop.hold()));
+  try {
+    for (const members of groupBy(group, ({ schemaId }) => schemaId).values()) {
+      const [first] = members;
+      const behindMs = offsetMs - furthest(members);
+      if (first && behindMs > 0) await moveStoredTimes(first.runtime.database, behindMs, offsetMs);
+      for (const member of members) member.offsetMs = offsetMs;
+    }
+  } finally {
+    for (const { runtime } of group) runtime.loop.goOn();
+  }
+};
