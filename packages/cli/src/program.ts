@@ -10,6 +10,7 @@ import { addJourneyCommand } from './commands/journey.js';
 import { addKeyCommands } from './commands/keys.js';
 import { addOrderCommands } from './commands/orders.js';
 import { addProjectionCommands } from './commands/projections.js';
+import { addReplayCommands } from './commands/replays.js';
 import { addScheduleCommands } from './commands/schedules.js';
 import { addStatusCommand } from './commands/status.js';
 import { addTimerCommands } from './commands/timers.js';
@@ -67,6 +68,7 @@ export const createProgram = (terminal: Terminal): Command => {
   addScheduleCommands(program, session);
   addTimerCommands(program, session);
   addEventCommands(program, session);
+  addReplayCommands(program, session);
   addProjectionCommands(program, session);
   addUserCommands(program, session);
   addKeyCommands(program, terminal);

@@ -1,7 +1,9 @@
 #!/usr/bin/env node
 import { parseArgs } from 'node:util';
-import type { DatabaseClient, Queryable } from './core/database-client.js';
+import { type DatabaseClient, messageOf, type Queryable } from './core/database-client.js';
 import { discardRefusedEvent, listRefusedEvents } from './outbox/refused-events.js';
+import { followReplay, hasInstance, planReplay, type ReplayOptions } from './outbox/replay.js';
+import { cancelReplay, listReplays, type Replay, type ReplayPlan, storeReplay } from './outbox/replay-rows.js';
 import { republish, servicesIn } from './outbox/republish.js';
 import {
   checkSchema,
@@ -23,6 +25,11 @@ Commands
   status         prints the version of the schema; exits with 1 when it is behind or damaged
   sql            prints the SQL of the schema, for a migration tool of your own
   republish      publishes events again, after a restore or when they reached no queue; services ignore those that they have handled
+  republish --to CONSUMER --type TYPE
+                 a replay: sends events of these types to one consumer only, and shows the progress
+  replays        lists the last 100 replays
+  replays stop ID
+                 stops a replay; the consumer still handles the events that were sent
   refused        lists events that the broker refuses, the oldest 100 of each service
   discard        gives up a refused event, so that later events of its subject leave
   consumers      lists the consumers that have a queue in this database, their patterns and what waits
@@ -33,10 +40,13 @@ Options
   --url URL      PostgreSQL database of the service, default: DATABASE_URL
   --from N       with sql: only what comes after version N, default 0
   --since TIME   with republish: the time of the first event, for example 2026-11-30T02:00Z
-  --service NAME with republish, refused and discard: only this service, default: all in the database
+  --to CONSUMER  with republish: SERVICE or SERVICE.NAME
+  --type TYPE    with republish --to: a type or a pattern; repeat it for more
+  --service NAME with republish, replays, refused and discard: only this service, default: all in the database
   --id ID        with discard: the id of the event
   --pattern P    with consumers remove: only this pattern
   --force        with consumers remove: also while events wait or sagas run; without --pattern they are deleted
+                 with republish --to: also events that the consumer's inbox has forgotten
   -h, --help     prints this help
 
 All commands except sql need the npm package "pg".`;
@@ -76,10 +86,6 @@ const parseSince = (text: string | undefined): Date => {
     throw new Error('--since can begin with the day or with the month. Begin with the year, for example 2026-11-30T02:00Z');
   if (since.getTime() > Date.now() + clockDifferenceMs)
     throw new Error(`--since is in the future: ${since.toISOString()}. Check its date and its time zone`);
-  if (since.getTime() < Date.now() - longestRepublishedDays * 24 * 3_600_000)
-    throw new Error(
-      `--since can be ${longestRepublishedDays} days ago at most: services forget older events, and would handle them a second time`,
-    );
   return since;
 };
 
@@ -120,6 +126,50 @@ const discard = async (database: DatabaseClient, only: string | undefined, id: s
   throw new Error(`No refused event has the id "${id}". To list them, run: npx @ordermill/eventing refused`);
 };
 
+/** Replays the events of every service that has some. The instances of the service send them. */
+const replayTo = async (database: DatabaseClient, only: string | undefined, options: ReplayOptions): Promise<void> => {
+  const plans: ReplayPlan[] = [];
+  for (const service of await servicesIn(database, only)) plans.push(await planReplay(database, { service }, options));
+  if (plans.length === 0) print(noService);
+  const [role] = await database.query<{ name: string }>({ text: 'select current_user::text as name' });
+  const replays: Replay[] = [];
+  for (const plan of plans) {
+    if (plan.total > 0) replays.push(await storeReplay(database, plan, role?.name ?? ''));
+    else printOutcome({ ...plan, sent: 0 });
+  }
+  for (const { id, service, to, total } of replays)
+    print(`${service}: the replay ${id} sends ${eventsText(total)} to ${to}. It goes on when this command ends.`);
+  for (const replay of replays) {
+    if (await hasInstance(database, replay.service)) await printProgress(database, replay);
+    else printOutcome(replay, `it begins when an instance of ${replay.service} starts.`);
+  }
+};
+
+const printProgress = async (database: DatabaseClient, first: Replay): Promise<void> => {
+  let shown = { line: '', at: -Infinity };
+  const replay = await followReplay(database, first, ({ service, sent, total, error }, failure) => {
+    if (failure !== undefined) throw new Error(`The replay goes on, but its progress cannot be read: ${messageOf(failure)}`);
+    const line = `${service}: ${sent} of ${eventsText(total)} sent. ${error ?? ''}`.trim();
+    if (line === shown.line || performance.now() - shown.at < 1_000) return;
+    shown = { line, at: performance.now() };
+    print(line);
+  });
+  const sent = `${replay.sent} of ${eventsText(replay.total)}`;
+  if (replay.status === 'failed') throw new Error(`The replay has failed after ${sent}: ${replay.error}`);
+  if (replay.status === 'cancelled') throw new Error(`The replay was stopped after ${sent}`);
+  printOutcome(replay);
+};
+
+const printOutcome = (
+  { service, to, sent, oldest, deletedUntil }: ReplayPlan & { readonly sent: number },
+  text?: string,
+): void => {
+  print(`${service}: ${text ?? `sent ${eventsText(sent)} to ${to}${oldest === null ? '' : `, the oldest from ${oldest}`}.`}`);
+  if (deletedUntil !== null) print(`${service}: retention has deleted its events up to ${deletedUntil}. They are not sent.`);
+};
+
+const eventsText = (count: number): string => `${count} ${count === 1 ? 'event' : 'events'}`;
+
 const run = async (): Promise<number> => {
   const { positionals, values } = parseArgs({
     allowPositionals: true,
@@ -128,6 +178,8 @@ const run = async (): Promise<number> => {
       from: { type: 'string', default: '0' },
       since: { type: 'string' },
       service: { type: 'string' },
+      to: { type: 'string' },
+      type: { type: 'string', multiple: true },
       id: { type: 'string' },
       pattern: { type: 'string' },
       force: { type: 'boolean' },
@@ -146,6 +198,14 @@ const run = async (): Promise<number> => {
     const also = (database: Queryable): Promise<void> => removeOpenSagas(database, name, values.force);
     const deleted = await withDatabase(url, (database) => removeSubscription(database, name, { ...values, also }));
     print(values.pattern ? `${name} no longer gets ${values.pattern}.` : `${name} is removed. Deleted events: ${deleted}.`);
+    return 0;
+  }
+  if (command === 'replays' && others[0] === 'stop') {
+    const [, id, ...rest] = others;
+    if (!id || rest.length > 0) throw new Error('Name one replay by its id. To list them, run: npx @ordermill/eventing replays');
+    const replay = await withDatabase(url, (database) => cancelReplay(database, id.trim()));
+    if (!replay) throw new Error(`No replay with the id "${id}" is running or waiting`);
+    print(`Stopped the replay to ${replay.to} after ${replay.sent} of ${eventsText(replay.total)}.`);
     return 0;
   }
   if (others.length > 0) throw new Error(`Unexpected argument "${others.join(' ')}"`);
@@ -170,10 +230,28 @@ const run = async (): Promise<number> => {
     }
     case 'republish': {
       const since = parseSince(values.since);
+      if (values.to !== undefined || values.type) {
+        const { to, type, force } = values;
+        if (to === undefined || !type)
+          throw new Error('--to and --type belong together: name the consumer and the types that it gets');
+        const options = { to: to.trim(), since, types: type.map((one) => one.trim()), force };
+        await withDatabase(url, (database) => replayTo(database, values.service, options));
+        return 0;
+      }
+      if (since.getTime() < Date.now() - longestRepublishedDays * 24 * 3_600_000)
+        throw new Error(
+          `--since can be ${longestRepublishedDays} days ago at most: services forget older events, and would handle them a second time`,
+        );
       const services = await withDatabase(url, (database) => republish(database, since, values.service));
       if (services.length === 0) print(noService);
-      for (const { service, events } of services)
-        print(`${service}: ${events} ${events === 1 ? 'event' : 'events'} will be published again.`);
+      for (const { service, events } of services) print(`${service}: ${eventsText(events)} will be published again.`);
+      return 0;
+    }
+    case 'replays': {
+      const replays = await withDatabase(url, (database) => listReplays(database, values.service, 100));
+      if (replays.length === 0) print('There are no replays.');
+      for (const { service, position: _position, last: _last, ...details } of replays)
+        print(`${service}: ${JSON.stringify(details)}`);
       return 0;
     }
     case 'refused': {

@@ -40,6 +40,7 @@ import {
 import { checkNoneHeld } from './postgres/held-subjects.js';
 import { PostgresDeadLetterStore } from './postgres/dead-letters.js';
 import type { ServiceLog, Written } from './outbox/log.js';
+import { replayEvents, type ReplayOptions, type ReplayResult } from './outbox/replay.js';
 import { pauseConsumer, type PauseOptions, resumeConsumer } from './postgres/pauses.js';
 import { explainMissingSchema } from './postgres/schema.js';
 import { assemble, type BusOptions, listenOf, prepareSchema } from './runtime/assembly.js';
@@ -294,6 +295,19 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   /** Ends the pause of the named consumer, or of the default one, if it has one. */
   async resume(name?: string): Promise<void> {
     await this.changePause(name, resumeConsumer);
+  }
+
+  /**
+   * Sends stored events of this service again, to one consumer only. It ignores those that its inbox knows. New events come first, so this waits
+   * while the consumer is paused or stopped. After `stop` this call rejects, and the replay goes on in any instance that runs.
+   */
+  async replay(options: ReplayOptions): Promise<ReplayResult> {
+    const { stops } = this;
+    const { service, retention, encode } = this.options;
+    const running = await this.running;
+    const instance = running && { hasStopped: () => this.stops !== stops, onStored: () => running.runtime.replays.expect() };
+    const publisher = { service, inboxMs: retention?.inboxMs, hasEncode: encode !== undefined, now: this.now().getTime() };
+    return replayEvents(withDeadlines(this.database), publisher, options, instance).catch(explainMissingSchema);
   }
 
   /** Works without `start`, and never rejects: a missing schema or a closed client is a problem. */

@@ -18,6 +18,7 @@ export type {
 } from './strict.js';
 export { PermanentError } from './handling/retries.js';
 export { RetryAfter, type RetryAfterOptions } from './handling/retry-after.js';
+export type { ReplayOptions, ReplayResult } from './outbox/replay.js';
 export type { PauseOptions } from './postgres/pauses.js';
 export type { MessageProperties, Problem } from './core/ports.js';
 export type {

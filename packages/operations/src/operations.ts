@@ -3,6 +3,7 @@ import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http
 import Router from '@koa/router';
 import {
   consumerOperations,
+  consumerReplayOperations,
   controlOperations,
   type CrashTest,
   crashTestOperations,
@@ -41,6 +42,7 @@ import { onlyFromThisSite, pageRoutes } from './pages.js';
 import { readProblems } from './problems.js';
 import { readQueues } from './queues.js';
 import { RedriveJobs } from './redrive-jobs.js';
+import { readReplays, Replays } from './replays.js';
 import { type Cursor, projectionNotFound, ServiceDatabase } from './service-database.js';
 import { databasesOf, readAll } from './services.js';
 import { measurePayments } from './shop/payment-problems.js';
@@ -116,6 +118,7 @@ export class Operations {
       this.systemRoutes(application).routes(),
       this.controlRoutes(new Controls(this.databases, application)).routes(),
       this.consumerRoutes().routes(),
+      this.replayRoutes(new Replays(this.databases)).routes(),
       this.applicationRoutes(sources, application).routes(),
     );
     if (isShop) routes.use(this.userRoutes(sources).routes());
@@ -287,6 +290,23 @@ export class Operations {
       discardRefusedEvent: async ({ params, user }) => {
         this.expectWritable();
         for (const database of this.databasesOf(params.service)) await discardRefused(database, params.eventId, user.userId);
+      },
+    });
+  }
+
+  private replayRoutes(replays: Replays): Router<PrincipalState> {
+    return mount(consumerReplayOperations, {
+      startConsumerReplay: async ({ body, user, ctx }) => {
+        this.expectWritable();
+        const replay = await replays.start(body, user.userId);
+        ctx.set('Location', `/api/ops/replays/${replay.id}`);
+        return replay;
+      },
+      listConsumerReplays: ({ query }) => this.list(query, readReplays),
+      getConsumerReplay: ({ params }) => replays.find(params.id),
+      cancelConsumerReplay: ({ params, user }) => {
+        this.expectWritable();
+        return replays.cancel(params.id, user.userId);
       },
     });
   }

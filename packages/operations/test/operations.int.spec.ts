@@ -68,6 +68,8 @@ describe('The operations API', () => {
       ['POST', '/schedules/run'],
       ['POST', '/consumers/voucher/pause'],
       ['POST', '/consumers/voucher/resume'],
+      ['GET', '/replays'],
+      ['POST', '/replays'],
       ['GET', '/audit'],
       ['GET', '/activity'],
       ['GET', '/projections'],

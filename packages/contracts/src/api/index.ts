@@ -12,6 +12,7 @@ import * as orders from './orders.js';
 import * as reports from './payment-reports.js';
 import * as payments from './payments.js';
 import { problem } from './problems.js';
+import * as replays from './replays.js';
 import * as session from './session.js';
 import * as system from './system.js';
 import * as users from './users.js';
@@ -33,6 +34,7 @@ export const operations: Readonly<Record<string, Operation>> = {
   ...system.systemOperations,
   ...consumers.consumerOperations,
   ...controls.controlOperations,
+  ...replays.consumerReplayOperations,
   ...system.crashTestOperations,
   ...system.problemOperations,
   ...journeys.journeyOperations,
@@ -55,6 +57,7 @@ export const schemas = {
     DiscardDeadLetters: letters.discardManyBody,
     AppendEvent: events.eventBody,
     StartReplay: events.replayBody,
+    StartConsumerReplay: replays.consumerReplayBody,
     SignIn: session.signInBody,
   },
   responses: {
@@ -80,6 +83,7 @@ export const schemas = {
     EventPage: events.eventPage,
     Replay: events.replayResponse,
     ReplayPage: events.replayPage,
+    ConsumerReplay: replays.consumerReplay,
     DeadLetterSummary: letters.deadLetterSummary,
     DeadLetter: letters.deadLetterResponse,
     DeadLetterPage: letters.deadLetterPage,

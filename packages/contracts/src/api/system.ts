@@ -63,7 +63,20 @@ export const auditEntry = z.object({
   at: timestamp,
   actor: textLike('admin'),
   action: z
-    .enum(['redrive', 'edit', 'discard', 'append', 'erase', 'pause', 'resume', 'run-schedule', 'run-timer', 'cancel-timer'])
+    .enum([
+      'redrive',
+      'edit',
+      'discard',
+      'append',
+      'erase',
+      'pause',
+      'resume',
+      'run-schedule',
+      'run-timer',
+      'cancel-timer',
+      'replay',
+      'stop-replay',
+    ])
     .meta({
       description:
         '`edit`: a redrive with corrected data. `append`: an event that was added over HTTP. `erase`: the personal data of a user.',

@@ -153,6 +153,18 @@ export interface Retry {
   readonly error: string;
 }
 
+/** The queue of one consumer on a bus. */
+export interface ConsumerQueue {
+  /** Messages that are ready for delivery. */
+  readonly waiting: number;
+  /** Messages that wait for a retry, and are not confirmed until then. */
+  readonly delayed?: number;
+  /** Undefined when this process does not know them. */
+  readonly patterns: readonly string[] | undefined;
+  /** As `send` of the bus, for a message of any format. The consumer sees the envelope. Messages of one subject keep their order. */
+  send(message: { readonly body: Uint8Array; readonly envelope: Envelope }, subject: string, again: boolean): Promise<void>;
+}
+
 /** Delivers events to every service whose patterns match, at least once. Events of one subject keep their order. */
 export abstract class EventBus {
   /** Whether events can be published now, as far as this process knows. */
@@ -179,6 +191,8 @@ export abstract class EventBus {
   abstract waiting(service: string): Promise<number>;
   /** As `waiting`, with the number of consumers in all processes. */
   consumersOf?(service: string): Promise<{ readonly waiting: number; readonly consumers: number }>;
+  /** Resolves with undefined when the service has no queue. */
+  findQueue?(service: string): Promise<ConsumerQueue | undefined>;
   /** Resolves when the service gets every event that is published from now on. */
   abstract subscribe(subscription: Subscription): Promise<Receiver>;
   /** Drains the consumers, waits for pending confirms, then closes. */

@@ -35,3 +35,5 @@ export { listSchedules, runScheduleNow, type StoredSchedule } from '../cron/sche
 export { cancelTimer, listNamedTimers, runTimerNow, type StoredTimer, type TimerFilter } from '../postgres/stored-timers.js';
 export { countSagas, listSagas, readSaga, requestSagaFailure } from '../sagas/stored-sagas.js';
 export type { SagaCount, SagaDetails, SagaFilter, StoredSaga } from '../sagas/stored-sagas.js';
+export { planReplay } from '../outbox/replay.js';
+export { cancelReplay, findReplay, listReplays, type Replay, storeReplay } from '../outbox/replay-rows.js';

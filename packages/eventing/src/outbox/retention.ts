@@ -15,6 +15,8 @@ export interface Expiry {
   readonly condition?: string;
   /** SQL: the condition of the index on `column`, if that is partial. */
   readonly indexed?: string;
+  /** SQL: a change that commits with each batch. It reads the times of the rows as `at` from `deleted`. */
+  readonly record?: string;
   /** Runs before the rows that are older than `cutoff` are deleted. */
   readonly prepare?: (database: Queryable, cutoff: string, signal: AbortSignal) => Promise<void>;
 }
@@ -108,7 +110,7 @@ export class Retention {
  * SQL: deletes rows between the times $1 and $2. `reached` is the time after which the next batch begins, or null after the last batch.
  * `skip locked` lets replicas delete at the same time. `coalesce` and a hidden limit keep the planner on the index of the time.
  */
-const deleteBatch = ({ table, column, condition = 'true', indexed = 'true' }: Expiry): string => {
+const deleteBatch = ({ table, column, condition = 'true', indexed = 'true', record }: Expiry): string => {
   const rows = `${table} where ${indexed} and ${column} > $1::text::timestamptz`;
   const isExpired = `coalesce(${column} < $2::text::timestamptz, false)`;
   return `
@@ -118,7 +120,7 @@ const deleteBatch = ({ table, column, condition = 'true', indexed = 'true' }: Ex
         select ctid from ${rows} and ${column} <= least((select at from edge), $2::text::timestamptz)
           and ${isExpired} and coalesce(${condition}, false)
         order by ${column} limit (select ${batchSize}) for update skip locked))
-      returning ${column} as at)
+      returning ${column} as at)${record ? `, recorded as (${record})` : ''}
     select ${textOfTime(`case when count(*) = ${batchSize} then max(at) - interval '1 microsecond'
                          else (select at from edge where at < $2::text::timestamptz) end`)} as reached
     from deleted`;
@@ -126,7 +128,8 @@ const deleteBatch = ({ table, column, condition = 'true', indexed = 'true' }: Ex
 
 /** The published events of a service that uses `createEventing`, `ms` after they were appended. None while its checkpoint has no marks. */
 export const publishedEvents = (service: string, ms: number): Expiry => {
-  const isOwn = `service = '${service.replaceAll("'", "''")}'`;
+  const name = `'${service.replaceAll("'", "''")}'`;
+  const isOwn = `service = ${name}`;
   const isPassed = isIn(
     { snapshot: 'snapshot', newest: 'newest', origin: 'origin' },
     (field) => `(select ${storedMarks} #>> '{last,${field}}' from eventing.relays where ${isOwn})`,
@@ -138,12 +141,15 @@ export const publishedEvents = (service: string, ms: number): Expiry => {
     indexed: 'stream is null',
     condition: `stream is null and ${isOwn} and coalesce(${isPassed}, false)
       and not exists (select from eventing.refused_events held where held.position = event_log.position offset 0)`,
+    record: `insert into eventing.deleted_events as known select ${name}, max(at) from deleted having count(*) > 0
+             on conflict (service) do update set until = greatest(known.until, excluded.until)`,
   };
 };
 
 const samplesMs = 2 * 86_400_000;
+const replaysMs = 30 * 86_400_000;
 
-/** The records of the named consumers of a service, and its samples. */
+/** The records of the named consumers of a service, its ended replays and its samples. */
 export const expiriesOfService = (service: string, inboxMs: number): readonly Expiry[] => {
   const name = `'${service.replaceAll("'", "''")}'`;
   const ofNamedConsumers = `starts_with(service, ${name} || '.')`;
@@ -152,6 +158,7 @@ export const expiriesOfService = (service: string, inboxMs: number): readonly Ex
     { table: 'eventing.inbox', column: 'handled_at', ms: inboxMs, condition: ofNamedConsumers, prepare },
     { table: 'eventing.tries', column: 'last_at', ms: inboxMs, condition: ofNamedConsumers },
     { table: 'eventing.fired_timers', column: 'fired_at', ms: inboxMs, condition: `split_part(consumer, '.', 1) = ${name}` },
+    { table: 'eventing.replays', column: 'finished_at', ms: replaysMs, condition: `service = ${name}` },
     { table: 'eventing.samples', column: 'at', ms: samplesMs },
   ];
 };

@@ -380,6 +380,35 @@ export const schemaVersions: readonly (readonly string[])[] = [
     'create index saga_events_stored_at on eventing.saga_events (stored_at)',
     // Only tests write its one row, see moved-time.ts.
     'create table eventing.clock (id boolean primary key default true check (id), offset_ms bigint not null)',
+    // See outbox/replay-rows.ts.
+    `create table eventing.replays (
+      id uuid primary key default gen_random_uuid(),
+      service text not null,
+      consumer text not null,
+      types text[] not null,
+      since timestamptz not null,
+      position bigint not null,
+      last bigint not null,
+      sent bigint not null default 0,
+      total bigint not null,
+      oldest timestamptz,
+      deleted_until timestamptz,
+      claim uuid,
+      claimed_until timestamptz,
+      error text,
+      outcome text,
+      actor text not null,
+      created_at timestamptz not null default now(),
+      finished_at timestamptz
+    )`,
+    'create index replays_open on eventing.replays (service, consumer, created_at, id) where outcome is null',
+    'alter table eventing.consumers add column inbox_ms float8',
+    // The newest event of each service that retention has deleted. Earlier releases kept no record: they have deleted up to the oldest that is left.
+    'create table eventing.deleted_events (service text primary key, until timestamptz not null)',
+    `insert into eventing.deleted_events
+      select service, coalesce((select min(appended_at) from eventing.event_log where stream is null), now()) from eventing.relays
+      where (select is_called from eventing.event_log_position_seq) and not exists (select from eventing.event_log where position = 1)
+        and not exists (select from (select stream from eventing.event_log order by position limit 1) first where stream is not null)`,
   ],
 ];
 

@@ -61,6 +61,7 @@ export const assemble = <Tx>(parts: Parts<Tx>): { readonly bus: EventBus; readon
     namespace,
     bus,
     tables,
+    encode: options.encode,
     listen: parts.listen,
     presence: { transport, subscribers: transport === 'postgres' ? queuesOf(options) : [] },
     consumers: consumers.map((consumer) => definitionOf(consumer, log.service, database, transactions)),

@@ -10,6 +10,7 @@ import { readBacklogs } from '../postgres/backlogs.js';
 import { ClaimLoop } from '../postgres/claim-loop.js';
 import type { ServiceLog, Written } from '../outbox/log.js';
 import { Relay } from '../outbox/relay.js';
+import { Replayer } from '../outbox/replayer.js';
 import { expiriesOfService, type Expiry, Retention } from '../outbox/retention.js';
 import { type Sample, Sampler } from '../postgres/samples.js';
 import { Timers, type TimersOptions } from '../postgres/timers.js';
@@ -29,6 +30,8 @@ export interface RuntimeOptions {
   readonly bus: EventBus;
   /** Fills the queues in the database. It can be `bus` itself. */
   readonly tables?: PostgresBus | undefined;
+  /** That of the bus, for replays. */
+  readonly encode?: PostgresBus['options']['encode'];
   /** With it, other instances know of this one. */
   readonly presence?: Pick<PresenceOptions, 'transport' | 'subscribers'>;
   /** With it, instances wake each other. */
@@ -60,6 +63,7 @@ const local = new Set<Runtime>();
 export class Runtime {
   readonly relay: Relay;
   readonly loop: ClaimLoop;
+  readonly replays: Replayer;
   private readonly log: ServiceLog;
   private readonly consumers: readonly RunningConsumer[];
   private readonly timers: Timers | undefined;
@@ -94,6 +98,8 @@ export class Runtime {
       options.onError(error, 'timers');
     });
     this.loop = loop;
+    const { encode } = options;
+    this.replays = new Replayer({ ...log, namespace, bus, tables, loop, encode, onError: errorsOf('relay') });
     const readBacklog = gathered((consumers: readonly string[]) => readBacklogs(log.database, consumers));
     const shared = { log, bus: bus === tables ? undefined : bus, loop, isFilled: tables !== undefined, offsetMs, readBacklog };
     this.consumers = options.consumers.map(definitionOf).map((definition) => {
@@ -168,13 +174,13 @@ export class Runtime {
       return { consumer: name, patterns, delays, ordered, exchange };
     });
     await database.query({
-      text: `insert into eventing.consumers (service, namespace, consumer, patterns, delays, ordered, exchange)
-             select $1::text, $2::text, known.* from json_to_recordset($3::text::json)
+      text: `insert into eventing.consumers (service, namespace, consumer, patterns, delays, ordered, exchange, inbox_ms)
+             select $1::text, $2::text, known.*, $4::text::float8 from json_to_recordset($3::text::json)
                as known (consumer text, patterns jsonb, delays jsonb, ordered boolean, exchange text) order by consumer
              on conflict (consumer) do update set namespace = excluded.namespace, patterns = excluded.patterns, delays = excluded.delays,
-               ordered = excluded.ordered, exchange = excluded.exchange, started_at = now()
+               ordered = excluded.ordered, exchange = excluded.exchange, inbox_ms = excluded.inbox_ms, started_at = now()
              where excluded.patterns <> '[]' or consumers.patterns = '[]'`,
-      values: [service, this.options.namespace, JSON.stringify(rows)],
+      values: [service, this.options.namespace, JSON.stringify(rows), `${this.options.inboxMs}`],
     });
   }
 
@@ -190,7 +196,8 @@ export class Runtime {
 
   /** Starts timers and publishing. */
   start(): void {
-    for (const part of [this.relay, this.retention, this.sampler, this.timers, this.presence, ...this.consumers]) part?.start();
+    for (const part of [this.relay, this.replays, this.retention, this.sampler, this.timers, this.presence, ...this.consumers])
+      part?.start();
     this.isRunning = true;
     if (this.options.bus instanceof LocalBus) local.add(this);
   }
@@ -200,7 +207,12 @@ export class Runtime {
     local.delete(this);
     this.isRunning = false;
     this.removeGauges?.();
-    await Promise.all([this.timers?.drain(), this.retention.drain(), ...this.consumers.map((consumer) => consumer.drain())]);
+    await Promise.all([
+      this.timers?.drain(),
+      this.replays.drain(),
+      this.retention.drain(),
+      ...this.consumers.map((consumer) => consumer.drain()),
+    ]);
     await withDeadline(this.relay.drain(), this.options.longestConfirmMs, () => undefined);
     await Promise.all([this.sampler.drain(), this.presence?.drain(), this.wakeups?.drain()]);
   }

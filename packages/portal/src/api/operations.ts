@@ -2,6 +2,8 @@ import type {
   ActivityResponse,
   AuditEntry,
   ConsoleResponse,
+  ConsumerReplay,
+  ConsumerReplayBody,
   ConsumerResponse,
   CrashTest,
   DeadLetterConditions,
@@ -105,6 +107,10 @@ export const redriveQuery = (id: string) =>
 
 export const eventsQuery = (parameters: Parameters) => read<EventPage>('/api/events', parameters);
 export const replaysQuery = read<Page<ReplayResponse>>('/api/events/replays', { limit: '5' }, 1_000);
+export const consumerReplaysQuery = queryOptions({
+  ...read<Answers<ConsumerReplay>>('/api/ops/replays'),
+  refetchInterval: ({ state }) => (state.data?.data.some(({ finishedAt }) => finishedAt === null) ? 1_000 : 3_000),
+});
 
 type CrashTestState = CrashTest | { readonly status: 'not started' | 'not offered' };
 
@@ -198,5 +204,7 @@ export const cancelRebuild = (projection: ProjectionResponse) => remove(rebuildP
 export const startReplay = (body: { readonly service: string; readonly types?: readonly string[]; readonly subject?: string }) =>
   post<ReplayResponse>('/api/events/replays', body);
 export const stopReplay = (id: string) => remove<ReplayResponse>(`/api/events/replays/${id}`);
+export const startConsumerReplay = (body: ConsumerReplayBody): Promise<ConsumerReplay> => post('/api/ops/replays', body);
+export const stopConsumerReplay = (id: string): Promise<ConsumerReplay> => remove(`/api/ops/replays/${id}`);
 
 export const startCrashTest = () => post<CrashTest>('/api/ops/crash-test');

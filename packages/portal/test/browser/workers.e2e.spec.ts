@@ -53,7 +53,7 @@ describe('The console for workers of a team @long', () => {
   });
   after(() => children.forEach((child) => child.kill('SIGKILL')));
 
-  it('pauses, runs and cancels, and does not speak of orders', async () => {
+  it('pauses, runs, cancels and replays, and does not speak of orders', async () => {
     const { page, complaints, leave } = await visit(url, look);
     const act = async (row: RegExp, button: string, confirmation: string): Promise<void> => {
       await page.getByRole('row', { name: row }).getByRole('button', { name: button }).click();
@@ -89,6 +89,10 @@ describe('The console for workers of a team @long', () => {
     await see('overview', 'The consumer billing.mail is paused');
     await page.getByRole('link', { name: 'Open consumers' }).click();
     await act(/mail/, 'Resume…', 'Resume');
+    await page.getByRole('row', { name: /mail/ }).getByRole('button', { name: 'Replay…' }).click();
+    await page.getByLabel('Types').fill('trial.started');
+    await page.getByRole('dialog').getByRole('button', { name: 'Replay' }).click();
+    await see('replay', /finished: 1 of 1 events sent/);
     await page.goto('/ops/audit');
     await see('audit', 'Resumed a consumer');
     expect(complaints).to.deep.equal([]);

@@ -3,6 +3,7 @@ import { pauseBefore, pausedFor } from '../../core/background.js';
 import { encodeEvent } from '../../core/codec.js';
 import type { CloudEvent } from '../../core/event.js';
 import {
+  type ConsumerQueue,
   type EarlierFailures,
   EventBus,
   type Failure,
@@ -50,6 +51,13 @@ export class InProcessEventBus extends EventBus {
 
   override async waiting(service: string): Promise<number> {
     return this.queueOf(service).length;
+  }
+
+  override async findQueue(service: string): Promise<ConsumerQueue | undefined> {
+    const queue = this.find(service);
+    if (!queue) return undefined;
+    const send: ConsumerQueue['send'] = ({ body, envelope }, _subject, again) => queue.put(body, again, undefined, envelope);
+    return { ...queue.lengths, patterns: [...queue.patterns], send };
   }
 
   /** Delivers a message to one service only. Rejects when the service has never subscribed. */

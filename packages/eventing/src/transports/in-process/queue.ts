@@ -33,7 +33,7 @@ export interface QueueReader {
 export class InProcessQueue {
   private count = 0;
   private exchange: string | undefined;
-  private readonly patterns = new Set<string>();
+  readonly patterns = new Set<string>();
   private readonly consumers = new Set<QueueReader>();
   private readonly delayed = new Map<NodeJS.Timeout, Delayed>();
   private readonly waiting: Delivery[] = [];

@@ -81,6 +81,12 @@ export class PostgresBus extends EventBus {
     if (!(await this.sendOne({ service, event }))) throw noQueue(service);
   }
 
+  /** Adds messages to the queues that the caller has chosen. */
+  async store(copies: readonly Copy[]): Promise<void> {
+    if (copies.length > 0) await storeCopies(this.options.database, copies);
+    this.announce(copies);
+  }
+
   override async waiting(service: string): Promise<number> {
     if (!(await this.queuesAt()).some(({ consumer }) => consumer === service)) throw noQueue(service);
     const [backlog] = await readBacklogs(this.options.database, [service]);
@@ -112,8 +118,7 @@ export class PostgresBus extends EventBus {
       message: routedMessageOf(event, this.exchange) as RoutedMessage,
       queues: queues.filter(({ consumer }) => consumer === service),
     }));
-    await storeCopies(this.options.database, copies);
-    this.announce(copies);
+    await this.store(copies);
     return copies.map((copy) => copy.queues.length > 0);
   });
 

@@ -4,14 +4,14 @@ import type { ChannelModel } from 'amqplib';
 import { pausedFor } from '../../core/background.js';
 import { encodeEvent } from '../../core/codec.js';
 import type { CloudEvent } from '../../core/event.js';
-import { EventBus, type Problem, RefusedEvent, type Receiver, type Subscription } from '../../core/ports.js';
+import { type ConsumerQueue, EventBus, type Problem, RefusedEvent, type Receiver, type Subscription } from '../../core/ports.js';
 import { inPublishSpan } from '../../core/tracing.js';
 import { messageOf } from './connect.js';
 import { Connection, RenewableChannel, type Session, withRenewable } from './connection.js';
 import { RabbitMqReceiver } from './receiver.js';
 import { Declaration, untilRouted } from './declaration.js';
 import { type EncodedMessage, encodeWith, withoutData } from './encode.js';
-import { markAsCopied, propertiesOf } from './messages.js';
+import { markAsCopied, propertiesOf, propertiesOfReplay } from './messages.js';
 import { type Publication, Publisher } from './publisher.js';
 import { recoveryMs } from './recovery.js';
 import { hasReplyCode, replyCodes, type Topology } from './topology.js';
@@ -126,6 +126,28 @@ export class RabbitMqEventBus extends EventBus {
     if (this.counting?.model !== model) this.counting = new RenewableChannel(model);
     const { messageCount, consumerCount } = await this.counting.run((channel) => channel.checkQueue(queue));
     return { waiting: messageCount, consumers: consumerCount };
+  }
+
+  /** AMQP cannot list bindings, so only the patterns of the topology are known. */
+  override async findQueue(service: string): Promise<ConsumerQueue | undefined> {
+    const { services } = this.options.topology;
+    const { queue } = this.declaration.namesOf(service);
+    const send: ConsumerQueue['send'] = ({ body, envelope }, subject) =>
+      this.publisher.publish({
+        exchange: '',
+        routingKey: queue,
+        body: Buffer.from(body),
+        options: propertiesOfReplay(envelope),
+        // New events of the subject do not wait for these, and do not fail with them.
+        subject: `${queue}\0${subject}`,
+      });
+    try {
+      const patterns = Object.hasOwn(services, service) ? services[service] : undefined;
+      return { waiting: await this.waiting(service), patterns, send };
+    } catch (error) {
+      if (hasReplyCode(error, replyCodes.notFound)) return undefined;
+      throw error;
+    }
   }
 
   override async subscribe(subscription: Subscription): Promise<Receiver> {

@@ -1,6 +1,6 @@
 import type { ConsumeMessage, Options } from 'amqplib';
 import { type CloudEvent, newId } from '../../core/event.js';
-import type { EarlierFailures, Failure, Message, MessageProperties } from '../../core/ports.js';
+import type { EarlierFailures, Envelope, Failure, Message, MessageProperties } from '../../core/ports.js';
 import { isSeconds, isShortText, shortString, sizeOfHeader, textProperties } from './fields.js';
 
 const contentType = 'application/cloudevents+json';
@@ -55,6 +55,13 @@ export const senderHeaders = ({ headers = {} }: MessageProperties): Headers => {
     }),
   );
 };
+
+/** The AMQP properties of a message that goes straight to one queue. Its consumer sees the exchange and the routing key of the envelope. */
+export const propertiesOfReplay = ({ exchange, routingKey, properties }: Envelope): Options.Publish => ({
+  ...propertiesOfCopy(properties),
+  headers: { ...senderHeaders(properties), 'x-ordermill-exchange': exchange, 'x-ordermill-routing-key': routingKey },
+  mandatory: true,
+});
 
 /** The failures of a message as its headers state them. Any publisher may have written the headers. */
 export interface History {

@@ -1,15 +1,15 @@
-import { Accordion, Button, Group, NativeSelect, Progress, Stack, Text } from '@mantine/core';
-import type { ArchivedEvent, ReplayResponse } from '@ordermill/contracts';
+import { Accordion, Button, Group, NativeSelect, Stack, Text } from '@mantine/core';
+import type { ArchivedEvent } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { consoleQuery, eventsQuery, replaysQuery, startReplay, stopReplay, useOpsAction } from '../../api/operations.js';
 import { ConfirmDialog } from '../../components/dialog.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
-import { RelativeTime } from '../../components/values.js';
 import { dateOnly, timeOfDay } from '../../format/dates.js';
 import { Actions, Loaded, Notice, Payload, SearchField, TextLink } from './parts.js';
-import { journeyAddress, numeral, serviceTitle, subjectName } from './words.js';
+import { ReplayProgress } from './replays.js';
+import { journeyAddress, serviceTitle, subjectName } from './words.js';
 
 const periods = [
   { value: '60', label: 'Last hour' },
@@ -113,46 +113,17 @@ const Replays = () => {
       <Panel title="Last replays">
         <Stack gap="md">
           {replays.map((replay) => (
-            <Replay key={replay.id} replay={replay} />
+            <ReplayProgress
+              key={replay.id}
+              replay={replay}
+              to={replay.service}
+              detail={replay.subject === null ? '' : ` of ${subjectName(replay.subject)}`}
+              onStop={stopReplay}
+            />
           ))}
         </Stack>
       </Panel>
     )
-  );
-};
-
-const Replay = ({ replay }: { readonly replay: ReplayResponse }) => {
-  const { id, service, subject, status, sent, total, error, actor, createdAt } = replay;
-  const stop = useOpsAction(stopReplay);
-  const isRunning = status === 'running' || status === 'waiting';
-  const outcome = { waiting: 'waiting', running: 'running', done: 'finished', cancelled: 'stopped' }[status];
-  return (
-    <Stack gap={6}>
-      <Group justify="space-between">
-        <Text size="sm">
-          <strong>
-            {serviceTitle(service)}, {outcome}:
-          </strong>{' '}
-          {`${numeral(sent)} of ${numeral(total)} events sent`}
-          {subject !== null && ` of ${subjectName(subject)}`}
-          <Text span c="dimmed" size="sm">
-            {' '}
-            by {actor} <RelativeTime value={createdAt} />
-          </Text>
-        </Text>
-        {isRunning && (
-          <Actions>
-            <Button size="compact-sm" variant="default" loading={stop.isPending} onClick={() => stop.mutate(id)}>
-              Stop
-            </Button>
-          </Actions>
-        )}
-      </Group>
-      {isRunning && (
-        <Progress value={(sent / Math.max(total, 1)) * 100} aria-label={`Replay to ${serviceTitle(service)}`} animated />
-      )}
-      {error !== null && <Text size="sm">{`Paused, and continues by itself: ${error}`}</Text>}
-    </Stack>
   );
 };
 

@@ -19,6 +19,8 @@ const actions: Readonly<Record<AuditEntry['action'], string>> = {
   'run-schedule': 'Ran a schedule',
   'run-timer': 'Ran a timer',
   'cancel-timer': 'Cancelled a timer',
+  replay: 'Started a replay',
+  'stop-replay': 'Stopped a replay',
 };
 
 /** Who changed what. */

@@ -1,4 +1,4 @@
-import { Stack, Table, Text } from '@mantine/core';
+import { Group, Stack, Table, Text } from '@mantine/core';
 import type { ConsumerResponse, HeldSubjectResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
@@ -7,6 +7,7 @@ import { PageHeader, Panel } from '../../components/page.js';
 import { RelativeTime } from '../../components/values.js';
 import { PauseButton, PauseState } from './pauses.js';
 import { Loaded, Rows, Subject, TextLink } from './parts.js';
+import { ConsumerReplays, ReplayButton } from './replays.js';
 import { counted, duration, letterAddress, numeral, serviceTitle } from './words.js';
 
 /** The consumers of each service, and the subjects that ordered consumers hold back. */
@@ -14,6 +15,7 @@ export const ConsumersPage = (): ReactNode => (
   <>
     <PageHeader title="Consumers" below="Each consumer has its own queue, retries and dead letters." />
     <Stack gap="lg">
+      <ConsumerReplays />
       <Panel title="Held subjects">
         <Loaded query={useQuery(heldSubjectsQuery)} what="held subjects">
           {({ data }) =>
@@ -92,7 +94,10 @@ const Consumers = ({ consumers }: { readonly consumers: readonly ConsumerRespons
         <Table.Td>{ordered ? `Yes, ${counted(heldSubjects, 'subject')} held` : 'No'}</Table.Td>
         <Table.Td>{paused ? <PauseState until={pausedUntil} /> : 'No'}</Table.Td>
         <Table.Td>
-          <PauseButton consumer={consumer} paused={paused} />
+          <Group gap="xs" wrap="nowrap">
+            <PauseButton consumer={consumer} paused={paused} />
+            {patterns.length > 0 && <ReplayButton consumer={consumer} patterns={patterns} />}
+          </Group>
         </Table.Td>
       </Table.Tr>
     ))}
