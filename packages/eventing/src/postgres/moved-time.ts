@@ -34,6 +34,7 @@ export const moveStoredTimes = async (database: Queryable, ms: number, offsetMs:
            schedules as (
              update eventing.schedules set ${setEarlier('next_run', 'retry_at', 'first_failed_at', 'last_run', 'last_ended_at')},
                runs = array(select ${earlier('run')} from unnest(runs) with ordinality planned (run, place) order by place)),
+           sagas as (update eventing.sagas set ${setEarlier('since', 'deadline')} where started_at is not null),
            pauses as (update eventing.pauses set ${setEarlier('since', 'until')}),
            rates as (
              update eventing.rates set slots = (

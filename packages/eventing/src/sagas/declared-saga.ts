@@ -113,7 +113,7 @@ export class DeclaredSaga<Tx> {
     if (step !== undefined) this.checkStep(step);
     const filter = { consumer: this.consumer.name, step, olderThanMs, limit, cursor, withState: true };
     const { data, nextCursor } = await listSagas(withDeadlines(this.service.database), filter).catch(explainMissingSchema);
-    const sagas = data.map(async (saga) => ({ subject: saga.subject, ...(await this.statusOf(saga)), since: new Date(saga.since) }));
+    const sagas = data.map(async (saga) => ({ subject: saga.subject, ...(await this.statusOf(saga)), since: this.timeOf(saga.since) }));
     return { data: await Promise.all(sagas), nextCursor };
   }
 
@@ -135,6 +135,11 @@ export class DeclaredSaga<Tx> {
   private async statusOf({ step, state: stored = {}, deadline, reason }: StoredSaga): Promise<SagaStatus> {
     const schema = this.consumer.state;
     const state = schema ? await validate(schema, stored).catch(() => stored) : stored;
-    return { step, state: state as object, deadline: deadline === null ? null : new Date(deadline), reason };
+    return { step, state: state as object, deadline: deadline === null ? null : this.timeOf(deadline), reason };
+  }
+
+  /** A stored time as `now()` of the service counts it. */
+  private timeOf(stored: string): Date {
+    return new Date(Date.parse(stored) + this.service.clock.offsetMs);
   }
 }

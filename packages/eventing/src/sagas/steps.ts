@@ -7,6 +7,7 @@ import { extensionsOf, type ExtensionValues } from '../core/extensions.js';
 import { checkEvent, checkText, type Schema, validate } from '../core/validation.js';
 import type { HandlerService } from '../handling/handlers.js';
 import { storable } from '../postgres/inbox.js';
+import type { Clock } from '../runtime/clock.js';
 import type { Writer } from '../runtime/writer.js';
 import { Decision, type Rules } from './decision.js';
 import { type EarlyEvent, EarlyEvents, earlyIdOf } from './early-events.js';
@@ -17,6 +18,7 @@ import { deleteSaga, lockOrInsertSaga, lockSaga, type SagaChange, type SagaRow, 
 export interface SagaService<Tx> extends HandlerService<Tx> {
   readonly database: DatabaseClient<Tx>;
   readonly writer: Writer<Tx>;
+  readonly clock: Pick<Clock, 'offsetMs'>;
 }
 
 export type StepHandler<Tx> = (event: CloudEvent, saga: Decision<Tx>) => unknown;

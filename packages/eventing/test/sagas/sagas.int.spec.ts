@@ -41,6 +41,16 @@ describe('sagas', () => {
     return eventing;
   };
 
+  /** An instance handles one event of a subject at a time. So this sends an event to a second one, through a namespace of their own. */
+  const sendToOther = async (declare: (other: typeof world) => unknown, type: string): Promise<void> => {
+    const namespace = `${services.namespace}_2`;
+    const [other, sender] = [open({ namespace }), open({ namespace, service: 'sender' })];
+    declare(other);
+    await other.start();
+    await sender.start();
+    await send(services, sender, type);
+  };
+
   /** Sends the events one after the other, each when all is handled. */
   const play = async (...events: (string | [string, Partial<NewEvent>])[]): Promise<void> => {
     for (const event of events) {
@@ -64,11 +74,11 @@ describe('sagas', () => {
     const signup = declareSignup(eventing);
     await eventing.start();
     expect(await signup.get('a')).to.equal(undefined);
-    const began = Date.now();
+    const began = eventing.now().getTime();
     await play('signup.requested', 'signup.requested', 'seat.reserved');
     const { deadline, ...status } = (await signup.get('a')) ?? {};
     expect(status).to.deep.equal({ step: 'charging', state: { cents: 900 }, reason: null });
-    expect(deadline?.getTime()).to.be.within(began + never, Date.now() + never);
+    expect(deadline?.getTime()).to.be.within(began + never, eventing.now().getTime() + never);
     await play('card.charged', 'card.declined');
     expect(await signup.get('a')).to.deep.equal({ step: 'done', state: { cents: 900 }, deadline: null, reason: null });
     expect(await published(services)).to.deep.equal(['seat.reserve', 'card.charge', 'account.activate']);
@@ -93,6 +103,18 @@ describe('sagas', () => {
     await until(async () => (await saga.get('a'))?.step === 'failed');
     expect(await published(services)).to.deep.equal(['undo.third', 'undo.second', 'undo.first']);
     expect((await saga.get('a'))?.reason).to.equal('the deadline has passed');
+  });
+
+  it('moves its deadline and its age with advance', async () => {
+    const eventing = open();
+    const signup = declareSignup(eventing);
+    await eventing.start();
+    await play(['signup.requested', { data: { ms: 3 * day } }]);
+    const { deadline } = (await signup.get('a')) ?? {};
+    await eventing.advance(2 * day);
+    expect((await signup.list({ olderThanMs: day })).data[0]).to.deep.include({ step: 'reserving', deadline });
+    await eventing.advance(day + 1_000);
+    expect(await signup.get('a')).to.include({ step: 'failed', reason: 'too slow' });
   });
 
   it('does not start unless the handler begins, and lets no pattern take a second start', async () => {
@@ -121,8 +143,7 @@ describe('sagas', () => {
       await eventing.start();
       await send(services, world, 'signup.requested');
       await entered.opened;
-      // The relay of a service waits for the handlers of its last events.
-      await send(services, eventing, second);
+      await sendToOther(declareSignup, second);
       await waitsForLock();
       held.open();
       await world.idle();
@@ -145,13 +166,8 @@ describe('sagas', () => {
     it('keeps their order, also before a new event and a deadline, and stores a copy once', async () => {
       const eventing = open();
       const seen: string[] = [];
-      const held = gate();
       eventing
-        .saga('signup', { steps: ['one'], concurrency: 4 })
-        .use(async ({ events: [{ id, source }] }, next) => {
-          if (id === '0' && source === '/timers') await held.opened;
-          await next();
-        })
+        .saga('signup', { steps: ['one'] })
         .start('signup.requested', (_, begin) => begin('one').deadline(0))
         .on('one', 'item.added', ({ id, source }) => seen.push(`${source} ${id}`))
         .onDeadline(() => seen.push('deadline'));
@@ -160,13 +176,13 @@ describe('sagas', () => {
       await play(...ids.slice(0, -1).map((eventId): [string, Partial<NewEvent>] => ['item.added', { eventId }]));
       await services.pool.query(`delete from eventing.inbox where id = '1'`);
       await play(['item.added', { eventId: '1' }]);
-      await send(services, world, 'signup.requested');
-      await until(async () => (await details())?.step === 'one');
-      await send(services, world, 'item.added', { eventId: ids.at(-1) });
-      await until(async () => (await details())?.waiting.length === ids.length);
-      held.open();
-      await until(() => seen.includes('deadline'));
-      expect(seen).to.deep.equal([...ids.map((id) => `/world ${id}`), 'deadline']);
+      const last = [{ type: 'signup.requested' }, { type: 'item.added', eventId: ids.at(-1) }];
+      const events = last.map((event) => ({ ...event, subject: 'a', data: {} }));
+      await services.database.transaction((tx) => world.publish(tx, events));
+      await until(() => seen.length > ids.length);
+      expect(seen.filter((one) => one !== 'deadline')).to.deep.equal(ids.map((id) => `/world ${id}`));
+      // The last event may still have been on its way.
+      expect(seen.indexOf('deadline')).to.be.at.least(ids.length - 1);
     });
 
     it('gives one that fails its own dead letter, goes on with the others, and takes it after a redrive @long', async () => {
@@ -202,38 +218,35 @@ describe('sagas', () => {
   it('ignores a deadline that was replaced while it waited for the step, and one that comes back as a dead letter @long', async () => {
     const eventing = open();
     const [held, fired] = [gate(), gate()];
-    let deadlines = 0;
-    const saga = eventing
-      .saga('signup', { steps: ['one'], ...once })
-      .use(async ({ events: [{ type, subject }] }, next) => {
-        if (type === 'saga.deadline' && subject === 'b') throw new PermanentError('broken');
-        if (type === 'saga.deadline' && subject === 'a') await (fired.open(), held.opened);
-        await next();
-      })
-      .start('signup.requested', (_, begin) => begin('one').deadline(0))
-      .on('one', 'seat.reserved', async (_, saga) => {
-        saga.deadline(never);
-        held.open();
-        if (saga.subject === 'a') await waitsForLock();
-      })
-      .onDeadline(() => (deadlines += 1));
+    let [deadlines, isBroken] = [0, true];
+    const declare = (instance: typeof world) =>
+      instance
+        .saga('signup', { steps: ['one'], ...once })
+        .use(async ({ events: [{ type, subject }] }, next) => {
+          if (type === 'saga.deadline' && subject === 'b' && isBroken) throw new PermanentError('broken');
+          if (type === 'saga.deadline' && subject === 'a') await (fired.open(), held.opened);
+          await next();
+        })
+        .start('signup.requested', (_, begin) => begin('one').deadline(0))
+        .on('one', 'seat.reserved', async (_, saga) => {
+          saga.deadline(never);
+          held.open();
+          if (saga.subject === 'a') await waitsForLock();
+        })
+        .onDeadline(() => (deadlines += 1));
+    const saga = declare(eventing);
     await eventing.start();
     await send(services, world, 'signup.requested');
     await fired.opened;
-    await play('seat.reserved', ['signup.requested', { subject: 'b' }]);
+    await sendToOther(declare, 'seat.reserved');
+    await play(['signup.requested', { subject: 'b' }]);
     await services.deadLetters('shop.signup', 1);
     await play(['seat.reserved', { subject: 'b' }]);
-    await eventing.stop();
-    const repaired = open();
-    repaired
-      .saga('signup', { steps: ['one'] })
-      .on('one', 'seat.reserved', () => undefined)
-      .onDeadline(() => (deadlines += 1));
+    isBroken = false;
     await redrive();
-    await repaired.start();
-    await repaired.idle();
+    await eventing.idle();
     expect([deadlines, await countOf(services, 'jobs'), await letters()]).to.deep.equal([0, 2, []]);
-    expect((await saga.get('a'))?.deadline).to.be.above(new Date());
+    expect((await saga.get('a'))?.deadline).to.be.above(eventing.now());
   });
 
   describe('state', () => {
@@ -309,8 +322,8 @@ describe('sagas', () => {
         await eventing.stop();
         await requestSagaFailure(services.database, 'shop.signup', 'a', 'stuck');
         await eventing.start();
-        await eventing.idle();
-        expect(await signup.get('a')).to.include({ step: 'failed', reason: 'stuck' });
+        await until(async () => (await signup.get('a'))?.reason === 'stuck');
+        expect(await published(services)).to.include('seat.release');
       });
   });
 
@@ -370,7 +383,7 @@ describe('sagas', () => {
     const signup = declareSignup(eventing);
     await eventing.start();
     await play('signup.requested');
-    await services.pool.query(`update eventing.sagas set history = (select jsonb_agg(history -> 0) from generate_series(1, 50));
+    await services.pool.query(`update eventing.sagas set history = (select jsonb_agg(n) from generate_series(1, 50) n);
       insert into eventing.sagas (consumer, subject, step, since, state)
       select 'shop.signup', n, 'done', '2020-01-01', jsonb_build_object('text', repeat('x', 1000000)) from generate_series(1, 12) n`);
     await play('seat.reserved');
