@@ -159,11 +159,13 @@ export const broker = (open: OpenBus, { cut, restart }: BrokerUnderTest): void =
     let failing = true;
     const { handled, failures } = await serve(bus, {
       handle: () => (failing ? Promise.reject(new Error('not yet')) : undefined),
+      // So many retries that no event becomes a dead letter before the crash.
+      policy: { ...testPolicy, delays: Array.from({ length: 500 }, () => testPolicy.delays).flat() },
     });
     await publishSurely(bus, testEvents(5, 5));
     await failures.count(5);
-    failing = false;
     await restart();
+    failing = false;
     await handled.count(5);
   });
 
