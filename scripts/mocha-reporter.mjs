@@ -2,7 +2,7 @@ import { relative } from 'node:path';
 import Mocha from 'mocha';
 
 /**
- * The spec reporter; it also sends the test counts and the duration of each spec file, hooks included, to the parent process.
+ * The spec reporter; it also sends the test counts, the failures and the duration of each spec file, hooks included, to the parent process.
  */
 export default class CountingReporter extends Mocha.reporters.Spec {
   constructor(runner, options) {
@@ -22,6 +22,7 @@ export default class CountingReporter extends Mocha.reporters.Spec {
         passed: this.stats.passes,
         failed: this.stats.failures,
         skipped: this.stats.pending,
+        failures: this.failures.map((test) => ({ title: test.fullTitle(), error: String(test.err?.stack ?? test.err) })),
         files: [...files].map(([file, ms]) => ({ file: relative(process.cwd(), file), ms })),
       }),
     );

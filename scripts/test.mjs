@@ -70,7 +70,7 @@ const perform = async (job, worker, alone) => {
   const { ok, detail } = result;
   if (!ok && !alone) console.log(`\n${readFileSync(log, 'utf8')}`);
   console.log(`  ${ok ? '✔' : '✘'} ${job.name.padEnd(32)}${seconds(performance.now() - began).padStart(8)}  ${detail}`);
-  return result;
+  return { ...result, name: job.name };
 };
 
 /** Runs jobs in parallel. Each worker runs one job at a time. */
@@ -84,10 +84,19 @@ const performAll = async (jobs) => {
   return results;
 };
 
+/** The end of a long output is all that some CI systems show. */
+const repeatFailures = (results) => {
+  for (const { name, detail, failures = [] } of results.filter(({ ok }) => !ok)) {
+    console.log(`\n  ✘ ${name}  ${detail}`);
+    for (const { title, error } of failures.slice(0, 5)) console.log(`    ${title}\n${error.slice(0, 700).replaceAll(/^/gm, '      ')}`);
+  }
+};
+
 const summarize = (results, took) => {
   const slowest = results.flatMap(({ files = [] }) => files).toSorted((a, b) => b.ms - a.ms);
   if (slowest.length > 0) console.log('\nSlowest specs');
   for (const { file, ms } of slowest.slice(0, 10)) console.log(`  ${seconds(ms).padStart(8)}  ${file}`);
+  if (results.length > 1) repeatFailures(results);
   const sum = (kind) => results.reduce((total, result) => total + (result[kind] ?? 0), 0);
   console.log(`\n${results.every(({ ok }) => ok) ? 'All good' : 'Failed'} after ${took}`);
   console.log(`${sum('passed')} passed, ${sum('failed')} failed, ${sum('skipped')} skipped`);
