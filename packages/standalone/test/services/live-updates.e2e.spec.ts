@@ -1,6 +1,5 @@
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import { cleanUp } from '../support/clean-up.js';
 import { clientOf, eventually } from '../support/client.js';
@@ -92,7 +91,7 @@ describe('Live updates while processes are killed @long', () => {
   after(cleanUp);
 
   it('show every event of 500 orders once, while the gateway and the service are killed', async () => {
-    const { updates, connections } = await listenAt(system.url, tokens.user);
+    const { updates, errors, connections } = await listenAt(system.url, tokens.user);
     const ids: string[] = [];
     // Straight to the services: a killed gateway is to interrupt the stream, not the orders.
     const clients = [0, 1].map((index) => clientOf(system.urlOf('order', index), tokens.user));
@@ -106,19 +105,28 @@ describe('Live updates while processes are killed @long', () => {
         ids.push(...(await Promise.all(batch)).flatMap((order) => order?.id ?? []));
       }
     };
+    // A client that has no event yet could not continue after a refusal.
     const placing = placeAll();
-    await sleep(500);
+    await eventually(
+      () => Promise.resolve(updates.length),
+      (count) => count > 0,
+    );
     await system.restartGateway();
     await system.restart('order', 0);
     await system.restartGateway();
     await system.restart('order', 1);
     await placing;
     expect(ids).to.have.length(500);
-    await isOver(updates, ids, life.length);
+    // Gives up before the timeout of the test, to show what is missing.
+    const late = performance.now() + 180_000;
+    await eventually(
+      () => Promise.resolve(updates.length),
+      (count) => count >= ids.length * life.length || performance.now() > late,
+    );
     expect(connections()).to.be.above(2);
     const seen = new Map<string, string[]>(ids.map((id) => [id, []]));
     for (const { orderId, type } of updates) seen.get(orderId)?.push(type);
-    for (const [id, types] of seen) expect(types.toSorted(), id).to.deep.equal(life.toSorted());
+    for (const [id, types] of seen) expect(types.toSorted(), `${id} after ${errors.join(', ')}`).to.deep.equal(life.toSorted());
     expect(new Set(updates.map(({ id }) => id)).size).to.equal(updates.length);
   });
 });

@@ -16,23 +16,38 @@ const types = [
   ...['issued', 'redeemed', 'rejected', 'released', 'revoked', 'expired'].map((name) => `voucher.${name}`),
 ];
 
-/** Listens as a browser does, which reconnects and continues. Resolves when it is connected. */
+/** Listens as the guide says: continues after the last id, also when it was refused. Resolves when it is connected. */
 export const listenAt = async (url: string, token: string, after?: string) => {
   const updates: LiveUpdate[] = [];
+  const errors: string[] = [];
   let connections = 0;
-  const first = after === undefined ? {} : { 'Last-Event-ID': after };
-  const source = new EventSource(`${url}/api/orders/stream`, {
-    fetch: (input, init) => fetch(input, { ...init, headers: { ...first, ...init.headers, Authorization: `Bearer ${token}` } }),
-  });
-  atEnd(() => {
-    source.close();
-    return Promise.resolve();
-  });
-  source.addEventListener('open', () => (connections += 1));
-  for (const type of types)
-    source.addEventListener(type, ({ data, lastEventId }) => {
-      updates.push({ ...(JSON.parse(String(data)) as Omit<LiveUpdate, 'id'>), id: lastEventId });
+  let lastId = after;
+  let source: EventSource;
+  let timer: NodeJS.Timeout | undefined;
+  const connect = (onOpen: () => void): void => {
+    const first = lastId === undefined ? {} : { 'Last-Event-ID': lastId };
+    source = new EventSource(`${url}/api/orders/stream`, {
+      fetch: (input, init) => fetch(input, { ...init, headers: { ...first, ...init.headers, Authorization: `Bearer ${token}` } }),
     });
-  await new Promise((resolve) => source.addEventListener('open', resolve, { once: true }));
-  return { updates, connections: () => connections, close: () => source.close() };
+    source.addEventListener('open', () => {
+      connections += 1;
+      onOpen();
+    });
+    source.addEventListener('error', ({ code, message }) => {
+      errors.push(message ?? 'the stream has ended');
+      if (code !== undefined && code >= 500) timer = setTimeout(connect, 1_000, onOpen);
+    });
+    for (const type of types)
+      source.addEventListener(type, ({ data, lastEventId }) => {
+        lastId = lastEventId;
+        updates.push({ ...(JSON.parse(String(data)) as Omit<LiveUpdate, 'id'>), id: lastEventId });
+      });
+  };
+  const close = (): void => {
+    clearTimeout(timer);
+    source.close();
+  };
+  atEnd(() => Promise.resolve(close()));
+  await new Promise<void>(connect);
+  return { updates, errors, connections: () => connections, close };
 };
