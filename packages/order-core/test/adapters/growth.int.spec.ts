@@ -85,6 +85,11 @@ describe('Lists of orders', () => {
       expect(Math.max(...before)).to.be.above(0);
       // An index with one more level takes up to half as many pages more.
       expect(measured.filter((each) => !(each.after <= 1.6 * each.before + 20))).to.deep.equal([]);
+
+      const withManyUsers = await buffersOf(database, { search: 'unknown' });
+      await database.pool.query(`update orders set user_id = 'storefront'`);
+      await database.pool.query('vacuum analyze');
+      expect(await buffersOf(database, { search: 'unknown' })).to.be.below(withManyUsers + 20);
     } finally {
       await database.close();
     }

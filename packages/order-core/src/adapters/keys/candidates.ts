@@ -47,7 +47,7 @@ export const candidatesOf =
     ] as const;
     const sources = [
       ofKeys(`select unnest(${parameter(exact)}::text[])`),
-      ...ids.flatMap(([column, value]) => (value === undefined ? [] : [ofOrders([...own, `${column} = ${parameter(value)}`])])),
+      ...ids.flatMap(([column, value]) => (value === undefined ? [] : [ofOrders([...own, equals(column, parameter(value))])])),
     ];
     if (prefix === undefined) return merged(sources);
 
@@ -64,6 +64,10 @@ export const candidatesOf =
         union all select ${next('> word.key')}, place + 1 from word where key is not null and place < ${mostWords})
       ${merged([...sources, ofKeys('select key from word where key is not null'), rest])}`;
   };
+
+/** SQL. It first asks the column's index. Where one storefront places all orders, PostgreSQL would read them all to find no other user. */
+const equals = (column: string, value: string): string =>
+  `${column} = ${value} and (select ${column} from orders where ${column} >= ${value} order by 1 limit 1) = ${value}`;
 
 const statesOf = (query: OrderListQuery): readonly string[] =>
   (query.status ? [query.status] : orderStatus.options).flatMap((status) => {
