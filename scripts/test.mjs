@@ -88,7 +88,8 @@ const performAll = async (jobs) => {
 const repeatFailures = (results) => {
   for (const { name, detail, failures = [] } of results.filter(({ ok }) => !ok)) {
     console.log(`\n  ✘ ${name}  ${detail}`);
-    for (const { title, error } of failures.slice(0, 5)) console.log(`    ${title}\n${error.slice(0, 700).replaceAll(/^/gm, '      ')}`);
+    for (const { title, error } of failures.slice(0, 5))
+      console.log(`    ${title}\n${error.slice(0, 700).replaceAll(/^/gm, '      ')}`);
   }
 };
 

@@ -1,6 +1,7 @@
 import type { Queryable } from '../core/database-client.js';
 import { isUnclaimed } from './claim-loop.js';
 import { isPaused } from './pauses.js';
+import { firstJobs } from './stored-messages.js';
 
 /** What waits for a consumer in eventing.jobs and in the tables of ordered consumers. */
 export interface Backlog {
@@ -12,13 +13,13 @@ export interface Backlog {
 
 /** One for each consumer, in one statement. */
 export const readBacklogs = async (database: Queryable, consumers: readonly string[]): Promise<readonly Backlog[]> => {
-  const dueJobs = `eventing.jobs where consumer = name and due <= now() and ${isUnclaimed} order by due`;
+  const isDue = `consumer = name and due <= now() and ${isUnclaimed}`;
   const rows = await database.query<{ waiting: number | string; ms: number | string | null }>({
-    text: `select ((select count(*) from (select from ${dueJobs} limit 100000) job) + (
+    text: `select ((select count(*) from ${firstJobs(isDue, 100_000)}) + (
                select coalesce(sum(tail - head + 1), 0)
                from (select head, tail from eventing.held_subjects where consumer = name and error is null limit 5000) held))::float8 as waiting,
              (extract(epoch from now() - least(
-               (select greatest(due, claimed_until) from ${dueJobs} limit 1),
+               (select greatest(due, claimed_until) from ${firstJobs(isDue, 1)}),
                (select due from eventing.held_subjects where consumer = name and due <= now() order by due limit 1))) * 1000)::float8 as ms
            from json_array_elements_text($1::text::json) with ordinality consumers (name, place) order by place`,
     values: [JSON.stringify(consumers)],

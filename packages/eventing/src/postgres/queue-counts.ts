@@ -1,5 +1,6 @@
 import type { Queryable } from '../core/database-client.js';
 import { isUnclaimed } from './claim-loop.js';
+import { firstJobs } from './stored-messages.js';
 
 /** The messages of a consumer in the tables. Counted up to 100,000 jobs and 5,000 subjects. */
 export interface QueueCounts {
@@ -17,8 +18,7 @@ export interface QueueCounts {
 
 /** One for each consumer, in one statement. */
 export const countQueues = async (database: Queryable, consumers: readonly string[]): Promise<readonly QueueCounts[]> => {
-  const jobs = (condition: string): string =>
-    `(select error, postponed from eventing.jobs where consumer = name and ${condition} order by due limit 100000) job`;
+  const jobs = (condition: string): string => firstJobs(`consumer = name and ${condition}`, 100_000);
   const subjects = (condition: string): string =>
     `(select tail - head + 1 as events, postponed is not null and claim is null and due > now() as is_postponed
       from eventing.held_subjects where consumer = name and ${condition} limit 5000) subject`;

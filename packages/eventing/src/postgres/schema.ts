@@ -275,7 +275,7 @@ export const schemaVersions: readonly (readonly string[])[] = [
       service text,
       key text
     )`,
-    'create index jobs_due on eventing.jobs (consumer, due, id)',
+    'create index jobs_due on eventing.jobs (consumer, due, id) where key is null',
     // Timers of named consumers, see named-timers.ts.
     'create unique index jobs_key on eventing.jobs (key, service) where key is not null',
     'create index jobs_timers_due on eventing.jobs (consumer, due, id) where key is not null',

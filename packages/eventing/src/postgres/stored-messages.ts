@@ -18,6 +18,13 @@ export const arrayIn = (parameter: string, type: 'uuid' | 'text'): string =>
 /** SQL: the row has one of the ids in $1, and one of the claims in $2. */
 export const areClaimed = `id = any (${arrayIn('$1', 'uuid')}) and claim = any (${arrayIn('$2', 'uuid')})`;
 
+/** SQL: the first jobs by their time. Events and timers have an index each, so that a look for one kind passes no backlog of the other. */
+export const firstJobs = (condition: string, limit: number): string => {
+  const ofKind = (kind: string): string =>
+    `(select due, claimed_until, error, postponed from eventing.jobs where ${kind} and ${condition} order by due limit ${limit})`;
+  return `(${ofKind('key is null')} union all ${ofKind('key is not null')} order by due limit ${limit}) job`;
+};
+
 export const mostClaimedBytes = 8 * 1024 * 1024;
 
 export const base64Of = (body: Uint8Array): string => Buffer.from(body.buffer, body.byteOffset, body.length).toString('base64');
