@@ -17,7 +17,8 @@ const first = [
 
 /** @type {(page: string) => string} */
 export const updateLibrary = (page) => {
-  const files = namedExports().set('Queryable', 'core/database-client.ts'); // the base of DatabaseClient
+  const files = namedExports();
+  checkExported(files);
   /** @type {(names: string[]) => string} */
   const sections = (names) => names.map((name) => sectionOf(files.get(name) ?? 'index.ts', name)).join('\n\n');
   const clients = [...new Set(readSource('eventing/package.json').match(/clients\/\w+/g))].map((client) =>
@@ -45,13 +46,39 @@ const namedExports = () =>
       ),
   );
 
+/**
+ * Throws when the page names a type of the library that users cannot import.
+ * @type {(files: Map<string, string>) => void}
+ */
+const checkExported = (files) => {
+  for (const [name, path] of files) {
+    const file = parse(posix.join('eventing/src', path));
+    const imported = file.statements.filter(ts.isImportDeclaration).flatMap(({ importClause, moduleSpecifier }) => {
+      const names = importClause?.namedBindings;
+      return names && ts.isNamedImports(names) && moduleSpecifier.getText().startsWith("'.") ? [...names.elements] : [];
+    });
+    const own = new Set([...typesIn(file), ...imported].map((node) => node.name?.text));
+    const quoted = sectionOf(path, name).match(/```[^]*?```|`.*?`/g) ?? [];
+    const hidden = (quoted.join().match(/\b[A-Z]\w+/g) ?? []).find((word) => own.has(word) && !files.has(word));
+    if (hidden) throw new Error(`The reference of ${name} names ${hidden}. Export it in packages/eventing/src/index.ts`);
+  }
+};
+
+/** @param {ts.SourceFile} file */
+const typesIn = (file) =>
+  file.statements.filter(
+    (node) => ts.isInterfaceDeclaration(node) || ts.isClassDeclaration(node) || ts.isTypeAliasDeclaration(node),
+  );
+
 /** @type {(path: string, name: string) => string} */
 const sectionOf = (path, name) => {
   const file = parse(posix.join('eventing/src', path));
-  const types = file.statements.filter(
-    (node) => ts.isInterfaceDeclaration(node) || ts.isClassDeclaration(node) || ts.isTypeAliasDeclaration(node),
-  );
-  const declaration = findConstant(file, name) ?? types.find((node) => node.name?.text === name);
+  const overloads = file.statements.filter(ts.isFunctionDeclaration).filter((node) => node.name?.text === name && !node.body);
+  const forms = overloads
+    .toReversed()
+    .flatMap((node) => [commentOf(node), codeBlock('ts', `function ${name}${signatureOf(node)}`)]);
+  if (forms.length > 0) return [`### ${name}`, ...forms].join('\n\n');
+  const declaration = findConstant(file, name) ?? typesIn(file).find((node) => node.name?.text === name);
   if (!declaration) throw new Error(`packages/${file.fileName} does not declare ${name}`);
   return [`### ${name}`, commentOf(declaration), ...detailsOf(declaration)].join('\n\n');
 };

@@ -81,8 +81,8 @@ export function createEventing<Tx, Events extends Schemas>(options: EventingOpti
 
 /** A service with `strict: true`. These methods take only the types of `events`. */
 export interface StrictEventing<Tx, Events extends EventSchemas> extends Eventing<Tx, Events> {
-  publish(tx: Tx, events: NewEventOf<Events> | readonly NewEventOf<Events>[]): Promise<void>;
-  schedule(tx: Tx, timer: NewTimerOf<Events>): Promise<void>;
+  publish<Type extends string>(tx: Tx, events: NewEventOf<Events, Type> | readonly NewEventOf<Events, Type>[]): Promise<void>;
+  schedule<Type extends string>(tx: Tx, timer: NewTimerOf<Events, Type>): Promise<void>;
   on<Type extends keyof Events & string>(
     type: Type,
     handler: (event: EventOf<Events, Type>, tx: Tx, context: HandlerContext) => unknown,

@@ -51,5 +51,19 @@ export {
   type SchemaIssue,
   type SchemaResult,
 } from './core/validation.js';
-export type * from './sagas/saga.js';
+export type {
+  BeginSaga,
+  EndedSaga,
+  RunningSaga,
+  Saga,
+  SagaContext,
+  SagaListOptions,
+  SagaOptions,
+  SagaPage,
+  SagaStatus,
+  SagaTypes,
+  StateToRead,
+  StateToStore,
+  StrictSaga,
+} from './sagas/saga.js';
 export * from './deprecated.js';

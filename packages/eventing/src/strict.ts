@@ -6,10 +6,10 @@ import type {
   EventSchemas,
   EventToHandle,
   HandlerContext,
+  SchemaOf,
 } from './consumer.js';
 import type { WithExtensions } from './core/extensions.js';
-import type { InputOf } from './core/validation.js';
-import type { NewEvent, NewTimer, NewTimerIn } from './new-events.js';
+import type { DataToPublish, EventToPublish, NewTimer, NewTimerIn } from './new-events.js';
 
 /** Whether a topic pattern matches a type, as `matchesTopic` decides it. Each word of both ends with a dot. */
 type Matches<Pattern, Type> = Pattern extends `${infer First}.${infer Rest}`
@@ -29,7 +29,7 @@ export type TypesOf<Events extends EventSchemas, Pattern extends string = '#'> =
 
 /** `Pattern` if it matches a type of `events`. Otherwise those types, which the compiler then suggests. */
 export type KnownPattern<Events extends EventSchemas, Pattern extends string> = Pattern extends unknown
-  ? [TypesOf<Events, Pattern>] extends [never]
+  ? [string extends Pattern ? never : TypesOf<Events, Pattern>] extends [never]
     ? keyof Events & string
     : Pattern
   : never;
@@ -39,15 +39,16 @@ export type EventOf<Events extends EventSchemas, Pattern extends string = '#'> =
   [Type in keyof Events & string]: WithExtensions<EventToHandle<Events, Type> & { readonly type: Type }>;
 }[TypesOf<Events, Pattern>];
 
-/** An event of one of the types of `events`, for `publish`. */
-export type NewEventOf<Events extends EventSchemas> = {
-  [Type in keyof Events & string]: NewEvent<Type, InputOf<Events[Type]>>;
-}[keyof Events & string];
+/** An event for `publish` of a strict service. */
+export type NewEventOf<Events extends EventSchemas, Type extends string> = { readonly type: keyof Events } & EventToPublish<
+  Events,
+  Type
+>;
 
-/** A timer of one of the types of `events`, for `schedule`. */
-export type NewTimerOf<Events extends EventSchemas> = {
-  [Type in keyof Events & string]: NewTimer<Type, InputOf<Events[Type]>> | NewTimerIn<Type, InputOf<Events[Type]>>;
-}[keyof Events & string];
+/** A timer for `schedule` of a strict service. */
+export type NewTimerOf<Events extends EventSchemas, Type extends string> = { readonly type: keyof Events } & (
+  NewTimer<Type, DataToPublish<SchemaOf<Events, Type>>> | NewTimerIn<Type, DataToPublish<SchemaOf<Events, Type>>>
+);
 
 /** A consumer of a strict service. */
 export interface StrictConsumer<Tx, Events extends EventSchemas> extends EventConsumer<Tx, Events> {

@@ -106,6 +106,8 @@ export interface Problem {
 /** The bus works, but does not accept this event. Events of other subjects can be published. */
 export class RefusedEvent extends Error {
   override readonly name = 'RefusedEvent';
+  /** Set where the relay reports it. */
+  declare event?: Pick<CloudEvent, 'id' | 'type' | 'subject'>;
 }
 
 export interface Subscription {

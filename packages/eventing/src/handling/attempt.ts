@@ -1,4 +1,5 @@
 import { DatabaseUnavailable } from '../core/database-client.js';
+import { type ErrorContext, summaryOf } from '../core/errors.js';
 import type { CloudEvent } from '../core/event.js';
 import { type RunningSpan, startHandlingSpan } from '../core/tracing.js';
 import type { Permit } from './rate-limiter.js';
@@ -58,6 +59,12 @@ export class Attempt {
     this.controller ??= new AbortController();
     if (this.reason) this.controller.abort(this.reason);
     return this.controller.signal;
+  }
+
+  /** For `onError`. A batch has no single event. */
+  get context(): Omit<ErrorContext, 'part'> {
+    const [event, other] = this.events;
+    return { consumer: this.options.name, ...(event && !other && { attempt: this.numberOf(event), event: summaryOf(event) }) };
   }
 
   /** Whether a handler runs, and does not wait for the library. */

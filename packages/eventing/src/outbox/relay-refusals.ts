@@ -192,7 +192,9 @@ export class Refusals {
   }
 
   private report(event: EventName, cause: RefusedEvent): void {
-    this.onError(new RefusedEvent(describeRefusal(this.lease.log.service, { ...event, error: cause.message }), { cause }));
+    const { id, type, subject } = event;
+    const error = new RefusedEvent(describeRefusal(this.lease.log.service, { ...event, error: cause.message }), { cause });
+    this.onError(Object.assign(error, { event: { id, type, subject } }));
   }
 }
 

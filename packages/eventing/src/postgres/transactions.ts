@@ -55,7 +55,7 @@ export class Transactions<Tx> {
     /** For statements beside the transactions. */
     private readonly database: Queryable,
     private readonly limit: number,
-    private readonly onError: (error: unknown) => void,
+    private readonly onError: (error: unknown, attempt: Attempt) => void,
   ) {
     this.free = Array.from({ length: limit }, newMark);
   }
@@ -81,11 +81,11 @@ export class Transactions<Tx> {
   /** Ends a failed transaction, and resolves with the error of its attempt. */
   private async judge(transaction: WatchedTransaction<Tx>, attempt: Attempt, error: unknown): Promise<unknown> {
     const { phase, silence, failure, handlerMs, loss } = transaction;
-    const wasBusy = (transaction.isGivenUp || loss !== undefined) && (await this.end(transaction));
+    const wasBusy = (transaction.isGivenUp || loss !== undefined) && (await this.end(transaction, attempt));
     if (attempt.reason) return attempt.reason;
     // A statement that the failed handler has left running holds up the rollback, although its connection works.
     if (silence && !(failure && wasBusy)) {
-      this.onError(silence);
+      this.onError(silence, attempt);
       return silence;
     }
     if (phase === 'before') return asOutage(error);
@@ -117,7 +117,7 @@ export class Transactions<Tx> {
   }
 
   /** Cancels the running statement, and ends a transaction that then does not roll back. Resolves with whether a statement was running. */
-  private async end(transaction: WatchedTransaction<Tx>): Promise<boolean> {
+  private async end(transaction: WatchedTransaction<Tx>, attempt: Attempt): Promise<boolean> {
     try {
       const cancelled = transaction.phase === 'commit' ? [] : await this.database.query(transaction.onServer('cancel'));
       if (!transaction.silence) await withDeadline(transaction.ended, rollbackMs, () => undefined);
@@ -126,7 +126,7 @@ export class Transactions<Tx> {
       return cancelled.length > 0;
     } catch (error) {
       if (this.unended.length < this.limit) this.unended.push(transaction.onServer('terminate'));
-      this.onError(error);
+      this.onError(error, attempt);
       return false;
     }
   }

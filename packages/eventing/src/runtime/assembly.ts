@@ -1,7 +1,7 @@
 import { connectorOf } from '../clients/pg-connection.js';
 import type { EventSchemas } from '../consumer.js';
 import { type DatabaseClient, type Queryable, withDeadlines } from '../core/database-client.js';
-import type { EventBus } from '../core/ports.js';
+import { type EventBus, RefusedEvent } from '../core/ports.js';
 import { dormantSchedules } from '../cron/schedule-rows.js';
 import type { HandlerList } from '../handling/handlers.js';
 import { brokerUrlsOf, defaults, type EventingOptions, policyOf, transportOf, withSubscribers } from '../options.js';
@@ -47,8 +47,8 @@ export const assemble = <Tx>(parts: Parts<Tx>): { readonly bus: EventBus; readon
   const places = consumers.map(({ options: { transaction = true, concurrency = 0 } }) => (transaction ? concurrency : 0));
   const limit = options.maxTransactions ?? Math.max(defaults.concurrency, ...places);
   const database = withDeadlines(log.database);
-  const transactions = new Transactions(options.database, database, limit, (error) =>
-    reports.report(error, { part: 'consumer' }),
+  const transactions = new Transactions(options.database, database, limit, (error, attempt) =>
+    reports.report(error, { part: 'consumer', ...attempt.context }),
   );
   const transport = transportOf(options);
   const tables =
@@ -74,7 +74,9 @@ export const assemble = <Tx>(parts: Parts<Tx>): { readonly bus: EventBus; readon
     onTimerFailure: reports.onTimerFailure,
     // While services of this process stop, they refuse events. These are published after the next start.
     onError: (error, part, consumer) => {
-      if (part !== 'relay' || !parts.isStopping()) reports.report(error, { part, ...(consumer && { consumer }) });
+      if (part === 'relay' && parts.isStopping()) return;
+      const event = error instanceof RefusedEvent && error.event && { ...error.event, source: `/${log.service}` };
+      reports.report(error, { part, ...(consumer && { consumer }), ...(event && { event }) });
     },
   });
   return { bus, runtime };
