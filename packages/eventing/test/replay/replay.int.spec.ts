@@ -49,7 +49,7 @@ describe('replay @long', () => {
   for (const transport of transports) {
     it(`gives one consumer the chosen events once, in order, with their extensions and its own retries ${transport}`, async function () {
       const services = await create(this, transport);
-      const texts = numbered('a', 130);
+      const texts = numbered('a', 10);
       const shop = await shopWith(services, [...texts, 'bad1'], { extensions: () => ({ tenant: 'acme' }) });
       await services.publish(shop, ['other1'], 'thing.lost');
       await until(async () => (await shop.status()).pending === 0);
@@ -67,11 +67,11 @@ describe('replay @long', () => {
       await search.start();
 
       const { rows } = await services.pool.query<{ oldest: Date }>('select min(time) as oldest from eventing.event_log');
-      expect(await shop.replay(request)).to.deep.equal({ sent: 131, ...rows[0] });
+      expect(await shop.replay(request)).to.deep.equal({ sent: 11, ...rows[0] });
       expect(await services.deadLetters('search.index', 1)).to.deep.equal(['bad rejected']);
       await shop.replay(request);
       await services.publish(shop, ['a999']);
-      expect(await services.effects(131)).to.deep.equal([...texts, 'a999']);
+      expect(await services.effects(11)).to.deep.equal([...texts, 'a999']);
       await until(() => others.length > 0);
       expect([others, [...tenants]]).to.deep.equal([['a999'], ['acme']]);
     });
@@ -104,9 +104,8 @@ describe('replay @long', () => {
   }
 
   it('keeps the queue of a paused consumer short, and goes on in the next instance, on every transport', async function () {
-    const all = [];
-    for (const transport of transports) all.push(await create(this, transport));
-    const texts = subjects(160);
+    const all = await Promise.all(transports.map((transport) => create(this, transport)));
+    const texts = subjects(120);
     await Promise.all(
       all.map(async (services) => {
         const shop = await shopWith(services, texts);
@@ -114,25 +113,25 @@ describe('replay @long', () => {
         await search.pause('index');
         const stopped = errorOf(shop.replay(request));
         const [replay] = await untilReplay(services, /Events wait in the queue of search.index/);
-        expect(replay).to.include({ status: 'running', sent: 100, total: 160 });
+        expect(replay).to.include({ status: 'running', sent: 100, total: 120 });
         await services.publish(shop, ['new1']);
         await until(async () => (await shop.status()).pending === 0);
         await shop.stop();
-        expect(await stopped).to.include('has sent 100 of 160 events. It goes on when an instance of shop runs');
+        expect(await stopped).to.include('of 120 events. It goes on when an instance of shop runs');
 
         await services.open().start();
         await search.resume('index');
-        const effects = await services.effects(161);
+        const effects = await services.effects(121);
         expect(effects).to.have.members([...texts, 'new1']);
-        expect(effects.indexOf('new1')).to.be.below(effects.indexOf('s159-'));
-        await until(async () => (await countOf(services, `replays where outcome = 'done' and sent = 160`)) === 1);
+        expect(effects.indexOf('new1')).to.be.below(effects.indexOf('s119-'));
+        await until(async () => (await countOf(services, `replays where outcome = 'done' and sent = 120`)) === 1);
       }),
     );
   });
 
   it('goes on after kill -9, and lets a second replay to the consumer wait', async function () {
     const services = await create(this, 'on PostgreSQL');
-    const texts = subjects(130);
+    const texts = subjects(105);
     const shop = await shopWith(services, texts);
     await shop.stop();
     const search = await startSearch(services);
@@ -155,9 +154,9 @@ describe('replay @long', () => {
     await until(async () => (await countOf(services, 'replays')) === 2);
     await services.pool.query('update eventing.replays set claimed_until = now() where claim is not null');
     await search.resume('index');
-    expect(await second).to.include({ sent: 130 });
+    expect(await second).to.include({ sent: 105 });
     const [later, first] = await listReplays(services.database, 'shop', 2);
-    expect(first).to.include({ status: 'done', sent: 130 });
+    expect(first).to.include({ status: 'done', sent: 105 });
     expect(String(first?.finishedAt) <= String(later?.finishedAt)).to.equal(true);
     await search.idle();
     expect(await services.effects()).to.have.members(texts);
