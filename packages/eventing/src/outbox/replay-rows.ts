@@ -54,6 +54,9 @@ const asJson = `json_build_object(${fields})::text as replay`;
 const read = async <Row = Replay>(database: Queryable, build: (parameter: Parameter) => string): Promise<readonly Row[]> =>
   (await database.query<{ replay: string }>(statementOf(build))).map(({ replay }) => JSON.parse(replay) as Row);
 
+/** SQL. TypeORM returns the rows of an update in the usual form only through a SELECT. */
+const rowsOf = (update: string): string => `with changed as (${update}) select * from changed`;
+
 /** SQL: up to which time retention has deleted events of a service, if that is `since` or later. */
 export const deletedUntilOf = (service: string, since: string): string =>
   `(select until from eventing.deleted_events deleted where deleted.service = ${service} and until >= ${since})`;
@@ -85,10 +88,9 @@ export const listReplays = (database: Queryable, service: string | undefined, li
 
 /** Resolves with undefined when there is no such replay, or it has ended. The consumer still handles the events that were sent. */
 export const cancelReplay = async (database: Queryable, id: string): Promise<Replay | undefined> => {
-  const [replay] = await read(
-    database,
-    (parameter) => `update eventing.replays set outcome = 'cancelled', finished_at = now(), claim = null, error = null
-                    where ${hasId(id, parameter)} and outcome is null returning ${asJson}`,
+  const [replay] = await read(database, (parameter) =>
+    rowsOf(`update eventing.replays set outcome = 'cancelled', finished_at = now(), claim = null, error = null
+                    where ${hasId(id, parameter)} and outcome is null returning ${asJson}`),
   );
   return replay;
 };
@@ -105,12 +107,11 @@ const nextReplays = (service: string): string =>
 export const firstDueReplay = (service: string): string => `select min(due) from (${nextReplays(service)}) next`;
 
 export const claimReplays = (database: Queryable, service: string, ms: number): Promise<readonly ClaimedReplay[]> =>
-  read<ClaimedReplay>(
-    database,
-    (parameter) => `
+  read<ClaimedReplay>(database, (parameter) =>
+    rowsOf(`
       update eventing.replays set claim = gen_random_uuid(), claimed_until = ${after(parameter(`${ms}`))}
       from (${nextReplays(parameter(service))}) next (next_id, earlier, due) where id = next_id and outcome is null and ${isUnclaimed}
-      returning json_build_object(${fields}, 'claim', claim, 'isResumed', earlier is not null)::text as replay`,
+      returning json_build_object(${fields}, 'claim', claim, 'isResumed', earlier is not null)::text as replay`),
   );
 
 export interface ReplayChange extends Pick<Replay, 'position' | 'sent' | 'error'> {
@@ -139,8 +140,8 @@ export const changeReplay = async (
       changes.push(
         `deleted_until = case when ${count} < total then ${deletedUntilOf('replays.service', 'since')} else deleted_until end`,
       );
-    return `update eventing.replays set ${changes.join(', ')}
-            where id = ${parameter(id)}::text::uuid and claim = ${parameter(claim)}::text::uuid returning 1 as one`;
+    return rowsOf(`update eventing.replays set ${changes.join(', ')}
+            where id = ${parameter(id)}::text::uuid and claim = ${parameter(claim)}::text::uuid returning 1 as one`);
   });
   return (await database.query(statement)).length > 0;
 };
