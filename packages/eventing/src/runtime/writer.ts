@@ -68,8 +68,8 @@ export class Writer<Tx> {
     await this.setTimer(tx, { key, due, inMs, ...event, metadata }, name && `${this.options.service}.${name}`);
   }
 
-  /** Sets a timer that was checked before. `consumer` is `SERVICE.NAME`. Resolves with when it is due, by the clock of `now()`. */
-  async setTimer(tx: Tx, timer: Omit<TimerToSet, 'id'>, consumer: string | undefined): Promise<Date> {
+  /** Sets a timer that was checked before. `consumer` is `SERVICE.NAME`. */
+  async setTimer(tx: Tx, timer: Omit<TimerToSet, 'id'>, consumer: string | undefined): Promise<void> {
     const { service, database, handling } = this.options;
     const { offsetMs } = this.options.clock;
     await handling.deleteOwnTimer(tx, timer.key);
@@ -78,7 +78,6 @@ export class Writer<Tx> {
       consumer ? setNamedTimer(database, tx, { service, consumer, offsetMs }, row) : setTimer(database, tx, service, row)
     ).catch(explainMissingSchema);
     this.notifyAfter(tx, { events: [], nextTimer: timer.due.getTime(), consumer, transactionId });
-    return new Date(timer.due.getTime() + offsetMs);
   }
 
   async cancel(tx: Tx, key: string): Promise<boolean> {

@@ -228,10 +228,11 @@ class Step<Tx> {
     );
   };
 
-  private setTimer(timer: { key: string; type: string; data: object; inMs: number }, metadata: object): Promise<Date> {
+  private async setTimer(timer: { key: string; type: string; data: object; inMs: number }, metadata: object): Promise<Date> {
     const { row, tx } = this.locked;
     const due = new Date(Date.now() + timer.inMs);
-    return this.service.writer.setTimer(tx, { ...timer, subject: row.subject, due, metadata }, row.consumer);
+    await this.service.writer.setTimer(tx, { ...timer, subject: row.subject, due, metadata }, row.consumer);
+    return due;
   }
 
   /** Those of the start, and of the option `extensions`. */
