@@ -1,6 +1,6 @@
 import type { Queryable } from '../core/database-client.js';
 import { dueAt, isAmong } from '../cron/schedule-rows.js';
-import { statementOf } from '../outbox/log-mark.js';
+import { currentOrigin, statementOf } from '../outbox/log-mark.js';
 
 // The clock of PostgreSQL cannot be set. So `advance` brings the stored times closer instead, and no other statement knows of it. A stored time
 // plus the offset in eventing.clock is the time that the service sees.
@@ -13,7 +13,7 @@ export interface StoredClock {
 
 export const readClock = async (database: Queryable): Promise<StoredClock> => {
   const [row] = await database.query<{ id: string; ms: number | string }>({
-    text: `select concat_ws(' ', extract(epoch from pg_postmaster_start_time()), current_database(), 'eventing.clock'::regclass::oid) as id,
+    text: `select concat_ws(' ', ${currentOrigin}, current_database(), 'eventing.clock'::regclass::oid) as id,
              coalesce(max(offset_ms), 0)::float8 as ms from eventing.clock`,
   });
   return { schemaId: row?.id ?? '', offsetMs: Number(row?.ms ?? 0) };
@@ -25,15 +25,17 @@ const setEarlier = (...columns: readonly string[]): string =>
 
 /** Lets `ms` milliseconds pass for all services of a database, and stores the offset that results. Claims stay as they are. */
 export const moveStoredTimes = async (database: Queryable, ms: number, offsetMs: number): Promise<void> => {
-  // The `due` of a claimed subject is the end of its claim.
+  // The `due` of a claimed subject is the end of its claim. Rows are locked in the order in which renewals lock them.
   await database.query({
     text: `with timers as (update eventing.timers set ${setEarlier('due')}),
            jobs as (update eventing.jobs set ${setEarlier('due', 'first_failed_at')}),
            subjects as (
-             update eventing.held_subjects set due = case when claim is null then ${earlier('due')} else due end, ${setEarlier('first_failed_at')}),
+             update eventing.held_subjects set due = case when claim is null then ${earlier('due')} else due end, ${setEarlier('first_failed_at')}
+             where id = any (array(select id from eventing.held_subjects order by consumer, source, subject for update))),
            schedules as (
              update eventing.schedules set ${setEarlier('next_run', 'retry_at', 'first_failed_at', 'last_run', 'last_ended_at')},
-               runs = array(select ${earlier('run')} from unnest(runs) with ordinality planned (run, place) order by place)),
+               runs = array(select ${earlier('run')} from unnest(runs) with ordinality planned (run, place) order by place)
+             where (consumer, name) in (select consumer, name from eventing.schedules order by consumer, name for update)),
            sagas as (update eventing.sagas set ${setEarlier('since', 'deadline')} where started_at is not null),
            pauses as (update eventing.pauses set ${setEarlier('since', 'until')}),
            rates as (

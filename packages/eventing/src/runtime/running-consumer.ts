@@ -243,11 +243,16 @@ export class RunningConsumer {
     return this.places?.isIdle ?? true;
   }
 
-  /** For `advance`. It first moves retries from memory to the database, so that all that waits for a time waits there. */
+  /** Moves the retries that wait in memory to the database. */
+  async storeRetries(): Promise<void> {
+    await this.receiver?.handOverRetries?.(this.flow.overflow.storeRetries);
+  }
+
+  /** For `advance`, which can move only the times in the database. */
   async lookAhead(): Promise<Outlook> {
     const { definition, flow, hasHandlers, surroundings } = this;
     const { name: consumer, policy } = definition;
-    await this.receiver?.handOverRetries?.(flow.overflow.storeRetries);
+    await this.storeRetries();
     const limitedMs = (await flow.limiter?.askNow()) ?? 0;
     const isBusy = surroundings.loop.isSettling || (limitedMs > 0 ? this.scheduler.hasAttempts : !this.isIdle);
     const work = { consumer, hasHandlers, schedules: this.schedules.names, timerDelays: this.timers && policy.delays.length };

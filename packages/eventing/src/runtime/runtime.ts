@@ -305,6 +305,8 @@ export class Runtime {
   private async isIdle(): Promise<boolean> {
     const { database, service } = this.log;
     const consumers = this.consumers.map(({ definition }) => definition.name);
+    // Otherwise their events would count as pending until the delay has passed.
+    for (const consumer of this.consumers) if (consumer.flow.pause.isPaused) await consumer.storeRetries();
     const isStoredIdle = await hasNoStoredWork(database, { service, consumers, timers: this.timers && this.options.policy });
     return isStoredIdle && this.consumers.every(({ isIdle }) => isIdle);
   }

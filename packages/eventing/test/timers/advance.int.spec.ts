@@ -62,7 +62,7 @@ for (const transport of transports.slice(0, 2))
       expect(services.errors.all).to.deep.equal([]);
     });
 
-    it('follows a timer that sets itself again, and the events that it publishes', async () => {
+    it('follows a timer that sets itself again, and the events that it publishes @long', async () => {
       const shop = services.open().on('mail.due', async ({ subject }, tx) => {
         const when = seen.length % 2 === 0 ? { inMs: day } : { at: new Date(shop.now().getTime() + day) };
         await shop.schedule(tx, { key: subject, ...when, type: 'mail.due', subject, data: {} });
@@ -77,7 +77,7 @@ for (const transport of transports.slice(0, 2))
       expect(seen).to.deep.equal(['24 24', '48 48', '72 72']);
     });
 
-    it('fails a saga at its deadline', async () => {
+    it('fails a saga at its deadline @long', async () => {
       const shop = services.open();
       const signup = shop
         .saga('signup', { steps: ['confirming'] })
@@ -160,6 +160,22 @@ for (const transport of transports.slice(0, 2))
       expect(await shop.status()).to.deep.include({ paused: ['stopped'], problems: [] });
     });
 
+    it('lets idle() pass the retry of a consumer that is paused @long', async () => {
+      const shop: Service = services
+        .open({ retry: { attempts: 1, delays: [hour] } })
+        .on('thing.made', (_event, _tx, { attempt }) => {
+          if (attempt === 1) throw new Error('the provider is down');
+          note(shop, 'again');
+        });
+      await shop.start();
+      await services.publish(shop, ['a1']);
+      await services.errors.count(1);
+      await shop.pause(undefined, { forMs: 5 * hour });
+      await shop.idle();
+      await shop.advance(day);
+      expect(seen).to.deep.equal(['again 5']);
+    });
+
     it('frees the slots of a rate limit that two instances share @long', async () => {
       const [shop, other] = [services.open(), services.open()];
       for (const one of [shop, other])
@@ -192,7 +208,7 @@ for (const transport of transports.slice(0, 2))
       expect(hoursAhead((await start('invoices')).now())).to.equal(0);
     });
 
-    it('leaves the time of a test with another database alone', async function () {
+    it('leaves the time of a test with another database alone @long', async function () {
       const others = await Services.create(this, transport);
       const blocked = gate();
       // Without a broker, services of one namespace would hear each other.
