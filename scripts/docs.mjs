@@ -14,6 +14,7 @@ if (!values.check && !values['no-build']) await bootstrap({ directory: join(root
 const pages = {
   'docs/flow.md': (await import('./docs/flow.mjs')).updateFlow,
   'docs/reference/commands.md': (await import('./docs/commands.mjs')).updateCommands,
+  'docs/reference/event-sourcing.md': (await import('./docs/event-sourcing.mjs')).updateEventSourcing,
   'docs/reference/library.md': (await import('./docs/library.mjs')).updateLibrary,
   'docs/reference/limits.md': (await import('./docs/limits.mjs')).updateLimits,
   'docs/reference/metrics.md': (await import('./docs/metrics.mjs')).updateMetrics,

@@ -17,7 +17,7 @@ const first = [
 
 /** @type {(page: string) => string} */
 export const updateLibrary = (page) => {
-  const files = namedExports();
+  const files = namedExports('index.ts');
   checkExported(files);
   /** @type {(names: string[]) => string} */
   const sections = (names) => names.map((name) => sectionOf(files.get(name) ?? 'index.ts', name)).join('\n\n');
@@ -32,18 +32,18 @@ export const updateLibrary = (page) => {
 };
 
 /**
- * The file of each name in the main entry. The deprecated aliases come by `export *`, and are left out.
- * @type {() => Map<string, string>}
+ * The file of each name that an entry exports. Paths begin below eventing/src. The deprecated aliases come by `export *`, and are left out.
+ * @type {(entry: string) => Map<string, string>}
  */
-const namedExports = () =>
+export const namedExports = (entry) =>
   new Map(
-    parse('eventing/src/index.ts')
+    parse(`eventing/src/${entry}`)
       .statements.filter(ts.isExportDeclaration)
-      .flatMap(({ exportClause: names, moduleSpecifier: from }) =>
-        names && from && ts.isNamedExports(names) && ts.isStringLiteral(from)
-          ? names.elements.map(({ name }) => /** @type {const} */ ([name.text, from.text.replace(/js$/, 'ts')]))
-          : [],
-      ),
+      .flatMap(({ exportClause: names, moduleSpecifier: from }) => {
+        if (!names || !from || !ts.isNamedExports(names) || !ts.isStringLiteral(from)) return [];
+        const path = posix.join(posix.dirname(entry), from.text.replace(/js$/, 'ts'));
+        return names.elements.map(({ name }) => /** @type {const} */ ([name.text, path]));
+      }),
   );
 
 /**
@@ -71,7 +71,7 @@ const typesIn = (file) =>
   );
 
 /** @type {(path: string, name: string) => string} */
-const sectionOf = (path, name) => {
+export const sectionOf = (path, name) => {
   const file = parse(posix.join('eventing/src', path));
   const overloads = file.statements.filter(ts.isFunctionDeclaration).filter((node) => node.name?.text === name && !node.body);
   const forms = overloads
