@@ -34,7 +34,8 @@ ${Object.entries(faultKinds)
 Starts PostgreSQL, RabbitMQ, two replicas of each service, the operations API and the gateway on free ports, and stops them at the end.
 
 With --library, a publisher and three instances of a service run on all database clients. Their handlers throw, hang, write late and change
-their role, and deploys change their consumers. The first run installs Prisma. These faults hit one instance or all:
+their role, and deploys change their consumers. Sagas get their answers in any order. The first run installs Prisma. These faults hit one
+instance or all:
 
 ${Object.entries(libraryFaultKinds)
   .map(([kind, meaning]) => `  ${kind.padEnd(15)}  ${meaning}`)

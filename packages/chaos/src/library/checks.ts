@@ -1,6 +1,7 @@
 import { consumerAndKey, deliveriesOf, type Delivery, groupBy, isOpen, versionsOf } from './deliveries.js';
 import type { DeadLetter } from './broker.js';
 import type { Call, Effect, History } from './history.js';
+import { checkSagas } from './sagas.js';
 import { checkStalls, checkStoredEvents } from './stalls.js';
 import { checkTiming } from './timing.js';
 import type { Violation } from './violations.js';
@@ -11,6 +12,7 @@ export const checkHistory = (history: History): readonly Violation[] => {
   return [
     ...checkEffects(history),
     ...deliveries.filter(isOpen).map(lost),
+    ...checkSagas(history),
     ...checkCalls(history),
     ...checkOrder(history, deliveries),
     ...checkTiming(history),
@@ -114,6 +116,7 @@ const whyUnfounded = (history: History, { consumer, key, reason, at }: DeadLette
   if (calls.some(({ failure }) => failure?.key === key && failure.isPermanent)) return undefined;
   // A deploy can change the options between two attempts.
   const policies = versionsOf(history, consumer).flatMap((version) => version?.options.retry ?? []);
+  if (policies.length === 0) return 'is a dead letter, although a step of the saga fails only once';
   const allowed =
     Math.min(...policies.map(({ attempts }) => attempts)) * Math.min(...policies.map(({ delays }) => delays.length + 1));
   const failures = calls.filter((call) => call.failure?.key === key || isOwnTimeout(history, call)).length;

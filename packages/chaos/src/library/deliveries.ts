@@ -74,7 +74,11 @@ export const deliveriesOf = (history: History): readonly Delivery[] => {
 };
 
 /** For each version: when its queues were certainly bound, and when its last process ended. */
-const lifetimesOf = ({ versions, processes, statuses }: History) =>
+export const lifetimesOf = ({
+  versions,
+  processes,
+  statuses,
+}: History): readonly { readonly boundAt: number; readonly endedAt: number }[] =>
   versions.map((_, index) => {
     const own = processes.filter(({ instance, version }) => instance !== publisher && version === index);
     const bound = statuses.find(

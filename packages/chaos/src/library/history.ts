@@ -2,7 +2,7 @@ import type { Problem } from '@ordermill/eventing';
 import { type DeadLetter, fullNameOf } from './broker.js';
 import type { PastFault } from './faults.js';
 import { type JournalLine, readJournal } from './instance/journal.js';
-import { keyOfRun, runEachSeconds } from './instance/settings.js';
+import { keyOfRun, runEachSeconds, sagaConsumers } from './instance/settings.js';
 import type { Process } from './instances.js';
 import type { PastPause } from './pauses.js';
 import type { LibrarySystem } from './system.js';
@@ -20,6 +20,7 @@ export interface History {
   readonly calls: readonly Call[];
   /** Committed writes of handlers, in the order in which they were made. */
   readonly effects: readonly Effect[];
+  readonly sagaEffects: readonly SagaEffect[];
   readonly deadLetters: readonly DeadLetter[];
   readonly statuses: readonly Status[];
   /** The consumers for which the database stores events. */
@@ -66,6 +67,19 @@ export interface Effect {
   readonly at: number;
 }
 
+/** A committed step of a saga, or the effect of a command that it has published. */
+export interface SagaEffect {
+  readonly subject: string;
+  /** The step in which the saga took the event: `none` for its start. Null for a command. */
+  readonly step: string | null;
+  /** Of the event or the command, or `deadline`. */
+  readonly type: string;
+  /** The number of earlier steps, as the state of a running saga had it. */
+  readonly count: number | null;
+  readonly process: string;
+  readonly at: number;
+}
+
 export interface Status {
   readonly process: string;
   readonly at: number;
@@ -89,7 +103,10 @@ export const readHistory = async (
   const now = Date.now();
   const rowsOf = async <Row extends object>(text: string): Promise<Row[]> => (await database.query<Row>(text)).rows;
   const consumers = [...new Set(versions.flatMap((version) => version.consumers.map(({ name }) => name)))];
-  const deadLetters = await broker.deadLetters(consumers);
+  const deadLetters = await broker.deadLetters([...consumers, ...Object.values(sagaConsumers)]);
+  const sagaEffects = await rowsOf<SagaEffect>(
+    `select subject, step, type, count, process, ${millisecondsOf('at')} from saga_effects order by position`,
+  );
   const effects = await rowsOf<Effect>(
     `select consumer, handler, key, call, is_late as "isLate", ${millisecondsOf('at')} from effects order by position`,
   );
@@ -107,7 +124,20 @@ export const readHistory = async (
   const journal = readJournal(directory);
   const statuses = journal.filter((line) => line.type === 'status');
   const processes = instances.flatMap((instance) => instance.processes.map((process) => ({ ...process })));
-  return { now, versions, processes, faults, pauses, sent, calls: callsIn(journal), effects, deadLetters, statuses, storing };
+  return {
+    now,
+    versions,
+    processes,
+    faults,
+    pauses,
+    sent,
+    calls: callsIn(journal),
+    effects,
+    sagaEffects,
+    deadLetters,
+    statuses,
+    storing,
+  };
 };
 
 const plannedTimesIn = ({ from, to }: Period): readonly Sent[] => {

@@ -55,13 +55,16 @@ const describe = (what: string, { began, ended }: Pick<PastFault, 'began' | 'end
   `${clock(began - start)}  ${what}, for ${((ended - began) / 1_000).toFixed(1)} s`;
 
 const rowsOf = ({ history, violations }: LibraryOutcome): readonly (readonly [label: string, value: string])[] => {
-  const { sent, calls, effects, deadLetters, faults, pauses, processes } = history;
+  const { sent, calls, effects, sagaEffects, deadLetters, faults, pauses, processes } = history;
   const timers = sent.filter(({ due }) => due !== null).length;
   const deploys = faults.filter(({ kind }) => !Object.hasOwn(faultKinds, kind)).length;
+  const steps = sagaEffects.filter(({ step }) => step !== null);
+  const sagas = steps.filter(({ step }) => step === 'none').length;
   return [
     ['events, timers and planned times', `${sent.length - timers}, ${timers}`],
     ['calls of handlers, own failures', `${calls.length}, ${calls.filter(({ failure, timeout }) => failure ?? timeout).length}`],
     ['effects, dead letters', `${effects.length}, ${deadLetters.length}`],
+    ['sagas, their steps, their commands', `${sagas}, ${steps.length}, ${sagaEffects.length - steps.length}`],
     ['faults, deploys, pauses', `${faults.length - deploys}, ${deploys}, ${pauses.length}`],
     ['processes, database clients', `${processes.length}, ${new Set(processes.map(({ client }) => client)).size}`],
     ...Object.entries(violationKinds).map(

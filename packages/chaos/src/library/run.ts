@@ -15,6 +15,7 @@ import { type History, readHistory } from './history.js';
 import { addLoad } from './instance/load.js';
 import { type PastPause, runPauses } from './pauses.js';
 import { describeFault, describePause, type LibraryOutcome } from './report.js';
+import { checkSagas } from './sagas.js';
 import { planScenario } from './scenario.js';
 import { checkStoredEvents } from './stalls.js';
 import { startLibrarySystem } from './system.js';
@@ -56,7 +57,7 @@ const runIn = async (
   { seed, minutes, broker, release, progress, signal }: LibraryOptions,
 ): Promise<LibraryOutcome> => {
   const scenario = planScenario(seed, minutes, { broker, release });
-  const { durationMs, versions, eventsIn, backlogBefore } = scenario;
+  const { durationMs, versions, hasSaga, eventsIn, backlogBefore } = scenario;
   const crashes: Violation[] = [];
   const faults: PastFault[] = [];
   const pauses: PastPause[] = [];
@@ -70,6 +71,7 @@ const runIn = async (
     program: await programFor(release),
     random: createRandom(seed).fork('instances'),
     consumersOf: (version) => versions[version]?.consumers ?? [],
+    hasSaga,
     onError: (about, problem) => crashes.push({ kind: 'crash', about, problem, at: Date.now() }),
   });
   const interrupt = (): void => void Promise.allSettled(system.instances.map((instance) => instance.close()));
@@ -117,9 +119,13 @@ const untilAtRest = async (read: () => Promise<History>, signal: AbortSignal): P
     const history = await read();
     // The schedule goes on after the load.
     const sent = new Set(history.sent.map(({ key }) => key));
-    const found = [...history.effects, ...history.deadLetters].filter(({ key }) => sent.has(key)).length;
+    const found =
+      [...history.effects, ...history.deadLetters].filter(({ key }) => sent.has(key)).length + history.sagaEffects.length;
     if (found > results) [quiet, results] = [0, found];
-    const isFinished = !deliveriesOf(history).some(isOpen) && checkStoredEvents(history).length === 0;
+    const isFinished =
+      !deliveriesOf(history).some(isOpen) &&
+      checkStoredEvents(history).length === 0 &&
+      !checkSagas(history).some(({ kind }) => kind === 'lost');
     if (quiet >= (isFinished ? polls.finished : polls.stuck)) return history;
     await sleep(pollMs, undefined, { signal });
   }

@@ -10,6 +10,7 @@ import {
   type PlannedEvent,
 } from './instance/settings.js';
 import { type PlannedPause, planPauses } from './pauses.js';
+import { sagaEventsIn } from './sagas.js';
 import { type BrokerPlan, drawBrokerPlan, type Move, planMoves } from './transports.js';
 import { drawClock, planVersions, types, type Version } from './versions.js';
 
@@ -19,6 +20,7 @@ export interface Scenario {
   readonly moves: readonly Move[];
   readonly pauses: readonly PlannedPause[];
   readonly versions: readonly Version[];
+  readonly hasSaga: boolean;
   /** The events of a second, while this version is the newest. On a busy machine, faults take longer than planned and the load goes on. */
   readonly eventsIn: (second: number, version: number) => readonly PlannedEvent[];
   /** Events that are half done when the deploy of this version changes their consumers. */
@@ -49,14 +51,17 @@ export const planScenario = (seed: number, minutes: number, { broker, release }:
     moves: broker === 'change' ? planMoves(random.fork('moves'), durationMs) : [],
     pauses: planPauses(random.fork('pauses'), durationMs, versions),
     versions,
-    eventsIn: (second, version) =>
-      drawSecond(random.fork(`second ${second}`), second, version, versions[version]?.consumers ?? []),
+    hasSaga: true,
+    eventsIn: (second, version) => [
+      ...drawSecond(random.fork(`second ${second}`), second, version, versions[version]?.consumers ?? []),
+      ...sagaEventsIn(random, second),
+    ],
     backlogBefore: (version) => drawBacklog(random.fork(`backlog ${version}`), version, versions),
   };
   return release === 'dc502a1' ? withoutNewerFeatures(scenario) : scenario;
 };
 
-/** dc502a1 has no `prefetch`, named timers, schedules, rate limits, RetryAfter or pauses. */
+/** dc502a1 has no `prefetch`, named timers, schedules, rate limits, RetryAfter, pauses or sagas. */
 const withoutNewerFeatures = (scenario: Scenario): Scenario => {
   const consumerOf = ({ options: { prefetch: _prefetch, rateLimit: _limit, ...options }, ...rest }: PlannedConsumer) =>
     rest.runs ? [] : { ...rest, options };
@@ -68,8 +73,10 @@ const withoutNewerFeatures = (scenario: Scenario): Scenario => {
   return {
     ...scenario,
     pauses: [],
+    hasSaga: false,
     versions: scenario.versions.map((version) => ({ ...version, consumers: version.consumers.flatMap(consumerOf) })),
-    eventsIn: (second, version) => scenario.eventsIn(second, version).map((event) => ({ ...event, data: dataOf(event.data) })),
+    eventsIn: (second, version) =>
+      scenario.eventsIn(second, version).flatMap((event) => (event.data.saga ? [] : { ...event, data: dataOf(event.data) })),
   };
 };
 

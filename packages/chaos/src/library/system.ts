@@ -21,7 +21,7 @@ export interface LibrarySystem {
   readonly stop: () => Promise<void>;
 }
 
-interface SystemOptions extends Pick<Settings, 'directory' | 'prisma'> {
+interface SystemOptions extends Pick<Settings, 'directory' | 'prisma' | 'hasSaga'> {
   readonly program: string;
   readonly broker: BrokerPlan;
   readonly random: Random;
@@ -31,7 +31,7 @@ interface SystemOptions extends Pick<Settings, 'directory' | 'prisma'> {
 
 /** Starts the servers, but no instance yet. When it rejects, nothing is left running. */
 export const startLibrarySystem = async (options: SystemOptions): Promise<LibrarySystem> => {
-  const { directory, prisma, program, broker, random, consumersOf, onError } = options;
+  const { directory, prisma, program, broker, random, consumersOf, hasSaga, onError } = options;
   await mkdir(join(directory, 'counters'));
   const servers = await serversFor(broker, directory);
   // A lost connection fails the next query.
@@ -69,6 +69,7 @@ export const startLibrarySystem = async (options: SystemOptions): Promise<Librar
         ...fixed,
         broker: brokerUrl && transport === 'rabbitmq' ? brokerUrl : 'postgres',
         consumers: name === publisher ? [] : consumersOf(version),
+        hasSaga: hasSaga && name !== publisher,
         publishesLoad: name === publisher,
         client: nextClient(),
         stopTimeoutMs: own.pick([100, 500, 10_000]),

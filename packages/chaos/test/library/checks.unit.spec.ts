@@ -88,6 +88,7 @@ const found = (changes: Partial<History>): readonly string[] =>
     sent: [event('e1')],
     calls: [],
     effects: [effect('e1')],
+    sagaEffects: [],
     deadLetters: [],
     statuses: statuses('ledger-1#1'),
     storing: [],
@@ -105,6 +106,40 @@ const deploy = (before: PlannedConsumer, after: PlannedConsumer): Partial<Histor
 describe('checks of the library', () => {
   it('find nothing in a flawless history', () => {
     expect(found({})).to.deep.equal([]);
+  });
+
+  describe('sagas', () => {
+    const sent = ['card.charged', 'trip.requested', 'seat.reserved'].map((type) => event(type, { type }));
+    /** A step is `STEP TYPE COUNT`, and a command is its type. */
+    const kindsFor = (lines: readonly string[], changes: Partial<History> = {}): readonly string[] => {
+      const sagaEffects = lines.map((line) => {
+        const [first = '', type, count] = line.split(' ');
+        const step = { step: type ? first : null, type: type ?? first, count: count ? Number(count) : null };
+        return { ...step, subject: 'a', process: 'ledger-1#1', at: seconds(6) };
+      });
+      return found({ sent, effects: [], sagaEffects, ...changes }).map((violation) => violation.replace(': saga a', ''));
+    };
+    const charging = ['none trip.requested 0', 'seat.reserve', 'reserving seat.reserved 1', 'card.charge'];
+    const done = [...charging, 'charging card.charged 2', 'trip.confirm'];
+    const failed = [...charging, 'charging deadline 2', 'failed card.charged', 'seat.release', 'trip.cancel', 'card.refund'];
+
+    it('accept either end of the race with the deadline, and answers that wait for a start', () => {
+      expect([kindsFor(done), kindsFor(failed), kindsFor([], { sent: sent.slice(0, 1) })]).to.deep.equal([[], [], []]);
+    });
+
+    it('find any step, command or compensation that is missing or repeated', () => {
+      for (const lines of [done, failed])
+        for (const [index, line] of lines.entries()) {
+          expect(kindsFor(lines.toSpliced(index, 0, line)), line).to.deep.equal(['repeated']);
+          expect(kindsFor(lines.toSpliced(index, 1)), line).not.to.be.empty;
+        }
+    });
+
+    it('find a saga that never ends, a deadline after the end, and an old state', () => {
+      expect(kindsFor(charging, { sent: sent.slice(1) })).to.deep.equal(['lost']);
+      expect(kindsFor([...done, 'charging deadline 2'])).to.deep.equal(['disorder']);
+      expect(kindsFor([...charging, 'charging card.charged 1', 'trip.confirm'])).to.deep.equal(['disorder']);
+    });
   });
 
   describe('each effect once', () => {

@@ -25,13 +25,15 @@ describe('scenario for the library', () => {
     expect(kinds(events.flatMap(({ data }) => Object.values(data.behaviours)))).to.have.members(behaviourKinds);
   });
 
-  it('has named timers, a schedule, a rate limit, RetryAfter and pauses, unless it is for dc502a1', () => {
+  it('has named timers, a schedule, a rate limit, RetryAfter, pauses and sagas, unless it is for dc502a1', () => {
     const featuresFor = (release?: string) => {
       const { versions, pauses, eventsIn } = planScenario(1, 3, { release });
       const plan = JSON.stringify([versions, pauses, Array.from({ length: 100 }, (_, second) => eventsIn(second, 0))]);
-      return ['entry.due', 'runs', 'rateLimit', 'RetryAfter', 'isResumed'].filter((word) => plan.includes(word));
+      return ['entry.due', 'runs', 'rateLimit', 'RetryAfter', 'isResumed', 'trip.requested'].filter((word) =>
+        plan.includes(word),
+      );
     };
-    expect(featuresFor()).to.have.length(5);
+    expect(featuresFor()).to.have.length(6);
     expect(featuresFor('dc502a1')).to.deep.equal([]);
   });
 

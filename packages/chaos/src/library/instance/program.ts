@@ -7,6 +7,7 @@ import { openClient } from './clients.js';
 import { addHandlers, send, type Service } from './handlers.js';
 import { Journal } from './journal.js';
 import { followLoad } from './load.js';
+import { addSaga } from './sagas.js';
 import { defaultConsumer, type Settings } from './settings.js';
 
 const statusIntervalMs = 2_000;
@@ -23,6 +24,7 @@ const start = async (): Promise<Service> => {
   const eventing = createEventing({ service: name, namespace, database, broker, onError, concurrency, retry, timeoutMs });
   const service = { settings, eventing, client, journal: new Journal(directory, settings.process), stopping: stopping.signal };
   for (const consumer of consumers) addHandlers(service, consumer);
+  if (settings.hasSaga) addSaga(service);
   const { attached, problems } = await eventing.start();
   service.journal.write({ type: 'status', attached, problems });
   return service;

@@ -18,6 +18,7 @@ export interface Settings {
   readonly directory: string;
   readonly stopTimeoutMs: number;
   readonly consumers: readonly PlannedConsumer[];
+  readonly hasSaga: boolean;
   readonly publishesLoad: boolean;
 }
 
@@ -67,7 +68,19 @@ export interface EventData {
   readonly behaviours: Readonly<Record<string, Behaviour>>;
   /** The handler publishes this event. */
   readonly next?: NextEvent;
+  /** For an event of the saga. With `throws`, its step fails once. */
+  readonly saga?: { readonly deadlineMs: number; readonly throws: boolean };
 }
+
+/** All versions have the saga, and the consumer that takes its commands. */
+export const sagaConsumers = { saga: 'trip', partner: 'partner' } as const;
+
+export const sagaTypes = {
+  requested: 'trip.requested',
+  reserved: 'seat.reserved',
+  charged: 'card.charged',
+  declined: 'card.declined',
+} as const;
 
 /** With `inMs` it is a timer, by default for the default consumer. */
 export interface NextEvent extends Omit<PlannedEvent, 'subject'> {
@@ -107,6 +120,7 @@ export const handlersFor = ({ handlers }: PlannedConsumer, type: string): readon
 export const tables = `
   create table sent (position serial, key text, type text, source text, subject text, at timestamptz, due timestamptz, consumer text);
   create table effects (position serial, consumer text, handler text, key text, call text, is_late boolean, at timestamptz);
+  create table saga_effects (position serial, subject text, step text, type text, count integer, process text, at timestamptz);
   create role tenant;
   grant insert on effects to tenant;
   grant usage on effects_position_seq to tenant`;
