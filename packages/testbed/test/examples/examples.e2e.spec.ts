@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { RabbitMqEventBus } from '@ordermill/eventing/event-sourcing';
@@ -162,6 +162,68 @@ describe('examples @long', function () {
     expect((await request('billing', `/invoices/${paidInvoice}/payment`, {})).status).to.equal(204);
     await until(async () => (await invoice(lateInvoice)).remindedAt !== null);
     expect(await count('eventing.timers')).to.equal(0);
+  });
+
+  describe('signup', () => {
+    const services = new Map<string, ShellCommand>();
+    let port: number | undefined;
+
+    /** Links what other examples have installed in the same versions. */
+    const borrowPackages = async (): Promise<void> => {
+      const packagesOf = async (name: string): Promise<Record<string, string>> => {
+        const manifest = JSON.parse(await readFile(join(directory, name, 'package.json'), 'utf8')) as Record<string, object>;
+        return { ...manifest['dependencies'], ...manifest['devDependencies'] };
+      };
+      const { zod, '@ordermill/eventing': library, ...others } = await packagesOf('signup');
+      expect(library).to.be.a('string');
+      expect(await packagesOf('loyalty')).to.include(others);
+      expect(await packagesOf('billing')).to.include({ zod });
+      for (const name of ['.bin', '@ordermill/eventing', 'zod', ...Object.keys(others)]) {
+        const link = join(directory, 'signup/node_modules', name);
+        await mkdir(dirname(link), { recursive: true });
+        await symlink(join(directory, name === 'zod' ? 'billing' : 'loyalty', 'node_modules', name), link);
+      }
+    };
+    const restart = async (name: string, settings: object = {}): Promise<void> => {
+      await services.get(name)?.end('SIGTERM');
+      const env = { DATABASE_URL: databaseUrl, AMQP_URL: '', PORT: `${port}`, ...settings };
+      const program = new ShellCommand(`exec node dist/${name}.js`, { cwd: join(directory, 'signup'), env });
+      services.set(name, program);
+      await program.printed('has started');
+    };
+    const signUp = async (name: string, cents: number): Promise<number> =>
+      (await fetch(`http://localhost:${port}/signups/${name}`, { method: 'POST', body: JSON.stringify({ cents }) })).status;
+    const reaching = async (name: string, step: string): Promise<object> => {
+      for (; ; await sleep(50)) {
+        const saga = (await (await fetch(`http://localhost:${port}/signups/${name}`)).json()) as { step?: string };
+        if (saga.step === step) return saga;
+      }
+    };
+    const untilOne = (rows: string): Promise<void> => until(async () => (await count(rows)) === 1);
+
+    before(async () => {
+      [port] = await freePorts(1);
+      await borrowPackages();
+      await new ShellCommand('npm run build', { cwd: join(directory, 'signup') }).succeeded();
+    });
+    after(() => Promise.all([...services.values()].map((program) => program.end('SIGKILL'))));
+
+    it('activates an account, and undoes a sign-up that is too slow or declined', async () => {
+      await restart('accounts', { DEADLINE_MS: '1' });
+      expect([await signUp('slow', 4_900), await signUp('free', 0)]).to.deep.equal([202, 400]);
+      expect(await reaching('slow', 'failed')).to.include({ reason: 'too slow' });
+
+      await Promise.all([restart('accounts'), restart('seats'), restart('cards')]);
+      await Promise.all([signUp('ada', 4_900), signUp('bob', 99_900)]);
+      await reaching('ada', 'done');
+      expect(await reaching('bob', 'failed')).to.include({ reason: 'declined' });
+      await untilOne('accounts');
+      for (const name of ['slow', 'bob']) await untilOne(`seats where signup_id = '${name}' and released_at is not null`);
+      const { rows } = await pool.query(
+        'select id, cents, released_at from accounts full join charges on id = signup_id left join seats using (signup_id)',
+      );
+      expect(rows).to.deep.equal([{ id: 'ada', cents: 4_900, released_at: null }]);
+    });
   });
 
   /** Publishes `order.sent` as the order service of Ordermill does. */
