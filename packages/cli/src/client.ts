@@ -108,6 +108,7 @@ export class Client {
     page: z.ZodType<Page<Item>>,
     query: z.input<Query>,
     limit: number,
+    params: Texts = {},
   ): Promise<Required<Page<Item>>> {
     const largestPage = Number(operation.query?.shape.limit.meta()?.['maximum']);
     const data: Item[] = [];
@@ -115,7 +116,7 @@ export class Client {
     let cursor: string | undefined;
     for (;;) {
       const size = String(Math.min(limit - data.length, largestPage));
-      const next = await this.call(operation, page, { query: { ...query, limit: size, cursor } });
+      const next = await this.call(operation, page, { params, query: { ...query, limit: size, cursor } });
       data.push(...next.data);
       for (const service of next.unavailable ?? []) unavailable.add(service);
       if (next.nextCursor === null || data.length >= limit)

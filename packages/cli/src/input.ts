@@ -73,11 +73,18 @@ export const duration = (value: string): number => {
   return ms;
 };
 
+/** As `duration`, but of any length. */
+export const age = (value: string): number => {
+  const ms = millisecondsIn(value.trim().replaceAll(/\s+/g, ' '));
+  if (ms === undefined) throw new InvalidArgumentError('It must be a time such as 30s, 90m, 12h or 30d.');
+  return ms;
+};
+
 /** Reads a time, or an age such as `90m`, as ISO 8601. */
 export const time = (value: string): string => {
   const text = code(value).replaceAll(/\s+/g, ' ');
-  const age = millisecondsIn(text);
-  if (age !== undefined) return new Date(Date.now() - age).toISOString();
+  const ms = millisecondsIn(text);
+  if (ms !== undefined) return new Date(Date.now() - ms).toISOString();
   const day = /^\d{4}-\d{2}-\d{2}/.exec(text)?.[0];
   if (day === undefined || Number.isNaN(Date.parse(text)))
     throw new InvalidArgumentError('It must be a time such as 2026-11-21T08:00:00Z, or an age such as 90m, 12h or 3d.');

@@ -11,6 +11,7 @@ import { addKeyCommands } from './commands/keys.js';
 import { addOrderCommands } from './commands/orders.js';
 import { addProjectionCommands } from './commands/projections.js';
 import { addReplayCommands } from './commands/replays.js';
+import { addSagaCommands } from './commands/sagas.js';
 import { addScheduleCommands } from './commands/schedules.js';
 import { addStatusCommand } from './commands/status.js';
 import { addTimerCommands } from './commands/timers.js';
@@ -67,6 +68,7 @@ export const createProgram = (terminal: Terminal): Command => {
   addConsumerCommands(program, session);
   addScheduleCommands(program, session);
   addTimerCommands(program, session);
+  addSagaCommands(program, session);
   addEventCommands(program, session);
   addReplayCommands(program, session);
   addProjectionCommands(program, session);

@@ -14,6 +14,7 @@ export * from './api/payment-reports.js';
 export * from './api/payments.js';
 export * from './api/problems.js';
 export * from './api/replays.js';
+export * from './api/sagas.js';
 export * from './api/session.js';
 export * from './api/shop.js';
 export * from './api/system.js';

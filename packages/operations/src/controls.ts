@@ -1,6 +1,7 @@
 import type { ScheduleResponse } from '@ordermill/contracts';
 import {
   cancelTimer,
+  keyPrefixOf,
   listKnownConsumers,
   listSchedules,
   pauseConsumer,
@@ -73,7 +74,7 @@ export class Controls {
     if (!(await change(database, entry, (tx) => runScheduleNow(tx, schedule.consumer, name)))) throw notFound;
   }
 
-  /** Throws `timer_protected` where an order or a payment depends on the timer. */
+  /** Throws `timer_protected` where an order, a payment or a saga depends on the timer. */
   async changeTimer(action: 'run-timer' | 'cancel-timer', given: string, key: string, actor: string): Promise<void> {
     const database = this.databaseOf(given);
     const timer = database && (await findTimer(database, key));
@@ -81,6 +82,8 @@ export class Controls {
     const notFound = new DomainError('not-found', 'timer_not_found', `${given} has no timer with this key. It may have fired.`);
     if (!database || !timer || consumer?.toLowerCase() !== given.toLowerCase()) throw notFound;
     if (!(await database.hasJobs())) throw earlierRelease(database, 'have its timers changed here');
+    if (action === 'cancel-timer' && isOfSaga(consumer, key))
+      throw new DomainError('conflict', 'timer_protected', 'Without this timer, a saga might never end. Fail the saga instead.');
     const { service } = database;
     const entry = { actor, action, target: `${key} of ${consumer}`, eventType: timer.type };
     const isChanged = await change(database, entry, async (tx) => {
@@ -114,12 +117,16 @@ export class Controls {
 }
 
 /** Stores the entry when `act` resolves with true. */
-const change = (database: ServiceDatabase, entry: Entry, act: (tx: Queryable) => Promise<boolean>): Promise<boolean> =>
+export const change = (database: ServiceDatabase, entry: Entry, act: (tx: Queryable) => Promise<boolean>): Promise<boolean> =>
   database.transaction(async (tx) => {
     if (!(await act(tx))) return false;
     await database.record([{ at: new Date(), letterId: '', eventId: null, eventType: null, ...entry }], tx);
     return true;
   });
+
+/** Its deadline, or the offer of an early event. A request to fail it may be cancelled. */
+const isOfSaga = (consumer: string, key: string): boolean =>
+  (['deadline', 'offer'] as const).some((purpose) => key.startsWith(keyPrefixOf(consumer, purpose)));
 
 /** A timer that has failed has been due before. The lock keeps the service from setting it to a later time meanwhile. */
 const expectHarmless = async (tx: Queryable, action: Entry['action'], service: string, key: string): Promise<void> => {

@@ -10,6 +10,7 @@ import {
   deadLetterOperations,
   journeyOperations,
   problemOperations,
+  sagaOperations,
   systemOperations,
   userOperations,
 } from '@ordermill/contracts';
@@ -43,6 +44,7 @@ import { readProblems } from './problems.js';
 import { readQueues } from './queues.js';
 import { RedriveJobs } from './redrive-jobs.js';
 import { readReplays, Replays } from './replays.js';
+import { readSagaCounts, Sagas } from './sagas.js';
 import { type Cursor, projectionNotFound, ServiceDatabase } from './service-database.js';
 import { databasesOf, readAll } from './services.js';
 import { measurePayments } from './shop/payment-problems.js';
@@ -119,6 +121,7 @@ export class Operations {
       this.controlRoutes(new Controls(this.databases, application)).routes(),
       this.consumerRoutes().routes(),
       this.replayRoutes(new Replays(this.databases)).routes(),
+      this.sagaRoutes(new Sagas(this.databases)).routes(),
       this.applicationRoutes(sources, application).routes(),
     );
     if (isShop) routes.use(this.userRoutes(sources).routes());
@@ -307,6 +310,18 @@ export class Operations {
       cancelConsumerReplay: ({ params, user }) => {
         this.expectWritable();
         return replays.cancel(params.id, user.userId);
+      },
+    });
+  }
+
+  private sagaRoutes(sagas: Sagas): Router<PrincipalState> {
+    return mount(sagaOperations, {
+      countSagas: ({ query }) => this.list(query, readSagaCounts),
+      listSagas: ({ params, query }) => sagas.list(params.consumer, query),
+      getSaga: ({ params, query }) => sagas.find(params.consumer, query.subject),
+      failSaga: ({ params, body, user }) => {
+        this.expectWritable();
+        return sagas.fail(params.consumer, body.subject, body.reason, user.userId);
       },
     });
   }

@@ -33,7 +33,16 @@ describe('The console on a database with version 2 of the schema', () => {
   after(() => close?.());
 
   it('reads all lists, and journeys', async () => {
-    for (const list of ['consumers', 'held-subjects', 'refused-events', 'dead-letters', 'timers', 'schedules', 'projections'])
+    for (const list of [
+      'consumers',
+      'held-subjects',
+      'refused-events',
+      'dead-letters',
+      'timers',
+      'schedules',
+      'sagas',
+      'projections',
+    ])
       expect(await ops.list(`/${list}`), list).to.deep.equal([]);
     expect((await ops.list('/relay'))[0]).to.include({ service: 'billing', pending: 1 });
     expect(await ops.list('/activity')).to.have.length(3);

@@ -31,7 +31,7 @@ export const addTimerCommands = (program: Command, connect: () => Session): void
     });
 
   withTimer(timers.command('cancel'))
-    .description('Cancel a timer. Timers of the shop cannot be cancelled. Asks for confirmation.')
+    .description('Cancel a timer. Timers of the shop and of sagas cannot be cancelled. Asks for confirmation.')
     .option('--yes', 'do not ask')
     .action(async (consumer: string, key: string, { yes }: { readonly yes?: true }) => {
       const session = connect();

@@ -110,7 +110,7 @@ export const controlOperations = {
     ...change,
     path: '/api/ops/timers/cancel',
     summary: 'Cancel a timer',
-    description: 'Timers of the shop’s services cannot be cancelled.',
+    description: 'Timers of the shop’s services and of sagas cannot be cancelled.',
     body: timer,
     responses: { 204: { description: 'The timer does not fire.' } },
     problems: ['timer_not_found', 'timer_protected', 'consumer_not_running', 'read_only'],

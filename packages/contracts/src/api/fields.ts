@@ -90,6 +90,14 @@ export const listQuery = z.strictObject({
   createdTo: dateOrTime.optional().meta({ description: 'Exclusive.' }),
 });
 
+/** A cursor that contains a subject or the key of a timer. */
+export const longCursor = z
+  .string()
+  .min(1, aCursor)
+  .max(1_000, aCursor)
+  .optional()
+  .meta({ description: 'The `nextCursor` of the previous page.' });
+
 /** `true` or `false` in a query. */
 export const flag = z
   .string()

@@ -13,6 +13,7 @@ import * as reports from './payment-reports.js';
 import * as payments from './payments.js';
 import { problem } from './problems.js';
 import * as replays from './replays.js';
+import * as sagas from './sagas.js';
 import * as session from './session.js';
 import * as system from './system.js';
 import * as users from './users.js';
@@ -35,6 +36,7 @@ export const operations: Readonly<Record<string, Operation>> = {
   ...consumers.consumerOperations,
   ...controls.controlOperations,
   ...replays.consumerReplayOperations,
+  ...sagas.sagaOperations,
   ...system.crashTestOperations,
   ...system.problemOperations,
   ...journeys.journeyOperations,
@@ -103,6 +105,8 @@ export const schemas = {
     JourneyEvent: journeys.journeyEvent,
     Delivery: journeys.delivery,
     Schedule: controls.scheduleResponse,
+    SagaSummary: sagas.sagaSummary,
+    Saga: sagas.sagaResponse,
     FiredTimer: journeys.firedTimer,
     Timer: system.timerResponse,
     TimerTotals: system.timerTotals,

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { textLike, timestamp } from '../events/fields.js';
-import { flag, listQuery, pageOf, service, serviceName, unavailable } from './fields.js';
+import { flag, listQuery, longCursor, pageOf, service, serviceName, unavailable } from './fields.js';
 import { defineOperation } from './operation.js';
 
 const { limit, cursor } = listQuery.shape;
@@ -10,6 +10,7 @@ export const systemQuery = z.strictObject({
 });
 const systemListQuery = systemQuery.extend({ limit, cursor });
 const timersQuery = systemListQuery.extend({
+  cursor: longCursor,
   failing: flag.meta({ description: 'Only timers that failed.' }),
 });
 
@@ -76,6 +77,7 @@ export const auditEntry = z.object({
       'cancel-timer',
       'replay',
       'stop-replay',
+      'fail-saga',
     ])
     .meta({
       description:
@@ -83,7 +85,7 @@ export const auditEntry = z.object({
     }),
   target: textLike('shipping.labels')
     .optional()
-    .meta({ description: 'The consumer, schedule or timer that the action is about.' }),
+    .meta({ description: 'The consumer, schedule, timer or saga that the action is about.' }),
   // Servers of an earlier release send null in place of the empty text.
   letterId: z
     .string()

@@ -33,6 +33,7 @@ export { readRelayProblems, readRelayStatus } from '../outbox/relay-status.js';
 export { isNestedTooDeep, maxNesting } from '../core/validation.js';
 export { listSchedules, runScheduleNow, type StoredSchedule } from '../cron/schedule-rows.js';
 export { cancelTimer, listNamedTimers, runTimerNow, type StoredTimer, type TimerFilter } from '../postgres/stored-timers.js';
+export { keyPrefixOf } from '../sagas/names.js';
 export { countSagas, listSagas, readSaga, requestSagaFailure } from '../sagas/stored-sagas.js';
 export type { SagaCount, SagaDetails, SagaFilter, StoredSaga } from '../sagas/stored-sagas.js';
 export { planReplay } from '../outbox/replay.js';

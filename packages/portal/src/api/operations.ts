@@ -33,7 +33,7 @@ import { keepPreviousData, queryOptions, useMutation, useQueryClient } from '@ta
 import { isNotFound, queryOf, request, withQuery } from './request.js';
 
 /** What services answered, and the names of those that could not be read. */
-interface Answers<Item> {
+export interface Answers<Item> {
   readonly data: readonly Item[];
   readonly unavailable: readonly string[];
 }
@@ -44,7 +44,7 @@ export type LetterFilter = { readonly [Name in keyof DeadLetterConditions]?: str
 
 export const opsKey = ['ops'] as const;
 
-const read = <Body>(path: string, parameters: Parameters = {}, refetchInterval = 3_000) =>
+export const read = <Body>(path: string, parameters: Parameters = {}, refetchInterval = 3_000) =>
   queryOptions({
     ...queryOf<Body>([...opsKey, path, parameters], withQuery(path, parameters)),
     refetchInterval,

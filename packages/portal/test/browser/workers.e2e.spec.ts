@@ -29,10 +29,35 @@ const worker = `
   await eventing.idle();
   console.log('started');`;
 
+const markup = '<b>ada</b>/../a.txt?';
+
+/** Stops its service, so the console shows one that is down. */
+const sagas = `
+  import { createEventing } from '@ordermill/eventing';
+  import { fromPg } from '@ordermill/eventing/pg';
+  import pg from 'pg';
+
+  const database = fromPg(new pg.Pool({ connectionString: process.argv[1] }));
+  const eventing = createEventing({ service: 'billing', database, broker: 'postgres' });
+  eventing
+    .saga('signup', { steps: ['reserving', 'charging', 'confirming'] })
+    .start('signup.requested', (_, begin) => begin('reserving', { cents: 4900 }).deadline(259_200_000))
+    .on('reserving', 'seat.reserved', (_, saga) => saga.undoWith('seat.release', {}).goTo('charging'))
+    .on('charging', 'card.declined', (_, saga) => saga.fail('declined'))
+    .on('confirming', 'address.confirmed', (_, saga) => saga.done());
+  await eventing.start();
+  for (const [subject, ...types] of [['${markup}', 'seat.reserved', 'address.confirmed'], ['bob'], ['eve', 'seat.reserved', 'card.declined']])
+    for (const type of ['signup.requested', ...types])
+      await database.transaction((tx) => eventing.publish(tx, { type, subject, data: {} }));
+  await eventing.idle();
+  await eventing.stop();
+  console.log('stopped');`;
+
 describe('The console for workers of a team @long', () => {
   const look = { screen: 'desktop', scheme: 'light' } as const;
   const children: ChildProcess[] = [];
   let url: string;
+  let database: string;
 
   /** Resolves with the first line that the program prints. */
   const start = async (...args: readonly string[]): Promise<string> => {
@@ -46,7 +71,7 @@ describe('The console for workers of a team @long', () => {
     const server = await connectTo(await theShop(), 'order');
     await server.query('create database billing');
     await server.end();
-    const database = `postgres://postgres:${server.password}@127.0.0.1:${server.port}/billing`;
+    database = `postgres://postgres:${server.password}@127.0.0.1:${server.port}/billing`;
     await start('--input-type=module', '-e', worker, database);
     const line = await start('dist/src/main.js', '--database', `billing=${database}`, '--broker', 'postgres', '--port', '0');
     url = new URL(line.slice(line.indexOf('http'))).origin;
@@ -97,5 +122,30 @@ describe('The console for workers of a team @long', () => {
     await see('audit', 'Resumed a consumer');
     expect(complaints).to.deep.equal([]);
     await leave();
+  });
+
+  it('finds a saga by its step, shows it and fails it, also on a phone', async () => {
+    await start('--input-type=module', '-e', sagas, database);
+    for (const own of [look, { screen: 'phone', scheme: 'dark' }] as const) {
+      const { page, complaints, leave } = await visit(url, own);
+      await page.goto('/ops/sagas');
+      await page.getByRole('link', { name: 'bob' }).waitFor();
+      await judge(page, 'workers-sagas', own);
+      await page.getByRole('button', { name: 'charging: 1' }).click();
+      await page.getByRole('link', { name: 'bob' }).waitFor({ state: 'hidden' });
+      await page.getByRole('link', { name: markup }).click();
+      await page.getByRole('heading', { name: markup }).waitFor();
+      await page.reload();
+      await page.getByRole('region', { name: 'Waiting events' }).getByText('address.confirmed').waitFor();
+      await judge(page, 'workers-saga', own);
+      if (own !== look) {
+        await page.getByRole('button', { name: 'Fail…' }).click();
+        await page.getByRole('dialog').getByText('publishes seat.release').waitFor();
+        await page.getByRole('button', { name: 'Fail saga' }).click();
+        await page.getByText('This saga is about to fail').waitFor();
+      }
+      expect(complaints).to.deep.equal([]);
+      await leave();
+    }
   });
 });

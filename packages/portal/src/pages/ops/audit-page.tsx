@@ -21,6 +21,7 @@ const actions: Readonly<Record<AuditEntry['action'], string>> = {
   'cancel-timer': 'Cancelled a timer',
   replay: 'Started a replay',
   'stop-replay': 'Stopped a replay',
+  'fail-saga': 'Failed a saga',
 };
 
 /** Who changed what. */

@@ -1,7 +1,7 @@
 import { Anchor, Box, Button, Stack, Table, Text, Textarea } from '@mantine/core';
 import type { DeadLetterResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
-import { type ReactNode, useState } from 'react';
+import { useState } from 'react';
 import { Link, useParams } from 'react-router';
 import { ApiProblem, isNotFound } from '../../api/request.js';
 import { discardLetter, letterQuery, redriveLetter, useOpsAction } from '../../api/operations.js';
@@ -9,7 +9,7 @@ import { CopyIcon } from '../../components/copy-button.js';
 import { ConfirmDialog } from '../../components/dialog.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { RelativeTime, StatusBadge } from '../../components/values.js';
-import { Actions, Loaded, Notice, Payload, Subject, TextLink } from './parts.js';
+import { Actions, Fact, Loaded, Notice, Payload, Subject, TextLink } from './parts.js';
 import { letterReasons, namedServices, numeral, reasonBadge } from './words.js';
 
 const back = (
@@ -101,15 +101,6 @@ const Details = ({ letter }: { readonly letter: DeadLetterResponse }) => {
     </Stack>
   );
 };
-
-const Fact = ({ name, children }: { readonly name: string; readonly children: ReactNode }) => (
-  <Table.Tr>
-    <Table.Th scope="row" w="8rem" pl={0}>
-      {name}
-    </Table.Th>
-    <Table.Td style={{ overflowWrap: 'anywhere' }}>{children}</Table.Td>
-  </Table.Tr>
-);
 
 interface LetterActionsProps {
   readonly letter: DeadLetterResponse;

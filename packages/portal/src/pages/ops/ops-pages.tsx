@@ -22,6 +22,8 @@ import { OverviewPage } from './overview-page.js';
 import { Notice, SectionTab } from './parts.js';
 import { ProjectionsPage } from './projections-page.js';
 import { QueuesPage } from './queues-page.js';
+import { SagaPage } from './saga-page.js';
+import { SagasPage } from './sagas-page.js';
 import { SchedulesPage } from './schedules-page.js';
 import { TimersPage } from './timers-page.js';
 
@@ -43,6 +45,7 @@ const pages: readonly OpsPage[] = [
   { path: 'consumers', text: 'Consumers', Page: ConsumersPage },
   { path: 'timers', text: 'Timers', Page: TimersPage },
   { path: 'schedules', text: 'Schedules', Page: SchedulesPage },
+  { path: 'sagas', text: 'Sagas', Page: SagasPage },
   { path: 'projections', text: 'Projections', Page: ProjectionsPage },
   { path: 'audit', text: 'Audit log', Page: AuditPage },
 ];
@@ -66,6 +69,7 @@ export const OpsPages = () => {
         ))}
         <Route path="dead-letters/:service/:letter" element={<DeadLetterPage />} />
         <Route path="journeys/:orderId" element={<JourneyPage />} />
+        <Route path="sagas/details" element={<SagaPage />} />
         <Route path="*" element={<Navigate replace to="/ops" />} />
       </Routes>
     </>

@@ -159,6 +159,16 @@ export const Rows = ({ label, head, children }: RowsProps): ReactNode => (
   </Table.ScrollContainer>
 );
 
+/** A row of a table of names and values. */
+export const Fact = ({ name, children }: { readonly name: string; readonly children: ReactNode }) => (
+  <Table.Tr>
+    <Table.Th scope="row" w="8rem" pl={0}>
+      {name}
+    </Table.Th>
+    <Table.Td style={{ overflowWrap: 'anywhere' }}>{children}</Table.Td>
+  </Table.Tr>
+);
+
 interface SearchFieldProps extends Pick<TextInputProps, 'label' | 'placeholder' | 'flex' | 'maw'> {
   readonly value: string | undefined;
   readonly onSearch: (text: string) => void;
