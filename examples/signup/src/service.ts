@@ -8,6 +8,6 @@ const { DATABASE_URL, AMQP_URL } = process.env;
 export const pool = new pg.Pool({ connectionString: DATABASE_URL });
 pool.on('error', console.error); // Without a listener, a lost connection ends the process.
 
-export const connections = { database: fromPg(pool), broker: AMQP_URL || 'postgres' };
+export const connections = { database: fromPg(pool), broker: AMQP_URL ?? 'postgres' };
 
 export const untilSignal = (): Promise<unknown> => Promise.race([once(process, 'SIGINT'), once(process, 'SIGTERM')]);

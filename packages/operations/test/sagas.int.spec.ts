@@ -87,8 +87,15 @@ describe('The console for sagas @long', () => {
       ops.call('POST', '/timers/cancel', { consumer: 'billing.signup', key }),
     ]);
     expect(answers.map(({ body }) => body['code'])).to.deep.equal([
-      ...['saga_not_found', 'saga_not_found', 'saga_not_found', 'invalid_request', 'invalid_request'],
-      ...['saga_not_running', 'saga_not_running', 'read_only', 'timer_protected'],
+      'saga_not_found',
+      'saga_not_found',
+      'saga_not_found',
+      'invalid_request',
+      'invalid_request',
+      'saga_not_running',
+      'saga_not_running',
+      'read_only',
+      'timer_protected',
     ]);
     expect(answers[0].body['detail']).to.include('billing.signup');
     expect(await ops.list('/audit')).to.deep.equal([]);

@@ -186,7 +186,7 @@ describe('examples @long', function () {
     };
     const restart = async (name: string, settings: object = {}): Promise<void> => {
       await services.get(name)?.end('SIGTERM');
-      const env = { DATABASE_URL: databaseUrl, AMQP_URL: '', PORT: `${port}`, ...settings };
+      const env = { DATABASE_URL: databaseUrl, AMQP_URL: undefined, PORT: `${port}`, ...settings };
       const program = new ShellCommand(`exec node dist/${name}.js`, { cwd: join(directory, 'signup'), env });
       services.set(name, program);
       await program.printed('has started');

@@ -54,9 +54,9 @@ export const addSaga = ({ eventing, client, journal, settings }: Service): void 
       return record(saga, 'charging', event, saga.state.count);
     })
     .onDeadline((saga) => {
-      const { step, state } = saga;
+      const { step } = saga;
       saga.fail('too slow');
-      return write(saga, step, 'deadline', state.count);
+      return write(saga, step, 'deadline', saga.state.count);
     })
     .on('failed', reserved, (event, saga) => {
       saga.publish('seat.release', {});
