@@ -12,6 +12,7 @@ export type {
   KnownPattern,
   NewEventOf,
   NewTimerOf,
+  PatternMatches,
   StrictConsumer,
   StrictConsumerWithoutTransaction,
   TypesOf,

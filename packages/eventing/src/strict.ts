@@ -11,12 +11,12 @@ import type {
 import type { WithExtensions } from './core/extensions.js';
 import type { DataToPublish, EventToPublish, NewTimer, NewTimerIn } from './new-events.js';
 
-/** Whether a topic pattern matches a type, as `matchesTopic` decides it. Each word of both ends with a dot. */
-type Matches<Pattern, Type> = Pattern extends `${infer First}.${infer Rest}`
+/** `true` if a pattern matches a type, else `never`. Each word of both ends with a dot. */
+export type PatternMatches<Pattern, Type> = Pattern extends `${infer First}.${infer Rest}`
   ? First extends '#'
-    ? Matches<Rest, Type> | (Type extends `${string}.${infer Others}` ? Matches<Pattern, Others> : never)
+    ? PatternMatches<Rest, Type> | (Type extends `${string}.${infer Others}` ? PatternMatches<Pattern, Others> : never)
     : Type extends `${First extends '*' ? string : First}.${infer Others}`
-      ? Matches<Rest, Others>
+      ? PatternMatches<Rest, Others>
       : never
   : Type extends ''
     ? true
@@ -24,7 +24,7 @@ type Matches<Pattern, Type> = Pattern extends `${infer First}.${infer Rest}`
 
 /** The types of `events` that a pattern matches. */
 export type TypesOf<Events extends EventSchemas, Pattern extends string = '#'> = {
-  [Type in keyof Events & string]: true extends Matches<`${Pattern}.`, `${Type}.`> ? Type : never;
+  [Type in keyof Events & string]: true extends PatternMatches<`${Pattern}.`, `${Type}.`> ? Type : never;
 }[keyof Events & string];
 
 /** `Pattern` if it matches a type of `events`. Otherwise those types, which the compiler then suggests. */
