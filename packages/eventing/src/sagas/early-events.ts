@@ -25,6 +25,10 @@ const mostEvents = 1_000;
 const offeredAhead = 10;
 const turnMs = 1_000;
 
+/** SQL: the third parameter is `idsOf`. */
+const areAmong = `${isSaga} and id = any ($3::text::uuid[]) and ${isOpen}`;
+const idsOf = (events: readonly EarlyEvent[]): string => `{${events.map(({ id }) => id).join()}}`;
+
 /** The same for each copy of an event. */
 export const earlyIdOf = ({ source, id }: CloudEvent): string =>
   hashOf(JSON.stringify([source, id])).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5');
@@ -87,18 +91,19 @@ export class EarlyEvents {
 
   /** Resolves with their number. */
   async remove(isRemoved: (event: EarlyEvent) => boolean): Promise<number> {
-    const ids = this.events.filter(isRemoved).map(({ id }) => id);
-    if (ids.length === 0) return 0;
+    const removed = this.events.filter(isRemoved);
+    if (removed.length === 0) return 0;
     this.events = this.events.filter((event) => !isRemoved(event));
-    await this.run(`delete from eventing.saga_events where ${isSaga} and id = any ($3::text::uuid[]) and ${isOpen}`, `{${ids.join()}}`);
-    return ids.length;
+    await this.run(`delete from eventing.saga_events where ${areAmong}`, idsOf(removed));
+    return removed.length;
   }
 
-  /** For a change of step. A timer that is left finds no handler, or is replaced. */
-  async withdrawOffers(): Promise<void> {
-    if (this.events.every(({ status }) => status === 'waiting')) return;
-    await this.run(`update eventing.saga_events set is_offered = false where ${isSaga} and is_offered and ${isOpen}`);
-    for (const event of this.events) event.status = 'waiting';
+  /** By default all offers, for a change of step. A timer that is left finds no handler, or is replaced. */
+  async withdrawOffers(events: readonly EarlyEvent[] = this.events): Promise<void> {
+    const offered = events.filter(({ status }) => status !== 'waiting');
+    if (offered.length === 0) return;
+    await this.run(`update eventing.saga_events set is_offered = false where ${areAmong}`, idsOf(offered));
+    for (const event of offered) event.status = 'waiting';
   }
 
   /** Offers the first events that the present step takes. `hasMoved`: an event has taken effect, so it is the turn of the next. */
@@ -113,7 +118,7 @@ export class EarlyEvents {
     // It has expired just before the start.
     if (!event) return;
     if (early.status === 'waiting')
-      await this.run(`update eventing.saga_events set is_offered = true where ${isSaga} and id = $3::text::uuid and ${isOpen}`, early.id);
+      await this.run(`update eventing.saga_events set is_offered = true where ${areAmong}`, idsOf([early]));
     early.status = 'offered';
     await this.setTimer(keyPrefixOf(this.saga.consumer, 'offer') + early.id, event, ahead * turnMs);
   }

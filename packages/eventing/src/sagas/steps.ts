@@ -119,7 +119,10 @@ class Step<Tx> {
     if (!stored) return;
     this.checkStep();
     const handler = saga.handlerOf(row.step, stored.type);
-    if (!handler) return this.save({});
+    if (!handler) {
+      await early.withdrawOffers([stored]);
+      return this.save({});
+    }
     const ahead = early.countAhead(stored);
     if (ahead > 0) return early.offer(stored, ahead);
     const event = await early.read(stored);

@@ -203,6 +203,23 @@ describe('sagas', () => {
       expect((await details())?.waiting).to.deep.equal([]);
     });
 
+    it('keeps one of a type that the instance which ends the saga does not know', async () => {
+      const [older, newer] = [open(), open()];
+      declareSignup(older, once);
+      declareSignup(newer).on('done', 'gift.chosen', (_, saga) => saga.publish('gift.send', {}));
+      await newer.start();
+      await play('signup.requested', 'seat.reserved', 'gift.chosen');
+      await newer.stop();
+      await older.start();
+      await send(services, world, 'card.charged');
+      await until(() => errors.length > 0);
+      await older.stop();
+      await services.pool.query('update eventing.jobs set due = now()');
+      await newer.start();
+      await newer.idle();
+      expect((await published(services)).slice(2)).to.deep.equal(['account.activate', 'gift.send']);
+    });
+
     it('makes a dead letter of the 1,001st', async () => {
       const eventing = open();
       declareSignup(eventing, once);
