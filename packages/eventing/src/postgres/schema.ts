@@ -360,7 +360,8 @@ export const schemaVersions: readonly (readonly string[])[] = [
       ignored integer not null default 0,
       primary key (consumer, subject)
     )`,
-    'create index sagas_step on eventing.sagas (consumer, step, since, subject)',
+    // Has all rows. Without the condition, PostgreSQL may search it for one subject of a saga that its statistics do not know yet.
+    `create index sagas_step on eventing.sagas (consumer, step, since, subject) where step <> ''`,
     'create index sagas_ended_at on eventing.sagas (ended_at) where ended_at is not null',
     'create index sagas_not_started on eventing.sagas (since) where started_at is null',
     // Events that have come too early, see sagas/early-events.ts.

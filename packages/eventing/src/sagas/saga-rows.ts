@@ -2,7 +2,6 @@ import { isOpen, type Queryable } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import type { Expiry } from '../outbox/retention.js';
 import { storable } from '../postgres/inbox.js';
-import { isoTextOf } from '../postgres/stored-messages.js';
 import { isEnd, notStarted } from './names.js';
 
 // Every transaction of a saga locks its row first. The handler's rows, the subject of `publish` and the timers follow, and the early events
@@ -107,10 +106,10 @@ export const saveSaga = (tx: Queryable, row: SagaRow, change: SagaChange): Promi
   // Before the start, the row must outlast its newest early event.
   if (step || row.step === notStarted) sets.push(`since = ${now}`);
   if (step) {
-    const entry = JSON.stringify({ step: step.name, type: storable(step.cause.type), eventId: storable(step.cause.id) });
+    const entry = JSON.stringify({ step: step.name, at: new Date(), type: storable(step.cause.type), eventId: storable(step.cause.id) });
     sets.push(
       `step = ${text(step.name)}`,
-      `history = (history - (-${historyLength})) || jsonb_set(${text(entry)}::jsonb, '{at}', to_jsonb(${isoTextOf('statement_timestamp()')}))`,
+      `history = (history - (-${historyLength})) || ${text(entry)}::jsonb`,
     );
     if (row.step === notStarted) sets.push(`started_at = ${now}`);
     if (isEnd(step.name)) sets.push(`ended_at = ${now}`);

@@ -5,6 +5,7 @@ import { storable } from '../postgres/inbox.js';
 import { envelopeOf, isoTextOf, mostClaimedBytes } from '../postgres/stored-messages.js';
 import { bodyOfTimer } from '../postgres/timer-rows.js';
 import { keyPrefixOf, notStarted, serviceOf, timerTypes } from './names.js';
+import { isSaga } from './saga-rows.js';
 
 // For operators, and for `get` and `list`. Nothing here locks a saga or needs its service. `consumer` is `SERVICE.NAME`, and times are ISO 8601.
 
@@ -70,6 +71,9 @@ export interface SagaDetails extends StoredSaga {
 
 const limits = { counted: 10_000, page: 1_000, reason: 2_000 };
 
+/** SQL: the condition of the index by step. */
+const byStep = `step <> ''`;
+
 /** SQL: the values of a column, which reads one entry of the index for each. `condition` fixes the columns before it. */
 const distinct = (column: string, condition = 'true'): string => `
   with recursive found (value) as (
@@ -91,9 +95,10 @@ export const countSagas = (database: Queryable, service?: string): Promise<reado
     database,
     `select json_build_object('service', split_part(name, '.', 1), 'consumer', name, 'step', present, 'count', count,
        'oldest', ${isoTextOf('oldest')})::text as json
-     from (${distinct('consumer')}) consumers (name), lateral (${distinct('step', 'consumer = name')}) steps (present), lateral (
+     from (${distinct('consumer')}) consumers (name), lateral (${distinct('step', `consumer = name and ${byStep}`)}) steps (present), lateral (
        select count(*) as count, min(since) as oldest from (
-         select since from eventing.sagas where consumer = name and step = present order by since limit ${limits.counted}) first) counted
+         select since from eventing.sagas where consumer = name and step = present and ${byStep}
+         order by since limit ${limits.counted}) first) counted
      where coalesce(split_part(name, '.', 1) = $1::text, true) order by name, present limit ${limits.counted}`,
     [service ?? null],
   );
@@ -114,8 +119,9 @@ export const listSagas = async (
        select *, count(*) over () as found, row_number() over first as place,
          sum(${withState ? 'octet_length(state::text)' : '0'}) over (first rows between unbounded preceding and 1 preceding) as bytes
        from (
-         select saga.* from (${distinct('step', 'consumer = $1::text')}) steps (present), lateral (
-           select * from eventing.sagas where consumer = $1::text and step = present and (since, subject) > ($4::text::timestamptz, $5::text)
+         select saga.* from (${distinct('step', `consumer = $1::text and ${byStep}`)}) steps (present), lateral (
+           select * from eventing.sagas where consumer = $1::text and step = present and ${byStep}
+             and (since, subject) > ($4::text::timestamptz, $5::text)
              and since <= coalesce(now() - $3::text::float8 * interval '1 millisecond', 'infinity')
            order by since, subject limit $6::integer + 1) saga
          where coalesce(present = $2::text, present <> '${notStarted}') ${onlyRunning ? `and present not in ('done', 'failed')` : ''}
@@ -139,8 +145,6 @@ const placeOf = (cursor: unknown): readonly [since: string, subject: string] => 
     throw new InvalidValue('cursor: must be the nextCursor of an earlier page');
   return [since, storable(text.slice(24))];
 };
-
-const isSaga = 'consumer = $1::text and subject = $2::text';
 
 /** Undefined unless it has started. */
 export const findSaga = async (database: Queryable, consumer: string, subject: string): Promise<StoredSaga | undefined> => {

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { createEventing, InvalidValue, type NewEvent, PermanentError } from '../../src/index.js';
 import { Retention } from '../../src/outbox/retention.js';
 import { moveLettersToJobs } from '../../src/postgres/dead-letters.js';
-import { expiriesOfSagas } from '../../src/sagas/saga-rows.js';
+import { expiriesOfSagas, isSaga } from '../../src/sagas/saga-rows.js';
 import { countSagas, listSagas, readSaga, removeOpenSagas, requestSagaFailure } from '../../src/sagas/stored-sagas.js';
 import { removeSubscription } from '../../src/transports/postgres/subscriptions.js';
 import { failureOf } from '../clients/loans.js';
@@ -163,7 +163,7 @@ describe('sagas', () => {
       expect(await details()).to.deep.include({ step: 'failed', waiting: [], ignored: 1 });
     });
 
-    it('keeps their order, also before a new event and a deadline, and stores a copy once', async () => {
+    it('keeps their order, also before a new event and a deadline, and stores a copy once @long', async () => {
       const eventing = open();
       const seen: string[] = [];
       eventing
@@ -288,7 +288,7 @@ describe('sagas', () => {
       expect((await details())?.state).to.deep.equal({ n: 1, m: 5, newer: true });
     });
 
-    it('rolls back a step with a mistake, and names it', async () => {
+    it('rolls back a step with a mistake, and names it @long', async () => {
       const { database, namespace } = services;
       const events = { 'signup.requested': z.object({ n: z.number() }), 'card.charge': z.object({ cents: z.number() }) };
       const eventing = createEventing({ service: 'shop', namespace, database, events, strict: true, onError: () => undefined });
@@ -410,7 +410,14 @@ describe('sagas', () => {
     expect([data.length, (await signup.list({ step: 'done', cursor: nextCursor })).data.length]).to.deep.equal([9, 3]);
   });
 
-  it('deletes ended sagas with the inbox, and early events without a start after a day', async () => {
+  it('finds a subject by its key, also in a saga that the statistics do not know', async () => {
+    await services.pool.query(`insert into eventing.sagas (consumer, subject, step, since)
+      select 'shop.older', gen_random_uuid(), 'done', now() from generate_series(1, 3000); analyze eventing.sagas`);
+    const plan = await column(services, `explain select from eventing.sagas where ${isSaga} for update`, 'shop.signup', 'a');
+    expect(plan.join()).to.include('sagas_pkey');
+  });
+
+  it('deletes ended sagas with the inbox, and early events without a start after a day @long', async () => {
     const eventing = open();
     declareSignup(eventing, once, (name) => {
       if (name === 'late-charged') throw new PermanentError('broken');
