@@ -239,7 +239,8 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     const saga = new DeclaredSaga(this.freeNameOf(name), options, {
       ...this.shared,
       database: this.database,
-      writer: this.writer, clock: this.clock,
+      writer: this.writer,
+      clock: this.clock,
     });
     this.consumers.push(saga.consumer);
     return saga as unknown as Saga<Tx, Events, Step, State>;

@@ -42,7 +42,10 @@ const open = async (bench: Bench, kind: Kind, count: number, ended: number) => {
   const { pool } = await createDatabase(bench, `bench_${kind}_${ended}`);
   const database = fromPg(pool);
   const options = { database, broker: 'postgres', namespace: 'bench', reportUnrouted: false };
-  const [world, eventing] = [createEventing({ service: 'world', ...options }), createEventing({ service: 'accounts', ...options })];
+  const [world, eventing] = [
+    createEventing({ service: 'world', ...options }),
+    createEventing({ service: 'accounts', ...options }),
+  ];
   let handled = 0;
   let firstAt: number | undefined;
   const note = (): void => {
@@ -53,7 +56,11 @@ const open = async (bench: Bench, kind: Kind, count: number, ended: number) => {
     eventing
       .saga('signup', { steps: ['reserving', 'charging'], state: z.object({ cents: z.number(), seat: z.number().optional() }) })
       .start('signup.requested', (_, begin) => begin('reserving', { cents: 900 }))
-      .on('reserving', 'seat.reserved', (_, saga) => (note(), saga.goTo('charging', { seat: 7 }).publish('card.charge', { cents: 900 })));
+      .on(
+        'reserving',
+        'seat.reserved',
+        (_, saga) => (note(), saga.goTo('charging', { seat: 7 }).publish('card.charge', { cents: 900 })),
+      );
   else
     eventing
       .consumer('signup')

@@ -113,7 +113,11 @@ export class DeclaredSaga<Tx> {
     if (step !== undefined) this.checkStep(step);
     const filter = { consumer: this.consumer.name, step, olderThanMs, limit, cursor, withState: true };
     const { data, nextCursor } = await listSagas(withDeadlines(this.service.database), filter).catch(explainMissingSchema);
-    const sagas = data.map(async (saga) => ({ subject: saga.subject, ...(await this.statusOf(saga)), since: this.timeOf(saga.since) }));
+    const sagas = data.map(async (saga) => ({
+      subject: saga.subject,
+      ...(await this.statusOf(saga)),
+      since: this.timeOf(saga.since),
+    }));
     return { data: await Promise.all(sagas), nextCursor };
   }
 
@@ -122,14 +126,17 @@ export class DeclaredSaga<Tx> {
     this.service.checkStopped();
     checkText('type', pattern);
     if (declared.some((other) => other.step === step && other.pattern === pattern))
-      throw new InvalidValue(`type: ${name} has a handler for "${pattern}" ${step === notStarted ? 'as a start' : `in "${step}"`} already`);
+      throw new InvalidValue(
+        `type: ${name} has a handler for "${pattern}" ${step === notStarted ? 'as a start' : `in "${step}"`} already`,
+      );
     declared.push({ step, pattern, bindings: this.service.types.bindingsOf(pattern), handle });
     return this;
   }
 
   private checkStep(step: string): void {
     const { steps } = this.consumer;
-    if (!isEnd(step) && !steps.includes(step)) throw new InvalidValue(`step: "${step}" is not one of ${steps.join(', ')}, done, failed`);
+    if (!isEnd(step) && !steps.includes(step))
+      throw new InvalidValue(`step: "${step}" is not one of ${steps.join(', ')}, done, failed`);
   }
 
   private async statusOf({ step, state: stored = {}, deadline, reason }: StoredSaga): Promise<SagaStatus> {

@@ -68,7 +68,10 @@ export class EarlyEvents {
   }
 
   async read({ id }: EarlyEvent): Promise<CloudEvent | undefined> {
-    const [row] = await this.run<{ body: string }>(`select body from eventing.saga_events where ${isSaga} and id = $3::text::uuid`, id);
+    const [row] = await this.run<{ body: string }>(
+      `select body from eventing.saga_events where ${isSaga} and id = $3::text::uuid`,
+      id,
+    );
     return row && (JSON.parse(row.body) as CloudEvent);
   }
 

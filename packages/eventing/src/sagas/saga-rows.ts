@@ -106,11 +106,13 @@ export const saveSaga = (tx: Queryable, row: SagaRow, change: SagaChange): Promi
   // Before the start, the row must outlast its newest early event.
   if (step || row.step === notStarted) sets.push(`since = ${now}`);
   if (step) {
-    const entry = JSON.stringify({ step: step.name, at: new Date(), type: storable(step.cause.type), eventId: storable(step.cause.id) });
-    sets.push(
-      `step = ${text(step.name)}`,
-      `history = (history - (-${historyLength})) || ${text(entry)}::jsonb`,
-    );
+    const entry = JSON.stringify({
+      step: step.name,
+      at: new Date(),
+      type: storable(step.cause.type),
+      eventId: storable(step.cause.id),
+    });
+    sets.push(`step = ${text(step.name)}`, `history = (history - (-${historyLength})) || ${text(entry)}::jsonb`);
     if (row.step === notStarted) sets.push(`started_at = ${now}`);
     if (isEnd(step.name)) sets.push(`ended_at = ${now}`);
   }
@@ -118,7 +120,10 @@ export const saveSaga = (tx: Queryable, row: SagaRow, change: SagaChange): Promi
     if (change[column]) sets.push(`${column} = ${text(JSON.stringify(change[column]))}::jsonb`);
   if (reason !== undefined) sets.push(`reason = ${text(reason)}`);
   if (deadline !== undefined)
-    sets.push(`deadline_id = ${text(deadline && deadline.id)}`, `deadline = ${text(deadline && deadline.due.toISOString())}::timestamptz`);
+    sets.push(
+      `deadline_id = ${text(deadline && deadline.id)}`,
+      `deadline = ${text(deadline && deadline.due.toISOString())}::timestamptz`,
+    );
   if (ignored) sets.push(`ignored = least(ignored, 2000000000) + ${text(`${ignored}`)}::integer`);
   return tx.query({ text: `update eventing.sagas set ${sets.join(', ')} where ${isSaga} and ${isOpen}`, values });
 };

@@ -1,4 +1,12 @@
-import type { ConsumerOptions, EventSchemas, EventToHandle, HandlerContext, HandlingOptions, SchemaOf, Schemas } from '../consumer.js';
+import type {
+  ConsumerOptions,
+  EventSchemas,
+  EventToHandle,
+  HandlerContext,
+  HandlingOptions,
+  SchemaOf,
+  Schemas,
+} from '../consumer.js';
 import type { WithExtensions } from '../core/extensions.js';
 import type { InputOf, OutputOf, Schema } from '../core/validation.js';
 import type { Middleware } from '../handling/middleware.js';
@@ -7,8 +15,7 @@ import type { EventOf, KnownPattern } from '../strict.js';
 
 /** Options of a saga. The others are those of its consumer. */
 export interface SagaOptions<Step extends string = string, State extends Schema | undefined = Schema | undefined>
-  extends HandlingOptions,
-    Pick<ConsumerOptions, 'ordered'> {
+  extends HandlingOptions, Pick<ConsumerOptions, 'ordered'> {
   /** The steps in which it waits for events. `done` and `failed` always exist. */
   readonly steps: readonly Step[];
   /** Checks and types the state, which is a JSON object. Without it, any object is valid. */
@@ -20,13 +27,20 @@ export interface SagaOptions<Step extends string = string, State extends Schema 
 export type StateToStore<State extends Schema | undefined> = State extends Schema ? InputOf<State> : Record<string, any>;
 
 /** The state that a handler reads. */
-export type StateToRead<State extends Schema | undefined> = Readonly<State extends Schema ? OutputOf<State> : StateToStore<undefined>>;
+export type StateToRead<State extends Schema | undefined> = Readonly<
+  State extends Schema ? OutputOf<State> : StateToStore<undefined>
+>;
 
 /** The types that a saga can publish. `Strict` is the option `strict` of the service. */
 export type SagaTypes<Events extends Schemas, Strict extends boolean> = Strict extends true ? keyof Events & string : string;
 
 /** Handlers with one row for each subject. A step is one transaction, and the steps of a subject never overlap. */
-export interface Saga<Tx, Events extends Schemas = undefined, Step extends string = string, State extends Schema | undefined = undefined> {
+export interface Saga<
+  Tx,
+  Events extends Schemas = undefined,
+  Step extends string = string,
+  State extends Schema | undefined = undefined,
+> {
   /** The first event of this type for a subject starts its saga, if the handler calls `begin`. A second start is ignored and reported. */
   start<Type extends string>(
     type: Type,
@@ -52,8 +66,12 @@ export interface Saga<Tx, Events extends Schemas = undefined, Step extends strin
 }
 
 /** A saga of a strict service. */
-export interface StrictSaga<Tx, Events extends EventSchemas, Step extends string = string, State extends Schema | undefined = undefined>
-  extends Saga<Tx, Events, Step, State> {
+export interface StrictSaga<
+  Tx,
+  Events extends EventSchemas,
+  Step extends string = string,
+  State extends Schema | undefined = undefined,
+> extends Saga<Tx, Events, Step, State> {
   start<Type extends keyof Events & string>(
     type: Type,
     handler: (event: EventOf<Events, Type>, begin: BeginSaga<Tx, Events, Step, State, true>) => unknown,
@@ -82,13 +100,24 @@ export interface StrictSaga<Tx, Events extends EventSchemas, Step extends string
 }
 
 /** Starts the saga in a step, with its first state. */
-export type BeginSaga<Tx, Events extends Schemas, Step extends string, State extends Schema | undefined, Strict extends boolean = false> = (
+export type BeginSaga<
+  Tx,
+  Events extends Schemas,
+  Step extends string,
+  State extends Schema | undefined,
+  Strict extends boolean = false,
+> = (
   step: Step,
   ...state: Record<never, never> extends StateToStore<State> ? [state?: StateToStore<State>] : [state: StateToStore<State>]
 ) => RunningSaga<Tx, Events, Step, State, Strict>;
 
 /** What every handler of a saga gets. Its calls take effect when the handler has ended, in the handler's transaction. */
-export interface SagaContext<Tx, Events extends Schemas, State extends Schema | undefined, Strict extends boolean = false> extends HandlerContext {
+export interface SagaContext<
+  Tx,
+  Events extends Schemas,
+  State extends Schema | undefined,
+  Strict extends boolean = false,
+> extends HandlerContext {
   readonly subject: string;
   /** As its schema returns it. Only `goTo` changes it. */
   readonly state: StateToRead<State>;
@@ -99,8 +128,13 @@ export interface SagaContext<Tx, Events extends Schemas, State extends Schema | 
 }
 
 /** A saga in one of its own steps. */
-export interface RunningSaga<Tx, Events extends Schemas, Step extends string, State extends Schema | undefined, Strict extends boolean = false>
-  extends SagaContext<Tx, Events, State, Strict> {
+export interface RunningSaga<
+  Tx,
+  Events extends Schemas,
+  Step extends string,
+  State extends Schema | undefined,
+  Strict extends boolean = false,
+> extends SagaContext<Tx, Events, State, Strict> {
   readonly step: Step;
   /** Changes the step, and the fields of the state that `change` names. The step can be the present one. */
   goTo(step: Step, change?: Partial<StateToStore<State>>): this;
@@ -115,7 +149,12 @@ export interface RunningSaga<Tx, Events extends Schemas, Step extends string, St
 }
 
 /** A saga that has ended. It can still publish, and write with `tx`. */
-export interface EndedSaga<Tx, Events extends Schemas, State extends Schema | undefined, Strict extends boolean = false> extends SagaContext<Tx, Events, State, Strict> {
+export interface EndedSaga<
+  Tx,
+  Events extends Schemas,
+  State extends Schema | undefined,
+  Strict extends boolean = false,
+> extends SagaContext<Tx, Events, State, Strict> {
   readonly step: 'done' | 'failed';
   /** Why it has failed. */
   readonly reason: string | null;

@@ -128,7 +128,13 @@ export const listSagas = async (
          order by since, subject limit $6::integer + 1) page
        window first as (order by since, subject)) sized
      where place <= $6::integer and coalesce(bytes, 0) < ${mostClaimedBytes} order by place`,
-    [consumer, step === undefined ? null : storable(step), olderThanMs === undefined ? null : `${olderThanMs}`, ...placeOf(cursor), limit],
+    [
+      consumer,
+      step === undefined ? null : storable(step),
+      olderThanMs === undefined ? null : `${olderThanMs}`,
+      ...placeOf(cursor),
+      limit,
+    ],
   );
   const last = rows.at(-1);
   return {
@@ -181,7 +187,12 @@ export const reasonOf = (text: string): string => storable(text.slice(0, limits.
  * Sets a timer with which the service fails a saga, as `fail(reason)` does, as soon as it runs. The timer has the extensions of the saga. It does
  * nothing if the saga has ended by then. Resolves with false when no such saga runs. A second request changes nothing.
  */
-export const requestSagaFailure = async (database: Queryable, consumer: string, subject: string, reason: string): Promise<boolean> => {
+export const requestSagaFailure = async (
+  database: Queryable,
+  consumer: string,
+  subject: string,
+  reason: string,
+): Promise<boolean> => {
   const text = `select metadata::text as json from eventing.sagas where ${isSaga} and started_at is not null and ended_at is null`;
   const [metadata] = await read<object>(database, text, [consumer, storable(subject)]);
   if (!metadata) return false;

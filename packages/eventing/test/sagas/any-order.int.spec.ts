@@ -35,11 +35,16 @@ const rules: Readonly<Record<string, readonly [string, ...string[]]>> = {
   'failed late-charged': ['failed', 'card.refund'],
 };
 
-const sendAll = async (services: Services, world: World, histories: readonly History[]): Promise<ReadonlyMap<string, History>> => {
+const sendAll = async (
+  services: Services,
+  world: World,
+  histories: readonly History[],
+): Promise<ReadonlyMap<string, History>> => {
   const bySubject = new Map(histories.map((one) => [randomUUID(), one]));
   await Promise.all(
     [...bySubject].map(async ([subject, { sent, deadlineMs }]) => {
-      for (const name of sent) await send(services, world, typeOf(name), { subject, eventId: `${subject} ${name}`, data: { ms: deadlineMs } });
+      for (const name of sent)
+        await send(services, world, typeOf(name), { subject, eventId: `${subject} ${name}`, data: { ms: deadlineMs } });
     }),
   );
   return bySubject;
@@ -55,7 +60,11 @@ const check = async (services: Services, histories: ReadonlyMap<string, History>
     return (await column<boolean>(services, isSettled, [...histories.keys()], events))[0] === true;
   });
   for (const [subject, { sent, deadlineMs }] of histories) {
-    const calls = await column(services, 'select substr(text, 38) from effect where starts_with(text, $1) order by position', subject);
+    const calls = await column(
+      services,
+      'select substr(text, 38) from effect where starts_with(text, $1) order by position',
+      subject,
+    );
     const story = `${sent.join()} within ${deadlineMs}: ${calls.join()}`;
     let step = 'none';
     const expected = calls.flatMap((call) => {

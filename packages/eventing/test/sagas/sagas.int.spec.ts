@@ -29,7 +29,8 @@ describe('sagas', () => {
 
   afterEach(async () => {
     await Promise.all(opened.splice(0).map((eventing) => eventing.stop()));
-    await services.pool.query(`delete from effect; delete from eventing.sagas; delete from eventing.jobs; delete from eventing.dead_letters;
+    await services.pool
+      .query(`delete from effect; delete from eventing.sagas; delete from eventing.jobs; delete from eventing.dead_letters;
       delete from eventing.event_log where service = 'shop'`);
   });
 
@@ -353,7 +354,11 @@ describe('sagas', () => {
     await eventing.start();
     const [acme, bolt] = [{ extensions: { tenant: 'acme' } }, { subject: 'b', extensions: { tenant: 'bolt' } }];
     await play(['seat.reserved', { ...acme, eventId: 'early', correlationId: 'flow' }]);
-    await play(['signup.requested', { ...acme, data: { ms: 0 } }], ['signup.requested', bolt], ['seat.reserved', { subject: 'b' }]);
+    await play(
+      ['signup.requested', { ...acme, data: { ms: 0 } }],
+      ['signup.requested', bolt],
+      ['seat.reserved', { subject: 'b' }],
+    );
     await services.effects(5);
     await eventing.stop();
     expect(await requestSagaFailure(services.database, 'shop.signup', 'a', 'by hand')).to.equal(false);
@@ -367,7 +372,10 @@ describe('sagas', () => {
       ...['b start bolt', 'b reserved undefined', 'saga.fail bolt'],
     ]);
     const log = (fields: string, condition = 'true') =>
-      column(services, `select concat_ws(' ', ${fields}) from eventing.event_log where service = 'shop' and ${condition} order by subject, position`);
+      column(
+        services,
+        `select concat_ws(' ', ${fields}) from eventing.event_log where service = 'shop' and ${condition} order by subject, position`,
+      );
     expect(await log(`type, metadata #>> '{extensions,tenant}'`)).to.deep.equal(
       ['acme', 'bolt'].flatMap((name) => ['seat.reserve', 'card.charge', 'seat.release'].map((type) => `${type} ${name}`)),
     );
@@ -381,7 +389,9 @@ describe('sagas', () => {
     await eventing.start();
     for (const subject of ['a', 'b', 'c', 'd']) await play(['signup.requested', { subject }]);
     await play(['seat.reserved', { subject: 'b' }], ['seat.reserved', { subject: 'e' }]);
-    await services.pool.query(`update eventing.sagas set since = date_trunc('second', now()) - interval '2 days' where subject in ('b', 'c', 'd')`);
+    await services.pool.query(
+      `update eventing.sagas set since = date_trunc('second', now()) - interval '2 days' where subject in ('b', 'c', 'd')`,
+    );
     const subjectsOf = ({ data }: { data: readonly { subject: string }[] }) => data.map(({ subject }) => subject).join('');
     const first = await signup.list({ limit: 2 });
     const second = await signup.list({ limit: 2, cursor: first.nextCursor });
@@ -441,7 +451,12 @@ describe('sagas', () => {
     retention.start();
     await until(async () => (await details('renewed'))?.waiting.length === 1);
     await retention.drain();
-    expect(await column(services, 'select subject from eventing.sagas')).to.have.members(['recent', 'letter', 'running', 'renewed']);
+    expect(await column(services, 'select subject from eventing.sagas')).to.have.members([
+      'recent',
+      'letter',
+      'running',
+      'renewed',
+    ]);
     expect(await column(services, 'select subject from eventing.saga_events')).to.have.members(['letter', 'running', 'renewed']);
   });
 
@@ -456,7 +471,11 @@ describe('sagas', () => {
     expect(String(await failureOf(remove(false)))).to.include('Sagas of shop.signup run, or wait for their start: 1');
     expect((await details())?.waiting).to.have.length(1);
     await remove(true);
-    expect([await details(), await countOf(services, 'saga_events'), await countOf(services, 'jobs')]).to.deep.equal([undefined, 0, 0]);
+    expect([await details(), await countOf(services, 'saga_events'), await countOf(services, 'jobs')]).to.deep.equal([
+      undefined,
+      0,
+      0,
+    ]);
   });
 
   it('refuses a declaration with a mistake', () => {

@@ -21,7 +21,12 @@ export const declareSignup = (
   return eventing
     .saga('signup', { steps: ['reserving', 'charging'], state: z.object({ cents: z.number() }), ...options })
     .start('signup.requested', ({ data }, begin) =>
-      note('start', begin('reserving', { cents: 900 }).publish('seat.reserve', {}).deadline((data as { ms?: number }).ms ?? never)),
+      note(
+        'start',
+        begin('reserving', { cents: 900 })
+          .publish('seat.reserve', {})
+          .deadline((data as { ms?: number }).ms ?? never),
+      ),
     )
     .on('reserving', 'seat.reserved', (_, saga) =>
       note('reserved', saga.undoWith('seat.release', {}).publish('card.charge', saga.state).goTo('charging')),
