@@ -47,9 +47,9 @@ const open = async (bench: Bench, kind: Kind, count: number, ended: number) => {
     createEventing({ service: 'accounts', ...options }),
   ];
   let handled = 0;
-  let firstAt: number | undefined;
+  let firstAt = Infinity;
   const note = (): void => {
-    firstAt ??= performance.now();
+    firstAt = Math.min(firstAt, performance.now());
     handled += 1;
   };
   if (kind === 'saga')
@@ -95,10 +95,10 @@ const open = async (bench: Bench, kind: Kind, count: number, ended: number) => {
       await database.transaction((tx) => world.publish(tx, events.slice(from, from + 500)));
     await reaches(count, () => countOf('eventing.jobs'));
     await world.stop();
-    [handled, firstAt] = [0, undefined];
+    [handled, firstAt] = [0, Infinity];
     await eventing.start();
     if (type === 'seat.reserved') await reaches(count, () => Promise.resolve(handled));
-    const seconds = (performance.now() - (firstAt ?? 0)) / 1_000;
+    const seconds = (performance.now() - firstAt) / 1_000;
     await reaches(count, async () => count - (await countOf('eventing.jobs')));
     await eventing.stop();
     return seconds;

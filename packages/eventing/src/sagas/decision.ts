@@ -156,7 +156,7 @@ export class Decision<Tx> {
     this.#step = 'failed';
     this.#reason = reason === undefined ? undefined : reasonOf(typeof reason === 'string' ? reason : inspect(reason));
     // Stored ones are not checked again: a later schema must not keep a saga from failing.
-    this.#events.push(...[...this.#row.undo.map((event) => Promise.resolve(event)), ...this.#undo].reverse());
+    this.#events.push(...[...this.#row.undo.map((event) => Promise.resolve(event)), ...this.#undo].toReversed());
     return this;
   }
 

@@ -121,8 +121,8 @@ export const saveSaga = (tx: Queryable, row: SagaRow, change: SagaChange): Promi
   if (reason !== undefined) sets.push(`reason = ${text(reason)}`);
   if (deadline !== undefined)
     sets.push(
-      `deadline_id = ${text(deadline && deadline.id)}`,
-      `deadline = ${text(deadline && deadline.due.toISOString())}::timestamptz`,
+      `deadline_id = ${text(deadline?.id ?? null)}`,
+      `deadline = ${text(deadline?.due.toISOString() ?? null)}::timestamptz`,
     );
   if (ignored) sets.push(`ignored = least(ignored, 2000000000) + ${text(`${ignored}`)}::integer`);
   return tx.query({ text: `update eventing.sagas set ${sets.join(', ')} where ${isSaga} and ${isOpen}`, values });

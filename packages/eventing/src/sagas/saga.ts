@@ -108,7 +108,9 @@ export type BeginSaga<
   Strict extends boolean = false,
 > = (
   step: Step,
-  ...state: Record<never, never> extends StateToStore<State> ? [state?: StateToStore<State>] : [state: StateToStore<State>]
+  ...state: Partial<StateToStore<State>> extends StateToStore<State>
+    ? [state?: StateToStore<State>]
+    : [state: StateToStore<State>]
 ) => RunningSaga<Tx, Events, Step, State, Strict>;
 
 /** What every handler of a saga gets. Its calls take effect when the handler has ended, in the handler's transaction. */

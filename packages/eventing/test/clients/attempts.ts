@@ -208,7 +208,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   },
 
   'runs a saga with early events, a deadline and a request to fail': async ({ eventing, service, retry, notes, column }) => {
-    const saga = eventing
+    const sagas = eventing
       .saga('c', { steps: ['one', 'two'], retry, concurrency: 1 })
       .start('note.begun', (_, begin) => begin('one', { text: 'ü "\\' }).undoWith('note.undone', {}).deadline(3_600_000))
       .on('one', 'note.first', (_, saga) => saga.goTo('two', { first_name: 1 }))
@@ -229,8 +229,8 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     expect(await requestSagaFailure(service.database, 'notes.c', subject, 'by hand')).to.equal(true);
     await reaches(3);
     const status = { step: 'failed', state: { text: subject, first_name: 1 }, deadline: null, reason: 'by hand' };
-    expect(await saga.get(subject)).to.deep.equal(status);
-    expect((await saga.list()).data[0]).to.deep.include({ subject, ...status });
+    expect(await sagas.get(subject)).to.deep.equal(status);
+    expect((await sagas.list()).data[0]).to.deep.include({ subject, ...status });
     expect(await column(`select subject from eventing.event_log where type = 'note.undone'`)).to.deep.equal([subject]);
   },
 

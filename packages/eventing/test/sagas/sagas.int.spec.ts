@@ -95,15 +95,15 @@ describe('sagas', () => {
 
   it('undoes newest first, and fails by itself at a deadline without a handler', async () => {
     const eventing = open();
-    const saga = eventing
+    const signup = eventing
       .saga('signup', { steps: ['one'] })
       .start('signup.requested', (_, begin) => begin('one').undoWith('undo.first', {}).deadline(never))
       .on('one', 'seat.reserved', (_, saga) => saga.undoWith('undo.second', {}).undoWith('undo.third', {}).deadline(0));
     await eventing.start();
     await play('signup.requested', 'seat.reserved');
-    await until(async () => (await saga.get('a'))?.step === 'failed');
+    await until(async () => (await signup.get('a'))?.step === 'failed');
     expect(await published(services)).to.deep.equal(['undo.third', 'undo.second', 'undo.first']);
-    expect((await saga.get('a'))?.reason).to.equal('the deadline has passed');
+    expect((await signup.get('a'))?.reason).to.equal('the deadline has passed');
   });
 
   it('moves its deadline and its age with advance', async () => {
@@ -120,7 +120,7 @@ describe('sagas', () => {
 
   it('does not start unless the handler begins, and lets no pattern take a second start', async () => {
     const eventing = open();
-    const saga = eventing
+    const signup = eventing
       .saga('signup', { steps: ['one'] })
       .start('signup.requested', ({ data }, begin) => (data as { go?: true }).go && begin('one'))
       .on('one', 'signup.*', (_, saga) => saga.done());
@@ -128,9 +128,9 @@ describe('sagas', () => {
     await play('signup.requested');
     expect(await countOf(services, 'sagas')).to.equal(0);
     await play(['signup.requested', { data: { go: true } }], 'signup.requested');
-    expect((await saga.get('a'))?.step).to.equal('one');
+    expect((await signup.get('a'))?.step).to.equal('one');
     await play('signup.ended');
-    expect((await saga.get('a'))?.step).to.equal('done');
+    expect((await signup.get('a'))?.step).to.equal('done');
   });
 
   for (const [second, effects] of [
@@ -252,7 +252,7 @@ describe('sagas', () => {
           if (saga.subject === 'a') await waitsForLock();
         })
         .onDeadline(() => (deadlines += 1));
-    const saga = declare(eventing);
+    const signup = declare(eventing);
     await eventing.start();
     await send(services, world, 'signup.requested');
     await fired.opened;
@@ -264,7 +264,7 @@ describe('sagas', () => {
     await redrive();
     await eventing.idle();
     expect([deadlines, await countOf(services, 'jobs'), await letters()]).to.deep.equal([0, 2, []]);
-    expect((await saga.get('a'))?.deadline).to.be.above(eventing.now());
+    expect((await signup.get('a'))?.deadline).to.be.above(eventing.now());
   });
 
   describe('state', () => {
@@ -275,7 +275,7 @@ describe('sagas', () => {
       const eventing = createEventing({ service: 'shop', namespace, database, events });
       opened.push(eventing);
       const seen: number[] = [];
-      const saga = eventing
+      const signup = eventing
         .saga('signup', { steps: ['one', 'two'], state: z.object({ n: doubled, m: doubled, gone: z.string().optional() }) })
         .start('signup.requested', (_, begin) => begin('one', { n: 1, m: 1, gone: 'soon' }))
         .on('one', 'card.charged', (_, saga) => seen.push(saga.goTo('two', { m: 5, gone: undefined }).state.m))
@@ -285,7 +285,7 @@ describe('sagas', () => {
       await services.pool.query(`update eventing.sagas set state = state || '{"newer": true}'`);
       await play('card.charged');
       expect(seen).to.deep.equal([10, 6, 2]);
-      expect((await saga.get('a'))?.state).to.deep.equal({ n: 2, m: 10 });
+      expect((await signup.get('a'))?.state).to.deep.equal({ n: 2, m: 10 });
       expect((await details())?.state).to.deep.equal({ n: 1, m: 5, newer: true });
     });
 
@@ -307,7 +307,7 @@ describe('sagas', () => {
         'goTo: the saga has ended': (saga) => saga.done().goTo('one'),
       };
       let kept: Careless | undefined;
-      const saga = eventing
+      const signup = eventing
         .saga('signup', { steps: ['one'], state: z.object({ text: z.string() }), ...once })
         .start('signup.requested', ({ data }, begin) => {
           kept = begin('one', { text: '' }).publish('card.charge', { cents: 1 }) as unknown as Careless;
@@ -318,7 +318,7 @@ describe('sagas', () => {
         await play(['signup.requested', { data: { n } }]);
         expect((await letters())[n]).to.include(message);
       }
-      expect([await saga.get('a'), await published(services)]).to.deep.equal([undefined, []]);
+      expect([await signup.get('a'), await published(services)]).to.deep.equal([undefined, []]);
       expect(() => kept?.publish('card.charge', { cents: 1 })).to.throw('the handler of this step has ended');
     });
 
@@ -368,8 +368,12 @@ describe('sagas', () => {
     await eventing.start();
     await eventing.idle();
     expect(calls).to.have.members([
-      ...['a start acme', 'a reserved acme', 'a deadline acme'],
-      ...['b start bolt', 'b reserved undefined', 'saga.fail bolt'],
+      'a start acme',
+      'a reserved acme',
+      'a deadline acme',
+      'b start bolt',
+      'b reserved undefined',
+      'saga.fail bolt',
     ]);
     const log = (fields: string, condition = 'true') =>
       column(
