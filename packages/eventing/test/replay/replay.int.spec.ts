@@ -5,7 +5,7 @@ import { type CloudEvent, PermanentError } from '../../src/index.js';
 import { listReplays } from '../../src/outbox/replay-rows.js';
 import { withChannel } from '../../src/testing/index.js';
 import { countOf, Services, subjects, textOf, transports, writeEffect } from '../support/services.js';
-import { until } from '../support/test-log.js';
+import { TestLog, until } from '../support/test-log.js';
 
 const day = 86_400_000;
 const ago = (ms: number): Date => new Date(Date.now() - ms);
@@ -250,4 +250,21 @@ describe('replay @long', () => {
     expect(await services.effects(4)).to.have.members(['a1', 'b1', 'b2', 'b3']);
     expect(await shop.replay({ ...options, since: ago(10 * day) })).to.deep.equal({ sent: 5, oldest: times.early, deletedUntil });
   });
+
+  for (const hasDeleted of [true, false])
+    it(`learns in the migration that an earlier release has deleted ${hasDeleted ? 'some' : 'no'} events`, async () => {
+      const log = await TestLog.create();
+      try {
+        await log.createVersion2();
+        for (const id of ['first', 'second']) await log.append(id);
+        await log.sql(`insert into eventing.relays values ('shop', '1:1:', '1:1:', 0)`);
+        if (hasDeleted) await log.sql(`delete from eventing.event_log where id = 'first'`);
+        await log.migrate();
+        expect(await log.sql('select service, until from eventing.deleted_events')).to.deep.equal(
+          hasDeleted ? await log.sql('select service, appended_at as until from eventing.event_log') : [],
+        );
+      } finally {
+        await log.close();
+      }
+    });
 });
