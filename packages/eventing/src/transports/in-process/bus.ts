@@ -207,7 +207,7 @@ class InProcessReceiver implements Receiver, QueueReader {
 
   private async settle(delivery: Delivery, outcome: Outcome | undefined): Promise<void> {
     if (outcome?.type === 'done') delivery.resolve();
-    if (outcome?.type === 'retry') this.options.queue.retry(delivery, outcome);
+    if (outcome?.type === 'retry') this.options.queue.retry(delivery, outcome.delay.ms, outcome.uncounted, outcome.failure.error);
     if (outcome?.type === 'park') await this.parkOrRequeue(delivery, outcome.failure);
   }
 

@@ -1,4 +1,4 @@
-import type { EarlierFailures, Envelope, Message, Outcome, Retry } from '../../core/ports.js';
+import type { EarlierFailures, Envelope, Message, Retry } from '../../core/ports.js';
 import { matchesTopic } from '../../core/topics.js';
 
 /** A message in memory. It is settled when it is handled or parked, or when no consumer is left. */
@@ -96,11 +96,11 @@ export class InProcessQueue {
     for (const other of others) other.notify();
   }
 
-  /** Delivers a failed message again after its delay. */
-  retry(delivery: Delivery, { delay, failure, uncounted }: Extract<Outcome, { type: 'retry' }>): void {
+  /** Delivers a failed message again after `ms` milliseconds. */
+  retry(delivery: Delivery, ms: number, uncounted = false, error = ''): void {
     const { firstFailedAt = new Date() } = delivery;
     const message = { ...delivery, failedDeliveries: delivery.failedDeliveries + (uncounted ? 0 : 1), firstFailedAt };
-    this.delay({ message, error: failure.error, dueAt: performance.now() + delay.ms }, delay.ms);
+    this.delay({ message, error, dueAt: performance.now() + ms }, ms);
   }
 
   /** When `store` rejects, the messages go on waiting here. */
