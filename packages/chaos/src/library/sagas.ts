@@ -6,11 +6,11 @@ import type { Violation } from './violations.js';
 
 const { requested, reserved, charged, declined } = sagaTypes;
 
-/** One saga begins in each second. Its events come within three seconds, in any order, and race its deadline. */
+/** A saga begins every two seconds. Its events come within three seconds, in any order, and race its deadline. */
 export const sagaEventsIn = (random: Random, second: number): readonly PlannedEvent[] =>
   [2, 1, 0].flatMap((age) => {
     const first = second - age;
-    if (first < 1) return [];
+    if (first < 1 || first % 2 === 0) return [];
     const own = random.fork(`saga ${first}`);
     const subject = `trip-${first}`;
     const deadlineMs = own.pick([0, 1_000, 2_000, 4_000, 4_000]);

@@ -26,6 +26,6 @@ describe('yarn chaos --library @long', () => {
       const report = libraryReportOf(outcome, `yarn chaos --library --broker ${broker} --minutes ${minutes} --seed ${seed}`);
       expect(outcome.violations.length, report).to.equal(0);
       expect(outcome.history.effects.length, report).to.be.above(200);
-      expect(outcome.history.sagaEffects.length, report).to.be.above(50);
+      expect(outcome.history.sagaEffects.length, report).to.be.above(20);
     });
 });
