@@ -1,3 +1,4 @@
+import { AsyncResource } from 'node:async_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type {
   ConsumerOptions,
@@ -103,6 +104,9 @@ export interface StrictEventing<Tx, Events extends EventSchemas> extends Eventin
 }
 
 const milliseconds = { attach: 10_000, poll: 20, look: 3_000 };
+
+/** The asynchronous context in which the library was loaded, so before any request. */
+const outsideRequests = new AsyncResource('eventing');
 
 /** What `createEventing` returns. The class is exported as a token for dependency injection. */
 export class Eventing<Tx, Events extends Schemas = undefined> {
@@ -254,7 +258,8 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     const { stops } = this;
     if (this.stopped) await this.stopped;
     if (this.stops !== stops) return this.status();
-    const running = (this.running ??= this.run());
+    // Handlers inherit the context of `run`. If a request starts the service, `extensions` must not find its tenant there.
+    const running = (this.running ??= this.options.extensions ? outsideRequests.runInAsyncScope(() => this.run()) : this.run());
     try {
       await running;
     } catch (error) {

@@ -158,6 +158,24 @@ describe('Extensions and ids', () => {
       expect(seen).to.have.deep.members([...expected, ...expected]);
     });
 
+    it('do not come from the request that has started the service', async () => {
+      const tenants = new AsyncLocalStorage<string>();
+      const seen: unknown[] = [];
+      const shop = await tenants.run('acme', async () => {
+        const opened = services.open({ extensions: () => ({ tenant: tenants.getStore() }) });
+        opened.on('thing.*', async (event, tx) => {
+          seen.push(event['tenant'], tenants.getStore());
+          if (event.type === 'thing.made') await opened.publish(tx, { ...eventOf('b'), type: 'thing.followed' });
+        });
+        await opened.start();
+        return opened;
+      });
+      await inTransaction((tx) => shop.publish(tx, eventOf('a')));
+      await shop.idle();
+      tenants.disable();
+      expect(seen).to.deep.equal([undefined, undefined, undefined, undefined]);
+    });
+
     it('let an event with the same eventId take effect once, and a timer each time', async () => {
       const shop = services.open().on('thing.made', writeEffect);
       shop.consumer('mail').on('thing.due', writeEffect);
