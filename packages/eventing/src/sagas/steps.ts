@@ -94,6 +94,7 @@ class Step<Tx> {
     const { saga, early } = this;
     const { event, row } = this.locked;
     this.checkStep();
+    await this.offerOverlooked();
     const stored = early.isEmpty ? undefined : early.find(earlyIdOf(event));
     const handler = saga.handlerOf(row.step, event.type);
     if (handler && early.countAhead(stored) === 0) return this.handle(event, handler, stored);
@@ -134,6 +135,7 @@ class Step<Tx> {
     const { event, row } = this.locked;
     if (event.id !== row.deadlineId) return;
     this.checkStep();
+    await this.offerOverlooked();
     if (this.early.countAhead() > 0) await this.setDeadline(deadlineYieldsMs, event.id);
     else await this.decide(event, await this.readState(), this.saga.onDeadline, { deadline: null });
   }
@@ -143,6 +145,13 @@ class Step<Tx> {
     const { event, row } = this.locked;
     if (row.step === notStarted || isEnd(row.step)) return;
     await this.decide(event, row.state, (saga) => saga.fail((event.data as { reason?: unknown } | null)?.reason));
+  }
+
+  /** An instance without a handler in this step may have stored events for which this one has a handler. They come first. */
+  private async offerOverlooked(): Promise<void> {
+    const { step } = this.locked.row;
+    if (this.early.isEmpty || step === notStarted) return;
+    await this.early.offerNext((type) => this.saga.handlerOf(step, type) !== undefined, false);
   }
 
   private async handle(event: CloudEvent, handler: StepHandler<Tx>, stored: EarlyEvent | undefined): Promise<void> {

@@ -221,6 +221,26 @@ describe('sagas', () => {
       expect((await published(services)).slice(2)).to.deep.equal(['account.activate', 'gift.send']);
     });
 
+    for (const next of ['event', 'deadline'])
+      it(`takes one whose handler a deploy has added, before the next ${next} @long`, async () => {
+        const declare = (eventing: typeof world) =>
+          eventing
+            .saga('signup', { steps: ['one', 'two'] })
+            .start('signup.requested', (_, begin) => begin('one').deadline(day))
+            .on('one', 'card.declined', (_, saga) => saga.fail('declined'))
+            .on('two', 'card.charged', (_, saga) => saga.done());
+        const [older, newer] = [open(), open()];
+        declare(older);
+        const signup = declare(newer).on('one', 'card.charged', (_, saga) => saga.done());
+        await older.start();
+        await play('signup.requested', 'card.charged');
+        await older.stop();
+        await newer.start();
+        await (next === 'event' ? play('card.declined') : newer.advance(day));
+        await until(async () => (await signup.get('a'))?.step !== 'one');
+        expect(await signup.get('a')).to.include({ step: 'done' });
+      });
+
     it('makes a dead letter of the 1,001st', async () => {
       const eventing = open();
       declareSignup(eventing, once);
