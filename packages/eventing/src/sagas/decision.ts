@@ -1,4 +1,4 @@
-import { inspect } from 'node:util';
+import { inspect, isDeepStrictEqual, types } from 'node:util';
 import type { HandlerContext } from '../consumer.js';
 import { InvalidValue, jsonObjectOf, type Schema, validate } from '../core/validation.js';
 import { isEnd } from './names.js';
@@ -68,10 +68,7 @@ export class Decision<Tx> {
     }
     const [step, schema] = [saga.#step, saga.#rules.state];
     const state = saga.#changed && jsonObjectOf('state', saga.#changed);
-    if (schema && state)
-      await validate(schema, structuredClone(state)).catch((error: unknown) => {
-        throw error instanceof InvalidValue ? new InvalidValue(`state: ${error.message}`) : error;
-      });
+    if (schema && state) await checkState(schema, state);
     const added = await Promise.all(saga.#undo);
     const undo = added.length > 0 ? [...saga.#row.undo, ...added] : undefined;
     if (undo && Buffer.byteLength(JSON.stringify(undo)) > mostUndoBytes)
@@ -129,10 +126,11 @@ export class Decision<Tx> {
     this.#step = step;
     if (change === undefined) return this;
     const copy = jsonObjectOf('state', change);
+    JSON.stringify(change, refuseLosses);
     // A field that is undefined is removed.
     const fields = { ...Object.fromEntries(Object.keys(change).map((name) => [name, undefined])), ...copy };
     this.#changed = { ...(this.#changed ?? this.#row.state), ...fields };
-    this.#state = { ...this.#state, ...change };
+    this.#state = this.#rules.state ? { ...this.#state, ...change } : jsonObjectOf('state', this.#changed);
     this.#isStateStale = true;
     return this;
   }
@@ -175,3 +173,26 @@ export class Decision<Tx> {
     if (isEnd(this.#step)) throw new InvalidValue(`${call}: the saga has ended, in the step "${this.#step}"`);
   }
 }
+
+/** A replacer. JSON would store these as `{}` or `null`. */
+const refuseLosses = (key: string, value: unknown): unknown => {
+  if (types.isMap(value) || types.isSet(value))
+    throw new InvalidValue(`state: "${key}" is a Map or a Set, which JSON cannot store; pass an array or a plain object`);
+  if (typeof value === 'number' && !Number.isFinite(value))
+    throw new InvalidValue(`state: "${key}" is ${value}, which JSON cannot store`);
+  return value;
+};
+
+/** Each step reads the state anew. With a default such as a random id, each would see another one. */
+const checkState = async (schema: Schema, state: object): Promise<void> => {
+  const read = (): Promise<unknown> =>
+    validate(schema, structuredClone(state)).catch((error: unknown) => {
+      throw error instanceof InvalidValue ? new InvalidValue(`state: ${error.message}`) : error;
+    });
+  const [first, second] = [await read(), await read()];
+  // A schema can return new functions, which are equal only as text.
+  if (isDeepStrictEqual(first, second) || inspect(first, { depth: null }) === inspect(second, { depth: null })) return;
+  throw new InvalidValue(
+    'state: its schema gives another value at each read. Pass a new id or the time to begin or goTo, instead of using a default',
+  );
+};
