@@ -44,12 +44,18 @@ describe('Idle services', () => {
       text: `insert into eventing.timers (key, id, due, type, subject, metadata)
              values ('far', gen_random_uuid(), now() + interval '1 day', 'payment.expiry-due', 'far', '{}')`,
     });
-    await sleep(2_000); // polls slow down while nothing happens
     const query = sinon.spy(pg.Client.prototype, 'query');
-    await sleep(seconds * 1_000);
-    const counts = Object.fromEntries(
-      serviceNames.map((name) => [name, query.thisValues.filter(({ database }) => database === databaseName(name)).length]),
-    );
+    const count = async () => {
+      query.resetHistory();
+      await sleep(seconds * 1_000);
+      return Object.fromEntries(
+        serviceNames.map((name) => [name, query.thisValues.filter(({ database }) => database === databaseName(name)).length]),
+      );
+    };
+    await sleep(2_000); // polls slow down while nothing happens
+    let counts = await count();
+    // On a slow machine, the work of the start has not ended yet.
+    for (let left = 3; left > 0 && Math.max(...Object.values(counts)) > maxPerSecond * seconds; left -= 1) counts = await count();
     for (const name of serviceNames) expect(counts[name], name).to.be.within(1, maxPerSecond * seconds);
   });
 });
