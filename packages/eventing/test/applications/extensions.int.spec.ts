@@ -158,8 +158,9 @@ describe('Extensions and ids', () => {
       expect(seen).to.have.deep.members([...expected, ...expected]);
     });
 
-    it('do not come from the request that has started the service', async () => {
+    it('do not come from the request that has started the service or its publisher', async () => {
       const tenants = new AsyncLocalStorage<string>();
+      const world = services.open({ service: 'world' });
       const seen: unknown[] = [];
       const shop = await tenants.run('acme', async () => {
         const opened = services.open({ extensions: () => ({ tenant: tenants.getStore() }) });
@@ -168,9 +169,10 @@ describe('Extensions and ids', () => {
           if (event.type === 'thing.made') await opened.publish(tx, { ...eventOf('b'), type: 'thing.followed' });
         });
         await opened.start();
+        await world.start();
         return opened;
       });
-      await inTransaction((tx) => shop.publish(tx, eventOf('a')));
+      await inTransaction((tx) => world.publish(tx, eventOf('a')));
       await shop.idle();
       tenants.disable();
       expect(seen).to.deep.equal([undefined, undefined, undefined, undefined]);

@@ -1,3 +1,4 @@
+import { AsyncResource } from 'node:async_hooks';
 import { setMaxListeners } from 'node:events';
 import { pauseBefore, pausedFor } from '../../core/background.js';
 import { encodeEvent } from '../../core/codec.js';
@@ -113,6 +114,8 @@ class InProcessReceiver implements Receiver, QueueReader {
   private readonly draining = new AbortController();
   private readonly working = new Set<Promise<void>>();
   private readonly refused = new RefusedCopies();
+  /** As with a broker, handlers run in the asynchronous context of their subscription, not in that of the publisher. */
+  private readonly context = new AsyncResource('eventing');
   private isGathering = false;
   private prefetch: number;
 
@@ -151,7 +154,7 @@ class InProcessReceiver implements Receiver, QueueReader {
   notify(): void {
     if (this.isGathering || this.options.queue.length === 0) return;
     this.isGathering = true;
-    setImmediate(() => this.take());
+    setImmediate(() => this.context.runInAsyncScope(() => this.take()));
   }
 
   async drain(): Promise<void> {
