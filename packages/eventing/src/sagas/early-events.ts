@@ -1,5 +1,5 @@
 import { isOpen, type Queryable } from '../core/database-client.js';
-import type { CloudEvent } from '../core/event.js';
+import { type CloudEvent, timerSource } from '../core/event.js';
 import { hashOf, storable } from '../postgres/inbox.js';
 import { keyPrefixOf, serviceOf } from './names.js';
 import { isSaga, type SagaRow } from './saga-rows.js';
@@ -29,9 +29,11 @@ const turnMs = 1_000;
 const areAmong = `${isSaga} and id = any ($3::text::uuid[]) and ${isOpen}`;
 const idsOf = (events: readonly EarlyEvent[]): string => `{${events.map(({ id }) => id).join()}}`;
 
-/** The same for each copy of an event. */
-export const earlyIdOf = ({ source, id }: CloudEvent): string =>
-  hashOf(JSON.stringify([source, id])).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5');
+/** The same for each copy of an event, and unique over all subjects. Timers can share the id that `schedule` was given. */
+export const earlyIdOf = ({ source, id, subject, timerkey, time }: CloudEvent): string => {
+  const hash = hashOf(JSON.stringify([source, id, subject, ...(source === timerSource ? [timerkey, time] : [])]));
+  return hash.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5');
+};
 
 /** The early events of one subject, in the order of their arrival. The transaction must have locked its saga. */
 export class EarlyEvents {

@@ -128,26 +128,31 @@ export const saveSaga = (tx: Queryable, row: SagaRow, change: SagaChange): Promi
   return tx.query({ text: `update eventing.sagas set ${sets.join(', ')} where ${isSaga} and ${isOpen}`, values });
 };
 
-/** Ended sagas, and early events without a start. An ended saga stays while one of its early events waits for a retry or is a dead letter. */
+/**
+ * Ended sagas, and early events without a start. Both stay while the subject has a dead letter, because its redrive needs them. An ended saga also
+ * stays while one of its early events waits for a retry.
+ */
 export const expiriesOfSagas = (service: string, inboxMs: number): readonly Expiry[] => {
-  const isOwn = `split_part(consumer, '.', 1) = '${service.replaceAll("'", "''")}'`;
-  const hasOffers = `(
-    exists (select from eventing.jobs where key is not null and jobs.subject = sagas.subject and jobs.consumer = sagas.consumer offset 0) or
-    exists (select from eventing.dead_letters letter where letter.subject = sagas.subject and letter.service = sagas.consumer offset 0))`;
+  const isOf = (consumer: string): string => `split_part(${consumer}, '.', 1) = '${service.replaceAll("'", "''")}'`;
+  // Dead letters have no index by subject. In this form, a statement reads them once.
+  const canExpire = `${isOf('consumer')} and (consumer, subject) not in (
+    select letter.service, letter.subject from eventing.dead_letters letter where ${isOf('letter.service')} and letter.subject is not null)`;
+  const hasOffers = `exists (
+    select from eventing.jobs where key is not null and jobs.subject = sagas.subject and jobs.consumer = sagas.consumer offset 0)`;
   return [
     {
       table: 'eventing.sagas',
       column: 'ended_at',
       ms: inboxMs,
       indexed: 'ended_at is not null',
-      condition: `${isOwn} and not (has_events and ${hasOffers})`,
+      condition: `${canExpire} and not (has_events and ${hasOffers})`,
     },
-    { table: 'eventing.sagas', column: 'since', ms: earlyEventsMs, indexed: 'started_at is null', condition: isOwn },
+    { table: 'eventing.sagas', column: 'since', ms: earlyEventsMs, indexed: 'started_at is null', condition: canExpire },
     {
       table: 'eventing.saga_events',
       column: 'stored_at',
       ms: earlyEventsMs,
-      condition: `${isOwn} and (select started_at is null from eventing.sagas
+      condition: `${canExpire} and (select started_at is null from eventing.sagas
         where sagas.consumer = saga_events.consumer and sagas.subject = saga_events.subject)`,
     },
   ];
