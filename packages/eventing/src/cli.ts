@@ -161,7 +161,7 @@ const printProgress = async (database: DatabaseClient, first: Replay): Promise<v
 };
 
 const printOutcome = (
-  { service, to, sent, oldest, deletedUntil }: ReplayPlan & { readonly sent: number },
+  { service, to, sent, oldest, deletedUntil }: Pick<Replay, 'service' | 'to' | 'sent' | 'oldest' | 'deletedUntil'>,
   text?: string,
 ): void => {
   print(`${service}: ${text ?? `sent ${eventsText(sent)} to ${to}${oldest === null ? '' : `, the oldest from ${oldest}`}.`}`);
@@ -195,7 +195,7 @@ const run = async (): Promise<number> => {
   if (command === 'consumers' && others[0] === 'remove') {
     const [, name, ...rest] = others;
     if (!name || rest.length > 0) throw new Error('Name one consumer, for example: consumers remove accounts.mail');
-    const also = (database: Queryable): Promise<void> => removeOpenSagas(database, name, values.force);
+    const also = (database: Queryable): Promise<boolean> => removeOpenSagas(database, name, values.force);
     const deleted = await withDatabase(url, (database) => removeSubscription(database, name, { ...values, also }));
     print(values.pattern ? `${name} no longer gets ${values.pattern}.` : `${name} is removed. Deleted events: ${deleted}.`);
     return 0;

@@ -9,7 +9,7 @@ import { deletedUntilOf, type ReplayPlan } from './replay-rows.js';
 // Finds the events of a replay in the log. Each statement passes a limited number of rows.
 
 type Selection = Pick<ReplayPlan, 'service' | 'types' | 'since'>;
-type Survey = { -readonly [Name in Exclude<keyof ReplayPlan, 'to'>]: ReplayPlan[Name] };
+type Survey = { -readonly [Name in Exclude<keyof ReplayPlan, 'to' | 'inboxMs'>]: ReplayPlan[Name] };
 
 interface SurveyRow extends Record<'first' | 'last' | 'oldest' | 'edge' | 'deleted', string | null> {
   readonly count: number | string;

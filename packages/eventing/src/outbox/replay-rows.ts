@@ -24,9 +24,11 @@ export interface ReplayPlan {
   /** Decimal. */
   readonly position: string;
   readonly last: string;
+  /** The retention of the consumer's inbox: no older event is sent. Null with `force`. */
+  readonly inboxMs: number | null;
 }
 
-export interface Replay extends ReplayPlan {
+export interface Replay extends Omit<ReplayPlan, 'inboxMs'> {
   readonly id: string;
   /** `waiting`: no instance has it. */
   readonly status: 'waiting' | 'running' | 'done' | 'cancelled' | 'failed';
@@ -39,7 +41,7 @@ export interface Replay extends ReplayPlan {
 }
 
 /** Changes take effect only while the replay has this `claim`. */
-export interface ClaimedReplay extends Replay {
+export interface ClaimedReplay extends Replay, ReplayPlan {
   readonly claim: string;
   /** The last instance that had it may have crashed. */
   readonly isResumed: boolean;
@@ -65,10 +67,10 @@ export const storeReplay = async (database: Queryable, plan: ReplayPlan, actor: 
   const [replay] = await read(
     database,
     (parameter) => `
-      insert into eventing.replays (service, consumer, types, since, total, oldest, deleted_until, position, last, actor)
+      insert into eventing.replays (service, consumer, types, since, total, oldest, deleted_until, position, last, inbox_ms, actor)
       select *, ${parameter(storable(actor))}::text from json_to_record(${parameter(JSON.stringify(plan))}::text::json) as plan (
         service text, "to" text, types text[], since timestamptz, total bigint, oldest timestamptz, "deletedUntil" timestamptz,
-        position bigint, last bigint)
+        position bigint, last bigint, "inboxMs" float8)
       returning ${asJson}`,
   );
   return replay as Replay;
@@ -86,10 +88,13 @@ export const listReplays = (database: Queryable, service: string | undefined, li
                     order by outcome is not null, created_at desc, id limit ${parameter(limit)}::integer`,
   );
 
+/** SQL: the changes that cancel a replay. */
+export const asCancelled = `outcome = 'cancelled', finished_at = now(), claim = null, error = null`;
+
 /** Resolves with undefined when there is no such replay, or it has ended. The consumer still handles the events that were sent. */
 export const cancelReplay = async (database: Queryable, id: string): Promise<Replay | undefined> => {
   const [replay] = await read(database, (parameter) =>
-    rowsOf(`update eventing.replays set outcome = 'cancelled', finished_at = now(), claim = null, error = null
+    rowsOf(`update eventing.replays set ${asCancelled}
                     where ${hasId(id, parameter)} and outcome is null returning ${asJson}`),
   );
   return replay;
@@ -111,7 +116,7 @@ export const claimReplays = (database: Queryable, service: string, ms: number): 
     rowsOf(`
       update eventing.replays set claim = gen_random_uuid(), claimed_until = ${after(parameter(`${ms}`))}
       from (${nextReplays(parameter(service))}) next (next_id, earlier, due) where id = next_id and outcome is null and ${isUnclaimed}
-      returning json_build_object(${fields}, 'claim', claim, 'isResumed', earlier is not null)::text as replay`),
+      returning json_build_object(${fields}, 'claim', claim, 'inboxMs', inbox_ms, 'isResumed', earlier is not null)::text as replay`),
   );
 
 export interface ReplayChange extends Pick<Replay, 'position' | 'sent' | 'error'> {

@@ -54,12 +54,18 @@ export const planReplay = async (database: Queryable, publisher: Publisher, opti
   const to = recipient?.consumer ?? name;
   if (recipient && !recipient.exchange && !hasEncode) for (const type of types) checkHandlers(to, recipient.patterns, type);
   const inboxMs = recipient?.inboxMs ?? publisher.inboxMs ?? defaults.inboxMs;
-  if (!force && since.getTime() < Date.now() - inboxMs)
+  const target = { to, inboxMs: force ? null : inboxMs };
+  checkRemembered(target, since.getTime());
+  return { ...target, ...(await surveyLog(database, { service, types, since: since.toISOString() })) };
+};
+
+/** Throws InvalidValue when the consumer's inbox may have forgotten an event of this time. */
+export const checkRemembered = ({ to, inboxMs }: Pick<ReplayPlan, 'to' | 'inboxMs'>, time: number): void => {
+  if (inboxMs !== null && time < Date.now() - inboxMs)
     throw new InvalidValue(
       `since: the inbox of ${to} forgets events after ${Number((inboxMs / dayMs).toPrecision(3))} days, so older ones could take effect twice. ` +
         'Choose a later time. If the consumer is new, or repeats do no harm, use force',
     );
-  return { to, ...(await surveyLog(database, { service, types, since: since.toISOString() })) };
 };
 
 const checked = (options: ReplayOptions, now: number): Required<ReplayOptions> => {

@@ -19,6 +19,7 @@ import type { Parameter } from './log-mark.js';
 import { countUnread } from './log.js';
 import { readStoredRelay } from './relay-checkpoint.js';
 import { ConfirmedPrefix } from './relay-term.js';
+import { checkRemembered } from './replay.js';
 import { readReplayPage, type ReplayPage } from './replay-log.js';
 import { changeReplay, type ClaimedReplay, claimReplays, firstDueReplay, type ReplayChange } from './replay-rows.js';
 
@@ -196,6 +197,8 @@ class Run {
   /** The message is that of the first publication, also in a team's own format. */
   private address(event: Addressed['event'], { patterns }: Route): Addressed {
     const { namespace, encode } = this.options;
+    // The replay may have waited for long since it was checked.
+    checkRemembered(this.replay, Date.parse(event.time));
     const message = routedMessageOf(event, `${namespace}.events`, encode);
     if (message instanceof RefusedEvent) throw new InvalidValue(`${event.type} ${event.id}: ${message.message}`);
     if (patterns) checkHandlers(this.replay.to, patterns, event.type, message.envelope.routingKey);

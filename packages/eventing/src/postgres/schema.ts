@@ -390,6 +390,7 @@ export const schemaVersions: readonly (readonly string[])[] = [
       since timestamptz not null,
       position bigint not null,
       last bigint not null,
+      inbox_ms float8,
       sent bigint not null default 0,
       total bigint not null,
       oldest timestamptz,

@@ -216,8 +216,8 @@ export const requestSagaFailure = async (
   return true;
 };
 
-/** For the removal of a consumer. Deletes its sagas that have not ended, and refuses that without `force`. Retention deletes the others. */
-export const removeOpenSagas = async (database: Queryable, consumer: string, force = false): Promise<void> => {
+/** For the removal of a consumer. Deletes its sagas that have not ended, and refuses that without `force`. Retention deletes the others. Resolves with whether it has deleted any. */
+export const removeOpenSagas = async (database: Queryable, consumer: string, force = false): Promise<boolean> => {
   const [row] = await database.query<{ count: number | string }>({
     text: `with deleted as (delete from eventing.sagas where consumer = $1::text and ended_at is null returning 1)
            select count(*)::integer as count from deleted`,
@@ -227,4 +227,5 @@ export const removeOpenSagas = async (database: Queryable, consumer: string, for
     throw new Error(
       `Sagas of ${consumer} run, or wait for their start: ${row?.count}. Let them end, or fail them in the console. With --force, they are deleted and nothing is undone.`,
     );
+  return Number(row?.count) > 0;
 };

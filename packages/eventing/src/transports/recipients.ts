@@ -4,6 +4,7 @@ import type { EventBus } from '../core/ports.js';
 import { matchesTopic } from '../core/topics.js';
 import { InvalidValue } from '../core/validation.js';
 import { isUnclaimed } from '../postgres/claim-loop.js';
+import { firstJobs } from '../postgres/stored-messages.js';
 import type { PostgresBus } from './postgres/bus.js';
 import type { RoutedMessage } from './routed-message.js';
 
@@ -102,8 +103,7 @@ export const findRoute = async (
 /** Counts the first few thousand messages of the tables that are due and have no place. */
 const countStored = async (database: Queryable, consumer: string): Promise<number> => {
   const [row] = await database.query<{ waiting: number | string }>({
-    text: `select ((select count(*) from (
-               select from eventing.jobs where consumer = $1::text and due <= now() and ${isUnclaimed} order by due limit 2000) job) + (
+    text: `select ((select count(*) from ${firstJobs(`consumer = $1::text and due <= now() and ${isUnclaimed}`, 2_000)}) + (
              select coalesce(sum(events), 0) from (
                select tail - head + (claim is null)::integer as events from eventing.held_subjects
                where consumer = $1::text and error is null and (claim is not null or due <= now()) limit 2000) held))::float8 as waiting`,

@@ -234,6 +234,23 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     expect(await column(`select subject from eventing.event_log where type = 'note.undone'`)).to.deep.equal([subject]);
   },
 
+  'replays an event with its extensions, and moves the time': async ({ eventing, service, retry, notes, column }) => {
+    const seen: unknown[] = [];
+    eventing.consumer('c', { retry }).on('note.*', async ({ type, subject, ...event }, tx) => {
+      seen.push([type, event['tenant']]);
+      if (type === 'note.due') return service.insert(tx, 1);
+      return eventing.schedule(tx, { consumer: 'c', key: 'k', inMs: 3_600_000, type: 'note.due', subject, data: {} });
+    });
+    await eventing.start();
+    await service.begin((tx) => eventing.publish(tx, { type: 'note.made', subject: 'a', data: {}, extensions: { tenant: 'ü' } }));
+    await eventing.idle();
+    await column('delete from eventing.inbox');
+    const { sent } = await eventing.replay({ to: 'c', since: new Date(0), types: ['note.*'], force: true });
+    await eventing.advance(3_600_000);
+    expect([sent, await notes()]).to.deep.equal([1, [1]]);
+    expect(seen.map(String)).to.deep.equal(['note.made,ü', 'note.made,ü', 'note.due,']);
+  },
+
   'sets, replaces and cancels timers of a consumer, and runs a schedule': async (system) => {
     const { eventing, service, server, retry, notes, column } = system;
     const set = (tx: unknown, key: string, id: number, inMs = 0) =>

@@ -2,8 +2,11 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { expect } from 'chai';
 import { type CloudEvent, PermanentError } from '../../src/index.js';
-import { listReplays } from '../../src/outbox/replay-rows.js';
+import { planReplay } from '../../src/outbox/replay.js';
+import { listReplays, storeReplay } from '../../src/outbox/replay-rows.js';
 import { withChannel } from '../../src/testing/index.js';
+import { removeSubscription } from '../../src/transports/postgres/subscriptions.js';
+import { findRoute } from '../../src/transports/recipients.js';
 import { countOf, Services, subjects, textOf, transports, writeEffect } from '../support/services.js';
 import { TestLog, until } from '../support/test-log.js';
 
@@ -222,6 +225,54 @@ describe('replay @long', () => {
     expect(await search.replay({ ...request, to: 'index' })).to.deep.equal({ sent: 0, oldest: null });
     await shop.stop();
     expect(await errorOf(shop.replay(request))).to.include('Call start() before replay()');
+  });
+
+  it('fails when it has waited until the inbox may have forgotten its events, unless it is forced', async function () {
+    const services = await create(this, 'on PostgreSQL');
+    const shop = services.open();
+    await startSearch(services, { retention: { inboxMs: 2 * day } });
+    await services.publish(shop, ['a1']);
+    for (const force of [false, true])
+      await storeReplay(
+        services.database,
+        await planReplay(services.database, { service: 'shop' }, { ...request, force }),
+        'ada',
+      );
+    await services.pool.query(`update eventing.event_log set time = time - interval '3 days';
+      update eventing.replays set since = since - interval '3 days'`);
+    await shop.start();
+    await until(async () => (await countOf(services, 'replays where outcome is null')) === 0);
+    const [forced, late] = await listReplays(services.database, 'shop', 2);
+    expect([forced?.sent, late?.sent, late?.status]).to.deep.equal([1, 0, 'failed']);
+    expect(late?.error).to.match(/^since: the inbox of search.index forgets events after 2 days.*force/);
+  });
+
+  it('ends when its consumer is removed', async function () {
+    const services = await create(this, 'on PostgreSQL');
+    const shop = await shopWith(services, subjects(120));
+    const search = await startSearch(services);
+    await search.stop();
+    const replaying = errorOf(shop.replay(request));
+    await until(async () => (await countOf(services, 'jobs')) === 100);
+    await removeSubscription(services.database, 'search.index', { force: true });
+    expect(await countOf(services, 'replays where outcome is null')).to.equal(0);
+    expect(await replaying).to.include('An operator has stopped the replay to search.index');
+  });
+
+  it('looks at the queue of its consumer without reading the timers that are only set', async function () {
+    const services = await create(this, 'on PostgreSQL');
+    const { pool, database, namespace } = services;
+    await startSearch(services);
+    await pool.query(`insert into eventing.jobs (consumer, service, key, due, event_id, type, subject, body, envelope)
+      select 'search.index', 'search', n, now() + interval '1 day', n, 't', n, '', '{}' from generate_series(1, 5000) n; analyze eventing.jobs`);
+    const plans: object[] = [];
+    const query: typeof database.query = async (statement) => {
+      plans.push(await database.query({ ...statement, text: `explain ${statement.text}` }));
+      return database.query(statement);
+    };
+    const bus = { findQueue: async () => ({ waiting: 0 }) } as never;
+    expect(await findRoute({ database: { query }, namespace, bus }, 'search.index', 0)).to.include({ waiting: 0 });
+    expect(JSON.stringify(plans)).to.include('on jobs').and.not.include('Seq Scan on jobs');
   });
 
   it('says what retention has deleted, and finds patterns and large events in a long shared log', async function () {

@@ -241,6 +241,29 @@ describe('sagas', () => {
         expect(await signup.get('a')).to.include({ step: 'done' });
       });
 
+    it('keeps timers with the same eventId apart', async () => {
+      const eventing = open();
+      declareSignup(eventing);
+      await eventing.start();
+      await services.database.transaction(async (tx) => {
+        for (const subject of ['a', 'b'])
+          for (const type of ['seat.reserved', 'card.charged'])
+            await eventing.schedule(tx, {
+              consumer: 'signup',
+              key: subject + type,
+              inMs: 0,
+              type,
+              subject,
+              eventId: 'same',
+              data: {},
+            });
+      });
+      await eventing.idle();
+      await play('signup.requested', ['signup.requested', { subject: 'b' }]);
+      for (const subject of ['a', 'b'])
+        expect(await published(services, subject)).to.deep.equal(['seat.reserve', 'card.charge', 'account.activate']);
+    });
+
     it('makes a dead letter of the 1,001st', async () => {
       const eventing = open();
       declareSignup(eventing, once);
@@ -484,6 +507,33 @@ describe('sagas', () => {
     expect(await column(services, 'select subject from eventing.saga_events')).to.have.members(['letter', 'running', 'renewed']);
   });
 
+  it('keeps an ended saga, and early events without a start, while the subject has a dead letter @long', async () => {
+    const eventing = open();
+    let isMended = false;
+    declareSignup(eventing, once, (name, subject) => {
+      if (!isMended && (name === 'late-charged' || subject === 'early')) throw new PermanentError('broken');
+    });
+    await eventing.start();
+    await play(['signup.requested', { data: { ms: 0 } }], 'card.charged');
+    await play(['seat.reserved', { subject: 'early' }], ['signup.requested', { subject: 'early' }]);
+    await play(['card.charged', { subject: 'expired' }], ['card.declined', { subject: 'expired' }]);
+    await services.pool.query(`
+      update eventing.sagas set since = since - interval '2 days', ended_at = ended_at - interval '31 days' where subject <> 'expired';
+      update eventing.saga_events set stored_at = stored_at - interval '2 days'`);
+    const log = { database: services.database, service: 'shop' };
+    const retention = new Retention({ log, inboxMs: 30 * day, others: expiriesOfSagas('shop', 30 * day) });
+    retention.start();
+    await until(async () => (await details('expired'))?.waiting.length === 0);
+    await retention.drain();
+    isMended = true;
+    await redrive();
+    await eventing.idle();
+    expect([await published(services), await published(services, 'early')]).to.deep.equal([
+      ['seat.reserve', 'card.refund'],
+      ['seat.reserve', 'card.charge'],
+    ]);
+  });
+
   it('is removed with its consumer only by force', async () => {
     const eventing = open();
     declareSignup(eventing);
@@ -500,6 +550,19 @@ describe('sagas', () => {
       0,
       0,
     ]);
+  });
+
+  it('is removed without a broker, also when it has no deadline', async () => {
+    const eventing = open();
+    declareSignup(eventing);
+    await eventing.start();
+    await play('card.charged');
+    await eventing.stop();
+    await removeSubscription(services.database, 'shop.signup', {
+      force: true,
+      also: (tx) => removeOpenSagas(tx, 'shop.signup', true),
+    });
+    expect(await details()).to.equal(undefined);
   });
 
   it('refuses a declaration with a mistake', () => {

@@ -1,5 +1,6 @@
 import { type DatabaseClient, type Queryable, readCommitted } from '../../core/database-client.js';
 import { matchesTopic } from '../../core/topics.js';
+import { asCancelled } from '../../outbox/replay-rows.js';
 import { readBacklogs } from '../../postgres/backlogs.js';
 import { readInstances } from '../../runtime/presence.js';
 import { readQueues } from './queues.js';
@@ -39,8 +40,8 @@ interface Removal {
   readonly pattern?: string | undefined;
   /** Also while events wait, or an instance has the subscription. */
   readonly force?: boolean | undefined;
-  /** Removes what else belongs to the consumer, in the transaction that removes its whole queue. It can refuse. */
-  readonly also?: (database: Queryable) => Promise<void>;
+  /** Removes what else belongs to the consumer, in the transaction that removes its whole queue. It can refuse. Resolves with whether there was any. */
+  readonly also?: (database: Queryable) => Promise<boolean>;
 }
 
 /** Ends a subscription. Resolves with the number of stored events that it has deleted. Rejects with the reason when it refuses. */
@@ -57,7 +58,8 @@ export const removeSubscription = <Tx>(client: DatabaseClient<Tx>, consumer: str
     const queues = await readQueues(database);
     const queue = queues.find((one) => one.consumer === consumer);
     const stored = await countByType(database, consumer);
-    if (!queue && (stored.length === 0 || pattern !== undefined))
+    const hadMore = pattern === undefined && (await removal.also?.(database));
+    if (!queue && !hadMore && (stored.length === 0 || pattern !== undefined))
       throw new Error(`There is no consumer "${consumer}". Consumers: ${queues.map((one) => one.consumer).join(', ') || 'none'}`);
     if (pattern !== undefined && !queue?.patterns.includes(pattern))
       throw new Error(`${consumer} has no pattern "${pattern}". Its patterns: ${queue?.patterns.join(', ')}`);
@@ -65,7 +67,6 @@ export const removeSubscription = <Tx>(client: DatabaseClient<Tx>, consumer: str
     const losesType = (type: string): boolean =>
       pattern === undefined || (matchesTopic(pattern, type) && !kept.some((one) => matchesTopic(one, type)));
     const waiting = stored.filter(({ type }) => losesType(type)).reduce((sum, { count }) => sum + Number(count), 0);
-    if (pattern === undefined) await removal.also?.(database);
     if (!force) await checkUnused(database, consumer, pattern, waiting);
     if (pattern === undefined) await removeQueue(database, consumer);
     else
@@ -107,6 +108,7 @@ const removeQueue = (database: Queryable, consumer: string): Promise<unknown> =>
   database.query({
     text: `with queue as (delete from eventing.queues where consumer = $1::text returning has_broker),
            jobs as (delete from eventing.jobs where consumer = $1::text),
+           replays as (update eventing.replays set ${asCancelled} where consumer = $1::text and outcome is null),
            pause as (delete from eventing.pauses where consumer = $1::text),
            subjects as (delete from eventing.held_subjects where consumer = $1::text returning id),
            events as (delete from eventing.held_events where subject_id in (select id from subjects))
