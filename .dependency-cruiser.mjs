@@ -141,6 +141,12 @@ const eventing = [
     to: { path: '^packages/eventing/src/event-sourcing/' },
   },
   {
+    name: 'nest-uses-public-eventing',
+    comment: 'The NestJS module may use only the main entry of eventing, because users choose the version of each.',
+    from: { path: '^packages/nest/src/' },
+    to: { path: '^packages/', pathNot: ['^packages/nest/', '^packages/eventing/src/index\\.ts$'] },
+  },
+  {
     name: 'eventing-depends-only-on-amqplib-and-croner',
     comment:
       'Only the database adapters and the entry for event-sourced services may import database clients, including their types. Only tracing.ts and its loader import OpenTelemetry, which is optional.',

@@ -57,6 +57,7 @@ export const probes = [
     'packages/probe/package.json': '{ "name": "@ordermill/probe", "devDependencies": { "sinon": "*" } }\n',
   }),
   probe('no-undeclared-dependency', 'gateway/src', ['amqplib']),
+  probe('nest-uses-public-eventing', 'nest/src', ['@ordermill/eventing/event-sourcing']),
   probe('webhook-uses-public-eventing', 'webhook/src', ['@ordermill/eventing/event-sourcing']),
   probe('no-unresolvable', 'gateway/src', ['./nowhere.js']),
   probe('no-unresolvable', 'gateway/src', ['@ordermill/kernel/dist/src/money.js']),

@@ -3,7 +3,15 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from './bootstrap.mjs';
 
-/** @typedef {{ name: string, version: string, private?: boolean, dependencies?: Record<string, string> }} Manifest */
+/**
+ * @typedef {object} Manifest
+ * @property {string} name
+ * @property {string} version
+ * @property {boolean} [private]
+ * @property {Record<string, string>} [dependencies]
+ * @property {Record<string, string>} [peerDependencies]
+ * @property {Record<string, { optional?: boolean }>} [peerDependenciesMeta]
+ */
 
 export const scope = '@ordermill/';
 
@@ -23,9 +31,11 @@ export const publishedPackages = () =>
  */
 export const withDependencies = (names) => {
   const all = new Set(names);
-  for (const name of all)
-    for (const needed of Object.keys(manifestOf(name).dependencies ?? {}))
-      if (needed.startsWith(scope)) all.add(needed.slice(scope.length));
+  for (const name of all) {
+    const { dependencies, peerDependencies, peerDependenciesMeta } = manifestOf(name);
+    for (const needed of Object.keys({ ...dependencies, ...peerDependencies }))
+      if (needed.startsWith(scope) && !peerDependenciesMeta?.[needed]?.optional) all.add(needed.slice(scope.length));
+  }
   return [...all];
 };
 

@@ -1,14 +1,23 @@
 import { Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { TypeOrmModule } from '@nestjs/typeorm';
-import { EventingModule } from './eventing.module.js';
+import { fromTypeOrm } from '@ordermill/eventing/typeorm';
+import { EventingModule } from '@ordermill/nest';
+import { DataSource } from 'typeorm';
 import { Reward, RewardsController } from './rewards.js';
 
 @Module({
   imports: [
     // `synchronize` creates the table of this example. Use migrations in your service.
     TypeOrmModule.forRoot({ type: 'postgres', url: process.env.DATABASE_URL, entities: [Reward], synchronize: true }),
-    EventingModule,
+    EventingModule.forRootAsync({
+      inject: [DataSource],
+      useFactory: (dataSource: DataSource) => ({
+        service: 'rewards',
+        database: fromTypeOrm(dataSource),
+        broker: process.env.AMQP_URL || 'postgres',
+      }),
+    }),
   ],
   controllers: [RewardsController],
 })

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { ConflictException, Controller, Get, Param, Post } from '@nestjs/common';
 import { type CloudEvent, Eventing } from '@ordermill/eventing';
+import { Handle } from '@ordermill/nest';
 import { Column, DataSource, Entity, type EntityManager, IsNull, PrimaryColumn } from 'typeorm';
-import { OnEvent } from './eventing.module.js';
 
 @Entity()
 export class Reward {
@@ -24,7 +24,7 @@ export class RewardsController {
   ) {}
 
   /** Customers get a reward when they earn 20 points at once. */
-  @OnEvent('points.earned')
+  @Handle('points.earned')
   async grant({ subject: customerId, data }: CloudEvent<{ points: number }>, tx: EntityManager) {
     if (data.points >= 20) await tx.save(tx.create(Reward, { customerId }));
   }

@@ -1,12 +1,11 @@
-// Writes dist/commonjs before the package is packed. Only loaders that cannot require ES modules use it, such as Jest. Node and bundlers take
+// Writes dist/commonjs in the current package before it is packed. Only loaders that cannot require ES modules use it, such as Jest. Node and bundlers take
 // dist/src for `import` and `require` alike, so that a process has one copy of each class.
 import { mkdirSync, readdirSync, readFileSync, existsSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { dirname, join, resolve } from 'node:path';
 import ts from 'typescript';
 
-const modules = fileURLToPath(new URL('../src', import.meta.url));
-const commonjs = fileURLToPath(new URL('../commonjs', import.meta.url));
+const modules = resolve('dist/src');
+const commonjs = resolve('dist/commonjs');
 const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2023, removeComments: true };
 
 /** Leaves an unchanged file alone: another process may be packing it. */

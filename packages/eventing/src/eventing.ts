@@ -250,6 +250,11 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     return saga as unknown as Saga<Tx, Events, Step, State>;
   }
 
+  /** Migrates the schema as `start` does, so that `publish` and `schedule` work before it. With `migrate: false`, only checks the schema. */
+  async prepare(): Promise<void> {
+    await prepareSchema(this.database, this.options.migrate !== false);
+  }
+
   /**
    * Migrates the schema, then publishes and handles events and fires timers. Resolves when the service's queue is bound, so that it misses no
    * event. When the broker is not available, resolves after 10 seconds and keeps trying to connect.
@@ -383,7 +388,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
         new Error('broker is empty, so events reach only services in this process. Is its environment variable set?'),
       );
     const listen = listenOf(this.options);
-    await prepareSchema(this.database, this.options.migrate !== false);
+    await this.prepare();
     for (const { name, options, patterns } of this.consumers.slice(1))
       if (!options.ordered && patterns.length > 0) await checkNoneHeld(withDeadlines(this.database), name);
     const statements = (this.statements = closable(this.database));

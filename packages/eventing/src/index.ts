@@ -43,6 +43,7 @@ export type {
   Schemas,
 } from './consumer.js';
 export type { EventingOptions, StopOptions, Subscribers } from './options.js';
+export { matchesTopic } from './core/topics.js';
 export type { EncodedMessage } from './transports/rabbitmq/encode.js';
 export {
   type InputOf,

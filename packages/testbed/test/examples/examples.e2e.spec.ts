@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -9,7 +8,7 @@ import { createEmptyDatabase, TcpProxy } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { freePorts, mayDoWithoutRabbitmq, type PrivateRabbitmq, ShellCommand, startRabbitmq } from '../../src/index.js';
-import { eventingTarball } from './support.js';
+import { copiedExample, installedExample } from './support.js';
 
 const root = new URL('../../../../../', import.meta.url);
 
@@ -24,7 +23,6 @@ interface Invoice {
 
 describe('examples @long', function () {
   this.timeout(900_000); // installing from npm may take long on the first run
-  let directory: string;
   let broker: PrivateRabbitmq;
   /** Between billing and the broker. */
   let proxy: TcpProxy;
@@ -37,11 +35,9 @@ describe('examples @long', function () {
   before(async function () {
     // No RabbitMQ can be started: there is nothing to test with.
     if (mayDoWithoutRabbitmq()) return this.skip();
-    directory = await mkdtemp(join(tmpdir(), 'ordermill-examples-'));
-    closing.push(() => rm(directory, { recursive: true, force: true }));
     const [billing = 0, loyalty = 0, nest = 0] = await freePorts(3);
     ports = { billing, loyalty, nest };
-    await Promise.all([install(), startServers()]);
+    await Promise.all([...names.map(installedExample), startServers()]);
     await Promise.all(names.map(start));
   });
 
@@ -50,12 +46,6 @@ describe('examples @long', function () {
     for (const close of closing.toReversed()) await close();
   });
 
-  const install = async (): Promise<void> => {
-    const isSource = (path: string): boolean => !/[\\/](?:node_modules|dist|package-lock\.json)$/.test(path);
-    await cp(fileURLToPath(new URL('examples', root)), directory, { recursive: true, filter: isSource });
-    const command = `npm install --no-audit --no-fund ${await eventingTarball()}`;
-    await Promise.all(names.map((name) => new ShellCommand(command, { cwd: join(directory, name) }).succeeded()));
-  };
   const startServers = async (): Promise<void> => {
     broker = await startRabbitmq();
     closing.push(broker.kill);
@@ -69,7 +59,7 @@ describe('examples @long', function () {
   const start = async (name: Name): Promise<void> => {
     const amqpUrl = Object.assign(new URL(broker.url), { port: name === 'billing' ? proxy.port : broker.port }).href;
     const env = { DATABASE_URL: databaseUrl, AMQP_URL: amqpUrl, PORT: `${ports[name]}` };
-    const program = new ShellCommand('npm start', { cwd: join(directory, name), env });
+    const program = new ShellCommand('npm start', { cwd: await installedExample(name), env });
     programs.set(name, program);
     await program.printed(name === 'nest' ? 'successfully started' : 'listens on');
   };
@@ -109,13 +99,12 @@ describe('examples @long', function () {
       import { fromPg } from '@ordermill/eventing/pg';
       import { Pool } from 'pg';
       createEventing({ service: 'billing', database: fromPg(new Pool()) });`;
-    await writeFile(join(directory, 'loyalty/service.cts'), source);
+    const cwd = await installedExample('loyalty');
+    await writeFile(join(cwd, 'service.cts'), source);
     const tsc = fileURLToPath(new URL('node_modules/typescript/bin/tsc', root));
     const resolution = '--module commonjs --moduleResolution node10 --ignoreDeprecations 6.0';
     const options = `${resolution} --ignoreConfig --strict --skipLibCheck --target es2022 --types node`;
-    await new ShellCommand(`node ${tsc} ${options} service.cts && node service.cjs`, {
-      cwd: join(directory, 'loyalty'),
-    }).succeeded();
+    await new ShellCommand(`node ${tsc} ${options} service.cts && node service.cjs`, { cwd }).succeeded();
   });
 
   it('pass an event from service to service', async () => {
@@ -171,7 +160,7 @@ describe('examples @long', function () {
     /** Links what other examples have installed in the same versions. */
     const borrowPackages = async (): Promise<void> => {
       const packagesOf = async (name: string): Promise<Record<string, string>> => {
-        const manifest = JSON.parse(await readFile(join(directory, name, 'package.json'), 'utf8')) as Record<string, object>;
+        const manifest = JSON.parse(await readFile(new URL(`examples/${name}/package.json`, root), 'utf8')) as Record<string, object>;
         return { ...manifest['dependencies'], ...manifest['devDependencies'] };
       };
       const { zod, '@ordermill/eventing': library, ...others } = await packagesOf('signup');
@@ -179,15 +168,15 @@ describe('examples @long', function () {
       expect(await packagesOf('loyalty')).to.include(others);
       expect(await packagesOf('billing')).to.include({ zod });
       for (const name of ['.bin', '@ordermill/eventing', 'zod', ...Object.keys(others)]) {
-        const link = join(directory, 'signup/node_modules', name);
+        const link = join(await copiedExample('signup'), 'node_modules', name);
         await mkdir(dirname(link), { recursive: true });
-        await symlink(join(directory, name === 'zod' ? 'billing' : 'loyalty', 'node_modules', name), link);
+        await symlink(join(await installedExample(name === 'zod' ? 'billing' : 'loyalty'), 'node_modules', name), link);
       }
     };
     const restart = async (name: string, settings: object = {}): Promise<void> => {
       await services.get(name)?.end('SIGTERM');
       const env = { DATABASE_URL: databaseUrl, AMQP_URL: undefined, PORT: `${port}`, ...settings };
-      const program = new ShellCommand(`exec node dist/${name}.js`, { cwd: join(directory, 'signup'), env });
+      const program = new ShellCommand(`exec node dist/${name}.js`, { cwd: await copiedExample('signup'), env });
       services.set(name, program);
       await program.printed('has started');
     };
@@ -204,7 +193,7 @@ describe('examples @long', function () {
     before(async () => {
       [port] = await freePorts(1);
       await borrowPackages();
-      await new ShellCommand('npm run build', { cwd: join(directory, 'signup') }).succeeded();
+      await new ShellCommand('npm run build', { cwd: await copiedExample('signup') }).succeeded();
     });
     after(() => Promise.all([...services.values()].map((program) => program.end('SIGKILL'))));
 

@@ -41,6 +41,7 @@ const compilerOptions = {
   lib: ['es2023'],
   strict: true,
   skipLibCheck: false,
+  experimentalDecorators: true,
   types: ['node'],
 };
 

@@ -1,0 +1,36 @@
+import type { LoggerService, OnApplicationBootstrap, OnModuleDestroy, OnModuleInit } from '@nestjs/common';
+import type { ModulesContainer } from '@nestjs/core';
+import { type Eventing, InvalidValue } from '@ordermill/eventing';
+import { findHandlerClasses } from './discovery.js';
+import { addHandlers } from './handlers.js';
+
+/** Starts the service after all other modules, and stops it before them. So a handler never meets a provider that is not ready, or closed. */
+export class Lifecycle implements OnModuleInit, OnApplicationBootstrap, OnModuleDestroy {
+  constructor(
+    private readonly eventing: Eventing<unknown>,
+    private readonly modules: ModulesContainer,
+    private readonly logger: LoggerService,
+    private readonly stopTimeoutMs: number | undefined,
+  ) {
+    const [own, ...others] = [...modules.values()].filter(({ providers }) => providers.has(Lifecycle));
+    if (!own || others.length > 0)
+      throw new InvalidValue('Import EventingModule.forRoot or forRootAsync once. It provides Eventing to all modules.');
+    // Nest starts modules by falling distance from the root, and stops them in reverse. It has no other way to order hooks: a global module
+    // would stop last, after a pool that closes in onModuleDestroy.
+    own.distance = -1;
+  }
+
+  /** With the schema in place, other modules can publish in their onApplicationBootstrap. */
+  async onModuleInit(): Promise<void> {
+    addHandlers(this.eventing, findHandlerClasses(this.modules, this.logger));
+    await this.eventing.prepare();
+  }
+
+  async onApplicationBootstrap(): Promise<void> {
+    await this.eventing.start();
+  }
+
+  async onModuleDestroy(): Promise<void> {
+    await this.eventing.stop({ timeoutMs: this.stopTimeoutMs });
+  }
+}
