@@ -18,7 +18,7 @@ describe('EventingModule', () => {
   };
 
   for (const isGlobal of [false, true])
-    it(`starts after all modules, and stops before a ${isGlobal ? 'global' : 'local'} pool closes`, async () => {
+    it(`starts after all modules, and stops before a ${isGlobal ? 'global' : 'local'} pool closes @long`, async () => {
       class Pool extends pg.Pool {
         async onModuleDestroy(): Promise<void> {
           steps.push('pool closes');
