@@ -15,7 +15,7 @@ import { Reward, RewardsController } from './rewards.js';
       useFactory: (dataSource: DataSource) => ({
         service: 'rewards',
         database: fromTypeOrm(dataSource),
-        broker: process.env.AMQP_URL || 'postgres',
+        broker: process.env.AMQP_URL ?? 'postgres',
       }),
     }),
   ],

@@ -1,14 +1,7 @@
 import { inspect } from 'node:util';
 import { type DynamicModule, type FactoryProvider, Logger, type ModuleMetadata } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
-import {
-  createEventing,
-  Eventing,
-  type EventingOptions,
-  InvalidValue,
-  type Middleware,
-  type Schemas,
-} from '@ordermill/eventing';
+import { createEventing, Eventing, type EventingOptions, InvalidValue, type Middleware, type Schemas } from '@ordermill/eventing';
 import { EventingHealthIndicator } from './health.js';
 import { Lifecycle } from './lifecycle.js';
 
@@ -72,7 +65,7 @@ const createService = (all: Options | undefined): Eventing<unknown> => {
   if (!all) throw new InvalidValue('options: must be an object');
   const { consume = true, middleware = [], stopTimeoutMs = 0, onError = logError, ...options } = all;
   if (typeof consume !== 'boolean') throw new InvalidValue(`consume: must be true or false, not ${inspect(consume)}`);
-  if (!Array.isArray(middleware as unknown)) throw new InvalidValue('middleware: must be a list of functions');
+  if (!Array.isArray(all.middleware ?? [])) throw new InvalidValue('middleware: must be a list of functions');
   if (!Number.isInteger(stopTimeoutMs) || stopTimeoutMs < 0 || stopTimeoutMs > longestStopMs)
     throw new InvalidValue(`stopTimeoutMs: must be a whole number from 0 to ${longestStopMs}`);
   const eventing = createEventing({ ...options, onError });
@@ -86,6 +79,7 @@ const logError = (error: unknown): void => logger.error(error instanceof Error ?
 /** Handlers go to a second service that never starts. It checks them, and its sagas can be read. */
 const withoutConsumers = (eventing: Eventing<unknown>, options: EventingOptions<unknown, undefined>): Eventing<unknown> => {
   // Without a broker, the services of this process would wait for its start. The first service has reported unknown options.
+  // oxlint-disable-next-line typescript/prefer-nullish-coalescing -- an empty text is no broker
   const dormant = createEventing({ ...options, broker: options.broker || 'postgres', onError: () => undefined });
   const forward =
     (method: 'on' | 'cron' | 'consumer' | 'saga') =>

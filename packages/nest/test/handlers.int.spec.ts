@@ -29,7 +29,10 @@ describe('Decorated methods', () => {
       Invoices,
       { provide: 'factory', inject: [Invoices], useFactory: (invoices: Invoices) => invoices },
       { provide: 'class', useClass: Invoices },
-      ...[null, 1, 'text', Object.create(null) as unknown, Invoices].map((useValue, index) => ({ provide: `${index}`, useValue })),
+      ...[null, 1, 'text', Object.create(null) as unknown, Invoices].map((useValue, index) => ({
+        provide: `${index}`,
+        useValue,
+      })),
     ];
     await apps.handle(await apps.start({ imports: [Other], providers }), 'order.sent');
     expect(calls).to.deep.equal(['Invoices order.sent']);
@@ -226,6 +229,8 @@ describe('Decorated methods', () => {
   });
 
   it('cannot be static', () => {
-    expect(() => Handle('order.sent')(Invoices, 'create', {})).to.throw('Invoices: a handler must be a method that is not static');
+    expect(() => Handle('order.sent')(Invoices, 'create', {})).to.throw(
+      'Invoices: a handler must be a method that is not static',
+    );
   });
 });
