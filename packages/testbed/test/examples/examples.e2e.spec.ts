@@ -160,7 +160,10 @@ describe('examples @long', function () {
     /** Links what other examples have installed in the same versions. */
     const borrowPackages = async (): Promise<void> => {
       const packagesOf = async (name: string): Promise<Record<string, string>> => {
-        const manifest = JSON.parse(await readFile(new URL(`examples/${name}/package.json`, root), 'utf8')) as Record<string, object>;
+        const manifest = JSON.parse(await readFile(new URL(`examples/${name}/package.json`, root), 'utf8')) as Record<
+          string,
+          object
+        >;
         return { ...manifest['dependencies'], ...manifest['devDependencies'] };
       };
       const { zod, '@ordermill/eventing': library, ...others } = await packagesOf('signup');
