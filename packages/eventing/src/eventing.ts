@@ -317,7 +317,14 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     const { service, retention, encode } = this.options;
     const running = await this.running;
     const instance = running && { hasStopped: () => this.stops !== stops, onStored: () => running.runtime.replays.expect() };
-    const publisher = { service, inboxMs: retention?.inboxMs, hasEncode: encode !== undefined, now: this.now().getTime() };
+    const unstarted = running ? [] : this.consumers.map(({ name }) => name);
+    const publisher = {
+      service,
+      inboxMs: retention?.inboxMs,
+      hasEncode: encode !== undefined,
+      now: this.now().getTime(),
+      unstarted,
+    };
     return replayEvents(withDeadlines(this.database), publisher, options, instance).catch(explainMissingSchema);
   }
 

@@ -39,6 +39,8 @@ interface Publisher {
   readonly hasEncode?: boolean;
   /** Its present time in milliseconds since 1970, if a test has moved that. */
   readonly now?: number;
+  /** The consumers that this instance has added, while it has not started. */
+  readonly unstarted?: readonly string[];
 }
 
 const dayMs = 86_400_000;
@@ -86,15 +88,20 @@ const checked = (options: ReplayOptions, now: number): Required<ReplayOptions> =
 
 /** A consumer of the service itself can have its short name. Undefined for a consumer that may have another database. */
 const findRecipient = async (database: Queryable, publisher: Publisher, name: string): Promise<Recipient | undefined> => {
-  const { service, consumers = database } = publisher;
+  const { service, consumers = database, unstarted = [] } = publisher;
   const known = await listRecipients(consumers);
-  const [found] = [name, `${service}.${name}`].flatMap((full) => known.filter(({ consumer }) => consumer === full));
+  const fullNames = [name, `${service}.${name}`];
+  const [found] = fullNames.flatMap((full) => known.filter(({ consumer }) => consumer === full));
   if (found) return found;
   const isNear = [service, ...known.map(({ consumer }) => consumer)].some((other) => serviceOf(other) === serviceOf(name));
   const instances = (await readInstances(database)).filter((instance) => instance.service === service);
   // With `subscribers`, a consumer that has never run has a queue on RabbitMQ, but no row.
   const mayHaveQueue = instances.some(({ transport }) => transport === 'rabbitmq' || (!isNear && transport !== 'postgres'));
   if (mayHaveQueue || (instances.length === 0 && !isNear)) return undefined;
+  if (fullNames.some((full) => unstarted.includes(full)))
+    throw new InvalidValue(
+      `to: the consumer "${name}" has not started yet. Call start() before replay(). In NestJS, call replay() after app.listen() or app.init(), not in a lifecycle hook`,
+    );
   throw unknownConsumer(name, known);
 };
 

@@ -275,6 +275,20 @@ describe('replay @long', () => {
     expect(JSON.stringify(plans)).to.include('on jobs').and.not.include('Seq Scan on jobs');
   });
 
+  it('tells a new version of a service to start before it replays to its new consumer', async function () {
+    const services = await create(this, 'on PostgreSQL');
+    await shopWith(services, ['a1']);
+    const next = services.open();
+    next.consumer('index').on('thing.made', writeEffect);
+    for (const to of ['index', 'shop.index'])
+      expect(await errorOf(next.replay({ ...request, to }))).to.include(
+        `"${to}" has not started yet. Call start() before replay()`,
+      );
+    expect(await errorOf(next.replay({ ...request, to: 'shop.indx' }))).to.include('there is no consumer "shop.indx"');
+    await next.start();
+    expect(await next.replay({ ...request, to: 'index' })).to.include({ sent: 1 });
+  });
+
   it('says what retention has deleted, and finds patterns and large events in a long shared log', async function () {
     const services = await create(this, 'on PostgreSQL');
     const shop = await shopWith(services, ['gone1', 'early1', 'a1']);
