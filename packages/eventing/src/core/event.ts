@@ -2,10 +2,10 @@ import { randomFillSync } from 'node:crypto';
 import type { Schema } from './validation.js';
 
 /** The types of your extensions. Declare them with `declare module '@ordermill/eventing' { interface Extensions { tenant: string } }`. */
-// oxlint-disable-next-line typescript/no-empty-object-type, typescript/no-empty-interface -- applications add to it
 export interface Extensions {}
 
 /** CloudEvents 1.0 with the extensions that Ordermill sets; `Data` and `dataschema` are of the newest version once decoded. */
+// oxlint-disable-next-line typescript/no-generated-empty-object-type -- applications add to Extensions
 export interface CloudEvent<Data = unknown> extends Readonly<Partial<Extensions>> {
   readonly specversion: '1.0';
   readonly id: string;

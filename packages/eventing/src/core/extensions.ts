@@ -19,8 +19,8 @@ const validName = /^[a-z\d]{1,20}$/;
 
 /** The attributes of CloudEvents, and the extensions that the library sets. */
 const reserved: ReadonlySet<string> = new Set([
-  ...['specversion', 'id', 'source', 'type', 'subject', 'time', 'datacontenttype', 'dataschema', 'data'],
-  ...['correlationid', 'causationid', 'sequence', 'actor', 'traceparent', 'timerkey', 'eventid'],
+  ...'specversion id source type subject time datacontenttype dataschema data'.split(' '),
+  ...'correlationid causationid sequence actor traceparent timerkey eventid'.split(' '),
 ]);
 
 export const checkExtensionName = (field: string, name: unknown): void => {
