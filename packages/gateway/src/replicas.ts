@@ -18,11 +18,14 @@ export class Replicas {
     private readonly probe: (url: string) => Promise<ReplicaState> = probeReplica,
   ) {}
 
-  /** Returns the replicas to try for the next request: each is first in turn, unready ones are last, unreachable ones are left out. */
+  /**
+   * Returns the replicas to try for the next request: each is first in turn, unready ones are last, unreachable ones are left out.
+   * The newest unready one is the very last: in a rolling restart it is stopping, and the one before it may be back.
+   */
   inOrder(): readonly string[] {
     this.turn = (this.turn + 1) % this.urls.length;
-    const rotated = [...this.urls.slice(this.turn), ...this.urls.slice(0, this.turn)].filter((url) => !this.unreachable.has(url));
-    return [...rotated.filter((url) => !this.unready.has(url)), ...rotated.filter((url) => this.unready.has(url))];
+    const rotated = [...this.urls.slice(this.turn), ...this.urls.slice(0, this.turn)];
+    return [...rotated.filter((url) => !this.unready.has(url)), ...this.unready].filter((url) => !this.unreachable.has(url));
   }
 
   /** Puts the replica last until it reports that it is ready. */

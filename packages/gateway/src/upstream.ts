@@ -33,8 +33,8 @@ export interface HttpUpstreamOptions {
   readonly connectMs?: number;
 }
 
-// Services keep idle connections longer, so the gateway never sends a request on a connection that the service is closing.
-const idleConnectionMs = 30_000;
+// Each request names this time. A service that stops leaves the closing to the gateway, so no request goes into a closing connection.
+const idleSeconds = 1;
 
 const methodsWithBody: ReadonlySet<string> = new Set(['POST', 'PUT', 'PATCH']);
 
@@ -42,8 +42,9 @@ const methodsWithBody: ReadonlySet<string> = new Set(['POST', 'PUT', 'PATCH']);
 export const createHttpUpstream = (options: HttpUpstreamOptions): Upstream => {
   const { name, urls, log, timeoutMs = 30_000, connectMs = 2_000 } = options;
   const replicas = new Replicas(urls);
-  const connections = { keepAlive: true, timeout: idleConnectionMs };
-  const agents = { http: new Agent(connections), https: new TlsAgent(connections) };
+  const agents = { http: new Agent({ keepAlive: true }), https: new TlsAgent({ keepAlive: true }) };
+  // The agent's option `timeout` would also limit the time to connect.
+  for (const agent of Object.values(agents)) agent.on('free', (socket: Socket) => socket.setTimeout(idleSeconds * 1_000));
   const proxy = createProxyServer({ changeOrigin: true, selfHandleResponse: true, proxyTimeout: timeoutMs });
   proxy.on('proxyReq', (outgoing, _request, _response, { buffer }, socket) => {
     if (buffer instanceof RetryableBody) buffer.sendTo(outgoing, socket, connectMs);
@@ -75,6 +76,7 @@ export const createHttpUpstream = (options: HttpUpstreamOptions): Upstream => {
   return {
     listener: (request, response) => {
       removeHopByHopHeaders(request.headers);
+      request.headers['keep-alive'] = `timeout=${idleSeconds}`;
       // Without this, the service would read the next request as the body that the gateway does not forward.
       if (!methodsWithBody.has(request.method ?? '')) delete request.headers['content-length'];
       response.setMaxListeners(0); // the proxy adds listeners for every attempt

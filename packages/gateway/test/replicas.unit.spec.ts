@@ -51,6 +51,13 @@ describe('Replicas', () => {
     expect(probed).to.deep.equal(['a', 'a']);
   });
 
+  it('are tried in the order in which they became unready', () => {
+    const { replicas, twoTurns } = probedReplicas();
+    replicas.markUnready('b');
+    replicas.markUnready('a');
+    expect(twoTurns()).to.deep.equal(lastA);
+  });
+
   it('are left out while they are unreachable, and last until they are ready', async () => {
     const { replicas, answerProbe, twoTurns } = probedReplicas();
     replicas.markUnreachable('a');

@@ -152,6 +152,17 @@ const respondWith =
     void response.end(name);
 
 describe('HTTP upstream with several replicas', () => {
+  it('says that it closes idle connections and does so, but waits longer for a response', async () => {
+    const closed: Promise<unknown>[] = [];
+    const service = await listening((incoming, response) => {
+      closed.push(once(incoming.socket, 'end'));
+      setTimeout(() => response.end(incoming.headers['keep-alive']), closed.length === 1 ? 0 : 1_200);
+    });
+    const { url } = await gatewayTo([service]);
+    for (const path of ['at-once', 'late']) expect(await (await fetch(`${url}/api/orders/${path}`)).text()).to.equal('timeout=1');
+    await Promise.all(closed);
+  });
+
   it('avoids a replica that closes its connection after a response', async () => {
     const stopping: RequestListener = (_request, response) => void response.setHeader('Connection', 'close').end('stopping');
     const { url } = await gatewayTo([await listening(stopping), await listening(respondWith('running'))]);

@@ -10,17 +10,21 @@ const keepAliveTimeout = 620_000;
 
 // While draining: the time in which a client can still send a request on an idle connection, and learn that it ends.
 const idleGraceMs = 250;
+// The header Keep-Alive of a client that closes an idle connection within a second, as the gateway does.
+const closesSoon = 'timeout=1';
 
 /** An HTTP server that stops without losing a request, and answers malformed requests with problem details. */
 export class HttpServer {
   private readonly server: Server;
   private readonly responses = new Set<ServerResponse>();
   private readonly unusedSockets = new Set<Socket>();
+  private readonly socketsThatCloseSoon = new Set<Socket>();
   private draining = false;
 
   constructor(listener: RequestListener) {
     const handle: RequestListener = (request, response) => {
       this.unusedSockets.delete(request.socket);
+      if (request.headers['keep-alive'] === closesSoon) this.socketsThatCloseSoon.add(request.socket);
       this.responses.add(response);
       if (this.draining) response.setHeader('Connection', 'close');
       response.once('close', () => this.responses.delete(response));
@@ -33,7 +37,10 @@ export class HttpServer {
     answerMalformedRequests(this.server, this.responses);
     this.server.on('connection', (socket: Socket) => {
       this.unusedSockets.add(socket);
-      socket.once('close', () => this.unusedSockets.delete(socket));
+      socket.once('close', () => {
+        this.unusedSockets.delete(socket);
+        this.socketsThatCloseSoon.delete(socket);
+      });
     });
   }
 
@@ -76,6 +83,8 @@ export class HttpServer {
   }
 
   private closeIdleConnections(): void {
+    // Only the client knows that no request is on its way.
+    if (this.socketsThatCloseSoon.size > 0) return;
     this.server.closeIdleConnections();
     // Node counts a connection that never sent a byte, such as a spare one of a browser, as busy.
     for (const socket of this.unusedSockets) if (socket.bytesRead === 0) socket.destroy();

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { Agent, createServer, get, type IncomingMessage, type RequestListener, type ServerResponse } from 'node:http';
 import { connect, type Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import { ConfigurationError } from '../../src/config/environment.js';
 import { HttpServer } from '../../src/http/server.js';
@@ -81,6 +82,24 @@ describe('HttpServer', () => {
     await server.drain(5_000);
     agent.destroy();
   }).timeout(1_000);
+
+  it('keeps an idle connection during the drain if its client closes it soon', async () => {
+    const { server, port, next } = await start();
+    const client = connect(port, '127.0.0.1');
+    const ask = async (): Promise<string> => {
+      client.write('GET / HTTP/1.1\r\nHost: localhost\r\nKeep-Alive: timeout=1\r\n\r\n');
+      (await next()).end('done');
+      return String(await once(client, 'data'));
+    };
+    await ask();
+    const drained = server.drain(60_000);
+    await sleep(600); // other idle connections are closed by now
+    expect(client.readyState).to.equal('open');
+    expect(await ask())
+      .to.include('200 OK')
+      .and.include('Connection: close');
+    await drained;
+  });
 
   it('answers a request on an idle connection during the drain, and closes it', async () => {
     const { server, port, next } = await start();
