@@ -13,7 +13,7 @@ export interface HandlerClass {
   readonly consumer: ConsumerMark | undefined;
 }
 
-/** Finds each class with handlers once, among providers and controllers. Throws InvalidValue for one that is no singleton. */
+/** Finds each class with handlers once, among providers and controllers. Throws InvalidValue if such a class is not a singleton. */
 export const findHandlerClasses = (modules: ModulesContainer, logger: LoggerService): readonly HandlerClass[] => {
   const found = new Map<object, HandlerClass>();
   const wrappers = [...modules.values()].flatMap(({ providers, controllers }) => [

@@ -28,7 +28,7 @@ export class EventTypes {
   }
 
   private has(type: string): boolean {
-    return Boolean(this.schemas) && Object.hasOwn(this.schemas ?? {}, type);
+    return Object.hasOwn(this.schemas ?? {}, type);
   }
 
   private unknown(type: string): InvalidValue {

@@ -9,7 +9,7 @@ export type NewExtensions = [keyof Extensions] extends [never]
   ? Readonly<Record<string, ExtensionValue | undefined>>
   : { readonly [Name in keyof Extensions]?: Extensions[Name] | undefined };
 
-/** An event as a handler gets it. Until you declare `Extensions`, it has any other name as `unknown`. */
+/** An event as a handler gets it. With an empty `Extensions`, every other field has the type `unknown`. */
 export type WithExtensions<Event> = [keyof Extensions] extends [never] ? Event & Readonly<Record<string, unknown>> : Event;
 
 export type ExtensionValues = Readonly<Record<string, ExtensionValue>>;

@@ -3,6 +3,7 @@ import { pauseBefore } from '../core/background.js';
 import type { Queryable } from '../core/database-client.js';
 import { checkText, InvalidValue } from '../core/validation.js';
 import { defaults } from '../options.js';
+import { serviceOf } from '../runtime/consumer-names.js';
 import { readInstances } from '../runtime/presence.js';
 import { checkHandlers, listRecipients, type Recipient, unknownConsumer } from '../transports/recipients.js';
 import { surveyLog } from './replay-log.js';
@@ -104,8 +105,6 @@ const findRecipient = async (database: Queryable, publisher: Publisher, name: st
     );
   throw unknownConsumer(name, known);
 };
-
-const serviceOf = (consumer: string): string | undefined => consumer.split('.')[0];
 
 /** Whether an instance of the service runs that can send a replay. */
 export const hasInstance = async (database: Queryable, service: string): Promise<boolean> =>

@@ -3,6 +3,9 @@ import { InvalidValue } from '../core/validation.js';
 import type { ServiceLog } from '../outbox/log.js';
 import { listKnownConsumers } from '../postgres/pauses.js';
 
+/** `SERVICE` of `SERVICE` or `SERVICE.NAME`. */
+export const serviceOf = (consumer: string): string => consumer.replace(/\..*/s, '');
+
 /** The name that `consumer()` got. The default consumer has that of the service. */
 export const shortNameOf = (consumer: string): string => consumer.slice(consumer.indexOf('.') + 1);
 

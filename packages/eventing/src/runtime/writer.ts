@@ -94,7 +94,7 @@ export class Writer<Tx> {
 
   private async check(event: NewEvent, common: ExtensionValues | undefined): Promise<Checked> {
     const { types, namespace } = this.options;
-    // `checkEvent` refuses what is no object.
+    // A caller can pass any value. `checkEvent` then throws the error.
     const { eventId, correlationId, extensions: own } = Object(event) as NewEvent;
     if (eventId !== undefined) checkText('eventId', eventId);
     if (correlationId !== undefined) checkText('correlationId', correlationId);

@@ -1,7 +1,8 @@
 import { isOpen, type Queryable } from '../core/database-client.js';
 import { type CloudEvent, timerSource } from '../core/event.js';
 import { hashOf, storable } from '../postgres/inbox.js';
-import { keyPrefixOf, serviceOf } from './names.js';
+import { serviceOf } from '../runtime/consumer-names.js';
+import { keyPrefixOf } from './names.js';
 import { isSaga, type SagaRow } from './saga-rows.js';
 import { isBeingOffered } from './stored-sagas.js';
 

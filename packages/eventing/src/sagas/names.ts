@@ -1,3 +1,5 @@
+import { shortNameOf } from '../runtime/consumer-names.js';
+
 /** The step of a row that only has early events. */
 export const notStarted = 'not started';
 
@@ -8,6 +10,4 @@ export const timerTypes = { deadline: 'saga.deadline', fail: 'saga.fail' } as co
 
 /** The keys of a saga's timers begin like this. `consumer` is `SERVICE.NAME`. The subject follows, or the id of an early event. */
 export const keyPrefixOf = (consumer: string, purpose: 'deadline' | 'fail' | 'offer'): string =>
-  `saga:${consumer.slice(consumer.indexOf('.') + 1)}:${purpose}:`;
-
-export const serviceOf = (consumer: string): string => consumer.slice(0, consumer.indexOf('.'));
+  `saga:${shortNameOf(consumer)}:${purpose}:`;

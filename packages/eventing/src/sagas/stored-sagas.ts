@@ -4,7 +4,8 @@ import { InvalidValue } from '../core/validation.js';
 import { storable } from '../postgres/inbox.js';
 import { envelopeOf, isoTextOf, mostClaimedBytes } from '../postgres/stored-messages.js';
 import { bodyOfTimer } from '../postgres/timer-rows.js';
-import { keyPrefixOf, notStarted, serviceOf, timerTypes } from './names.js';
+import { serviceOf } from '../runtime/consumer-names.js';
+import { keyPrefixOf, notStarted, timerTypes } from './names.js';
 import { isSaga } from './saga-rows.js';
 
 // For operators, and for `get` and `list`. Nothing here locks a saga or needs its service. `consumer` is `SERVICE.NAME`, and times are ISO 8601.

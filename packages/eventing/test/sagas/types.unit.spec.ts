@@ -5,7 +5,7 @@ import { fromPg } from '../../src/clients/pg.js';
 import { createEventing, InvalidValue } from '../../src/index.js';
 
 // The build fails when a planted mistake compiles. No handler runs.
-/* oxlint-disable typescript/no-unsafe-call */
+/* oxlint-disable typescript/no-unsafe-call -- the planted mistakes call methods that do not exist */
 
 const events = {
   'signup.requested': z.object({ cents: z.number() }),

@@ -24,6 +24,9 @@ import type {
   RefusedEventResponse,
   RelayResponse,
   ReplayResponse,
+  SagaCount,
+  SagaResponse,
+  SagaSummary,
   ScheduleResponse,
   SystemProblem,
   TimerResponse,
@@ -44,7 +47,7 @@ export type LetterFilter = { readonly [Name in keyof DeadLetterConditions]?: str
 
 export const opsKey = ['ops'] as const;
 
-export const read = <Body>(path: string, parameters: Parameters = {}, refetchInterval = 3_000) =>
+const read = <Body>(path: string, parameters: Parameters = {}, refetchInterval = 3_000) =>
   queryOptions({
     ...queryOf<Body>([...opsKey, path, parameters], withQuery(path, parameters)),
     refetchInterval,
@@ -208,3 +211,13 @@ export const startConsumerReplay = (body: ConsumerReplayBody): Promise<ConsumerR
 export const stopConsumerReplay = (id: string): Promise<ConsumerReplay> => remove(`/api/ops/replays/${id}`);
 
 export const startCrashTest = () => post<CrashTest>('/api/ops/crash-test');
+
+const sagaPathOf = (consumer: string): string => `/api/ops/sagas/${encodeURIComponent(consumer)}`;
+
+export const sagaCountsQuery = read<Answers<SagaCount>>('/api/ops/sagas');
+export const sagasQuery = (consumer: string, filter: Parameters) => read<Page<SagaSummary>>(sagaPathOf(consumer), filter);
+export const sagaQuery = (consumer: string, subject: string) =>
+  read<SagaResponse>(`${sagaPathOf(consumer)}/details`, { subject });
+
+export const failSaga = ({ consumer, subject, reason }: Pick<SagaSummary, 'consumer' | 'subject' | 'reason'>): Promise<void> =>
+  request(`${sagaPathOf(consumer)}/fail`, { method: 'POST', body: { subject, ...(reason && { reason }) } });

@@ -40,7 +40,7 @@ interface Removal {
   readonly pattern?: string | undefined;
   /** Also while events wait, or an instance has the subscription. */
   readonly force?: boolean | undefined;
-  /** Removes what else belongs to the consumer, in the transaction that removes its whole queue. It can refuse. Resolves with whether there was any. */
+  /** Deletes the consumer's other rows, such as sagas, together with its whole queue. Rejects to refuse. Resolves with whether it found rows. */
   readonly also?: (database: Queryable) => Promise<boolean>;
 }
 

@@ -3,7 +3,7 @@ import type { SagaCount, SagaSummary } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { Link, useNavigate } from 'react-router';
-import { sagaCountsQuery, sagasQuery } from '../../api/sagas.js';
+import { sagaCountsQuery, sagasQuery } from '../../api/operations.js';
 import { PageHeader } from '../../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
 import { RelativeTime } from '../../components/values.js';
