@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bootstrap, root } from './bootstrap.mjs';
 
-// Adds the record of this version to docs/api. Tests fail if a later change would break its users.
+// Adds the record of this version. Tests fail if a later change would break its users.
 await bootstrap();
 const { openApi } = await import('../packages/gateway/dist/src/docs/openapi.js');
 const { asyncApi } = await import('../packages/gateway/dist/src/docs/asyncapi.js');
