@@ -2,8 +2,9 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { bootstrap, fail, root } from './bootstrap.mjs';
-import { run } from './processes.mjs';
+import { bootstrap } from './build/bootstrap.mjs';
+import { fail, root } from './shared/checkout.mjs';
+import { run } from './shared/processes.mjs';
 
 const [name = ''] = process.argv.slice(2);
 if (!/^[a-z]+$/.test(name)) {
@@ -119,7 +120,7 @@ const yarn = ['--yes', '-p', packageManager.replace('yarn@', '@yarnpkg/cli-dist@
 const step = async (command, args, env = process.env) => {
   if ((await run(command, args, { cwd: root, env })) !== 0) fail(`${command} ${args.join(' ')} failed`);
 };
-await step(process.execPath, ['scripts/derive.mjs']);
+await step(process.execPath, ['scripts/derive/main.mjs']);
 await step('npx', [...yarn, 'install', '--no-immutable']);
 await bootstrap();
 // Updates the expected output of the Helm chart.

@@ -1,8 +1,9 @@
 #!/usr/bin/env node
 // @ts-check
 // The command `ordermill`, in a checkout and in the installed package.
-import { bootstrap, importBuilt, isCheckout } from './bootstrap.mjs';
-import { endWithParent, onInterrupt, untilHandled } from './processes.mjs';
+import { bootstrap, importBuilt } from './build/bootstrap.mjs';
+import { isCheckout } from './shared/checkout.mjs';
+import { endWithParent, onInterrupt, untilHandled } from './shared/processes.mjs';
 
 // npx passes signals to a shell between itself and this process. The shell ends without passing them on.
 if (process.env.npm_command === 'exec') endWithParent();
@@ -15,7 +16,7 @@ if (args[0] === 'start') {
   const ignoreInterrupts = onInterrupt(130);
   await bootstrap({ quiet: true });
 
-  const { environment, noteUnreadDotEnv } = await import('./environment.mjs');
+  const { environment, noteUnreadDotEnv } = await import('./shared/environment.mjs');
   Object.assign(process.env, environment('defaults', isCheckout ? 'local' : 'embedded'));
   noteUnreadDotEnv();
 

@@ -1,9 +1,9 @@
 // @ts-check
 import { mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { fail, root } from './bootstrap.mjs';
-import { onInterrupt, run } from './processes.mjs';
-import { manifestOf, publishedPackages, scope, withDependencies } from './workspaces.mjs';
+import { fail, root } from './shared/checkout.mjs';
+import { onInterrupt, run } from './shared/processes.mjs';
+import { manifestOf, publishedPackages, scope, withDependencies } from './shared/workspaces.mjs';
 
 const published = publishedPackages();
 const usage = `Packs libraries, and those of this repository that they need, into ./vendor. Prints the paths of the files.

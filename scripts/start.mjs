@@ -1,5 +1,5 @@
-import { bootstrap, importBuilt } from './bootstrap.mjs';
-import { onInterrupt, untilHandled } from './processes.mjs';
+import { bootstrap, importBuilt } from './build/bootstrap.mjs';
+import { onInterrupt, untilHandled } from './shared/processes.mjs';
 
 const usage = `Starts the whole system in one process, with a PostgreSQL of its own.
 
@@ -18,7 +18,7 @@ if (options.length > 0) {
 const ignoreInterrupts = onInterrupt(0);
 await bootstrap();
 
-const { environment, noteUnreadDotEnv } = await import('./environment.mjs');
+const { environment, noteUnreadDotEnv } = await import('./shared/environment.mjs');
 noteUnreadDotEnv();
 Object.assign(process.env, environment('defaults', 'embedded'));
 

@@ -1,6 +1,6 @@
 // @ts-check
-import { fail } from '../bootstrap.mjs';
-import { manifestOf, productPackages, scope } from '../workspaces.mjs';
+import { fail } from '../shared/checkout.mjs';
+import { manifestOf, productPackages, scope } from '../shared/workspaces.mjs';
 import { notice, withJson } from './files.mjs';
 
 /** @typedef {Record<string, string>} Dependencies */

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
-import { root } from '../bootstrap.mjs';
+import { root } from '../shared/checkout.mjs';
 
 const packages = join(root, 'packages');
 

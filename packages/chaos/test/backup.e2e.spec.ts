@@ -88,7 +88,7 @@ describe('A backup that is made while orders are placed @long', () => {
     await payment?.end('SIGKILL');
     await untilPlaced(20);
     accepted.before.push(...accepted.all);
-    await run(process.execPath, [join(root, 'scripts/backup.mjs'), backup], {
+    await run(process.execPath, [join(root, 'scripts/run/backup.mjs'), backup], {
       env: { ...process.env, PATH: `${programs}:${process.env['PATH']}`, DATABASE_URL: server.url },
     });
     payment?.start();

@@ -13,7 +13,7 @@ import { expect } from 'chai';
 import { allFaultKinds } from '../src/faults.js';
 import type { Outcome } from '../src/report.js';
 
-const script = fileURLToPath(new URL('../../../../scripts/chaos.mjs', import.meta.url));
+const script = fileURLToPath(new URL('../../../../scripts/run/chaos.mjs', import.meta.url));
 
 const run = async (...args: readonly string[]) => {
   const child = spawn(process.execPath, [mainOf('chaos'), ...args], { stdio: ['ignore', 'pipe', 'pipe'] });

@@ -14,7 +14,7 @@ describe('.env-cmdrc', () => {
     checkout = await temporaryDirectory('ordermill-settings-');
     await cp(join(root, 'scripts'), join(checkout, 'scripts'), { recursive: true });
     for (const name of ['node_modules', 'packages']) await symlink(join(root, name), join(checkout, name));
-    const program = `import { environment, noteUnreadDotEnv } from './scripts/environment.mjs';
+    const program = `import { environment, noteUnreadDotEnv } from './scripts/shared/environment.mjs';
       noteUnreadDotEnv();
       process.stdout.write(environment('defaults').DATA_DIR);`;
     await writeFile(join(checkout, 'program.mjs'), program);

@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 import { startProgram } from '../../src/index.js';
 
-const script = fileURLToPath(new URL('../../../../../scripts/test.mjs', import.meta.url));
+const script = fileURLToPath(new URL('../../../../../scripts/test/main.mjs', import.meta.url));
 const spec = 'packages/service-kit/test/service/module.unit.spec.ts';
 
 describe('npm test', () => {

@@ -7,7 +7,7 @@ import { type Client, clientOf, eventually } from '../../support/client.js';
 import { skipWithoutBroker, startServers, tokens } from '../../support/system.js';
 import { declined, deliveredWithVoucher, expectDelivered, type History, readHistories } from '../../support/histories.js';
 
-const script = fileURLToPath(new URL('../../../../../../scripts/start-services.mjs', import.meta.url));
+const script = fileURLToPath(new URL('../../../../../../scripts/run/services.mjs', import.meta.url));
 
 /** Returns the first of `size` consecutive free ports. */
 const freeBlock = async (size: number): Promise<number> => {

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, printParseErrorCode } from 'jsonc-parser';
-import { fail, isCheckout, root } from './bootstrap.mjs';
+import { fail, isCheckout, root } from './checkout.mjs';
 
 const file = join(root, '.env-cmdrc');
 

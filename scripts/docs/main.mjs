@@ -5,21 +5,22 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { format, resolveConfig } from 'prettier';
-import { bootstrap, root } from './bootstrap.mjs';
+import { bootstrap } from '../build/bootstrap.mjs';
+import { root } from '../shared/checkout.mjs';
 
 const { values } = parseArgs({ options: { check: { type: 'boolean' }, 'no-build': { type: 'boolean' } } });
 if (!values.check && !values['no-build']) await bootstrap({ directory: join(root, 'packages/cli') });
 
 /** @type {Record<string, (present: string) => string | Promise<string>>} */
 const pages = {
-  'docs/flow.md': (await import('./docs/flow.mjs')).updateFlow,
-  'docs/reference/commands.md': (await import('./docs/commands.mjs')).updateCommands,
-  'docs/reference/event-sourcing.md': (await import('./docs/event-sourcing.mjs')).updateEventSourcing,
-  'docs/reference/library.md': (await import('./docs/library.mjs')).updateLibrary,
-  'docs/reference/limits.md': (await import('./docs/limits.mjs')).updateLimits,
-  'docs/reference/metrics.md': (await import('./docs/metrics.mjs')).updateMetrics,
-  'docs/reference/settings.md': (await import('./docs/settings.mjs')).updateSettings,
-  'docs/reference/tables-and-headers.md': (await import('./docs/tables-and-headers.mjs')).updateTablesAndHeaders,
+  'docs/flow.md': (await import('./flow.mjs')).updateFlow,
+  'docs/reference/commands.md': (await import('./commands.mjs')).updateCommands,
+  'docs/reference/event-sourcing.md': (await import('./event-sourcing.mjs')).updateEventSourcing,
+  'docs/reference/library.md': (await import('./library.mjs')).updateLibrary,
+  'docs/reference/limits.md': (await import('./limits.mjs')).updateLimits,
+  'docs/reference/metrics.md': (await import('./metrics.mjs')).updateMetrics,
+  'docs/reference/settings.md': (await import('./settings.mjs')).updateSettings,
+  'docs/reference/tables-and-headers.md': (await import('./tables-and-headers.mjs')).updateTablesAndHeaders,
 };
 
 for (const [path, update] of Object.entries(pages)) {

@@ -2,9 +2,10 @@ import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { bootstrap, fail, root } from './bootstrap.mjs';
-import { isInterrupted, onInterrupt, run } from './processes.mjs';
-import { findSpecs } from './test-selection.mjs';
+import { bootstrap } from '../build/bootstrap.mjs';
+import { fail, root } from '../shared/checkout.mjs';
+import { isInterrupted, onInterrupt, run } from '../shared/processes.mjs';
+import { findSpecs } from './selection.mjs';
 
 /** One worker more than CPUs, because specs spend much of their time waiting. */
 const workers = availableParallelism() + 1;
@@ -18,12 +19,12 @@ const tool = (name, path, ...args) => ({
 });
 
 // Imported late, because it needs packages that bootstrap installs.
-const specs = (level) => async (selection) => (await import('./test-specs.mjs')).specJobs(level, selection);
+const specs = (level) => async (selection) => (await import('./specs.mjs')).specJobs(level, selection);
 
 const steps = {
   format: () => [tool('format', 'node_modules/prettier/bin/prettier.cjs', '--check', '--log-level', 'warn', '.')],
   lint: () => [tool('lint', 'node_modules/oxlint/bin/oxlint')],
-  boundaries: () => [tool('boundaries', 'scripts/boundaries.mjs')],
+  boundaries: () => [tool('boundaries', 'scripts/test/boundaries.mjs')],
   knip: () => [tool('knip', 'node_modules/knip/bin/knip.js', '--no-config-hints')],
   // The build has checked the packages.
   types: () => [tool('types', 'node_modules/typescript/bin/tsc', '-p', 'scripts')],
@@ -136,7 +137,7 @@ const main = async () => {
   const ignoreInterrupts = onInterrupt(130);
   await bootstrap();
   const { stopTestPostgres } = await import('@ordermill/testbed');
-  const { stopDockerEngine } = await import('./test-specs.mjs');
+  const { stopDockerEngine } = await import('./specs.mjs');
   ignoreInterrupts();
   onInterrupt(130, { cleanUp: async () => void (await Promise.all([stopTestPostgres(), stopDockerEngine()])) });
   const began = performance.now();

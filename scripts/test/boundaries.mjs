@@ -13,10 +13,10 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import rules from '../.dependency-cruiser.mjs';
-import { root } from './bootstrap.mjs';
+import rules from '../../.dependency-cruiser.mjs';
+import { root } from '../shared/checkout.mjs';
 import { allowed, filesOf, probes } from './boundary-probes.mjs';
-import { onInterrupt } from './processes.mjs';
+import { onInterrupt } from '../shared/processes.mjs';
 
 const CONFIGURATION = ['.dependency-cruiser.mjs', 'tsconfig.boundaries.json'];
 const cruiser = join(root, 'node_modules/dependency-cruiser/bin/dependency-cruise.mjs');

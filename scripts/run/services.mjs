@@ -1,8 +1,8 @@
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { bootstrap } from './bootstrap.mjs';
-import { isInterrupted, onInterrupt, startGroup } from './processes.mjs';
+import { bootstrap } from '../build/bootstrap.mjs';
+import { isInterrupted, onInterrupt, startGroup } from '../shared/processes.mjs';
 
 const DRAIN_MS = 10_000;
 const POLL_MS = 100;
@@ -90,7 +90,7 @@ const refuseTakenPorts = async (planned) => {
 };
 
 const main = async () => {
-  const { environment, noteUnreadDotEnv } = await import('./environment.mjs');
+  const { environment, noteUnreadDotEnv } = await import('../shared/environment.mjs');
   noteUnreadDotEnv();
   const variables = environment('defaults', 'local');
   for (const name of ['HOST', 'PORT', 'WEBHOOK_URL']) variables[name] &&= variables[name].trim();

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { canStartRabbitmq, findHelm, findRabbitmqServer, fromCondaForge, hasMicromamba } from '@ordermill/testbed';
-import { run } from './processes.mjs';
+import { run } from '../shared/processes.mjs';
 
 /**
  * Provides a RabbitMQ for specs. Resolves with AMQP_URL if it is set; otherwise each test process starts a private broker.

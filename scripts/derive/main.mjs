@@ -3,13 +3,14 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { format, getFileInfo, resolveConfig } from 'prettier';
-import { build, fail, root } from './bootstrap.mjs';
-import { deploymentFiles } from './derive/deployment.mjs';
-import { workspaceFiles } from './derive/workspace.mjs';
+import { build } from '../build/bootstrap.mjs';
+import { fail, root } from '../shared/checkout.mjs';
+import { deploymentFiles } from './deployment.mjs';
+import { workspaceFiles } from './workspace.mjs';
 
 const isCheck = process.argv.includes('--check');
 if (!isCheck) await build(join(root, 'packages/contracts'), {});
-const { serviceNames } = await import('../packages/contracts/dist/src/index.js');
+const { serviceNames } = await import('../../packages/contracts/dist/src/index.js');
 
 for (const [path, derive] of Object.entries({ ...workspaceFiles(serviceNames), ...deploymentFiles(serviceNames) })) {
   const filepath = join(root, path);

@@ -3,10 +3,11 @@
 // package `ordermill` carries them. npm installs all other dependencies, as package.json lists them.
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { bootstrap, build, carriedPackages, fail, isInstalledByNpm, root, TO_STDERR } from './bootstrap.mjs';
+import { bootstrap, build, carriedPackages, isInstalledByNpm, TO_STDERR } from './bootstrap.mjs';
+import { fail, root } from '../shared/checkout.mjs';
 import { buildPortal } from './portal.mjs';
-import { onInterrupt } from './processes.mjs';
-import { productPackages } from './workspaces.mjs';
+import { onInterrupt } from '../shared/processes.mjs';
+import { productPackages } from '../shared/workspaces.mjs';
 
 onInterrupt(130);
 if (isInstalledByNpm()) {

@@ -1,8 +1,8 @@
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { hasMicromamba, startDockerEngine, startTestPostgres } from '@ordermill/testbed';
-import { root } from './bootstrap.mjs';
-import { environment } from './environment.mjs';
+import { root } from '../shared/checkout.mjs';
+import { environment } from '../shared/environment.mjs';
 import {
   provisionBrowser,
   provisionDocker,
@@ -12,15 +12,15 @@ import {
   provisionPromtool,
   provisionRabbitmq,
 } from './provision.mjs';
-import { run } from './processes.mjs';
-import { titleOptions } from './test-selection.mjs';
-import { otherVersions, provisionOtherVersions, runsOnOtherVersions } from './test-versions.mjs';
+import { run } from '../shared/processes.mjs';
+import { titleOptions } from './selection.mjs';
+import { otherVersions, provisionOtherVersions, runsOnOtherVersions } from './versions.mjs';
 
 const JOB_TIMEOUT_MS = 3_600_000;
 const EXIT_TIMEOUT_MS = 20_000;
 
 const mocha = join(root, 'node_modules/mocha/bin/mocha.js');
-const reporter = join(root, 'scripts/mocha-reporter.mjs');
+const reporter = join(root, 'scripts/test/mocha-reporter.mjs');
 // Mocha ignores unhandled rejections, which end a program. With `strict`, they fail the test.
 const nodeOptions = ['--enable-source-maps', '--unhandled-rejections=strict'];
 

@@ -2,13 +2,9 @@ import { createHash } from 'node:crypto';
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fail, isCheckout, root } from '../shared/checkout.mjs';
 import { buildPortal } from './portal.mjs';
-import { onInterrupt, run } from './processes.mjs';
-
-export const root = fileURLToPath(new URL('..', import.meta.url));
-
-/** False in the installed package `ordermill`, which carries built packages and no sources. */
-export const isCheckout = existsSync(join(root, 'packages'));
+import { onInterrupt, run } from '../shared/processes.mjs';
 
 /** In a folder `node_modules`, so that they find each other by name. */
 export const carriedPackages = join(root, 'dist/node_modules/@ordermill');
@@ -31,12 +27,6 @@ const orNothing = (load) => {
     if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return '';
     throw error;
   }
-};
-
-/** @type {(message: string) => never} */
-export const fail = (message) => {
-  console.error(`ordermill: ${message}`);
-  process.exit(1);
 };
 
 const checkNode = ({ engines }) => {

@@ -1,8 +1,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { bootstrap, root } from './bootstrap.mjs';
-import { onInterrupt } from './processes.mjs';
+import { bootstrap } from '../build/bootstrap.mjs';
+import { root } from '../shared/checkout.mjs';
+import { onInterrupt } from '../shared/processes.mjs';
 
 const SUITES = {
   fast: 'from 16 producers to a handler that only inserts',
@@ -90,7 +91,7 @@ const main = async () => {
   if (help) return console.log(usage);
   const ignoreInterrupts = onInterrupt(130);
   await bootstrap();
-  const { runSuites, suites, updateDocument } = await import('../packages/bench/dist/src/index.js');
+  const { runSuites, suites, updateDocument } = await import('../../packages/bench/dist/src/index.js');
   const stopping = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => stopping.abort());
   ignoreInterrupts();

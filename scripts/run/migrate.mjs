@@ -1,5 +1,5 @@
-import { bootstrap } from './bootstrap.mjs';
-import { onInterrupt, run } from './processes.mjs';
+import { bootstrap } from '../build/bootstrap.mjs';
+import { onInterrupt, run } from '../shared/processes.mjs';
 
 const usage = `Changes the databases of all services.
 
@@ -15,10 +15,10 @@ if (others.length > 0 || (flag !== '--migrate' && flag !== '--revert')) {
 
 onInterrupt(130);
 await bootstrap();
-const { environment, noteUnreadDotEnv } = await import('./environment.mjs');
+const { environment, noteUnreadDotEnv } = await import('../shared/environment.mjs');
 noteUnreadDotEnv();
 const { mainOf } = await import('@ordermill/testbed');
-const { serviceNames } = await import('../packages/contracts/dist/src/index.js');
+const { serviceNames } = await import('../../packages/contracts/dist/src/index.js');
 const env = environment('defaults', 'local');
 
 for (const name of [

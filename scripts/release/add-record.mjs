@@ -1,15 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { bootstrap, root } from './bootstrap.mjs';
+import { bootstrap } from '../build/bootstrap.mjs';
+import { root } from '../shared/checkout.mjs';
 
 // Adds the record of this version. Tests fail if a later change would break its users.
 await bootstrap();
-const { openApi } = await import('../packages/gateway/dist/src/docs/openapi.js');
-const { asyncApi } = await import('../packages/gateway/dist/src/docs/asyncapi.js');
-const { asyncApiDocument, openApiDocument } = await import('../packages/gateway/dist/test/docs/breaking-changes.js');
-const { archiveOf } = await import('../packages/testbed/dist/src/releases/checkout.js');
-const { addRecord, archiveName, recordsDirectory } = await import('../packages/testbed/dist/src/releases/records.js');
-const { usageOf } = await import('../packages/testbed/dist/src/releases/usage.js');
+const { openApi } = await import('../../packages/gateway/dist/src/docs/openapi.js');
+const { asyncApi } = await import('../../packages/gateway/dist/src/docs/asyncapi.js');
+const { asyncApiDocument, openApiDocument } = await import('../../packages/gateway/dist/test/docs/breaking-changes.js');
+const { archiveOf } = await import('../../packages/testbed/dist/src/releases/checkout.js');
+const { addRecord, archiveName, recordsDirectory } = await import('../../packages/testbed/dist/src/releases/records.js');
+const { usageOf } = await import('../../packages/testbed/dist/src/releases/usage.js');
 
 const { version } = JSON.parse(readFileSync(join(root, 'lerna.json'), 'utf8'));
 try {

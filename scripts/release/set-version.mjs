@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from './bootstrap.mjs';
+import { root } from '../shared/checkout.mjs';
 
 const { version } = JSON.parse(readFileSync(join(root, 'lerna.json'), 'utf8'));
 const change = (file, edit) => writeFileSync(join(root, file), edit(readFileSync(join(root, file), 'utf8')));

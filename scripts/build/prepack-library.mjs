@@ -1,7 +1,8 @@
 // npm and Yarn run this in a published package before they pack it.
 import { copyFileSync, existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { bootstrap, root } from './bootstrap.mjs';
+import { bootstrap } from './bootstrap.mjs';
+import { root } from '../shared/checkout.mjs';
 
 const directory = process.cwd();
 await bootstrap({ quiet: true, directory });

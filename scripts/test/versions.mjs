@@ -1,7 +1,7 @@
 // @ts-check
 import { delimiter, join, sep } from 'node:path';
 import { fromCondaForge } from '@ordermill/testbed';
-import { root } from './bootstrap.mjs';
+import { root } from '../shared/checkout.mjs';
 
 /** The oldest PostgreSQL that the library supports, and newer RabbitMQ and Node than most test machines have. */
 const versions = { postgres: 13, rabbitmq: 4, node: 24 };

@@ -1,7 +1,7 @@
 // @ts-check
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
-import { fail, root } from './bootstrap.mjs';
+import { fail, root } from '../shared/checkout.mjs';
 
 /**
  * Finds specs by their sources, because a compiled spec whose source was deleted must not run.

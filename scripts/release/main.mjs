@@ -2,7 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { bootstrap, root } from './bootstrap.mjs';
+import { bootstrap } from '../build/bootstrap.mjs';
+import { root } from '../shared/checkout.mjs';
 
 const usage = `Releases the packages, in two steps:
 
@@ -35,7 +36,7 @@ const isPublished = (name, version) => {
 
 const publish = async (options) => {
   await bootstrap();
-  const { packPackages } = await import('../packages/testbed/dist/src/pack.js');
+  const { packPackages } = await import('../../packages/testbed/dist/src/pack.js');
   const { version } = JSON.parse(readFileSync(join(root, 'lerna.json'), 'utf8'));
   const directory = mkdtempSync(join(tmpdir(), 'ordermill-release-'));
   try {

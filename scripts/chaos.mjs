@@ -1,8 +1,0 @@
-import { bootstrap } from './bootstrap.mjs';
-import { onInterrupt, untilHandled } from './processes.mjs';
-
-const ignoreInterrupts = onInterrupt(130);
-await bootstrap({ quiet: true });
-
-untilHandled(ignoreInterrupts);
-await import('../packages/chaos/dist/src/main.js');
