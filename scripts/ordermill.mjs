@@ -1,7 +1,8 @@
 #!/usr/bin/env node
 // @ts-check
 // The command `ordermill`, in a checkout and in the installed package.
-import { bootstrap, importBuilt } from './build/bootstrap.mjs';
+import { bootstrapProduct } from './build/bootstrap.mjs';
+import { importProduct } from './build/product.mjs';
 import { isCheckout } from './shared/checkout.mjs';
 import { endWithParent, onInterrupt, untilHandled } from './shared/processes.mjs';
 
@@ -14,14 +15,14 @@ if (args[0] === 'start') {
   await import('./start.mjs');
 } else {
   const ignoreInterrupts = onInterrupt(130);
-  await bootstrap({ quiet: true });
+  await bootstrapProduct({ quiet: true });
 
   const { environment, noteUnreadDotEnv } = await import('./shared/environment.mjs');
   Object.assign(process.env, environment('defaults', isCheckout ? 'local' : 'embedded'));
   noteUnreadDotEnv();
 
   untilHandled(ignoreInterrupts);
-  await importBuilt('cli', 'main');
+  await importProduct('cli', 'main');
   if (['', '-h', '--help', 'help'].includes(args.join(' ')))
     console.log('\nTo run the whole system in one process: ordermill start');
 }

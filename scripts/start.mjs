@@ -1,4 +1,5 @@
-import { bootstrap, importBuilt } from './build/bootstrap.mjs';
+import { bootstrapProduct } from './build/bootstrap.mjs';
+import { importProduct } from './build/product.mjs';
 import { onInterrupt, untilHandled } from './shared/processes.mjs';
 
 const usage = `Starts the whole system in one process, with a PostgreSQL of its own.
@@ -16,13 +17,13 @@ if (options.length > 0) {
 }
 
 const ignoreInterrupts = onInterrupt(0);
-await bootstrap();
+await bootstrapProduct();
 
 const { environment, noteUnreadDotEnv } = await import('./shared/environment.mjs');
 noteUnreadDotEnv();
 Object.assign(process.env, environment('defaults', 'embedded'));
 
 // Loading the libraries takes a moment.
-await importBuilt('standalone', 'index');
+await importProduct('standalone', 'index');
 untilHandled(ignoreInterrupts);
-await importBuilt('standalone', 'main');
+await importProduct('standalone', 'main');

@@ -4,9 +4,13 @@ import { compression } from 'vite-plugin-compression2';
 
 const gateway = 'http://localhost:8000';
 
+/** The build of such a package may be missing or outdated. */
+const fromSource = (name: string): [string, string] => [`@ordermill/${name}`, `${import.meta.dirname}/../${name}/src/index.ts`];
+
 export default defineConfig({
   root: import.meta.dirname,
   plugins: [react(), compression({ algorithms: ['gzip', 'brotliCompress'], threshold: 1_000 })],
+  resolve: { alias: Object.fromEntries(['contracts', 'kernel'].map(fromSource)) },
   build: {
     outDir: 'dist/web',
     emptyOutDir: true,

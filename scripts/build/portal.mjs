@@ -1,40 +1,40 @@
-import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+// @ts-check
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { root } from '../shared/checkout.mjs';
 import { run } from '../shared/processes.mjs';
+import { manifestOf, scope } from '../shared/workspaces.mjs';
+import { filesIn, fingerprint, unlessDone } from './stamps.mjs';
 
-const SOURCES = [
-  'yarn.lock',
-  ...['index.html', 'package.json', 'public', 'src', 'vite.config.ts'].map((path) => join('packages/portal', path)),
-  'packages/contracts/src',
-  'packages/kernel/src',
-];
+const portal = join(root, 'packages/portal');
+export const builtPortal = join(portal, 'dist/web');
 
-const filesIn = (path) =>
-  statSync(path).isDirectory()
-    ? readdirSync(path, { recursive: true })
-        .map((name) => join(path, name))
-        .filter((name) => statSync(name).isFile())
-        .sort()
-    : [path];
-
-const fingerprint = (root) => {
-  const hash = createHash('sha256');
-  for (const file of SOURCES.flatMap((path) => filesIn(join(root, path)))) hash.update(`\0${file}\0`).update(readFileSync(file));
-  return hash.digest('hex');
+/**
+ * The development dependencies that the portal's sources and its configuration import. Its tests need the others.
+ * @type {() => string[]}
+ */
+export const portalDependencies = () => {
+  const files = ['vite.config.ts', ...filesIn(join(portal, 'src')).map((file) => join('src', file))];
+  const text = files.map((file) => readFileSync(join(portal, file), 'utf8')).join('\n');
+  const imported = new Set([...text.matchAll(/(?:from|import)[ (]*['"]((?:@[\w.-]+\/)?[\w.-]+)/g)].map(([, name]) => name));
+  return Object.keys(manifestOf('portal').devDependencies ?? {}).filter((name) => imported.has(name));
 };
 
-/** Builds the portal if its sources have changed since the last build. Resolves with the exit code. */
-export const buildPortal = async (root, options) => {
-  const stampFile = join(root, 'packages/portal/dist/web.stamp');
-  const stamp = fingerprint(root);
-  const isBuilt = existsSync(join(root, 'packages/portal/dist/web/index.html'));
-  if (isBuilt && existsSync(stampFile) && readFileSync(stampFile, 'utf8') === stamp) return 0;
-  const vite = join(root, 'node_modules/vite/bin/vite.js');
-  const outcome = await run(process.execPath, [vite, 'build', '--logLevel', 'warn', 'packages/portal'], {
-    cwd: root,
-    ...options,
-  });
-  if (outcome === 0) writeFileSync(stampFile, stamp);
-  return outcome;
+/** @type {() => string} */
+const inputs = () => {
+  const own = portalDependencies().flatMap((name) => (name.startsWith(scope) ? [name.slice(scope.length)] : []));
+  const parts = ['index.html', 'package.json', 'public', 'src', 'tsconfig.json', 'vite.config.ts'];
+  const sources = ['portal', ...own].flatMap((name) => parts.map((part) => `packages/${name}/${part}`));
+  return fingerprint(['yarn.lock', 'tsconfig.base.json', ...sources]);
+};
+
+/**
+ * Builds the portal if its sources have changed since the last build. Resolves with the exit code.
+ * @type {(options: import('node:child_process').SpawnOptions) => Promise<number | string>}
+ */
+export const buildPortal = (options) => {
+  const stamp = `${builtPortal}.stamp`;
+  if (!existsSync(join(builtPortal, 'index.html'))) rmSync(stamp, { force: true });
+  const args = [join(root, 'node_modules/vite/bin/vite.js'), 'build', '--logLevel', 'warn', 'packages/portal'];
+  return unlessDone(stamp, inputs, () => run(process.execPath, args, { cwd: root, ...options }));
 };

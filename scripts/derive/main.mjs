@@ -3,13 +3,13 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { format, getFileInfo, resolveConfig } from 'prettier';
-import { build } from '../build/bootstrap.mjs';
+import { compile } from '../build/bootstrap.mjs';
 import { fail, root } from '../shared/checkout.mjs';
 import { deploymentFiles } from './deployment.mjs';
 import { workspaceFiles } from './workspace.mjs';
 
 const isCheck = process.argv.includes('--check');
-if (!isCheck) await build(join(root, 'packages/contracts'), {});
+if (!isCheck && (await compile(join(root, 'packages/contracts'))) !== 0) fail('the build failed');
 const { serviceNames } = await import('../../packages/contracts/dist/src/index.js');
 
 for (const [path, derive] of Object.entries({ ...workspaceFiles(serviceNames), ...deploymentFiles(serviceNames) })) {

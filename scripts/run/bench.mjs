@@ -27,6 +27,7 @@ const SUITES = {
   sagas: 'a step of a saga, also beside a million ended ones',
   growth: 'the same work after 30,000 orders',
   idle: 'services without work, and the start of the standalone',
+  'first-start': 'npm start in a new clone, with empty caches',
 };
 
 const usage = `Measures Ordermill against hand-written code and other libraries, side by side.

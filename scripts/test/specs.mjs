@@ -151,6 +151,7 @@ const slowJobs = new Set([
   'long payment-core',
   'long standalone/fuzz',
   'long standalone/webhooks',
+  'long testbed/checkout',
   'long testbed/containers',
   'long testbed/examples',
   'long testbed/installed',

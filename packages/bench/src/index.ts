@@ -1,6 +1,7 @@
 import { backlog, held, timers } from './suites/backlog.js';
 import { consume } from './suites/consume.js';
 import { consumerSuites } from './suites/consumers.js';
+import { firstStart } from './suites/first-start.js';
 import { growth } from './suites/growth.js';
 import { handle } from './suites/handle.js';
 import { idle } from './suites/idle.js';
@@ -33,4 +34,5 @@ export const suites = {
   sagas,
   growth,
   idle,
+  'first-start': firstStart,
 };

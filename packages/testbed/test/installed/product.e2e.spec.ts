@@ -1,36 +1,18 @@
-import { execFile } from 'node:child_process';
 import { mkdir, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import { expect } from 'chai';
 import {
   freePort,
   isTaken,
   type PrivateRabbitmq,
+  repository as root,
   ShellCommand,
   skipWithoutRabbitmq,
   startRabbitmq,
   temporaryDirectory,
 } from '../../src/index.js';
-
-const root = fileURLToPath(new URL('../../../../../', import.meta.url));
-const headers = { Authorization: 'Bearer thisisajwttoken', 'Content-Type': 'application/json' };
-
-/** A user's shell has neither the tokens of the tests nor their programs, such as PostgreSQL. */
-const env = {
-  PATH: process.env['PATH']
-    ?.split(':')
-    .filter((path) => !path.startsWith(root))
-    .join(':'),
-  AUTH_STATIC_TOKENS: undefined,
-  // npx must fail when the command is missing, and not fetch a package of that name.
-  npm_config_yes: 'false',
-};
-
-const shell = async (command: string, cwd: string): Promise<string> =>
-  (await promisify(execFile)('sh', ['-ec', command], { cwd, env: { ...process.env, ...env } })).stdout.trim();
+import { commitFiles, deliverOrder, env, portalScript, shell } from '../support/newcomer.js';
 
 describe('Ordermill without a checkout @long', function () {
   this.timeout(1_200_000); // npm installs all development dependencies to build from git
@@ -59,12 +41,7 @@ describe('Ordermill without a checkout @long', function () {
 
   const sources = {
     tarball: async () => join(directory, await shell(`npm pack --silent --pack-destination '${directory}'`, root)),
-    // A repository of the files as they are, committed or not.
-    git: async () => {
-      const git = `git --git-dir='${directory}/source.git' --work-tree=. -c user.name=Test -c user.email=test@example.org`;
-      await shell(`${git} init -q; ${git} add --all; ${git} commit -q --no-gpg-sign -m Test`, root);
-      return `git+file://${directory}/source.git`;
-    },
+    git: async () => `git+file://${await commitFiles(directory)}`,
   };
 
   for (const [name, sourceOf] of Object.entries(sources))
@@ -95,17 +72,8 @@ describe('Ordermill without a checkout @long', function () {
 
       it('serves the portal, delivers an order, and shows it to an operator', async () => {
         const url = `http://localhost:${port}`;
-        const [script] = /\/assets\/[^"]+\.js/.exec(await (await fetch(url)).text()) ?? [];
-        expect((await fetch(`${url}${script}`)).headers.get('content-type')).to.contain('javascript');
-        const placed = await fetch(`${url}/api/orders`, {
-          method: 'POST',
-          headers,
-          body: '{"amount":"207.00","description":"test"}',
-        });
-        expect(placed.status).to.equal(201);
-        const { id } = (await placed.json()) as { readonly id: string };
-        while (!(await (await fetch(`${url}/api/orders/${id}/status`, { headers })).text()).includes('delivered'))
-          await sleep(50);
+        await portalScript(url);
+        const id = await deliverOrder(url);
         expect(await shell(`PORT=${port} npx ordermill journey ${id}`, project)).to.contain('order.delivered');
       });
 

@@ -1,0 +1,84 @@
+import { existsSync } from 'node:fs';
+import { appendFile, readFile, rm, utimes, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { freePort, ShellCommand, temporaryDirectory } from '../../src/index.js';
+import { commitFiles, deliverOrder, env, portalScript, shell } from '../support/newcomer.js';
+
+describe('A new clone @long', function () {
+  this.timeout(900_000);
+  let directory: string;
+  let clone: string;
+  let system: ShellCommand | undefined;
+  let port: number;
+
+  const run = (command: string) => shell(command, clone);
+  const has = (path: string) => existsSync(join(clone, path));
+  const version = () => run('npm run --silent ordermill -- --version');
+  const failureOf = (promise: Promise<unknown>) => promise.then(() => 'no failure', String);
+  const yarn = async (command: string) => {
+    const { packageManager } = JSON.parse(await readFile(join(clone, 'package.json'), 'utf8')) as { packageManager: string };
+    return run(`npx --yes -p ${packageManager.replace('yarn@', '@yarnpkg/cli-dist@')} yarn ${command}`);
+  };
+  const start = () => {
+    system = new ShellCommand('exec npm start', { cwd: clone, env: { ...env, PORT: String(port) } });
+    return system.printed('ordermill ready');
+  };
+
+  before(async () => {
+    directory = await temporaryDirectory('ordermill-clone-');
+    clone = join(directory, 'my shop');
+    await shell(`git clone -q '${await commitFiles(directory)}' '${clone}'`, directory);
+    port = await freePort();
+  });
+  afterEach(async () => {
+    await system?.end('SIGTERM');
+    await run('git checkout -q .; git clean -fdq');
+  });
+  after(() => rm(directory, { recursive: true }));
+
+  it('starts without the development tools, also beside another command', async () => {
+    const [, printed] = await Promise.all([start(), version()]);
+    expect(printed).to.match(/^\d+\.\d+\.\d+/);
+    const id = await deliverOrder(`http://localhost:${port}`);
+    expect(await yarn(`ordermill --url http://localhost:${port} journey ${id}`)).to.contain('order.delivered');
+    expect(['node_modules/mocha', 'node_modules/playwright-core', 'packages/kernel/dist'].filter(has)).to.deep.equal([]);
+    expect(await run('git status --porcelain')).to.equal('');
+  });
+
+  it('runs an edit with a type error, and then the earlier text in an older file', async () => {
+    const file = join(clone, 'packages/contracts/src/index.ts');
+    const text = await readFile(file, 'utf8');
+    await appendFile(file, "console.log('an edit' satisfies number);\n");
+    await start();
+    await system?.printed('an edit');
+    expect(await portalScript(`http://localhost:${port}`)).to.contain('an edit');
+    await system?.end('SIGTERM');
+
+    await writeFile(file, text);
+    await utimes(file, 0, 0);
+    await start();
+    expect(await portalScript(`http://localhost:${port}`)).to.not.contain('an edit');
+    expect(await version()).to.not.contain('an edit');
+  });
+
+  it('names a syntax error at every start, and runs no deleted module', async () => {
+    await appendFile(join(clone, 'packages/cli/src/program.ts'), 'const = ;\n');
+    for (const _ of [1, 2]) expect(await failureOf(version())).to.match(/packages\/cli\/src\/program\.ts\(\d+,\d+\): error/);
+    await rm(join(clone, 'packages/cli/src/program.ts'));
+    expect(await failureOf(version())).to.contain('ERR_MODULE_NOT_FOUND');
+  });
+
+  it('installs the tools when it packs a library, checks its types, and keeps the tools', async () => {
+    const pack = () => run(`cd ..; tar -xzOf "$(node '${clone}/scripts/pack.mjs' kernel)" package/dist/src/index.js`);
+    const file = join(clone, 'packages/kernel/src/index.ts');
+    const text = await readFile(file, 'utf8');
+    await writeFile(file, `${text}console.log('packed');\n`);
+    expect(await pack()).to.contain('packed');
+
+    await writeFile(file, `${text}console.log('run' satisfies number);\n`);
+    expect(await version()).to.contain('run').and.not.contain('packed');
+    expect(await failureOf(pack())).to.contain('TS1360');
+    expect(has('node_modules/mocha')).to.equal(true);
+  });
+});

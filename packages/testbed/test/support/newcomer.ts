@@ -1,0 +1,44 @@
+import { execFile } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { expect } from 'chai';
+import { repository } from '../../src/index.js';
+
+/** A user's shell has neither the tokens of the tests nor their programs, such as PostgreSQL. */
+export const env = {
+  PATH: process.env['PATH']
+    ?.split(':')
+    .filter((path) => !path.startsWith(repository))
+    .join(':'),
+  AUTH_STATIC_TOKENS: undefined,
+  // npx must fail when the command is missing, and not fetch a package of that name.
+  npm_config_yes: 'false',
+};
+
+export const shell = async (command: string, cwd: string): Promise<string> =>
+  (await promisify(execFile)('sh', ['-ec', command], { cwd, env: { ...process.env, ...env } })).stdout.trim();
+
+/** Makes a Git repository of the files as they are, committed or not. Returns its path. */
+export const commitFiles = async (directory: string): Promise<string> => {
+  const git = `git --git-dir='${directory}/source.git' --work-tree=. -c user.name=Test -c user.email=test@example.org`;
+  await shell(`${git} init -q; ${git} add --all; ${git} commit -q --no-gpg-sign -m Test`, repository);
+  return `${directory}/source.git`;
+};
+
+/** The script of the portal's first page. */
+export const portalScript = async (url: string): Promise<string> => {
+  const [script] = /\/assets\/[^"]+\.js/.exec(await (await fetch(url)).text()) ?? [];
+  const response = await fetch(`${url}${script}`);
+  expect(response.headers.get('content-type')).to.contain('javascript');
+  return response.text();
+};
+
+/** Places an order, and resolves with its id when it is delivered. */
+export const deliverOrder = async (url: string): Promise<string> => {
+  const headers = { Authorization: 'Bearer thisisajwttoken', 'Content-Type': 'application/json' };
+  const placed = await fetch(`${url}/api/orders`, { method: 'POST', headers, body: '{"amount":"207.00","description":"test"}' });
+  expect(placed.status).to.equal(201);
+  const { id } = (await placed.json()) as { readonly id: string };
+  while (!(await (await fetch(`${url}/api/orders/${id}/status`, { headers })).text()).includes('delivered')) await sleep(50);
+  return id;
+};

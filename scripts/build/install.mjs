@@ -1,0 +1,73 @@
+// @ts-check
+import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fail, root } from '../shared/checkout.mjs';
+import { run } from '../shared/processes.mjs';
+import { fingerprint, unlessDone } from './stamps.mjs';
+
+const STAMP = join(root, 'node_modules', '.ordermill-installed');
+const LOG = '.artifacts/install.log';
+
+/** @type {() => boolean} */
+export const isInstalledByNpm = () =>
+  existsSync(join(root, 'node_modules/typescript')) && !existsSync(join(root, 'node_modules/.yarn-state.yml'));
+
+/**
+ * False in a new checkout, and after an install of only some packages.
+ * @type {() => boolean}
+ */
+export const hasTools = () => existsSync(join(root, 'node_modules/mocha'));
+
+/**
+ * Installs the dependencies if a manifest has changed. With `only`, it installs just these and what they need. It never removes the tools of an
+ * earlier install: such a checkout gets everything.
+ * @type {(only?: readonly string[]) => Promise<void>}
+ */
+export const install = async (only) => {
+  const names = hasTools() ? undefined : only?.join(' ');
+  const outcome = await unlessDone(
+    STAMP,
+    () => inputsOf(names),
+    // `workspaces focus` writes neither the manifests nor the lockfile.
+    () =>
+      names === undefined
+        ? yarn(['install', '--immutable'])
+        : yarn(['workspaces', 'focus', '--all'], { YARN_PLUGINS: 'scripts/build/install-only.cjs', INSTALL_ONLY: names }),
+  );
+  if (outcome === 0) return;
+  console.error(readFileSync(join(root, LOG), 'utf8'));
+  fail(
+    `the install failed (${outcome}); nothing was built. Behind a proxy, set HTTPS_PROXY. For a private registry, set YARN_NPM_AUTH_TOKEN`,
+  );
+};
+
+/** @type {(names: string | undefined) => string} */
+const inputsOf = (names) => {
+  const manifests = readdirSync(join(root, 'packages')).map((name) => `packages/${name}/package.json`);
+  const machine = `${process.platform} ${process.arch} ${process.versions.modules}`;
+  return fingerprint(['package.json', 'yarn.lock', '.yarnrc.yml', ...manifests], `${machine} ${names ?? 'all'}`);
+};
+
+/** @type {(args: readonly string[], env?: NodeJS.ProcessEnv) => Promise<number | string>} */
+const yarn = async (args, env) => {
+  const { packageManager } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const version = packageManager.replace(/^yarn@/, '').split('+')[0];
+  console.error(`ordermill: installing packages with Yarn ${version}; its output is in ${LOG}`);
+  const { HTTPS_PROXY, npm_config_registry: registry } = process.env;
+  mkdirSync(join(root, '.artifacts'), { recursive: true });
+  const log = openSync(join(root, LOG), 'w');
+  const outcome = await run('npx', ['--yes', '-p', `@yarnpkg/cli-dist@${version}`, 'yarn', ...args], {
+    cwd: root,
+    // Yarn does not read npm's settings.
+    env: {
+      YARN_HTTPS_PROXY: HTTPS_PROXY,
+      YARN_NPM_REGISTRY_SERVER: registry,
+      YARN_UNSAFE_HTTP_WHITELIST: registry?.startsWith('http:') ? new URL(registry).hostname : undefined,
+      ...process.env,
+      ...env,
+    },
+    stdio: ['ignore', log, log],
+  });
+  closeSync(log);
+  return outcome;
+};
