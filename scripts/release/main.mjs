@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { bootstrap } from '../build/bootstrap.mjs';
 import { root } from '../shared/checkout.mjs';
+import { manifestOf, scope } from '../shared/workspaces.mjs';
 
 const usage = `Releases the packages, in two steps:
 
@@ -12,8 +13,8 @@ const usage = `Releases the packages, in two steps:
 
   --dry-run                      checks the packages and shows what would be published
 
-Publish from the CI job of the tag: npm then records which build made each package (provenance). GitHub Actions needs the permission
-id-token: write, and NPM_TOKEN or a trusted publisher. After a failure, run it again.`;
+Publish from the CI job of the tag. If a manifest names its repository, npm then records which build made the package (provenance).
+GitHub Actions needs the permission id-token: write, and NPM_TOKEN or a trusted publisher. After a failure, run it again.`;
 
 const npx = (...args) => execFileSync('npx', ['--yes', ...args], { cwd: root, stdio: 'inherit' });
 
@@ -47,8 +48,10 @@ const publish = async (options) => {
       npx('@arethetypeswrong/cli@0.18', tarball, '--profile', 'esm-only', '--format', 'table-flipped');
     }
     for (const [name, tarball] of tarballs) {
+      // The registry refuses a provenance whose repository is not that of the manifest.
+      const provenance = manifestOf(name.slice(scope.length)).repository ? ['--provenance'] : [];
       if (isPublished(name, version)) console.log(`${name} ${version} is on npm already`);
-      else execFileSync('npm', ['publish', tarball, '--access', 'public', '--provenance', ...options], { stdio: 'inherit' });
+      else execFileSync('npm', ['publish', tarball, '--access', 'public', ...provenance, ...options], { stdio: 'inherit' });
     }
   } finally {
     rmSync(directory, { recursive: true });

@@ -8,6 +8,7 @@ import { root } from './checkout.mjs';
  * @property {string} name
  * @property {string} version
  * @property {boolean} [private]
+ * @property {unknown} [repository]
  * @property {Record<string, string>} [dependencies]
  * @property {Record<string, string>} [devDependencies]
  * @property {Record<string, string>} [peerDependencies]
