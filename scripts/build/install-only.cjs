@@ -10,7 +10,8 @@ const hideOthers = ({ workspaces }) => {
   const wanted = new Set(process.env.INSTALL_ONLY?.split(' '));
   for (const { manifest } of workspaces)
     for (const dependencies of [manifest.dependencies, manifest.devDependencies])
-      for (const [key, { scope, name }] of dependencies) if (!wanted.has(scope ? `@${scope}/${name}` : name)) dependencies.delete(key);
+      for (const [key, { scope, name }] of dependencies)
+        if (!wanted.has(scope ? `@${scope}/${name}` : name)) dependencies.delete(key);
 };
 
 // Yarn calls this hook before it resolves the dependencies.

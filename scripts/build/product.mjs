@@ -45,7 +45,8 @@ export const compileProduct = async () => {
     const sources = filesIn(join(from, 'src')).filter((file) => /(?<!\.d)\.[cm]?ts$/.test(file));
     removeOthers(join(to, 'dist/src'), (file) => sources.includes(file.replace(/js(?:\.map)?$/, 'ts')));
     const compile = compilerFor(name);
-    for (const file of sources) errors.push(...(await compile(join(from, 'src', file), join(to, 'dist/src', file.replace(/ts$/, 'js')))));
+    for (const file of sources)
+      errors.push(...(await compile(join(from, 'src', file), join(to, 'dist/src', file.replace(/ts$/, 'js')))));
   }
   return errors;
 };
@@ -65,7 +66,12 @@ export const copyPortal = () => {
  */
 const compilerFor = (name) => {
   const configuration = `packages/${name}/tsconfig.json`;
-  const settings = fingerprint([configuration, 'tsconfig.base.json', 'node_modules/typescript/package.json', 'scripts/build/product.mjs']);
+  const settings = fingerprint([
+    configuration,
+    'tsconfig.base.json',
+    'node_modules/typescript/package.json',
+    'scripts/build/product.mjs',
+  ]);
   /** @type {import('typescript').CompilerOptions | undefined} */
   let options;
   return async (source, output) => {
@@ -102,7 +108,11 @@ const transpile = (fileName, text, options) => {
   // Here the compiler reads no package.json, and would take every `.ts` file for CommonJS.
   const module = fileName.endsWith('.ts') ? ts.ModuleKind.ESNext : ts.ModuleKind.NodeNext;
   const compilerOptions = { ...options, module, sourceMap: true, declarationMap: false };
-  const { outputText, sourceMapText = '', diagnostics = [] } = ts.transpileModule(text, { fileName, compilerOptions, reportDiagnostics: true });
+  const {
+    outputText,
+    sourceMapText = '',
+    diagnostics = [],
+  } = ts.transpileModule(text, { fileName, compilerOptions, reportDiagnostics: true });
   const host = { getCurrentDirectory: () => root, getCanonicalFileName: String, getNewLine: () => '' };
   return { code: outputText, map: sourceMapText, errors: diagnostics.map((each) => ts.formatDiagnostic(each, host)) };
 };

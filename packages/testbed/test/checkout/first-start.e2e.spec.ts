@@ -77,7 +77,9 @@ describe('A new clone @long', function () {
     expect(await pack()).to.contain('packed');
 
     await writeFile(file, `${text}console.log('run' satisfies number);\n`);
-    expect(await version()).to.contain('run').and.not.contain('packed');
+    expect(await version())
+      .to.contain('run')
+      .and.not.contain('packed');
     expect(await failureOf(pack())).to.contain('TS1360');
     expect(has('node_modules/mocha')).to.equal(true);
   });
