@@ -8,18 +8,20 @@ import { asyncApiBreaks, openApiBreaks } from './breaking-changes.js';
 
 const records = fileURLToPath(new URL('../../../../testbed/test/releases/records/', import.meta.url));
 const released = (file: string): unknown => JSON.parse(readFileSync(join(records, file), 'utf8'));
+const http = openApi();
+const events = asyncApi();
 
 describe('Current API', () => {
   const files = readdirSync(records, { recursive: true, encoding: 'utf8' });
 
   for (const file of files.filter((name) => name.endsWith('openapi.json')))
     it(`is compatible with HTTP clients of ${file}`, () => {
-      expect(openApiBreaks(released(file), openApi())).to.deep.equal([]);
+      expect(openApiBreaks(released(file), http)).to.deep.equal([]);
     });
 
   for (const file of files.filter((name) => name.endsWith('asyncapi.json')))
     it(`is compatible with consumers of ${file}`, () => {
-      expect(asyncApiBreaks(released(file), asyncApi())).to.deep.equal([]);
+      expect(asyncApiBreaks(released(file), events)).to.deep.equal([]);
     });
 });
 
@@ -29,7 +31,7 @@ const orderSchema = ['components', 'schemas', 'Order'];
 const created = ['components', 'schemas', 'order.created', 'properties'];
 
 describe('HTTP API compatibility', () => {
-  const breaks = (...edits: readonly Edit[]) => openApiBreaks(openApi(), edited(openApi(), edits));
+  const breaks = (...edits: readonly Edit[]) => openApiBreaks(http, edited(http, edits));
 
   const breaking: readonly (readonly [string, Edit])[] = [
     ['a path is removed', [orders, undefined]],
@@ -91,7 +93,7 @@ describe('HTTP API compatibility', () => {
 });
 
 describe('Event compatibility', () => {
-  const breaks = (...edits: readonly Edit[]) => asyncApiBreaks(asyncApi(), edited(asyncApi(), edits));
+  const breaks = (...edits: readonly Edit[]) => asyncApiBreaks(events, edited(events, edits));
   const moreData: Edit = [[...created, 'data', 'properties', 'gift'], { type: 'boolean' }];
   const otherData: readonly (readonly Edit[])[] = [
     [moreData, [[...created, 'data', 'required', '8'], 'gift']],
