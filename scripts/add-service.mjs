@@ -4,7 +4,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { bootstrap } from './build/bootstrap.mjs';
 import { fail, root } from './shared/checkout.mjs';
-import { run } from './shared/processes.mjs';
+import { onInterrupt, run } from './shared/processes.mjs';
 
 const [name = ''] = process.argv.slice(2);
 if (!/^[a-z]+$/.test(name)) {
@@ -12,6 +12,7 @@ if (!/^[a-z]+$/.test(name)) {
   process.exit(1);
 }
 if ([name, `${name}-core`].some((taken) => existsSync(join(root, 'packages', taken)))) fail(`the name "${name}" is taken`);
+onInterrupt(130);
 await bootstrap();
 
 const title = name[0].toUpperCase() + name.slice(1);

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fail, isCheckout, root } from '../shared/checkout.mjs';
-import { run } from '../shared/processes.mjs';
+import { compile } from './compile.mjs';
 import { install } from './install.mjs';
 import { withLock } from './lock.mjs';
 import { buildPortal } from './portal.mjs';
@@ -20,7 +20,10 @@ export const bootstrap = async ({ quiet = false, directory = root } = {}) => {
     if (!quiet) console.log('ordermill: building');
     const needsPortal = directory === root || directory === join(root, 'packages/portal');
     // The compiler uses one core.
-    const [outcome, problem] = await Promise.all([compile(directory, quiet), needsPortal ? buildProduct(quiet) : undefined]);
+    const [outcome, problem] = await Promise.all([
+      compile(directory, outputOf(quiet)),
+      needsPortal ? buildProduct(quiet) : undefined,
+    ]);
     if (outcome !== 0) fail(`the build failed (${outcome})`);
     if (problem) fail(problem);
   });
@@ -43,13 +46,6 @@ export const bootstrapProduct = async ({ quiet = false, isInstalled = false } = 
     if (problem) fail(problem);
   });
 };
-
-/**
- * Runs `tsc -b`, and resolves with its exit code.
- * @type {(directory: string, quiet?: boolean) => Promise<number | string>}
- */
-export const compile = (directory, quiet = false) =>
-  run(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-b', directory], { cwd: root, ...outputOf(quiet) });
 
 /**
  * Resolves with the reason if it fails.

@@ -1,22 +1,27 @@
 // @ts-check
-import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync } from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fail, root } from '../shared/checkout.mjs';
 import { run } from '../shared/processes.mjs';
 import { fingerprint, unlessDone } from './stamps.mjs';
 
-const STAMP = join(root, 'node_modules', '.ordermill-installed');
+const STAMP = 'node_modules/.ordermill-installed';
+const YARN_STATE = 'node_modules/.yarn-state.yml';
+/** Exists from the start of an install until one succeeds. */
+const UNFINISHED = join(root, 'node_modules', '.ordermill-installing');
 const LOG = '.artifacts/install.log';
 
 /** @type {() => boolean} */
-export const isInstalledByNpm = () =>
-  existsSync(join(root, 'node_modules/typescript')) && !existsSync(join(root, 'node_modules/.yarn-state.yml'));
+export const isInstalledByNpm = () => isInstalled('typescript') && !existsSync(join(root, YARN_STATE));
 
 /**
  * False in a new checkout, and after an install of only some packages.
  * @type {() => boolean}
  */
-export const hasTools = () => existsSync(join(root, 'node_modules/mocha'));
+export const hasTools = () => isInstalled('mocha');
+
+/** @type {(name: string) => boolean} */
+const isInstalled = (name) => existsSync(join(root, 'node_modules', name)) && !existsSync(UNFINISHED);
 
 /**
  * Installs the dependencies if a manifest has changed. With `only`, it installs just these and what they need. It never removes the tools of an
@@ -26,8 +31,7 @@ export const hasTools = () => existsSync(join(root, 'node_modules/mocha'));
 export const install = async (only) => {
   const names = hasTools() ? undefined : only?.join(' ');
   const outcome = await unlessDone(
-    STAMP,
-    () => inputsOf(names),
+    { stamp: STAMP, inputs: () => inputsOf(names), output: YARN_STATE },
     // `workspaces focus` writes neither the manifests nor the lockfile.
     () =>
       names === undefined
@@ -52,9 +56,13 @@ const inputsOf = (names) => {
 const yarn = async (args, env) => {
   const { packageManager } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   const version = packageManager.replace(/^yarn@/, '').split('+')[0];
-  console.error(`ordermill: installing packages with Yarn ${version}; its output is in ${LOG}`);
   const { HTTPS_PROXY, npm_config_registry: registry } = process.env;
   mkdirSync(join(root, '.artifacts'), { recursive: true });
+  mkdirSync(join(root, 'node_modules'), { recursive: true });
+  // Yarn trusts its record of the folders, also of those that it had emptied when it was interrupted.
+  if (existsSync(UNFINISHED)) rmSync(join(root, YARN_STATE), { force: true });
+  writeFileSync(UNFINISHED, '');
+  console.error(`ordermill: installing packages with Yarn ${version}; its output is in ${LOG}`);
   const log = openSync(join(root, LOG), 'w');
   const outcome = await run('npx', ['--yes', '-p', `@yarnpkg/cli-dist@${version}`, 'yarn', ...args], {
     cwd: root,
@@ -64,10 +72,13 @@ const yarn = async (args, env) => {
       YARN_NPM_REGISTRY_SERVER: registry,
       YARN_UNSAFE_HTTP_WHITELIST: registry?.startsWith('http:') ? new URL(registry).hostname : undefined,
       ...process.env,
+      // `npm pack --dry-run` passes this on, and npx would not fetch Yarn.
+      npm_config_dry_run: 'false',
       ...env,
     },
     stdio: ['ignore', log, log],
   });
   closeSync(log);
+  if (outcome === 0) rmSync(UNFINISHED, { force: true });
   return outcome;
 };

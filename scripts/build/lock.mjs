@@ -3,14 +3,16 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { root } from '../shared/checkout.mjs';
+import { fail, root } from '../shared/checkout.mjs';
 
 const id = createHash('sha256').update(`${process.getuid?.()} ${root}`).digest('hex').slice(0, 12);
 
-/** A socket, because it stops answering when its process ends in any way. Not in the checkout, because the path of a socket must be short. */
-const path = join(tmpdir(), `ordermill-${id}.lock`);
+/**
+ * A socket, because it stops answering when its process ends in any way. On Linux it has no file that could stay behind. Elsewhere its path must be
+ * short, and the same whatever TMPDIR is.
+ */
+const hasFile = process.platform !== 'linux';
+const path = hasFile ? `/tmp/ordermill-${id}.lock` : `\0ordermill-${id}`;
 
 /**
  * Does the work when no other process installs or builds this checkout. Where no socket can be created, it does the work at once.
@@ -33,7 +35,8 @@ export const withLock = async (work) => {
 const untilReleased = async () => {
   const socket = connect(path);
   const error = await errorOf(once(socket, 'connect'));
-  if (error === 'ECONNREFUSED') rmSync(path, { force: true });
+  if (error === 'ECONNREFUSED' && hasFile) rmSync(path, { force: true });
+  if (error === 'EACCES') fail(`${path} belongs to another user. Remove it`);
   if (error !== undefined) return;
   const note = setTimeout(() => console.error('ordermill: waiting for another install or build of this checkout'), 5_000);
   await errorOf(once(socket.resume(), 'close'));

@@ -9,4 +9,4 @@ import { withLock } from './lock.mjs';
 // Not 0: other scripts go on after this one.
 onInterrupt(130);
 if (!process.argv.includes('--tools')) await bootstrap({ quiet: process.argv.includes('--quiet') });
-else if (!hasTools()) await withLock(install);
+else await withLock(async () => (hasTools() ? undefined : install()));

@@ -1,5 +1,5 @@
 // @ts-check
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../shared/checkout.mjs';
 import { run } from '../shared/processes.mjs';
@@ -7,7 +7,8 @@ import { manifestOf, scope } from '../shared/workspaces.mjs';
 import { filesIn, fingerprint, unlessDone } from './stamps.mjs';
 
 const portal = join(root, 'packages/portal');
-export const builtPortal = join(portal, 'dist/web');
+const OUTPUT = 'packages/portal/dist/web';
+export const builtPortal = join(root, OUTPUT);
 
 /**
  * The development dependencies that the portal's sources and its configuration import. Its tests need the others.
@@ -33,8 +34,9 @@ const inputs = () => {
  * @type {(options: import('node:child_process').SpawnOptions) => Promise<number | string>}
  */
 export const buildPortal = (options) => {
-  const stamp = `${builtPortal}.stamp`;
-  if (!existsSync(join(builtPortal, 'index.html'))) rmSync(stamp, { force: true });
   const args = [join(root, 'node_modules/vite/bin/vite.js'), 'build', '--logLevel', 'warn', 'packages/portal'];
-  return unlessDone(stamp, inputs, () => run(process.execPath, args, { cwd: root, ...options }));
+  const env = { ...process.env, NODE_ENV: 'production' };
+  return unlessDone({ stamp: `${OUTPUT}.stamp`, inputs, output: OUTPUT }, () =>
+    run(process.execPath, args, { cwd: root, env, ...options }),
+  );
 };

@@ -3,7 +3,9 @@ import { copyFileSync, existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { bootstrap } from './bootstrap.mjs';
 import { root } from '../shared/checkout.mjs';
+import { onInterrupt } from '../shared/processes.mjs';
 
+onInterrupt(130);
 const directory = process.cwd();
 await bootstrap({ quiet: true, directory });
 copyFileSync(join(root, 'LICENSE'), join(directory, 'LICENSE'));
@@ -11,7 +13,7 @@ copyFileSync(join(root, 'LICENSE'), join(directory, 'LICENSE'));
 // tsc does not delete the output of deleted sources.
 const compiled = join(directory, 'dist/src');
 for (const name of readdirSync(compiled, { recursive: true })) {
-  const source = /^(.+?)(?:\.d\.ts|\.js)(?:\.map)?$/.exec(name)?.[1];
-  if (source && !['ts', 'tsx'].some((type) => existsSync(join(directory, 'src', `${source}.${type}`))))
+  const source = /^(.+?)(?:\.d\.c?ts|\.c?js)(?:\.map)?$/.exec(name)?.[1];
+  if (source && !['ts', 'tsx', 'cts'].some((type) => existsSync(join(directory, 'src', `${source}.${type}`))))
     rmSync(join(compiled, name));
 }

@@ -27,15 +27,16 @@ export const fingerprint = (paths, more = '') => {
 };
 
 /**
- * Does the work unless the file `stamp` shows that it was done for these inputs. Work that fails or is interrupted leaves no stamp, and neither does
- * work whose inputs change meanwhile. Resolves with the exit code.
- * @type {(stamp: string, inputs: () => string, work: () => Promise<number | string>) => Promise<number | string>}
+ * Does the work unless the file `stamp` shows that it was done for these inputs, and its output is unchanged. Work that fails or is interrupted
+ * leaves no stamp, and neither does work whose inputs change meanwhile. Resolves with the exit code.
+ * @type {(step: { stamp: string, inputs: () => string, output: string }, work: () => Promise<number | string>) => Promise<number | string>}
  */
-export const unlessDone = async (stamp, inputs, work) => {
+export const unlessDone = async ({ stamp, inputs, output }, work) => {
+  const file = join(root, stamp);
   const wanted = inputs();
-  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === wanted) return 0;
-  rmSync(stamp, { force: true });
+  if (existsSync(file) && readFileSync(file, 'utf8') === fingerprint([output], wanted)) return 0;
+  rmSync(file, { force: true });
   const outcome = await work();
-  if (outcome === 0 && inputs() === wanted) writeFileSync(stamp, wanted);
+  if (outcome === 0 && inputs() === wanted) writeFileSync(file, fingerprint([output], wanted));
   return outcome;
 };

@@ -3,11 +3,13 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { format, getFileInfo, resolveConfig } from 'prettier';
-import { compile } from '../build/bootstrap.mjs';
+import { compile } from '../build/compile.mjs';
 import { fail, root } from '../shared/checkout.mjs';
+import { onInterrupt } from '../shared/processes.mjs';
 import { deploymentFiles } from './deployment.mjs';
 import { workspaceFiles } from './workspace.mjs';
 
+onInterrupt(130);
 const isCheck = process.argv.includes('--check');
 if (!isCheck && (await compile(join(root, 'packages/contracts'))) !== 0) fail('the build failed');
 const { serviceNames } = await import('../../packages/contracts/dist/src/index.js');

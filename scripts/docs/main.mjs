@@ -7,8 +7,10 @@ import { parseArgs } from 'node:util';
 import { format, resolveConfig } from 'prettier';
 import { bootstrap } from '../build/bootstrap.mjs';
 import { root } from '../shared/checkout.mjs';
+import { onInterrupt } from '../shared/processes.mjs';
 
 const { values } = parseArgs({ options: { check: { type: 'boolean' }, 'no-build': { type: 'boolean' } } });
+onInterrupt(130);
 if (!values.check && !values['no-build']) await bootstrap({ directory: join(root, 'packages/cli') });
 
 /** @type {Record<string, (present: string) => string | Promise<string>>} */

@@ -2,8 +2,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bootstrap } from '../build/bootstrap.mjs';
 import { root } from '../shared/checkout.mjs';
+import { onInterrupt } from '../shared/processes.mjs';
 
 // Adds the record of this version. Tests fail if a later change would break its users.
+onInterrupt(130);
 await bootstrap();
 const { openApi } = await import('../../packages/gateway/dist/src/docs/openapi.js');
 const { asyncApi } = await import('../../packages/gateway/dist/src/docs/asyncapi.js');

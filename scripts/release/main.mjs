@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { bootstrap } from '../build/bootstrap.mjs';
 import { root } from '../shared/checkout.mjs';
+import { onInterrupt } from '../shared/processes.mjs';
 import { manifestOf, scope } from '../shared/workspaces.mjs';
 
 const usage = `Releases the packages, in two steps:
@@ -58,6 +59,7 @@ const publish = async (options) => {
   }
 };
 
+onInterrupt(130);
 const [command, ...options] = process.argv.slice(2);
 if (command === 'version') await raiseVersions(options);
 else if (command === undefined || (command === '--dry-run' && options.length === 0)) await publish(command ? [command] : []);

@@ -1,6 +1,6 @@
 // Writes dist/commonjs in the current package before it is packed. Only loaders that cannot require ES modules use it, such as Jest. Node and bundlers take
 // dist/src for `import` and `require` alike, so that a process has one copy of each class.
-import { mkdirSync, readdirSync, readFileSync, existsSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import ts from 'typescript';
 
@@ -22,3 +22,7 @@ for (const name of readdirSync(modules, { recursive: true, encoding: 'utf8' })) 
   if (/\.c?js$/.test(name) && !/^(cli\.js|event-sourcing|testing)/.test(name))
     write(name, ts.transpileModule(readFileSync(join(modules, name), 'utf8'), { compilerOptions }).outputText);
 }
+
+// Modules that an earlier version had.
+for (const name of readdirSync(commonjs, { recursive: true, encoding: 'utf8' }))
+  if (/\.c?js$/.test(name) && !existsSync(join(modules, name))) rmSync(join(commonjs, name), { force: true });

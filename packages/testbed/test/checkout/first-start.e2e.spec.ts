@@ -69,7 +69,16 @@ describe('A new clone @long', function () {
     expect(await failureOf(version())).to.contain('ERR_MODULE_NOT_FOUND');
   });
 
-  it('installs the tools when it packs a library, checks its types, and keeps the tools', async () => {
+  it('repairs an install that was interrupted', async () => {
+    const installing = new ShellCommand('exec npm run build', { cwd: clone, env });
+    await installing.printed('installing');
+    await installing.end('SIGINT');
+    // Yarn empties a folder before it puts another version there.
+    await run('rm -r node_modules/zod/*');
+    expect(await version()).to.match(/^\d+\.\d+\.\d+/);
+  });
+
+  it('installs the tools when it packs a library, checks its types also in an older file, and keeps the tools', async () => {
     const pack = () => run(`cd ..; tar -xzOf "$(node '${clone}/scripts/pack.mjs' kernel)" package/dist/src/index.js`);
     const file = join(clone, 'packages/kernel/src/index.ts');
     const text = await readFile(file, 'utf8');
@@ -77,6 +86,7 @@ describe('A new clone @long', function () {
     expect(await pack()).to.contain('packed');
 
     await writeFile(file, `${text}console.log('run' satisfies number);\n`);
+    await utimes(file, 0, 0);
     expect(await version())
       .to.contain('run')
       .and.not.contain('packed');

@@ -1,0 +1,32 @@
+// @ts-check
+import { existsSync, mkdirSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { root } from '../shared/checkout.mjs';
+import { run } from '../shared/processes.mjs';
+import { filesIn, fingerprint } from './stamps.mjs';
+
+/**
+ * Checks and builds a package and those that it needs, with `tsc -b`. Resolves with the exit code.
+ * @type {(directory: string, options?: import('node:child_process').SpawnOptions) => Promise<number | string>}
+ */
+export const compile = (directory, options) => {
+  for (const name of readdirSync(join(root, 'packages'))) markIfChanged(`packages/${name}`);
+  return run(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-b', directory], { cwd: root, ...options });
+};
+
+/**
+ * `tsc -b` skips a package whose files are older than its last build. So it misses a backup that was moved back, and a file that was saved
+ * during that build. This makes the last build look old when the contents have changed. The compiler then compares them.
+ * @type {(path: string) => void}
+ */
+const markIfChanged = (path) => {
+  if (!existsSync(join(root, path, 'tsconfig.json'))) return;
+  const sources = ['package.json', 'tsconfig.json', 'scripts', 'src', 'test'].map((part) => join(path, part));
+  const wanted = fingerprint(['tsconfig.base.json', ...sources]);
+  const output = join(root, path, 'dist');
+  const stamp = join(output, 'sources.stamp');
+  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === wanted) return;
+  for (const file of filesIn(output)) if (file.endsWith('.tsbuildinfo')) utimesSync(join(output, file), 1, 1);
+  mkdirSync(output, { recursive: true });
+  writeFileSync(stamp, wanted);
+};
