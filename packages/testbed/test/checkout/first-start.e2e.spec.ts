@@ -47,16 +47,16 @@ describe('A new clone @long', function () {
   });
 
   it('runs an edit with a type error, and then the earlier text in an older file', async () => {
-    const file = join(clone, 'packages/contracts/src/index.ts');
-    const text = await readFile(file, 'utf8');
-    await appendFile(file, "console.log('an edit' satisfies number);\n");
+    // The command line loads the first package, and the portal the second.
+    const files = ['packages/contracts/src/index.ts', 'packages/kernel/src/index.ts'];
+    for (const file of files) await appendFile(join(clone, file), "console.log('an edit' satisfies number);\n");
     await start();
     await system?.printed('an edit');
     expect(await portalScript(`http://localhost:${port}`)).to.contain('an edit');
     await system?.end('SIGTERM');
 
-    await writeFile(file, text);
-    await utimes(file, 0, 0);
+    await run('git checkout -q .');
+    for (const file of files) await utimes(join(clone, file), 0, 0);
     await start();
     expect(await portalScript(`http://localhost:${port}`)).to.not.contain('an edit');
     expect(await version()).to.not.contain('an edit');
@@ -79,8 +79,8 @@ describe('A new clone @long', function () {
   });
 
   it('installs the tools when it packs a library, checks its types also in an older file, and keeps the tools', async () => {
-    const pack = () => run(`cd ..; tar -xzOf "$(node '${clone}/scripts/pack.mjs' kernel)" package/dist/src/index.js`);
-    const file = join(clone, 'packages/kernel/src/index.ts');
+    const pack = () => run(`cd ..; tar -xzOf "$(node '${clone}/scripts/pack.mjs' contracts)" package/dist/src/index.js`);
+    const file = join(clone, 'packages/contracts/src/index.ts');
     const text = await readFile(file, 'utf8');
     await writeFile(file, `${text}console.log('packed');\n`);
     expect(await pack()).to.contain('packed');
