@@ -71,7 +71,7 @@ export const expectAllHandled = async (orderIds: readonly string[], { databases,
         .map(({ type, subject }) => `${type} of ${subject}`);
       if (waiting.length > 0)
         throw blocked(
-          `${consumer} has not handled these events, or only just now: ${listOf(waiting)}. Try again in two minutes.`,
+          `${consumer} has not handled these events, or only just now: ${listOf(waiting)}. Try again in two minutes. If it got a handler for them only later, replay them to it.`,
         );
     }
   }

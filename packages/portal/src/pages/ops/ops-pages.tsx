@@ -11,6 +11,7 @@ import { type ComponentType, useEffect, useRef } from 'react';
 import { Navigate, Route, Routes, useLocation } from 'react-router';
 import { consoleQuery } from '../../api/operations.js';
 import { useSession } from '../../api/session.js';
+import { useIsNarrow } from '../../components/page.js';
 import { ActivityPage } from './activity-page.js';
 import { ArchivePage } from './archive-page.js';
 import { AuditPage } from './audit-page.js';
@@ -92,13 +93,22 @@ export const OpsConsole = () => (
 );
 
 const Navigation = ({ shown }: { readonly shown: readonly OpsPage[] }) => {
+  const isNarrow = useIsNarrow();
   const nav = useRef<HTMLDivElement>(null);
   const current = useLocation().pathname.split('/')[2] ?? '';
   useEffect(() => {
     nav.current?.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
   }, [current]);
   return (
-    <Group component="nav" ref={nav} aria-label="Pages for operators" gap={2} wrap="nowrap" mb="lg" style={{ overflowX: 'auto' }}>
+    <Group
+      component="nav"
+      ref={nav}
+      aria-label="Pages for operators"
+      gap={2}
+      wrap={isNarrow ? 'nowrap' : 'wrap'}
+      mb="lg"
+      style={{ overflowX: 'auto' }}
+    >
       {shown.map(({ path, text }) => (
         <SectionTab key={path} section="ops" path={path}>
           {text}
