@@ -1,6 +1,6 @@
 import { consoleResponse, type Operation, systemOperations } from '@ordermill/contracts';
 import { z } from 'zod';
-import { CommandFailure, type Progress, ProgressBar, type Terminal } from './terminal.js';
+import { CommandFailure, type Progress, ProgressBar, type Terminal, warn } from './terminal.js';
 
 /** What every command works with. */
 export interface Session extends Terminal {
@@ -186,18 +186,28 @@ export const follow = async <State>(
     load,
     isOver,
     progressOf,
+    warningOf,
   }: {
     readonly load: () => Promise<State>;
     readonly isOver: (state: State) => boolean;
     readonly progressOf: (state: State) => Progress;
+    /** Printed when it changes. Unlike the progress bar, it also reaches a log file. */
+    readonly warningOf?: (state: State) => string | undefined;
   },
 ): Promise<State> => {
   const bar = new ProgressBar(stderr);
   let state = first;
   let answeredAt = performance.now();
   let silence: string | undefined;
+  let warned: string | undefined;
   try {
     while (!isOver(state)) {
+      const warning = warningOf?.(state);
+      if (warning !== undefined && warning !== warned) {
+        bar.clear();
+        warn({ stderr }, warning);
+        warned = warning;
+      }
       const progress = progressOf(state);
       bar.show({ ...progress, label: silence ?? progress.label });
       await pause(milliseconds.betweenPolls);

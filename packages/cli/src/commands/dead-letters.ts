@@ -243,6 +243,7 @@ const redriveAll = async (session: Session, body: z.input<typeof redriveJobBody>
       done: sent,
       total,
     }),
+    warningOf: ({ status, error }) => (status === 'running' && error !== null ? `The redrive waits: ${error}` : undefined),
   });
   if (interrupted.aborted) job = await client.call(operations.stopRedrive, redriveJob, { params });
   printResult(session, job, [summaryOf(job)]);

@@ -159,6 +159,15 @@ describe('ordermill dead-letters', () => {
       expect(stdout).to.equal('Stopped: sent 40 of 83 dead letters, 0 failed again. The same command sends the rest.\n');
     });
 
+    it('says once why the job waits, apart from the progress bar', async () => {
+      const waiting = job('running', 0, { error: 'No instance runs the consumer.' });
+      api.answerWith([202, job('running', 0)], [200, waiting], [200, waiting], [200, job('done', 83)]);
+      expect(await deadLetters(['redrive', '--all'])).to.include({
+        code: 0,
+        stderr: 'ordermill: The redrive waits: No instance runs the consumer.\n',
+      });
+    });
+
     it('fails when the job fails', async () => {
       api.answerWith([202, job('running', 0)], [200, job('failed', 40, { error: 'The queue was deleted.', failedAgain: 40 })]);
       const { code, stdout, stderr } = await deadLetters(['redrive', '--all']);
