@@ -246,7 +246,11 @@ const redriveAll = async (session: Session, body: z.input<typeof redriveJobBody>
     warningOf: ({ status, error }) => (status === 'running' && error !== null ? `The redrive waits: ${error}` : undefined),
   });
   if (interrupted.aborted) job = await client.call(operations.stopRedrive, redriveJob, { params });
-  printResult(session, job, [summaryOf(job)]);
+  const mayFailLater = job.status === 'done' && job.failedAgain < job.sent;
+  printResult(session, job, [
+    summaryOf(job),
+    ...(mayFailLater ? ['Retries can take minutes: list the dead letters again later.'] : []),
+  ]);
   if (job.status === 'failed') throw new CommandFailure(`The redrive failed: ${job.error ?? 'unknown error'}`);
 };
 

@@ -164,6 +164,7 @@ describe('ordermill dead-letters', () => {
       api.answerWith([202, job('running', 0)], [200, waiting], [200, waiting], [200, job('done', 83)]);
       expect(await deadLetters(['redrive', '--all'])).to.include({
         code: 0,
+        stdout: 'Sent 83 of 83 dead letters, 0 failed again.\nRetries can take minutes: list the dead letters again later.\n',
         stderr: 'ordermill: The redrive waits: No instance runs the consumer.\n',
       });
     });

@@ -19,7 +19,7 @@ describe('guide to replays @long', () => {
   it('fills a new consumer, reads an old schema, and replays from the command line', async function () {
     const services = await Services.create(this, 'on PostgreSQL');
     closing.unshift(() => services.close());
-    await services.pool.query('create table search_index (id text primary key, name text, changed_at timestamptz)');
+    await services.pool.query(/^create table .*/m.exec(guide)?.[0] ?? '');
     const env = { DATABASE_URL: services.url };
     // The event has left before a consumer exists, and the first consumer finishes before it is replaced.
     const code = [publisher, ...steps].join('\nawait catalog.idle();\n');

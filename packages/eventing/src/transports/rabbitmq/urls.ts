@@ -31,9 +31,12 @@ export const parseBrokerUrls = (broker: string | readonly string[]): readonly st
 };
 
 const invalidBroker = (fault: string): InvalidValue =>
-  new InvalidValue(`broker: must be a URL such as amqp://user:password@host, with special characters encoded: ${fault}`, {
-    cause: fault,
-  });
+  new InvalidValue(
+    `broker: must be 'postgres' or a URL such as amqp://user:password@host, with special characters encoded: ${fault}`,
+    {
+      cause: fault,
+    },
+  );
 
 // Not `new URL`: in AMQP every part is optional, also the host. https://www.rabbitmq.com/docs/uri-spec
 const urlPattern = /^(amqps?):\/\/(?:([^/?#]*)@)?(\[[^\]]*\]|[^:/?#]*)(?::([^/?#]*))?(?:\/([^?#]*))?(?:\?([^#]*))?(#.*)?$/is;
