@@ -12,7 +12,6 @@ const workers = availableParallelism() + 1;
 
 const tool = (name, path, ...args) => ({
   name,
-  isCheck: true,
   run: async (_worker, stdio) => {
     const outcome = await run(process.execPath, [join(root, path), ...args], { cwd: root, stdio });
     return { ok: outcome === 0, detail: outcome === 0 ? '' : `exit ${outcome}` };
@@ -75,16 +74,14 @@ const perform = async (job, worker, alone) => {
   return { ...result, name: job.name };
 };
 
-/** Runs jobs in parallel. Each worker runs one job at a time. One more runs only checks, such as lint: they use the CPU while specs wait. */
+/** Runs jobs in parallel. Each worker runs one job at a time. */
 const performAll = async (jobs) => {
-  const checks = jobs.filter(({ isCheck }) => isCheck);
-  const others = jobs.filter(({ isCheck }) => !isCheck);
+  const waiting = [...jobs];
   const results = [];
-  const work = async (worker, next) => {
-    for (let job = next(); job; job = next()) results.push(await perform(job, worker, jobs.length === 1));
+  const work = async (worker) => {
+    for (let job = waiting.shift(); job; job = waiting.shift()) results.push(await perform(job, worker, jobs.length === 1));
   };
-  const working = Array.from({ length: workers }, (_, worker) => work(worker, () => others.shift() ?? checks.shift()));
-  await Promise.all([...working, work(workers, () => checks.shift())]);
+  await Promise.all(Array.from({ length: Math.min(workers, jobs.length) }, (_, worker) => work(worker)));
   return results;
 };
 
@@ -149,7 +146,7 @@ const main = async () => {
   for (const name of names) jobs.push(...(await steps[name](selection)));
   // Slowest first, so that all workers end at about the same time.
   jobs.sort((a, b) => (b.weight ?? 0) - (a.weight ?? 0));
-  console.log(`\nRunning ${jobs.length} jobs side by side; their output is in .artifacts/tests\n`);
+  console.log(`\nRunning ${jobs.length} jobs, ${workers} at a time; their output is in .artifacts/tests\n`);
   const results = await performAll(jobs);
   await stopTestPostgres();
   if (isNarrowed && results.every(({ ok, passed, skipped }) => ok && !passed && !skipped))
