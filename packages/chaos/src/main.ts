@@ -4,9 +4,11 @@ import { archiveName, releasesWith } from '@ordermill/testbed';
 import { allFaultKinds, type FaultKind, faultKinds } from './faults.js';
 import { faultKinds as libraryFaultKinds } from './library/faults.js';
 import { libraryReportOf } from './library/report.js';
+import { runLibraryChaos } from './library/run.js';
 import { brokerOfSeed } from './library/scenario.js';
 import { type BrokerPlan, brokerPlans } from './library/transports.js';
 import { isFlawless, progressOn, reportOf } from './report.js';
+import { runChaos } from './run.js';
 
 const usage = `Places orders while processes, servers and connections fail. Then looks for lost and repeated effects.
 
@@ -147,14 +149,11 @@ const main = async (signal: AbortSignal): Promise<number> => {
     return hasPassed ? 0 : 1;
   };
   const run = { ...plan, progress: progressOn(process.stdout), signal };
-  // The runs load the whole system, which the help and a wrong option do not need.
   try {
     if (library) {
-      const { runLibraryChaos } = await import('./library/run.js');
       const outcome = await runLibraryChaos({ ...run, broker, release });
       return finish(libraryReportOf(outcome, command), outcome, outcome.violations.length === 0);
     }
-    const { runChaos } = await import('./run.js');
     const outcome = await runChaos(run);
     return finish(reportOf(outcome, command), outcome, isFlawless(outcome));
   } catch (error) {
