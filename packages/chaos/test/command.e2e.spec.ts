@@ -46,7 +46,7 @@ describe('yarn chaos', () => {
       expect(stdout).to.include(word);
   });
 
-  it('names a wrong option before it starts anything', async () => {
+  it('names a wrong option before it starts anything @long', async () => {
     const wrong = {
       '--orders=0': '--orders must be a whole number from 1 to 1000000, not "0"',
       '--minutes=ten': '--minutes must be a number from 0.1 to 600, not "ten"',

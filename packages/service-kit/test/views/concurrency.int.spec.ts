@@ -8,7 +8,7 @@ import { fillLog, progressOf, reaching, rebuilderOf, requestRebuild, truth } fro
 
 const program = fileURLToPath(new URL('../support/rebuilding-program.js', import.meta.url));
 
-describe('A rebuild during other work', () => {
+describe('A rebuild during other work @long', () => {
   let service: Accounts;
   let replica: Accounts;
   let child: ChildProcess | undefined;
@@ -32,7 +32,7 @@ describe('A rebuild during other work', () => {
   };
   const expectTrue = async () => expect(await service.balances()).to.deep.equal(await truth(service));
 
-  it('loses and repeats no event that is written during a rebuild, and readers always see their own writes @long', async () => {
+  it('loses and repeats no event that is written during a rebuild, and readers always see their own writes', async () => {
     await fillLog(service, 3_000, 2);
     const { errors } = start(replica);
     await requestRebuild(service);

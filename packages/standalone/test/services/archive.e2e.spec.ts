@@ -15,7 +15,7 @@ interface Answer<Body> {
 
 const lifecycle = Object.values(deliveredWithVoucher).flat();
 
-describe('The archive', () => {
+describe('The archive @long', () => {
   let system: TestSystem;
 
   before(async function () {
@@ -210,7 +210,7 @@ describe('The archive', () => {
     await expectDelivered(system, ids);
   });
 
-  describe('with a long replay @long', () => {
+  describe('with a long replay', () => {
     const count = 1_000;
 
     /** Adds events of unknown orders. */

@@ -10,7 +10,7 @@ interface Progress {
   readonly eventsRead: number;
 }
 
-describe('Rebuilt views', () => {
+describe('Rebuilt views @long', () => {
   let system: TestSystem;
 
   before(async function () {
@@ -39,7 +39,7 @@ describe('Rebuilt views', () => {
         (select version, type, schema_version, time, data, metadata from eventing.event_log
          where stream = (select stream from eventing.event_log where type = 'order.delivered' limit 1)) events`);
 
-  it('lose nothing when the service is killed during a rebuild under load @long', async () => {
+  it('lose nothing when the service is killed during a rebuild under load', async () => {
     await system.client.reaching((await place()).id);
     await fillLog(10_000);
     const placed: string[] = [];

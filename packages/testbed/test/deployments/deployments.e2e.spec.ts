@@ -26,7 +26,7 @@ interface Body {
   readonly data: readonly { readonly orderId: string; readonly amount: string }[];
 }
 
-describe('The programs, without containers', () => {
+describe('The programs, without containers @long', () => {
   let directory: string | undefined;
   let servers: Servers | undefined;
   let processes: readonly ServiceProcess[] = [];
@@ -114,7 +114,7 @@ describe('The programs, without containers', () => {
     await call('/api/orders', 421, undefined, 'foreign.example');
   });
 
-  it('deliver an order with those of the trial chart behind a forwarded port @long', async function () {
+  it('deliver an order with those of the trial chart behind a forwarded port', async function () {
     await expectShop(await trialChart(this), 'http://localhost:8000');
   });
 });

@@ -7,7 +7,7 @@ import { withDatabase } from '../../support/histories.js';
 
 const creditCardDetails = { number: '4242424242424242', cvt: '0987', expiry: '12/34' };
 
-describe('A repeated request', () => {
+describe('A repeated request @long', () => {
   let system: TestSystem;
 
   before(async function () {
@@ -85,7 +85,7 @@ describe('A repeated request', () => {
     for (const { row } of rows.rows) expect(row).to.not.match(/4242424242424242|4000000000000002|(?<![\w.-])0987(?![\w-])/);
   });
 
-  it('takes effect once, also when every process is killed before the response @long', async () => {
+  it('takes effect once, also when every process is killed before the response', async () => {
     const orders = Array.from({ length: 60 }, (_, index) => ({ key: randomUUID(), body: order(`killed ${index}`) }));
     const ids = await Promise.all(Array.from({ length: 20 }, (_, index) => payable(`killed while paid ${index}`)));
     const payments = ids.map((id) => ({ key: randomUUID(), path: `/api/payments/pay/${id}` }));
