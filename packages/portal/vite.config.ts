@@ -4,13 +4,11 @@ import { compression } from 'vite-plugin-compression2';
 
 const gateway = 'http://localhost:8000';
 
-/** The build of such a package may be missing or outdated. */
-const fromSource = (name: string): [string, string] => [`@ordermill/${name}`, `${import.meta.dirname}/../${name}/src/index.ts`];
-
 export default defineConfig({
   root: import.meta.dirname,
   plugins: [react(), compression({ algorithms: ['gzip', 'brotliCompress'], threshold: 1_000 })],
-  resolve: { alias: Object.fromEntries(['contracts', 'kernel'].map(fromSource)) },
+  // The kernel's own build may be missing or outdated. From the contracts, the portal imports only types.
+  resolve: { alias: { '@ordermill/kernel': `${import.meta.dirname}/../kernel/src/index.ts` } },
   build: {
     outDir: 'dist/web',
     emptyOutDir: true,

@@ -6,7 +6,7 @@ import { compile } from './compile.mjs';
 import { install } from './install.mjs';
 import { withLock } from './lock.mjs';
 import { buildPortal } from './portal.mjs';
-import { compileProduct, copyPortal, productDependencies, productDirectory } from './product.mjs';
+import { compileProduct, copyPortal, packagesToInstall, productDirectory } from './product.mjs';
 
 /**
  * Installs all dependencies, checks the types, and builds what has changed. With `quiet`, writes nothing to stdout.
@@ -40,7 +40,7 @@ export const bootstrapProduct = async ({ quiet = false, isInstalled = false } = 
     fail('this package was not built. Install it with npm, and without --ignore-scripts');
   }
   await withLock(async () => {
-    if (!isInstalled) await install(productDependencies());
+    if (!isInstalled) await install(packagesToInstall());
     if (!quiet) console.log('ordermill: building');
     const problem = await buildProduct(quiet);
     if (problem) fail(problem);

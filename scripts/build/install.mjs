@@ -24,8 +24,8 @@ export const hasTools = () => isInstalled('mocha');
 const isInstalled = (name) => existsSync(join(root, 'node_modules', name)) && !existsSync(UNFINISHED);
 
 /**
- * Installs the dependencies if a manifest has changed. With `only`, it installs just these and what they need. It never removes the tools of an
- * earlier install: such a checkout gets everything.
+ * Installs the dependencies if a manifest has changed. With `only`, it installs just these and what they need. A checkout that has the tools
+ * gets everything.
  * @type {(only?: readonly string[]) => Promise<void>}
  */
 export const install = async (only) => {

@@ -3,12 +3,19 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../shared/checkout.mjs';
 import { run } from '../shared/processes.mjs';
-import { manifestOf, scope } from '../shared/workspaces.mjs';
+import { manifestOf } from '../shared/workspaces.mjs';
 import { filesIn, fingerprint, unlessDone } from './stamps.mjs';
 
 const portal = join(root, 'packages/portal');
 const OUTPUT = 'packages/portal/dist/web';
 export const builtPortal = join(root, OUTPUT);
+
+const SOURCES = [
+  'yarn.lock',
+  'tsconfig.base.json',
+  ...['index.html', 'package.json', 'public', 'src', 'tsconfig.json', 'vite.config.ts'].map((path) => `packages/portal/${path}`),
+  'packages/kernel/src',
+];
 
 /**
  * The development dependencies that the portal's sources and its configuration import. Its tests need the others.
@@ -21,14 +28,6 @@ export const portalDependencies = () => {
   return Object.keys(manifestOf('portal').devDependencies ?? {}).filter((name) => imported.has(name));
 };
 
-/** @type {() => string} */
-const inputs = () => {
-  const own = portalDependencies().flatMap((name) => (name.startsWith(scope) ? [name.slice(scope.length)] : []));
-  const parts = ['index.html', 'package.json', 'public', 'src', 'tsconfig.json', 'vite.config.ts'];
-  const sources = ['portal', ...own].flatMap((name) => parts.map((part) => `packages/${name}/${part}`));
-  return fingerprint(['yarn.lock', 'tsconfig.base.json', ...sources]);
-};
-
 /**
  * Builds the portal if its sources have changed since the last build. Resolves with the exit code.
  * @type {(options: import('node:child_process').SpawnOptions) => Promise<number | string>}
@@ -36,7 +35,7 @@ const inputs = () => {
 export const buildPortal = (options) => {
   const args = [join(root, 'node_modules/vite/bin/vite.js'), 'build', '--logLevel', 'warn', 'packages/portal'];
   const env = { ...process.env, NODE_ENV: 'production' };
-  return unlessDone({ stamp: `${OUTPUT}.stamp`, inputs, output: OUTPUT }, () =>
+  return unlessDone({ stamp: `${OUTPUT}.stamp`, inputs: () => fingerprint(SOURCES), output: OUTPUT }, () =>
     run(process.execPath, args, { cwd: root, env, ...options }),
   );
 };

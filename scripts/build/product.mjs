@@ -22,7 +22,7 @@ export const importProduct = (name, module) => import(pathToFileURL(join(product
  * The packages that build and run the product. The testbed has the command `exec`, which Yarn needs for the scripts of the root.
  * @type {() => string[]}
  */
-export const productDependencies = () => {
+export const packagesToInstall = () => {
   const manifests = [JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')), ...productPackages().map(manifestOf)];
   const needed = manifests.flatMap(({ dependencies = {} }) => Object.keys(dependencies));
   const all = new Set([...needed, ...portalDependencies(), 'typescript', `${scope}testbed`]);
