@@ -1,6 +1,7 @@
 import { chmodSync, existsSync, mkdtempSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import pg from 'pg';
 import { type PrivatePostgres, startPostgres } from './servers.js';
 
 type Server = Pick<PrivatePostgres, 'url' | 'stop'>;
@@ -18,10 +19,25 @@ const directory = (): string => {
   return bavail * bsize > 8 * 1024 ** 3 ? memory : tmpdir();
 };
 
+/**
+ * Specs leave hundreds of small databases, and open thousands of connections. Autovacuum would analyze each database, and each connection would
+ * hash the password 4,096 times. The password is random, so once is enough; PostgreSQL has that setting from version 16 on.
+ */
+const saveWork = async (url: string): Promise<void> => {
+  const client = new pg.Client(url);
+  await client.connect();
+  await client.query('alter system set autovacuum = off');
+  await client.query('select pg_reload_conf()');
+  await client.query(`select set_config(name, '1', false) from pg_settings where name = 'scram_iterations'`);
+  await client.query(`alter role current_user password ${client.escapeLiteral(new URL(url).password)}`);
+  await client.end();
+};
+
 const start = async (bin?: string): Promise<Server> => {
   const dataDir = mkdtempSync(join(directory(), 'ordermill-test-'));
   chmodSync(dataDir, 0o711); // PostgreSQL does not run as root, and its user must enter the directory
   const { url, stop } = await startPostgres(dataDir, bin);
+  await saveWork(url);
   return {
     url,
     stop: async () => {
