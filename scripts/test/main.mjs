@@ -22,7 +22,7 @@ const tool = (name, path, ...args) => ({
 const specs = (level) => async (selection) => (await import('./specs.mjs')).specJobs(level, selection);
 
 const steps = {
-  format: () => [tool('format', 'node_modules/prettier/bin/prettier.cjs', '--check', '--log-level', 'warn', '.')],
+  format: () => [tool('format', 'node_modules/prettier/bin/prettier.cjs', '--check', '--cache', '--log-level', 'warn', '.')],
   lint: () => [tool('lint', 'node_modules/oxlint/bin/oxlint')],
   boundaries: () => [tool('boundaries', 'scripts/test/boundaries.mjs')],
   knip: () => [tool('knip', 'node_modules/knip/bin/knip.js', '--no-config-hints')],
@@ -40,7 +40,7 @@ const usage = `Checks and tests everything, or only the named steps:
 
   ${usual.join(' ')}
 
-  long       slow tests: the full crash matrix, chaos, fuzzing, every page in every theme and width, Docker Compose, installs, and:
+  long       slow tests: the full crash matrix, chaos, fuzzing, updates from releases, every page in every theme and width, Docker Compose, installs, and:
   versions   the library's specs on other versions of PostgreSQL, RabbitMQ and Node, which micromamba installs
 
 Usage: npm test [-- STEP ... FILE ... --grep TITLE]
