@@ -1,5 +1,5 @@
 // @ts-check
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
 import { fail, root } from '../shared/checkout.mjs';
 
@@ -29,6 +29,32 @@ export const findSpecs = (paths) => {
     return named.length > 0 ? named : fail(`"${path}" is neither a step nor a spec. See: npm test -- --help`);
   });
   return [...new Set(found)];
+};
+
+/**
+ * Whether the source of a spec marks a test as long, or passes on the `tag` of a case.
+ * @type {(source: string) => boolean}
+ */
+const mayHaveLongTests = (source) => /@long|\.tag\b/.test(source);
+
+const declaration = /^(?:import|export|const|let|type|interface|async function|function|class)\b/;
+
+/**
+ * Whether a spec has nothing at its top level but declarations and long suites. Loading it for the other tests would only cost time.
+ * @type {(source: string) => boolean}
+ */
+const hasOnlyLongTests = (source) => {
+  const statements = (source.match(/^\w.*/gm) ?? []).filter((line) => !declaration.test(line));
+  return statements.length > 0 && statements.every((line) => /^describe\(.*@long/.test(line));
+};
+
+/**
+ * Whether the step `unit`, `int`, `e2e` or `long` loads this spec.
+ * @type {(level: string, file: string) => boolean}
+ */
+export const isOfLevel = (level, file) => {
+  const source = readFileSync(file, 'utf8');
+  return level === 'long' ? mayHaveLongTests(source) : file.endsWith(`.${level}.spec.ts`) && !hasOnlyLongTests(source);
 };
 
 /**

@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { hasMicromamba, startDockerEngine, startTestPostgres } from '@ordermill/testbed';
 import { root } from '../shared/checkout.mjs';
@@ -13,7 +13,7 @@ import {
   provisionRabbitmq,
 } from './provision.mjs';
 import { run } from '../shared/processes.mjs';
-import { titleOptions } from './selection.mjs';
+import { isOfLevel, titleOptions } from './selection.mjs';
 import { otherVersions, provisionOtherVersions, runsOnOtherVersions } from './versions.mjs';
 
 const JOB_TIMEOUT_MS = 3_600_000;
@@ -23,13 +23,6 @@ const mocha = join(root, 'node_modules/mocha/bin/mocha.js');
 const reporter = join(root, 'scripts/test/mocha-reporter.mjs');
 // Mocha ignores unhandled rejections, which end a program. With `strict`, they fail the test.
 const nodeOptions = ['--enable-source-maps', '--unhandled-rejections=strict'];
-
-const isOfLevel = (level, file) => {
-  if (level === 'versions') return runsOnOtherVersions(file);
-  return level === 'long'
-    ? /@long|\.tag\b|longUnlessNewest/.test(readFileSync(file, 'utf8'))
-    : file.endsWith(`.${level}.spec.ts`);
-};
 
 /**
  * Unit specs run in one process. Other specs share a process, and the system that it starts, with the specs of their folder
@@ -168,7 +161,7 @@ export const specJobs = (level, { specs, grep }) => {
     if (isSkipped) return [];
   }
   const groups = new Map();
-  for (const file of specs.filter((spec) => isOfLevel(level, spec))) {
+  for (const file of specs.filter((spec) => (level === 'versions' ? runsOnOtherVersions(spec) : isOfLevel(level, spec)))) {
     const name = groupOf(level, relative(join(root, 'packages'), file).split(sep));
     groups.set(name, [...(groups.get(name) ?? []), file]);
   }

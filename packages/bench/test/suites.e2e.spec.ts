@@ -2,8 +2,8 @@ import { skipWithoutRabbitmq } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { runSuites, suites } from '../src/index.js';
 
-describe('yarn bench', () => {
-  it('measures every contender of a suite @long', async function () {
+describe('yarn bench @long', () => {
+  it('measures every contender of a suite', async function () {
     skipWithoutRabbitmq(this);
     const lines: string[] = [];
     const options = { rounds: 1, size: 40, print: (line: string) => lines.push(line), signal: new AbortController().signal };

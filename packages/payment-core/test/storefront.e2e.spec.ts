@@ -19,7 +19,7 @@ const moments = {
   refunding: { request: /^POST .*refunds$/, rows: `eventing.event_log where type = 'payment.refund-requested'` },
 } as const;
 
-describe('The example storefront and its guide', function () {
+describe('The example storefront and its guide @long', function () {
   this.timeout(600_000);
   const ends: (() => Promise<unknown>)[] = [];
   let browser: Browser | undefined;
@@ -42,7 +42,7 @@ describe('The example storefront and its guide', function () {
     ['development', true],
     ['production', true],
   ] as const)
-    it(`charges and refunds once in ${mode}${kills ? ', with a kill -9 at each step' : ''} @long`, async () => {
+    it(`charges and refunds once in ${mode}${kills ? ', with a kill -9 at each step' : ''}`, async () => {
       const merchant = await startMerchant(mode, ends);
       const page =
         (await browser?.newPage({ baseURL: merchant.storefrontUrl, ignoreHTTPSErrors: true })) ?? expect.fail('no browser');

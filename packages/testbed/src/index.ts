@@ -16,7 +16,7 @@ export {
   startRabbitmq,
 } from './rabbitmq.js';
 export { findRabbitmqServer, type PrivateRabbitmq } from './rabbitmq/local.js';
-export { archiveName, longUnlessNewest, releasesWith, repository, unpackRelease } from './releases/records.js';
+export { archiveName, releasesWith, repository, unpackRelease } from './releases/records.js';
 export { type PrivatePostgres, type Servers, startPostgres, startServers, temporaryDirectory } from './servers.js';
 export { ShellCommand } from './shell-command.js';
 export { ServiceProcess, System } from './system.js';

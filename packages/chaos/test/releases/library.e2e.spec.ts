@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import type * as Library from '@ordermill/eventing';
 import type * as Pg from '@ordermill/eventing/pg';
 import { untilWaiting, withChannel } from '@ordermill/eventing/testing';
-import { archiveName, longUnlessNewest, mainOf, releasesWith, startProgram, unpackRelease } from '@ordermill/testbed';
+import { archiveName, mainOf, releasesWith, startProgram, unpackRelease } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import { eventually } from '../support/eventually.js';
@@ -17,7 +17,7 @@ const load = (version: string, entry: string): Promise<unknown> =>
     version === current ? entry : pathToFileURL(createRequire(join(unpackRelease(version), 'program.js')).resolve(entry)).href
   );
 
-describe('createEventing after an update', () => {
+describe('createEventing after an update @long', () => {
   const servers = useServers();
 
   describe('of a service', () => {
@@ -71,7 +71,7 @@ describe('createEventing after an update', () => {
 
     // c1d40ef had no createEventing.
     for (const release of releasesWith(archiveName).filter((name) => name !== 'c1d40ef'))
-      it(`finishes the events, timers, retries and dead letters of ${release}${longUnlessNewest(release)}`, async () => {
+      it(`finishes the events, timers, retries and dead letters of ${release}`, async () => {
         const old = await start(release, { hasBugs: true });
         for (const subject of ['handled', 'parked']) await old.publish(subject);
         await untilHandled('handled');
@@ -90,7 +90,7 @@ describe('createEventing after an update', () => {
       });
 
     for (const release of rollingReleases)
-      it(`works beside ${release}, whichever of them publishes${longUnlessNewest(release)}`, async () => {
+      it(`works beside ${release}, whichever of them publishes`, async () => {
         const subjects: string[] = [];
         let earlier = await start(release);
         for (const version of [current, release, current]) {
@@ -137,7 +137,7 @@ describe('createEventing after an update', () => {
     });
 
     for (const release of rollingReleases)
-      it(`keeps refused and held events while ${release} publishes and deletes old events${longUnlessNewest(release)}`, () =>
+      it(`keeps refused and held events while ${release} publishes and deletes old events`, () =>
         withChannel(servers.brokerUrl, async (channel) => {
           const first = await start(current);
           const limits = { 'x-max-length': 1, 'x-overflow': 'reject-publish' };

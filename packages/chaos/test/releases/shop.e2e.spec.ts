@@ -21,7 +21,7 @@ const failures = `
   end $$;
   create trigger failure before insert on eventing.event_log for each row execute function fail()`;
 
-describe('The shop after an update', () => {
+describe('The shop after an update @long', () => {
   const servers = useServers();
   const query = (service: string, sql: string) =>
     withServiceDatabase(servers.databaseUrl, service, async (client) => (await client.query<object>(sql)).rows);
@@ -57,8 +57,7 @@ describe('The shop after an update', () => {
 
   for (const release of releasesWith(archiveName))
     for (const transport of ['in process', 'on RabbitMQ']) {
-      const isUsual = release === 'c1d40ef' && transport === 'in process';
-      it(`finishes the events, timers, retries and dead letters of ${release} ${transport}${isUsual ? '' : ' @long'}`, async () => {
+      it(`finishes the events, timers, retries and dead letters of ${release} ${transport}`, async () => {
         const env = { DATABASE_URL: servers.databaseUrl, AMQP_URL: transport === 'in process' ? '' : servers.brokerUrl };
         const old = await startShop(unpackRelease(release), { ...env, DELIVERY_DELAY_MS: '3600000' });
         await query('payment', failures);
@@ -90,7 +89,7 @@ describe('The shop after an update', () => {
       });
     }
 
-  it('reports a payment of a till that c1d40ef did not apply, until it is recorded @long', async () => {
+  it('reports a payment of a till that c1d40ef did not apply, until it is recorded', async () => {
     const env = { DATABASE_URL: servers.databaseUrl };
     const old = await startShop(unpackRelease('c1d40ef'), env);
     const [applied, stored] = [await old.place({ paymentMode: 'manual' }), await old.place({ paymentMode: 'manual' })];
@@ -133,7 +132,7 @@ describe('The shop after an update', () => {
   });
 
   for (const release of rollingReleases)
-    it(`migrates while ${release} runs, works beside it, and can go back to it @long`, async () => {
+    it(`migrates while ${release} runs, works beside it, and can go back to it`, async () => {
       const env = { DATABASE_URL: servers.databaseUrl, AMQP_URL: servers.brokerUrl, IDEMPOTENCY_SECRET: 'the same for both' };
       const accepted: string[] = [];
       const order = async (placing: Shop, paying: Shop): Promise<void> => {

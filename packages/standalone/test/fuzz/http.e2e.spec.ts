@@ -11,6 +11,7 @@ import { httpClient, requests } from './support/requests.js';
 import { generate, seed } from './support/seed.js';
 
 const connections = 16;
+const counts = { wellFormed: 18_000, raw: 2_000 };
 
 /** Runs `work` for every item, 16 at a time. Fails with the first three errors. */
 const expectEach = async <Item>(items: Iterable<Item>, work: (item: Item) => Promise<void>): Promise<void> => {
@@ -26,7 +27,8 @@ const expectEach = async <Item>(items: Iterable<Item>, work: (item: Item) => Pro
   expect(failures.length, failures.slice(0, 3).join('\n\n')).to.equal(0);
 };
 
-const sendRequests = (counts: { readonly wellFormed: number; readonly raw: number }): void => {
+describe(`HTTP requests of any kind (FUZZ_SEED=${seed}) @long`, function () {
+  this.timeout(600_000);
   let standalone: Awaited<ReturnType<typeof startStandalone>>;
   let databaseUrl: string;
   let port: number;
@@ -78,13 +80,4 @@ const sendRequests = (counts: { readonly wellFormed: number; readonly raw: numbe
         .filter((line) => /"level":(50|60)/.test(line)),
     ).to.deep.equal([]);
   });
-};
-
-for (const [tag, counts] of [
-  ['', { wellFormed: 600, raw: 100 }],
-  [' @long', { wellFormed: 18_000, raw: 2_000 }],
-] as const)
-  describe(`HTTP requests of any kind (FUZZ_SEED=${seed})${tag}`, function () {
-    this.timeout(600_000);
-    sendRequests(counts);
-  });
+});

@@ -51,9 +51,6 @@ export const releasesWith = (file: string): readonly string[] =>
     .filter((path) => path.endsWith(`/${file}`))
     .map((path) => path.slice(0, -file.length - 1));
 
-/** Ends the title of a slow test of a release. `npm test` runs it for the newest release, and `test:long` for the others. */
-export const longUnlessNewest = (release: string): string => (release === releasesWith(archiveName).at(-1) ? '' : ' @long');
-
 const listedIn = (directory: string): readonly string[] =>
   existsSync(join(directory, checksums)) ? readFileSync(join(directory, checksums), 'utf8').trim().split('\n') : [];
 

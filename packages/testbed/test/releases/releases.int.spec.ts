@@ -6,14 +6,7 @@ import '@ordermill/eventing/event-sourcing';
 import { expect } from 'chai';
 import { archiveOf, entriesOf } from '../../src/releases/checkout.js';
 import { exportBreaks } from '../../src/releases/exports.js';
-import {
-  longUnlessNewest,
-  recordsDirectory,
-  releasesWith,
-  repository,
-  unpack,
-  unpackRelease,
-} from '../../src/releases/records.js';
+import { recordsDirectory, releasesWith, repository, unpack, unpackRelease } from '../../src/releases/records.js';
 import { usageOf } from '../../src/releases/usage.js';
 
 describe('This version', () => {
@@ -34,7 +27,7 @@ describe('This version', () => {
       expect(lostSince(release)).to.deep.equal([]);
     });
 
-    it(`exports the names of ${release}, with compatible types${longUnlessNewest(release)}`, () => {
+    it(`exports the names of ${release}, with compatible types @long`, () => {
       expect(breaksSince(release)).to.deep.equal({ removed: [], changed: [] });
     });
   }

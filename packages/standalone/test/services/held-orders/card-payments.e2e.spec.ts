@@ -220,9 +220,5 @@ describe('Paying by card @long', () => {
     }
   };
 
-  for (const [kills, tag] of [
-    [2, ''],
-    [10, ' @long'],
-  ] as const)
-    it(`charges once when the process is killed at any moment${tag}`, () => killWhilePaying(kills));
+  it('charges once when the process is killed at any moment', () => killWhilePaying(10));
 });
