@@ -10,6 +10,7 @@ import { migrateDatabase } from '../../src/postgres/schema.js';
 import { listNamedTimers } from '../../src/postgres/stored-timers.js';
 import { readSaga, requestSagaFailure } from '../../src/sagas/stored-sagas.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
+import { endBackends } from '../support/backends.js';
 import { until } from '../support/test-log.js';
 import type { Service } from './service.js';
 import { failureOf } from './loans.js';
@@ -48,8 +49,7 @@ const open = async (connect: Connect, admin: pg.Pool) => {
     column,
     retry: { attempts: 1, delays: [] },
     notes: () => column('select id from note order by id'),
-    dropConnections: () =>
-      server.query('select pg_terminate_backend(pid, 5000) from pg_stat_activity where usename = $1', [name]),
+    dropConnections: () => endBackends(server, 'usename', name),
     /** Publishes an event, and resolves with the errors of the dead letters when it is handled or is one. */
     outcome: async (): Promise<string> => {
       await eventing.start();

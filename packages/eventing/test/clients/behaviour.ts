@@ -13,6 +13,7 @@ import { setTimer } from '../../src/postgres/timer-rows.js';
 import { Arrivals } from '../../src/testing/in-memory.js';
 import { TcpProxy } from '../../src/testing/tcp-proxy.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
+import { endBackends } from '../support/backends.js';
 import { lendsTransactions } from './loans.js';
 import type { Service } from './service.js';
 
@@ -224,7 +225,7 @@ export const behavesAsDatabaseClient = <Tx>(
       const work = database.transaction(async (tx) => {
         await database.queryIn(tx, insertNote(1));
         const [backend] = await database.queryIn<{ pid: number }>(tx, { text: 'select pg_backend_pid() as pid' });
-        await server.query('select pg_terminate_backend($1, 1000)', [backend?.pid]);
+        await endBackends(server, 'pid', backend?.pid);
         await database.queryIn(tx, insertNote(2));
       });
       expect(await rejection(work)).to.be.instanceOf(Error);
