@@ -32,19 +32,19 @@ export const findSpecs = (paths) => {
 };
 
 /**
- * Whether the source of a spec marks a test as long, or passes on the `tag` of a case.
- * @type {(source: string) => boolean}
+ * Whether a spec marks a test as long, or passes on the `tag` of a case.
+ * @type {(file: string) => boolean}
  */
-const mayHaveLongTests = (source) => /@long|\.tag\b/.test(source);
+const mayHaveLongTests = (file) => /@long|\.tag\b/.test(readFileSync(file, 'utf8'));
 
 const declaration = /^(?:import|export|const|let|type|interface|async function|function|class)\b/;
 
 /**
  * Whether a spec has nothing at its top level but declarations and long suites. Loading it for the other tests would only cost time.
- * @type {(source: string) => boolean}
+ * @type {(file: string) => boolean}
  */
-const hasOnlyLongTests = (source) => {
-  const statements = (source.match(/^\w.*/gm) ?? []).filter((line) => !declaration.test(line));
+export const hasOnlyLongTests = (file) => {
+  const statements = (readFileSync(file, 'utf8').match(/^\w.*/gm) ?? []).filter((line) => !declaration.test(line));
   return statements.length > 0 && statements.every((line) => /^describe\(.*@long/.test(line));
 };
 
@@ -52,10 +52,8 @@ const hasOnlyLongTests = (source) => {
  * Whether the step `unit`, `int`, `e2e` or `long` loads this spec.
  * @type {(level: string, file: string) => boolean}
  */
-export const isOfLevel = (level, file) => {
-  const source = readFileSync(file, 'utf8');
-  return level === 'long' ? mayHaveLongTests(source) : file.endsWith(`.${level}.spec.ts`) && !hasOnlyLongTests(source);
-};
+export const isOfLevel = (level, file) =>
+  level === 'long' ? mayHaveLongTests(file) : file.endsWith(`.${level}.spec.ts`) && !hasOnlyLongTests(file);
 
 /**
  * Mocha's options for the tests whose full title has `grep`, as text or as a regular expression. Tests with `@long` in their title take

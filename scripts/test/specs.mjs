@@ -13,7 +13,7 @@ import {
   provisionRabbitmq,
 } from './provision.mjs';
 import { run } from '../shared/processes.mjs';
-import { isOfLevel, titleOptions } from './selection.mjs';
+import { hasOnlyLongTests, isOfLevel, titleOptions } from './selection.mjs';
 import { otherVersions, provisionOtherVersions, runsOnOtherVersions } from './versions.mjs';
 
 const JOB_TIMEOUT_MS = 3_600_000;
@@ -75,7 +75,8 @@ const setupFor = async (level, worker) => {
 };
 
 const runSpecs = async (level, { files, grep }, { node, env }, stdio) => {
-  const selection = titleOptions(level === 'long', grep);
+  // Other versions get the long tests of a folder that has no others.
+  const selection = titleOptions(level === 'long' || files.every(hasOnlyLongTests), grep);
   const only = process.env.CI === 'true' ? ['--forbid-only'] : [];
   const compiledOf = (file) =>
     relative(root, file).replace(`${sep}test${sep}`, `${sep}dist${sep}test${sep}`).replace(/ts$/, 'js');
