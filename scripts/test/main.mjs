@@ -34,13 +34,15 @@ const steps = {
   long: specs('long'),
   versions: specs('versions'),
 };
-const usual = Object.keys(steps).filter((name) => name !== 'long' && name !== 'versions');
+const withLong = ['knip', 'versions'];
+const usual = Object.keys(steps).filter((name) => name !== 'long' && !withLong.includes(name));
 
 const usage = `Checks and tests everything, or only the named steps:
 
   ${usual.join(' ')}
 
-  long       slow tests: the full crash matrix, chaos, fuzzing, updates from releases, every page in every theme and width, Docker Compose, installs, and:
+  long       slow tests: the crash matrix, chaos, fuzzing, updates from releases, every page in every theme and width, Docker Compose, installs, and:
+  knip       unused files, exports and dependencies
   versions   the library's specs on other versions of PostgreSQL, RabbitMQ and Node, which micromamba installs
 
 Usage: npm test [-- STEP ... FILE ... --grep TITLE]
@@ -115,10 +117,10 @@ const readArguments = () => {
   }
 };
 
-/** With files or --grep, only specs run. `long` without them includes `versions`. */
+/** With files or --grep, only specs run. `long` without them includes `knip` and `versions`. */
 const stepsFor = (named, isNarrowed) => {
   if (named.length === 0) return isNarrowed ? ['unit', 'int', 'e2e'] : usual;
-  return [...new Set(named.includes('long') && !isNarrowed ? [...named, 'versions'] : named)];
+  return [...new Set(named.includes('long') && !isNarrowed ? [...named, ...withLong] : named)];
 };
 
 const main = async () => {

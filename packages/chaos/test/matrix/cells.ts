@@ -149,18 +149,6 @@ export const cells: readonly Cell[] = allSteps.flatMap((step) =>
 
 export const nameOf = ({ step, moment, fault }: Cell): string => `${step.name}, ${moment}: ${faults[fault]}`;
 
-/** `npm test` runs these cells, because each tests another mechanism. `npm run test:long` runs the others. */
-const usual: readonly (readonly [step: Step, moment: Moment, fault: Fault])[] = [
-  [publish, 'before', 'broker'],
-  [confirm, 'before', 'confirm'],
-  [handle, 'after', 'kill'],
-  [settle, 'before', 'redelivery'],
-  [timerFire, 'after', 'database'],
-];
-
-export const isUsual = (cell: Cell): boolean =>
-  usual.some(([step, moment, fault]) => cell.step === step && cell.moment === moment && cell.fault === fault);
-
 /** The matrix in Markdown: a row for each moment of a step, a column for each fault. */
 export const renderMatrix = (): readonly string[] => {
   const columns = Object.keys(faults) as Fault[];

@@ -1,7 +1,7 @@
 import { skipWithoutRabbitmq } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type { Moment } from './breakpoints.js';
-import { type Cell, cells, isUsual, nameOf } from './cells.js';
+import { type Cell, cells, nameOf } from './cells.js';
 import { type Store, stores } from './stores.js';
 import { type MatrixSystem, startMatrixSystem } from './system.js';
 
@@ -42,7 +42,7 @@ const matrixOf = (store: Store): void => {
 
   for (const cell of cells) {
     const { step, fault, breakpoints, committed } = cell;
-    it(isUsual(cell) ? nameOf(cell) : `${nameOf(cell)} @long`, async () => {
+    it(nameOf(cell), async () => {
       const { standalone, failingAmount, failAgain, ordersWith } = system;
       const order = { amount: step.retried ? failingAmount : amount, description: `test ${nameOf(cell)}` };
       if (step.retried) await failAgain();
@@ -75,4 +75,4 @@ const matrixOf = (store: Store): void => {
   });
 };
 
-for (const store of stores) describe(`The crash matrix of ${store.name}`, () => matrixOf(store));
+for (const store of stores) describe(`The crash matrix of ${store.name} @long`, () => matrixOf(store));

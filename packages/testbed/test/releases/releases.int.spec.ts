@@ -32,7 +32,7 @@ describe('This version', () => {
     });
   }
 
-  it('can be loaded from the record that its release would write', () => {
+  it('can be loaded from the record that its release would write @long', () => {
     execFileSync(process.execPath, [join(unpack(archiveOf(repository)), 'packages/standalone/dist/src/index.js')]);
   });
 
