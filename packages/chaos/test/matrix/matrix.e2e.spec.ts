@@ -75,4 +75,6 @@ const matrixOf = (store: Store): void => {
   });
 };
 
-for (const store of stores) describe(`The crash matrix of ${store.name} @long`, () => matrixOf(store));
+describe('The crash matrix @long', () => {
+  for (const store of stores) describe(`of ${store.name}`, () => matrixOf(store));
+});

@@ -10,8 +10,7 @@ import { migrateDatabase } from '../../src/postgres/schema.js';
 import { listNamedTimers } from '../../src/postgres/stored-timers.js';
 import { readSaga, requestSagaFailure } from '../../src/sagas/stored-sagas.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
-import { endBackends } from '../support/backends.js';
-import { until } from '../support/test-log.js';
+import { endBackends, until } from '../support/test-log.js';
 import type { Service } from './service.js';
 import { failureOf } from './loans.js';
 

@@ -13,7 +13,7 @@ import { setTimer } from '../../src/postgres/timer-rows.js';
 import { Arrivals } from '../../src/testing/in-memory.js';
 import { TcpProxy } from '../../src/testing/tcp-proxy.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
-import { endBackends } from '../support/backends.js';
+import { endBackends } from '../support/test-log.js';
 import { lendsTransactions } from './loans.js';
 import type { Service } from './service.js';
 

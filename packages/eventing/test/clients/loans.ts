@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import type pg from 'pg';
 import { type DatabaseClient, TransactionRequiredError } from '../../src/core/database-client.js';
-import { until } from '../support/test-log.js';
+import { endBackends } from '../support/test-log.js';
 import type { Service } from './service.js';
 
 /** Runs a handler as eventing does: on a lent transaction, after the record of its event. That record is the note 0. */
@@ -175,10 +175,7 @@ export const lendsTransactions = <Tx>(setting: () => Setting<Tx>): void => {
     const { database } = service;
     let probed: unknown;
     const handler = async (tx: Tx): Promise<void> => {
-      const backend = [await backendOf(tx)];
-      // PostgreSQL 13 cannot wait for the end by itself.
-      const terminate = 'select pg_terminate_backend(pid) from pg_stat_activity where pid = $1';
-      await until(async () => (await server.query(terminate, backend)).rowCount === 0);
+      await endBackends(server, 'pid', await backendOf(tx));
       await service.insert(tx, 1);
     };
     await failureOf(handle(database, handler, async (tx) => (probed = await failureOf(backendOf(tx)))));
