@@ -126,7 +126,39 @@ const packages = [
   },
 ];
 
+/** The folders of the library, from the lowest layer up. A folder may import only itself and the layers below it. */
+const eventingLayers = [
+  ['core'],
+  ['engine'],
+  ['postgres', 'clients'],
+  ['outbox'],
+  ['queue'],
+  ['transports'],
+  ['consumers'],
+  ['runtime'],
+  ['cron', 'jobs', 'sagas', 'replays', 'event-sourcing'],
+];
+
+const eventingFolders = eventingLayers.flatMap((folders, index) =>
+  folders.map((folder) => ({
+    name: 'eventing-imports-lower-layers',
+    comment:
+      'Move the shared code to a lower layer, or let the higher layer register itself. docs/architecture.md lists the layers.',
+    // The entries of the package are above all layers.
+    from: { path: `^packages/eventing/src/${folder}/`, pathNot: '/event-sourcing/(?:index|internal)\\.ts$' },
+    to: {
+      path: '^packages/eventing/src/',
+      pathNot: [
+        `^packages/eventing/src/(?:${[folder, ...eventingLayers.slice(0, index).flat()].join('|')})/`,
+        // The released options of `Relay` name the type of this class.
+        ...(folder === 'outbox' ? ['^packages/eventing/src/transports/postgres/bus\\.ts$'] : []),
+      ],
+    },
+  })),
+);
+
 const eventing = [
+  ...eventingFolders,
   {
     name: 'internals-are-for-service-kit-and-operations',
     comment:

@@ -1,9 +1,9 @@
 #!/usr/bin/env node
 import { parseArgs } from 'node:util';
-import { type DatabaseClient, messageOf, type Queryable } from './core/database-client.js';
+import { type DatabaseClient, messageOf } from './core/database-client.js';
+import { removeConsumer } from './features.js';
+import { eraseEvents } from './jobs/erase.js';
 import { discardRefusedEvent, listRefusedEvents } from './outbox/refused-events.js';
-import { followReplay, hasInstance, planReplay, type ReplayOptions } from './outbox/replay.js';
-import { cancelReplay, listReplays, type Replay, type ReplayPlan, storeReplay } from './outbox/replay-rows.js';
 import { republish, servicesIn } from './outbox/republish.js';
 import {
   checkSchema,
@@ -13,8 +13,9 @@ import {
   schemaVersions,
   statementsAfter,
 } from './postgres/schema.js';
-import { removeOpenSagas } from './sagas/stored-sagas.js';
-import { listConsumers, removeSubscription } from './transports/postgres/subscriptions.js';
+import { followReplay, hasInstance, planReplay, type ReplayOptions } from './replays/replay.js';
+import { cancelReplay, listReplays, type Replay, type ReplayPlan, storeReplay } from './replays/replay-rows.js';
+import { listConsumers } from './runtime/subscriptions.js';
 
 const help = `Manages the schema "eventing" of a service that uses @ordermill/eventing.
 
@@ -24,35 +25,39 @@ Commands
   migrate        brings the schema to the newest version
   status         prints the version of the schema; exits with 1 when it is behind or damaged
   sql            prints the SQL of the schema, for a migration tool of your own
-  republish      publishes events again, after a restore or when they reached no queue; services ignore those that they have handled
+  republish      publishes events again, after a restore or when they reached no queue; consumers skip those that they have handled
   republish --to CONSUMER --type TYPE
                  a replay: sends events of these types to one consumer only, and shows the progress
   replays        lists the last 100 replays
   replays stop ID
                  stops a replay; the consumer still handles the events that were sent
   refused        lists events that the broker refuses, the oldest 100 of each service
-  discard        gives up a refused event, so that later events of its subject leave
-  consumers      lists the consumers that have a queue in this database, their patterns and what waits
+  discard        drops a refused event, so that later events of its subject can be published
+  consumers      lists the consumers that have a queue in this database, with their patterns and backlog
   consumers remove NAME
-                 ends the subscription of the consumer SERVICE or SERVICE.NAME; refuses while events wait
+                 ends the subscription of the consumer SERVICE or SERVICE.NAME; refuses while events are waiting
+  erase          deletes what --service has stored about the events of --subject or --extension; exits with 1 while some are still in use
 
 Options
   --url URL      PostgreSQL database of the service, default: DATABASE_URL
-  --from N       with sql: only what comes after version N, default 0
+  --from N       with sql: only the statements after schema version N, default 0
   --since TIME   with republish: the time of the first event, for example 2026-11-30T02:00Z
   --to CONSUMER  with republish: SERVICE or SERVICE.NAME
-  --type TYPE    with republish --to: a type or a pattern; repeat it for more
+  --type TYPE    with republish --to: a type or a pattern; can be repeated
   --service NAME with republish, replays, refused and discard: only this service, default: all in the database
+  --subject S    with erase: the subject of the events
+  --extension NAME=VALUE
+                 with erase: an extension of the events, such as tenant=acme; a value like 7 or true also matches that number or boolean
   --id ID        with discard: the id of the event
   --pattern P    with consumers remove: only this pattern
-  --force        with consumers remove: also while events wait or sagas run; without --pattern they are deleted
-                 with republish --to: also events that the consumer's inbox has forgotten
+  --force        with consumers remove: even if events or sagas remain; without --pattern they are deleted
+                 with republish --to: even if inbox records have expired, so events may take effect twice
   -h, --help     prints this help
 
 All commands except sql need the npm package "pg".`;
 
 const newest = schemaVersions.length;
-/** One day less than inboxes remember events. */
+/** One day less than the default retention of inbox records. */
 const longestRepublishedDays = 29;
 const clockDifferenceMs = 60_000;
 const noService = 'No service has published from this database.';
@@ -113,7 +118,7 @@ const discard = async (database: DatabaseClient, only: string | undefined, id: s
   for (const service of await servicesIn(database, only)) {
     const isDiscarded = await database.transaction(async (tx) => {
       if (!(await discardRefusedEvent({ query: (statement) => database.queryIn(tx, statement) }, service, id))) return false;
-      // As the console records it. Journeys and erasure then stop waiting for the event.
+      // Record the discard as the console does, so that journeys and erasure stop waiting for the event.
       await database.queryIn(tx, {
         text: `insert into eventing.operations (id, at, actor, action, letter_id, event_id)
                values (gen_random_uuid(), date_trunc('milliseconds', now()), current_user, 'discard', $1, $2)`,
@@ -124,6 +129,37 @@ const discard = async (database: DatabaseClient, only: string | undefined, id: s
     if (isDiscarded) return print(`${service}: the event ${id} will not be published.`);
   }
   throw new Error(`No refused event has the id "${id}". To list them, run: npx @ordermill/eventing refused`);
+};
+
+interface EraseArguments {
+  readonly service?: string | undefined;
+  readonly subject?: string | undefined;
+  readonly extension?: readonly string[] | undefined;
+}
+
+/** Resolves with the exit code. */
+const erase = async (database: DatabaseClient, { service: only, subject, extension = [] }: EraseArguments): Promise<number> => {
+  if (!only) throw new Error('Name the service whose data is to be erased, for example: --service billing');
+  if (subject === undefined && extension.length === 0)
+    throw new Error('Pass --subject or --extension, so that not everything is erased');
+  if (extension.length > 1) throw new Error('Pass --extension only once');
+  const [, name, text = ''] = /^([^=]+)=(.*)$/s.exec(extension[0] ?? '') ?? [];
+  if (extension.length > 0 && !name) throw new Error('--extension must be NAME=VALUE, for example tenant=acme');
+  const values = /^(?:true|false|0|-?[1-9]\d{0,9})$/.test(text) ? [text, JSON.parse(text) as number | boolean] : [text];
+  const total = { deleted: 0, remaining: 0 };
+  for (const service of await servicesIn(database, only))
+    for (const value of values.filter((one) => typeof one !== 'number' || one === (one | 0))) {
+      const { deleted, remaining } = await eraseEvents(database, service, {
+        subject,
+        ...(name && { extensions: { [name]: value } }),
+      });
+      total.deleted += deleted;
+      total.remaining += remaining;
+    }
+  print(
+    `${only}: deleted rows: ${total.deleted}. Still in use: ${total.remaining}.${total.remaining > 0 ? ' Run this command again later.' : ''}`,
+  );
+  return total.remaining > 0 ? 1 : 0;
 };
 
 /** Replays the events of every service that has some. The instances of the service send them. */
@@ -138,7 +174,7 @@ const replayTo = async (database: DatabaseClient, only: string | undefined, opti
     else printOutcome({ ...plan, sent: 0 });
   }
   for (const { id, service, to, total } of replays)
-    print(`${service}: the replay ${id} sends ${eventsText(total)} to ${to}. It goes on when this command ends.`);
+    print(`${service}: the replay ${id} sends ${eventsText(total)} to ${to}. It continues after this command ends.`);
   for (const replay of replays) {
     if (await hasInstance(database, replay.service)) await printProgress(database, replay);
     else printOutcome(replay, `it begins when an instance of ${replay.service} starts.`);
@@ -148,7 +184,7 @@ const replayTo = async (database: DatabaseClient, only: string | undefined, opti
 const printProgress = async (database: DatabaseClient, first: Replay): Promise<void> => {
   let shown = { line: '', at: -Infinity };
   const replay = await followReplay(database, first, ({ service, sent, total, error }, failure) => {
-    if (failure !== undefined) throw new Error(`The replay goes on, but its progress cannot be read: ${messageOf(failure)}`);
+    if (failure !== undefined) throw new Error(`The replay continues, but its progress cannot be read: ${messageOf(failure)}`);
     const line = `${service}: ${sent} of ${eventsText(total)} sent. ${error ?? ''}`.trim();
     if (line === shown.line || performance.now() - shown.at < 1_000) return;
     shown = { line, at: performance.now() };
@@ -182,6 +218,8 @@ const run = async (): Promise<number> => {
       type: { type: 'string', multiple: true },
       id: { type: 'string' },
       pattern: { type: 'string' },
+      subject: { type: 'string' },
+      extension: { type: 'string', multiple: true },
       force: { type: 'boolean' },
       help: { type: 'boolean', short: 'h' },
     },
@@ -195,8 +233,7 @@ const run = async (): Promise<number> => {
   if (command === 'consumers' && others[0] === 'remove') {
     const [, name, ...rest] = others;
     if (!name || rest.length > 0) throw new Error('Name one consumer, for example: consumers remove accounts.mail');
-    const also = (database: Queryable): Promise<boolean> => removeOpenSagas(database, name, values.force);
-    const deleted = await withDatabase(url, (database) => removeSubscription(database, name, { ...values, also }));
+    const deleted = await withDatabase(url, (database) => removeConsumer(database, name, values));
     print(values.pattern ? `${name} no longer gets ${values.pattern}.` : `${name} is removed. Deleted events: ${deleted}.`);
     return 0;
   }
@@ -211,8 +248,8 @@ const run = async (): Promise<number> => {
   if (others.length > 0) throw new Error(`Unexpected argument "${others.join(' ')}"`);
   switch (command) {
     case 'migrate': {
-      await withDatabase(url, (database) => migrateDatabase(database).then(() => checkedVersion(database)));
-      print(`The schema eventing has version ${newest}.`);
+      const version = await withDatabase(url, (database) => migrateDatabase(database).then(() => checkedVersion(database)));
+      print(`The schema eventing has version ${version}.`);
       return 0;
     }
     case 'status': {
@@ -233,7 +270,7 @@ const run = async (): Promise<number> => {
       if (values.to !== undefined || values.type) {
         const { to, type, force } = values;
         if (to === undefined || !type)
-          throw new Error('--to and --type belong together: name the consumer and the types that it gets');
+          throw new Error('--to and --type belong together: name the consumer and the event types to send to it');
         const options = { to: to.trim(), since, types: type.map((one) => one.trim()), force };
         await withDatabase(url, (database) => replayTo(database, values.service, options));
         return 0;
@@ -264,6 +301,8 @@ const run = async (): Promise<number> => {
       await withDatabase(url, (database) => discard(database, values.service, id));
       return 0;
     }
+    case 'erase':
+      return withDatabase(url, (database) => erase(database, values));
     case 'consumers': {
       const consumers = await withDatabase(url, listConsumers);
       if (consumers.length === 0)

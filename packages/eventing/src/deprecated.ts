@@ -1,4 +1,5 @@
-// Names of the release c1d40ef. docs/upgrading.md says what replaces the others.
+// Names that the first 0.1.0 release (the one without a schema version) exported from the main entry point. The upgrade guide for
+// that release lists the replacements for its other exports, which are gone.
 
 export {
   /** @deprecated Use `decodeEnvelope` of `@ordermill/eventing/event-sourcing`. */
@@ -7,7 +8,7 @@ export {
   decodeEvent,
   /** @deprecated Use `encodeEvent` of `@ordermill/eventing/event-sourcing`. */
   encodeEvent,
-  /** @deprecated Internal. */
+  /** @deprecated This is internal to the library, and has no public replacement. */
   identityOf,
   /** @deprecated Use `UnreadableMessage` of `@ordermill/eventing/event-sourcing`. */
   UnreadableMessage,
@@ -23,17 +24,17 @@ export {
   type DomainEvent,
   /** @deprecated Use `EventDefinition` of `@ordermill/eventing/event-sourcing`. */
   type EventDefinition,
-  /** @deprecated Internal. */
+  /** @deprecated This is internal to the library, and has no public replacement. */
   upcast,
-  /** @deprecated Internal. */
+  /** @deprecated This is internal to the library, and has no public replacement. */
   versionOf,
 } from './core/event.js';
 export {
   /** @deprecated Use `Consumer` of `@ordermill/eventing/event-sourcing`. */
   type Receiver as Consumer,
-  /** @deprecated Internal. */
+  /** @deprecated This is internal to the library, and has no public replacement. */
   DeadLetterStore as Parking,
-  /** @deprecated Internal. */
+  /** @deprecated This is internal to the library, and has no public replacement. */
   type Delay,
   /** @deprecated Use `EventBus` of `@ordermill/eventing/event-sourcing`. */
   EventBus,
@@ -43,11 +44,11 @@ export {
   Inbox,
   /** @deprecated Use `Message` of `@ordermill/eventing/event-sourcing`. */
   type Message,
-  /** @deprecated Internal. */
+  /** @deprecated This is internal to the library, and has no public replacement. */
   type Outcome,
   /** @deprecated Use `Processor` of `@ordermill/eventing/event-sourcing`. */
   type Processor,
-  /** @deprecated Internal. */
+  /** @deprecated This is internal to the library, and has no public replacement. */
   type Subscription,
 } from './core/ports.js';
 export {
@@ -57,17 +58,17 @@ export {
   type Handlers,
   /** @deprecated Use `ProcessorOptions` of `@ordermill/eventing/event-sourcing`. */
   type ProcessorOptions,
-} from './handling/processor.js';
+} from './engine/processor.js';
 export {
   /** @deprecated Use `defaultRetryPolicy` of `@ordermill/eventing/event-sourcing`. */
   defaultRetryPolicy,
-  /** @deprecated Internal. */
+  /** @deprecated This is internal to the library, and has no public replacement. */
   delayAfter,
   /** @deprecated Use `longestRetryMs` of `@ordermill/eventing/event-sourcing`. */
   longestRetryMs,
-  /** @deprecated Internal. */
+  /** @deprecated This is internal to the library, and has no public replacement. */
   type RetryPolicy,
-} from './handling/retries.js';
+} from './engine/retries.js';
 export {
   /** @deprecated Use `InProcessEventBus` of `@ordermill/eventing/event-sourcing`. */
   InProcessEventBus,
@@ -75,7 +76,7 @@ export {
 export {
   /** @deprecated Use `PostgresDeadLetterStore` of `@ordermill/eventing/event-sourcing`. */
   PostgresDeadLetterStore as PostgresParking,
-} from './postgres/dead-letters.js';
+} from './queue/dead-letters.js';
 export {
   /** @deprecated Use `formatCursor` of `@ordermill/eventing/event-sourcing`. */
   formatCursor,
@@ -103,13 +104,13 @@ export {
   type FiredTimer,
   /** @deprecated Use `Timers` of `@ordermill/eventing/event-sourcing`. */
   Timers,
-  /** @deprecated Internal. */
+  /** @deprecated This is internal to the library, and has no public replacement. */
   type TimersOptions,
-} from './postgres/timers.js';
+} from './consumers/event-sourced-timers.js';
 export {
   /** @deprecated Use `RabbitMqEventBus` of `@ordermill/eventing/event-sourcing`. */
   RabbitMqEventBus,
-  /** @deprecated Internal. */
+  /** @deprecated This is internal to the library, and has no public replacement. */
   type RabbitMqOptions,
 } from './transports/rabbitmq/bus.js';
 export {

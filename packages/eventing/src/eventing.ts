@@ -1,60 +1,80 @@
 import { AsyncResource } from 'node:async_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { assemble, type BusOptions, listenOf, prepareSchema } from './assembly.js';
+import { HandlerList, type HandlerService } from './consumers/handler-list.js';
 import type {
-  ConsumerOptions,
-  CronEvent,
-  CronOptions,
-  EventConsumer,
-  EventConsumerWithoutTransaction,
-  EventSchemas,
-  EventToHandle,
-  HandlerContext,
-  SchemaOf,
-  Schemas,
-} from './consumer.js';
+  DataToPublish,
+  EventToPublish,
+  NewEvent,
+  NewRepeatingTimer,
+  NewTimer,
+  TimerToSchedule,
+} from './consumers/new-events.js';
+import { defaults, policyOf } from './consumers/options.js';
 import { withDeadline } from './core/background.js';
+import { checkFunction } from './core/checks.js';
+import { shortNameOf } from './core/consumer-names.js';
 import { closable, type DatabaseClient, type Queryable, withDeadlines } from './core/database-client.js';
 import type { CloudEvent } from './core/event.js';
 import { EventTypes } from './core/event-types.js';
 import type { WithExtensions } from './core/extensions.js';
 import type { Problem } from './core/ports.js';
 import { InvalidValue, type Schema } from './core/validation.js';
-import { HandlerList, type HandlerService } from './handling/handlers.js';
-import { Handling } from './handling/handling.js';
-import type { Middleware } from './handling/middleware.js';
-import type { DataToPublish, EventToPublish, NewEvent, NewTimer, NewTimerIn } from './new-events.js';
-import { LocalBus } from './transports/in-process/local-bus.js';
+import { firstRunOf } from './cron/repeating-timers.js';
+import { DeclaredConsumer } from './declared-consumer.js';
+import type {
+  ConsumerOptions,
+  CronEvent,
+  CronOptions,
+  DeadLetterHandler,
+  EventConsumer,
+  EventConsumerWithoutTransaction,
+  EventSchemas,
+  EventToHandle,
+  JobContext,
+  SchemaOf,
+  Schemas,
+} from './engine/consumer-types.js';
+import { HandlerScope } from './engine/handler-scope.js';
+import type { Middleware } from './engine/middleware.js';
+import type { ServiceRuntime } from './features.js';
+import { eraseEvents, type EraseFilter, type EraseResult } from './jobs/erase.js';
+import {
+  cancelJobIn,
+  type JobId,
+  type JobKey,
+  jobKeyOf,
+  type JobQuery,
+  type JobStatus,
+  notTracked,
+  readJob,
+} from './jobs/results.js';
+import type { ServiceLog, Written } from './outbox/log.js';
+import { pauseConsumer, type PauseOptions, resumeConsumer } from './postgres/pauses.js';
+import { explainMissingSchema } from './postgres/schema.js';
+import { PostgresDeadLetterStore } from './queue/dead-letters.js';
+import { checkNoneHeld } from './queue/held-subjects.js';
+import { replayEvents, type ReplayOptions, type ReplayResult } from './replays/replay.js';
+import { Clock } from './runtime/clock.js';
+import { unlessTimersAreFake } from './runtime/fake-timers.js';
+import { findConsumer } from './runtime/find-consumer.js';
+import { MissingConsumers } from './runtime/missing-consumers.js';
 import {
   checkAdvance,
   checkConsumer,
-  checkFunction,
   checkOptions,
   checkPause,
-  checkSaga,
-  defaults,
   type EventingOptions,
-  policyOf,
   type StopOptions,
   stopTimeoutOf,
   transportOf,
-} from './options.js';
-import { checkNoneHeld } from './postgres/held-subjects.js';
-import { PostgresDeadLetterStore } from './postgres/dead-letters.js';
-import type { ServiceLog, Written } from './outbox/log.js';
-import { replayEvents, type ReplayOptions, type ReplayResult } from './outbox/replay.js';
-import { pauseConsumer, type PauseOptions, resumeConsumer } from './postgres/pauses.js';
-import { explainMissingSchema } from './postgres/schema.js';
-import { assemble, type BusOptions, listenOf, prepareSchema } from './runtime/assembly.js';
-import { Clock } from './runtime/clock.js';
-import type { Runtime } from './runtime/runtime.js';
-import { findConsumer, shortNameOf } from './runtime/consumer-names.js';
-import { unlessTimersAreFake } from './runtime/fake-timers.js';
-import { MissingConsumers } from './runtime/missing-consumers.js';
+} from './runtime/options.js';
 import { Reports } from './runtime/reports.js';
+import type { Runtime } from './runtime/runtime.js';
 import { type Running, shutDown } from './runtime/shutdown.js';
 import { type EventingStatus, readStoredStatus } from './runtime/status.js';
 import { Writer } from './runtime/writer.js';
-import { DeclaredSaga } from './sagas/declared-saga.js';
+import { checkSaga, DeclaredSaga } from './sagas/declared-saga.js';
 import type { Saga, SagaOptions, StrictSaga } from './sagas/saga.js';
 import type {
   EventOf,
@@ -63,15 +83,16 @@ import type {
   NewTimerOf,
   StrictConsumer,
   StrictConsumerWithoutTransaction,
-} from './strict.js';
+} from './consumers/strict.js';
+import { LocalBus } from './transports/in-process/local-bus.js';
 
-/** With `strict: true`, the service takes only the types of `events`. */
+/** With `strict: true`, the service can only publish, schedule and handle the event types that the option `events` lists. */
 export function createEventing<Tx, Events extends EventSchemas>(
   options: EventingOptions<Tx, Events> & { readonly strict: true; readonly events: Events },
 ): StrictEventing<Tx, Events>;
 /**
- * Adds reliable messaging to a service: events are published if, and only if, the service's own transaction commits, and the effect of each
- * handler happens once.
+ * Adds reliable messaging to a service. An event is published if, and only if, the service's own transaction commits, and what a
+ * handler writes in its transaction takes effect exactly once.
  */
 export function createEventing<Tx, Events extends Schemas = undefined>(
   options: EventingOptions<Tx, Events>,
@@ -80,17 +101,17 @@ export function createEventing<Tx, Events extends Schemas>(options: EventingOpti
   return new Eventing(options);
 }
 
-/** A service with `strict: true`. These methods take only the types of `events`. */
+/** A service that was created with `strict: true`. Its methods accept only the event types that the option `events` lists. */
 export interface StrictEventing<Tx, Events extends EventSchemas> extends Eventing<Tx, Events> {
   publish<Type extends string>(tx: Tx, events: NewEventOf<Events, Type> | readonly NewEventOf<Events, Type>[]): Promise<void>;
   schedule<Type extends string>(tx: Tx, timer: NewTimerOf<Events, Type>): Promise<void>;
   on<Type extends keyof Events & string>(
     type: Type,
-    handler: (event: EventOf<Events, Type>, tx: Tx, context: HandlerContext) => unknown,
+    handler: (event: EventOf<Events, Type>, tx: Tx, context: JobContext) => unknown,
   ): this;
   on<Pattern extends string>(
     type: KnownPattern<Events, Pattern>,
-    handler: (event: EventOf<Events, Pattern>, tx: Tx, context: HandlerContext) => unknown,
+    handler: (event: EventOf<Events, Pattern>, tx: Tx, context: JobContext) => unknown,
   ): this;
   consumer(
     name: string,
@@ -105,7 +126,7 @@ export interface StrictEventing<Tx, Events extends EventSchemas> extends Eventin
 
 const milliseconds = { attach: 10_000, poll: 20, look: 3_000 };
 
-/** The asynchronous context in which the library was loaded, so before any request. */
+/** The asynchronous context in which the library was loaded. It belongs to no request. */
 const outsideRequests = new AsyncResource('eventing');
 
 /** What `createEventing` returns. The class is exported as a token for dependency injection. */
@@ -116,18 +137,18 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   private readonly writer: Writer<Tx>;
   private readonly shared: HandlerService<Tx>;
   /** The first one is the default consumer. */
-  private readonly consumers: [HandlerList<Tx>, ...HandlerList<Tx>[]];
+  private readonly consumers: [DeclaredConsumer<Tx>, ...DeclaredConsumer<Tx>[]];
   private readonly listeners: ((written: Written) => void)[] = [];
   private readonly log: ServiceLog;
   private readonly reports: Reports;
   private isStopping = false;
-  /** Calls of `stop`. A later one cancels a `start` that still waits for an earlier one. */
+  /** Counts the calls of `stop`, so that a `start` that is waiting for one `stop` notices another and gives up. */
   private stops = 0;
   private local: LocalBus | undefined;
   private runtime: Runtime | undefined;
-  private running: Promise<Running> | undefined;
+  private running: Promise<Running<ServiceRuntime>> | undefined;
   private stopped: Promise<void> | undefined;
-  /** For the library's own statements while it runs. */
+  /** Runs the library's own statements. `stop` closes it. */
   private statements: Queryable;
 
   constructor(private readonly options: EventingOptions<Tx, Events>) {
@@ -150,21 +171,27 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     this.database = this.statements = database;
     this.clock = new Clock({ service, namespace, database, transport: transportOf(options) });
     this.log = { service, database: this.database, onCommit: (listener) => void this.listeners.push(listener) };
-    const handling = new Handling(database, service);
+    const scope = new HandlerScope<Tx>();
     const types = new EventTypes(options.events, options.strict);
     const onWritten = (written: Written): void => {
       for (const listener of this.listeners) listener(written);
     };
-    this.writer = new Writer({ clock: this.clock, service, namespace, database, handling, types, extensions, onWritten });
+    this.writer = new Writer({ clock: this.clock, service, namespace, database, scope, types, extensions, onWritten });
     const { checkStopped, reports } = this;
-    this.shared = { service, namespace, handling, types, middleware: [], checkStopped, onError: reports.report };
-    this.consumers = [new HandlerList(service, { concurrency, retry, timeoutMs, prefetch, rateLimit }, this.shared)];
+    this.shared = { service, namespace, scope, types, middleware: [], checkStopped, onError: reports.report };
+    this.consumers = [
+      new DeclaredConsumer(
+        new HandlerList(service, { concurrency, retry, timeoutMs, prefetch, rateLimit }, this.shared),
+        this.shared,
+      ),
+    ];
     if (!broker) this.local = this.joinProcess();
   }
 
   /**
-   * Publishes events once the transaction has committed, at least once and never after a rollback. Until it ends, other transactions that
-   * publish for the same subjects wait. Rejects before anything is written when an event is not valid.
+   * Writes events to the outbox in the transaction `tx`. They are published at least once after `tx` commits, and never if it rolls
+   * back. To keep the events of a subject in order, other transactions that publish for the same subject wait until `tx` ends. If
+   * an event is invalid, the call rejects and writes nothing.
    */
   publish<Type extends string>(
     tx: Tx,
@@ -174,46 +201,83 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /**
-   * Sets a durable timer: the handlers for `type` run at `at` or after `inMs`, also after a restart. They are those of `consumer`, or else those
-   * that `eventing.on` has added. A timer with the same key is replaced.
+   * Sets a timer that survives restarts. At the time `at`, or after `inMs` milliseconds, the handlers for its `type` run: the handlers of
+   * `consumer` if you name one, and otherwise those added with `eventing.on`. An existing timer with the same key is replaced,
+   * unless you pass `ifExists: 'keep'`. With `cron`, the timer repeats until you cancel or replace it.
    */
-  schedule<Type extends string>(
+  async schedule<Type extends string>(
     tx: Tx,
-    timer: NewTimer<Type, DataToPublish<SchemaOf<Events, Type>>> | NewTimerIn<Type, DataToPublish<SchemaOf<Events, Type>>>,
+    timer: TimerToSchedule<Type, DataToPublish<SchemaOf<Events, Type>>>,
   ): Promise<void> {
-    return this.writer.schedule(tx, timer as NewTimer);
+    const repeats = (timer as Partial<NewRepeatingTimer> | undefined)?.cron !== undefined;
+    const [first, repeat] = repeats ? firstRunOf(timer as NewRepeatingTimer, this.now()) : [timer as NewTimer];
+    return this.writer.schedule(tx, first, repeat);
   }
 
-  /** Cancels a timer, which then never fires. Resolves with false when there is none or it has fired. */
+  /** Cancels the timer with this key. Resolves with false if there is no such timer, for example because it has already fired. */
   cancel(tx: Tx, key: string): Promise<boolean> {
     return this.writer.cancel(tx, key);
   }
 
   /**
-   * Adds a handler for events of a type, or of a pattern such as `order.*`. What it writes with `tx`, what it publishes and the record that
-   * the event was handled commit together. When the handler throws, all of that is rolled back. The event is tried again and then becomes a
-   * dead letter; after a PermanentError it becomes one at once.
+   * Reads the state and the result of a job of a consumer with `trackJobs`. Resolves with undefined until the job has reached the consumer's
+   * queue, and after its record has expired. With `waitMs`, it waits up to that long for the job to end. It works without `start`.
+   */
+  async getJob(query: JobQuery): Promise<JobStatus | undefined> {
+    return readJob(withDeadlines(this.database), this.trackedJob(query, true), query.waitMs).catch(explainMissingSchema);
+  }
+
+  /**
+   * Cancels a job of a consumer with `trackJobs`, once `tx` has committed. A job that is waiting, or has not arrived yet, never runs. A running
+   * handler is aborted, and its transaction rolls back. Resolves with false if the job is already done or a dead letter.
+   */
+  async cancelJob(tx: Tx, job: JobId): Promise<boolean> {
+    return cancelJobIn(this.database, tx, this.trackedJob(job, false)).catch(explainMissingSchema);
+  }
+
+  /**
+   * Deletes what this service has stored in PostgreSQL about the matching events, except the inbox records that prevent repeats. It skips
+   * unpublished events, running jobs and running sagas, so repeat the call until `remaining` is 0. It cannot reach messages in RabbitMQ.
+   */
+  async erase(filter: EraseFilter): Promise<EraseResult> {
+    return eraseEvents(withDeadlines(this.database), this.options.service, filter).catch(explainMissingSchema);
+  }
+
+  /**
+   * Adds a handler for an event type, or for a pattern such as `order.*`. The handler's writes through `tx`, the events that it publishes and the
+   * inbox record that marks the event as handled all commit together. If the handler throws, they are rolled back and the event is retried. The
+   * event becomes a dead letter after the last retry, or at once if the handler throws a `PermanentError`.
    */
   on<Type extends string>(
     type: Type,
-    handler: (event: WithExtensions<EventToHandle<Events, Type>>, tx: Tx, context: HandlerContext) => unknown,
+    handler: (event: WithExtensions<EventToHandle<Events, Type>>, tx: Tx, context: JobContext) => unknown,
   ): this {
     this.consumers[0].on(type, handler);
     return this;
   }
 
   /**
-   * Adds a handler that runs at the times of a cron pattern, as one of `on` does for an event. Each planned time takes effect once over all
-   * instances, and the runs of a name never overlap. After its last retry a run is a dead letter, and the schedule goes on.
+   * Sets the handler that is called when an event or a schedule's run of the default consumer has become a dead letter, whatever the reason. Its
+   * writes through `tx` take effect once for each dead letter. If it throws, it is retried after 1 and 10 seconds, and then every minute.
    */
-  cron(name: string, options: CronOptions, handler: (event: CronEvent, tx: Tx, context: HandlerContext) => unknown): this {
+  onDeadLetter(handler: DeadLetterHandler<Tx>): this {
+    this.consumers[0].onDeadLetter(handler);
+    return this;
+  }
+
+  /**
+   * Adds a handler that runs on a cron schedule, with a transaction and retries like a handler of `on`. Each planned time takes
+   * effect once across all instances, and the runs of one schedule never overlap. A run whose last retry fails becomes a dead
+   * letter, and the schedule continues.
+   */
+  cron(name: string, options: CronOptions, handler: (event: CronEvent, tx: Tx, context: JobContext) => unknown): this {
     this.consumers[0].cron(name, options, handler);
     return this;
   }
 
   /**
-   * Wraps each attempt of all consumers: of events, batches, timers and schedules. Middleware runs inside the transaction and within `timeoutMs`.
-   * That of the service and of a consumer runs in the order in which it was added.
+   * Adds middleware that wraps every attempt to handle an event, a batch, a timer or a schedule, in all consumers. It runs inside the handler's
+   * transaction and counts towards `timeoutMs`. Middleware runs in the order in which it was added, whether to the service or to a consumer.
    */
   use(middleware: Middleware<Tx>): this {
     this.checkStopped();
@@ -222,13 +286,13 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     return this;
   }
 
-  /** Adds a group of handlers with its own queue `NAMESPACE.SERVICE.NAME`, inbox records, retries and dead letters. */
+  /** Adds a named consumer: a group of handlers with its own queue (`NAMESPACE.SERVICE.NAME`), inbox records, retries and dead letters. */
   consumer(name: string, options: ConsumerOptions & { readonly transaction: false }): EventConsumerWithoutTransaction<Tx, Events>;
   consumer(name: string, options?: ConsumerOptions & { readonly transaction?: true | undefined }): EventConsumer<Tx, Events>;
   consumer(name: string, options?: ConsumerOptions): EventConsumer<Tx, Events> | EventConsumerWithoutTransaction<Tx, Events> {
     this.checkStopped();
     checkConsumer(name, options ?? {}, this.options);
-    const consumer = new HandlerList(this.freeNameOf(name), { ...options }, this.shared);
+    const consumer = new DeclaredConsumer(new HandlerList(this.freeNameOf(name), { ...options }, this.shared), this.shared);
     this.consumers.push(consumer);
     return consumer;
   }
@@ -245,19 +309,23 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       database: this.database,
       writer: this.writer,
       clock: this.clock,
+      inboxMs: this.options.retention?.inboxMs ?? defaults.inboxMs,
     });
-    this.consumers.push(saga.consumer);
+    this.consumers.push(new DeclaredConsumer(saga.definition.handlers, this.shared));
     return saga as unknown as Saga<Tx, Events, Step, State>;
   }
 
-  /** Migrates the schema as `start` does, so that `publish` and `schedule` work before it. With `migrate: false`, only checks the schema. */
+  /**
+   * Migrates the schema as `start` does, so that you can call `publish` and `schedule` before `start`. With `migrate: false`, it
+   * only checks the schema.
+   */
   async prepare(): Promise<void> {
     await prepareSchema(this.database, this.options.migrate !== false);
   }
 
   /**
-   * Migrates the schema, then publishes and handles events and fires timers. Resolves when the service's queue is bound, so that it misses no
-   * event. When the broker is not available, resolves after 10 seconds and keeps trying to connect.
+   * Migrates the schema, and then starts to publish events, handle events and fire timers. Resolves once the service's queues are bound, so that
+   * it misses no later event. If the broker is unavailable, it resolves after 10 seconds and keeps trying to connect in the background.
    */
   async start(): Promise<EventingStatus> {
     const { stops } = this;
@@ -275,8 +343,9 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /**
-   * Finishes the events that are being handled, and closes what `start` opened. The service's own client stays open. Handlers that still run
-   * after `timeoutMs` are aborted. Their events come again, and that costs no attempt. Calls during a stop resolve with the first.
+   * Waits for the running handlers, and closes the connections that `start` opened. Your own database client stays open. Handlers
+   * that are still running after `timeoutMs` are aborted, and their events are delivered again without using up an attempt. A
+   * second call during a stop resolves together with the first.
    */
   stop(options?: StopOptions): Promise<void>;
   /** Other arguments are ignored, such as the name of the signal in `process.on('SIGTERM', eventing.stop.bind(eventing))`. */
@@ -295,22 +364,24 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /**
-   * Pauses the named consumer, or the default one, with its timers and schedules. The pause is stored: it holds for all instances within
-   * 2 seconds, and over restarts. Running calls finish. It replaces an earlier pause. Works without `start`.
+   * Pauses a consumer, including its timers and schedules. Without a name, it pauses the default consumer. Handlers that are
+   * already running finish. The pause is stored in the database, so it reaches all instances within 2 seconds and survives
+   * restarts. It replaces any earlier pause, and works without `start`.
    */
   async pause(name?: string, options: PauseOptions = {}): Promise<void> {
     checkPause(options);
     await this.changePause(name, (database, consumer) => pauseConsumer(database, consumer, options));
   }
 
-  /** Ends the pause of the named consumer, or of the default one, if it has one. */
+  /** Resumes a paused consumer. Without a name, it resumes the default consumer. Does nothing if the consumer is not paused. */
   async resume(name?: string): Promise<void> {
     await this.changePause(name, resumeConsumer);
   }
 
   /**
-   * Sends stored events of this service again, to one consumer only. It ignores those that its inbox knows. New events come first, so this waits
-   * while the consumer is paused or stopped. After `stop` this call rejects, and the replay goes on in any instance that runs.
+   * Sends this service's stored events again, to a single consumer, which skips the events that it has already handled. New events
+   * take priority, so the replay waits while the consumer is paused or stopped. If you call `stop` meanwhile, this call rejects and
+   * the replay continues in any running instance of the service.
    */
   async replay(options: ReplayOptions): Promise<ReplayResult> {
     const { stops } = this;
@@ -328,7 +399,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     return replayEvents(withDeadlines(this.database), publisher, options, instance).catch(explainMissingSchema);
   }
 
-  /** Works without `start`, and never rejects: a missing schema or a closed client is a problem. */
+  /** Reports the health of the service. It works without `start` and never rejects: a missing schema or a closed client is listed in `problems`. */
   async status(): Promise<EventingStatus> {
     const { runtime, bus } = (await this.running?.catch(() => undefined)) ?? {};
     const log = { ...this.log, database: withDeadlines(this.database) };
@@ -347,8 +418,9 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /**
-   * For tests without RabbitMQ. Resolves when all committed events, the events that they caused and all due timers have been handled or parked,
-   * in all services of the process. With `broker: 'postgres'`: in all running services of the database and namespace.
+   * For tests without RabbitMQ. Resolves when all committed events, the events that they caused and all due timers have been
+   * handled or dead-lettered. It waits for every service in this process or, with `broker: 'postgres'`, for every running service
+   * with the same database and namespace.
    */
   async idle(): Promise<void> {
     const running = await this.running;
@@ -357,9 +429,9 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   }
 
   /**
-   * For tests without RabbitMQ. Moves the time of timers, schedules, deadlines, retries, pauses and rates forward by `ms` milliseconds. It stops at
-   * each due time in order, and waits for the work that is due by then. Services of this process move together when they share a database, or a
-   * namespace without a broker. Rejects with NODE_ENV=production.
+   * For tests without RabbitMQ. Moves the clock forward by `ms` milliseconds for timers, schedules, deadlines, retries, pauses and rate limits.
+   * It stops at each due time on the way, and waits until the work that is due has finished. Services in this process move together if they share
+   * a database, or if they share a namespace and have no broker. Rejects when `NODE_ENV` is `production`.
    */
   async advance(ms: number): Promise<void> {
     checkAdvance(ms);
@@ -367,15 +439,24 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     await this.clock.advance(ms);
   }
 
-  /** The real time, plus what `advance` has added in a test. */
+  /** Returns the current time, plus any time that a test has added with `advance`. */
   now(): Date {
     return this.clock.now();
+  }
+
+  private trackedJob(job: JobQuery, mayWait: boolean): JobKey {
+    const key = jobKeyOf(this.options.service, job, mayWait);
+    const own = this.consumers.find(({ name }) => name === key.consumer);
+    if (own && !own.handlers.options.trackJobs) throw notTracked(key.consumer);
+    return key;
   }
 
   private freeNameOf(name: string): string {
     const fullName = `${this.options.service}.${name}`;
     if (this.consumers.some((other) => other.name === fullName))
-      throw new InvalidValue(`name: the consumer "${name}" exists already; add handlers to what the first call has returned`);
+      throw new InvalidValue(
+        `name: the consumer "${name}" exists already; add handlers to the object that the first call returned`,
+      );
     return fullName;
   }
 
@@ -387,7 +468,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     await this.runtime?.readPause(consumer);
   }
 
-  private async run(): Promise<Running> {
+  private async run(): Promise<Running<ServiceRuntime>> {
     this.isStopping = false;
     this.listeners.length = 0;
     if ('broker' in this.options && !this.options.broker && process.env['NODE_ENV'] === 'production')
@@ -396,8 +477,9 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       );
     const listen = listenOf(this.options);
     await this.prepare();
-    for (const { name, options, patterns } of this.consumers.slice(1))
-      if (!options.ordered && patterns.length > 0) await checkNoneHeld(withDeadlines(this.database), name);
+    for (const { name, options, patterns } of this.consumers.slice(1).map(({ handlers }) => handlers))
+      if (!options.ordered && patterns.length > 0)
+        await checkNoneHeld(withDeadlines(this.database), name, Boolean(this.options.broker));
     const statements = (this.statements = closable(this.database));
     const { bus, runtime } = assemble({
       options: this.options,
@@ -435,7 +517,14 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   private joinProcess(): LocalBus {
     const { namespace, consumers } = this;
     const bindings = () =>
-      consumers.map(({ patterns, options: { exchange = `${namespace}.events` } }) => ({ exchange, patterns }));
+      consumers.map(
+        ({
+          handlers: {
+            patterns,
+            options: { exchange = `${namespace}.events` },
+          },
+        }) => ({ exchange, patterns }),
+      );
     const service = { name: `${namespace}.${this.options.service}`, bindings };
     return new LocalBus(new PostgresDeadLetterStore(() => withDeadlines(this.statements)), {
       namespace,

@@ -2,10 +2,20 @@ export { type DatabaseClient, type Loan, type Statement, TransactionRequiredErro
 export type { ConnectionEvents, OwnConnection, Queryable } from './core/database-client.js';
 export type { ErrorContext } from './core/errors.js';
 export type { CloudEvent, Extensions } from './core/event.js';
-export type { ExtensionValue, NewExtensions, WithExtensions } from './core/extensions.js';
+export type { ExtensionValue, ExtensionValues, NewExtensions, WithExtensions } from './core/extensions.js';
 export { createEventing, Eventing, type StrictEventing } from './eventing.js';
-export type { Middleware, MiddlewareCall } from './handling/middleware.js';
-export type { DataToPublish, EventToPublish, NewEvent, NewTimer, NewTimerIn } from './new-events.js';
+export type { Middleware, MiddlewareCall } from './engine/middleware.js';
+export type {
+  DataToPublish,
+  EventToPublish,
+  NewEvent,
+  NewRepeatingTimer,
+  NewTimer,
+  NewTimerIn,
+  TimerToSchedule,
+} from './consumers/new-events.js';
+export type { EraseFilter, EraseResult } from './jobs/erase.js';
+export type { JobId, JobQuery, JobStatus } from './jobs/results.js';
 export type { EventingStatus } from './runtime/status.js';
 export type {
   EventOf,
@@ -16,10 +26,10 @@ export type {
   StrictConsumer,
   StrictConsumerWithoutTransaction,
   TypesOf,
-} from './strict.js';
-export { PermanentError } from './handling/retries.js';
-export { RetryAfter, type RetryAfterOptions } from './handling/retry-after.js';
-export type { ReplayOptions, ReplayResult } from './outbox/replay.js';
+} from './consumers/strict.js';
+export { PermanentError } from './engine/retries.js';
+export { RetryAfter, type RetryAfterOptions } from './engine/retry-after.js';
+export type { ReplayOptions, ReplayResult } from './replays/replay.js';
 export type { PauseOptions } from './postgres/pauses.js';
 export type { MessageProperties, Problem } from './core/ports.js';
 export type {
@@ -29,20 +39,24 @@ export type {
   CronEvent,
   CronOptions,
   DataToHandle,
+  DeadLetterContext,
+  DeadLetterHandler,
   DecodedEvent,
   EventConsumer,
   EventConsumerWithoutTransaction,
   EventSchemas,
   EventToHandle,
+  GroupOptions,
   HandlerContext,
   HandlingOptions,
+  JobContext,
   RateLimit,
   ReceivedMessage,
   RetryOptions,
   SchemaOf,
   Schemas,
-} from './consumer.js';
-export type { EventingOptions, StopOptions, Subscribers } from './options.js';
+} from './engine/consumer-types.js';
+export type { EventingOptions, StopOptions, Subscribers } from './runtime/options.js';
 export { matchesTopic } from './core/topics.js';
 export type { EncodedMessage } from './transports/rabbitmq/encode.js';
 export {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { type DatabaseClient, isConnectionError, isOutage, messageOf } from '../src/core/database-client.js';
-import { Attempt } from '../src/handling/attempt.js';
+import { Attempt } from '../src/engine/attempt.js';
 import { Transactions } from '../src/postgres/transactions.js';
 import { testEvent } from '../src/testing/conformance/fixtures.js';
 

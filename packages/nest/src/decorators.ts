@@ -1,18 +1,24 @@
-// Marks are stored on the prototype, by the name of the method. So they survive other decorators that replace the function.
-// @nestjs/common loads the metadata functions of Reflect.
+// The decorators store their marks on the prototype, keyed by method name, so that the marks survive other decorators that replace
+// the function. Importing @nestjs/common loads the metadata functions of Reflect.
 import '@nestjs/common';
 import { type ConsumerOptions, type CronOptions, InvalidValue } from '@ordermill/eventing';
 
-/** Makes a method a handler for events and timers of a type, or of a pattern such as `order.*`. It gets the arguments of `on`. */
+/**
+ * Makes a method the handler for events and timers of a type, or of a pattern such as `order.*`. It receives the same arguments as
+ * a handler of `on`.
+ */
 export const Handle = (type: string): MethodDecorator => mark({ kind: 'on', type });
 
-/** Makes a method of a class with `@Consumer` a handler for batches. It gets the arguments of `onBatch`. */
+/** Makes a method a batch handler, with the same arguments as a handler of `onBatch`. Its class needs `@Consumer`. */
 export const HandleBatch = (type: string): MethodDecorator => mark({ kind: 'onBatch', type });
 
-/** Runs a method at the times of a cron pattern, once over all instances. It gets the arguments of `cron`. */
+/** Runs a method on a cron schedule, once across all instances. It receives the same arguments as a handler of `cron`. */
 export const Recurring = (name: string, options: CronOptions): MethodDecorator => mark({ kind: 'cron', name, options });
 
-/** Gives the handlers of a class their own queue and options. Classes with the same name share them. */
+/** Calls a method when an event of its class's consumer has become a dead letter. It receives the same arguments as a handler of `onDeadLetter`. */
+export const HandleDeadLetter = (): MethodDecorator => mark({ kind: 'onDeadLetter' });
+
+/** Puts the handlers of a class into a named consumer, with its own queue and options. Classes that give the same name share one consumer. */
 export const Consumer =
   (name: string, options?: ConsumerOptions): ClassDecorator =>
   (target) => {
@@ -21,6 +27,7 @@ export const Consumer =
 
 export type Mark =
   | { readonly kind: 'on' | 'onBatch'; readonly type: string }
+  | { readonly kind: 'onDeadLetter' }
   | { readonly kind: 'cron'; readonly name: string; readonly options: CronOptions };
 
 export interface ConsumerMark {

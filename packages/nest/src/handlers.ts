@@ -18,6 +18,7 @@ interface Target {
   on(type: string, handler: Handler): unknown;
   onBatch?(type: string, handler: Handler): unknown;
   cron(name: string, options: CronOptions, handler: Handler): unknown;
+  onDeadLetter(handler: Handler): unknown;
 }
 
 /** Adds the marked methods to the service. Throws InvalidValue with the name of the class or method that is wrong. */
@@ -55,19 +56,22 @@ const explained = (place: string, work: () => unknown): void => {
 };
 
 const addMethod = (target: Target, marks: readonly Mark[], call: Handler): void => {
-  const patterns = [...new Set(marks.flatMap((mark) => (mark.kind === 'cron' ? [] : [mark.type])))];
+  const patterns = [...new Set(marks.flatMap((mark) => ('type' in mark ? [mark.type] : [])))];
   const takesBatches = marks.some(({ kind }) => kind === 'onBatch');
   if (takesBatches && marks.some(({ kind }) => kind !== 'onBatch'))
-    throw new InvalidValue('a method with @HandleBatch gets lists, so it cannot have @Handle or @Recurring');
+    throw new InvalidValue(
+      'a method with @HandleBatch gets lists, so it cannot have @Handle or @Recurring, nor @HandleDeadLetter',
+    );
   if (takesBatches && !target.onBatch) throw new InvalidValue('@HandleBatch needs @Consumer on its class');
   const handlerOf = patterns.length > 1 ? oncePerEvent(patterns, call) : () => call;
   for (const pattern of patterns) target[takesBatches ? 'onBatch' : 'on']?.(pattern, handlerOf(pattern));
   for (const mark of marks) if (mark.kind === 'cron') target.cron(mark.name, mark.options, call);
+  if (marks.some(({ kind }) => kind === 'onDeadLetter')) target.onDeadLetter(call);
 };
 
-/** Gives an event that several patterns of a method match to the first of them. */
+/** If several patterns of one method match an event, only the first pattern calls the method. */
 const oncePerEvent = (patterns: readonly string[], call: Handler): ((pattern: string) => Handler) => {
-  // A pattern can also match the routing key, which handlers do not see. Then the first that is called in the attempt takes the event.
+  // A pattern can also match the routing key, which handlers cannot see. In that case, the first pattern called in the attempt takes the event.
   const takers = new WeakMap<AbortSignal, Map<string, string>>();
   const takerOf = ({ source, id }: CloudEvent, { signal }: BatchContext, pattern: string): string => {
     const ofAttempt = takers.get(signal) ?? new Map<string, string>();

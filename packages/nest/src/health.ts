@@ -1,19 +1,22 @@
 import type { Eventing } from '@ordermill/eventing';
 
+/** The result of `isHealthy`. The numbers and `paused` come from `eventing.status()`. */
 export type EventingHealth = {
   readonly status: 'up' | 'down';
   readonly pending: number;
   readonly lagSeconds: number;
   readonly paused: readonly string[];
-  /** Only the codes: the texts can name hosts and subjects, and health routes are often public. */
+  /**
+   * The codes of the current problems. Their messages are left out, because they can name hosts and subjects, and health routes are often public.
+   */
   readonly problems: readonly string[];
 };
 
-/** For `HealthCheckService.check` of Terminus. */
+/** A health indicator for `HealthCheckService.check` of `@nestjs/terminus`. */
 export class EventingHealthIndicator {
   constructor(private readonly eventing: Pick<Eventing<unknown>, 'status'>) {}
 
-  /** Up while `status().ready` holds. Other problems are listed, but do not take the instance out of service. */
+  /** Reports `up` while `status().ready` is true. Other problems are listed, but do not take the instance out of service. */
   async isHealthy<Key extends string>(key: Key): Promise<Record<Key, EventingHealth>> {
     const { ready, pending, lagSeconds, paused, problems } = await this.eventing.status();
     const codes = [...new Set(problems.map(({ code }) => code))];

@@ -1,3 +1,3 @@
-export { Consumer, Handle, HandleBatch, Recurring } from './decorators.js';
+export { Consumer, Handle, HandleBatch, HandleDeadLetter, Recurring } from './decorators.js';
 export { EventingHealthIndicator, type EventingHealth } from './health.js';
 export { EventingModule, type EventingModuleAsyncOptions, type EventingModuleOptions } from './module.js';

@@ -4,7 +4,9 @@ import { type Eventing, InvalidValue } from '@ordermill/eventing';
 import { findHandlerClasses } from './discovery.js';
 import { addHandlers } from './handlers.js';
 
-/** Starts the service after all other modules, and stops it before them. So a handler never meets a provider that is not ready, or closed. */
+/**
+ * Starts the service after all other modules and stops it before them, so that handlers never use a provider that is not ready or already closed.
+ */
 export class Lifecycle implements OnModuleInit, OnApplicationBootstrap, OnModuleDestroy {
   constructor(
     private readonly eventing: Eventing<unknown>,
@@ -15,8 +17,8 @@ export class Lifecycle implements OnModuleInit, OnApplicationBootstrap, OnModule
     const [own, ...others] = [...modules.values()].filter(({ providers }) => providers.has(Lifecycle));
     if (!own || others.length > 0)
       throw new InvalidValue('Import EventingModule.forRoot or forRootAsync once. It provides Eventing to all modules.');
-    // Nest starts modules by falling distance from the root, and stops them in reverse. It has no other way to order hooks: a global module
-    // would stop last, after a pool that closes in onModuleDestroy.
+    // Nest starts the modules furthest from the root first, and stops them in reverse order. It has no other way to order hooks. As a
+    // global module, this one would otherwise stop last, after a pool that closes in onModuleDestroy.
     own.distance = -1;
   }
 

@@ -5,16 +5,17 @@ import { createEventing, Eventing, type EventingOptions, InvalidValue, type Midd
 import { EventingHealthIndicator } from './health.js';
 import { Lifecycle } from './lifecycle.js';
 
-/** The options of `createEventing`, and three more. Without `onError`, errors go to Nest's logger. */
+/** The options of `createEventing`, plus three for NestJS. Without `onError`, errors go to Nest's logger. */
 export interface EventingModuleOptions<Tx = unknown, Events extends Schemas = Schemas> extends EventingOptions<Tx, Events> {
-  /** False: this process only publishes. It runs no handler, timer, schedule or saga. Default true. */
+  /** If false, this process only publishes, and runs no handlers, timers, schedules or sagas. Default true. */
   readonly consume?: boolean | undefined;
-  /** Passed to `use`, in this order. */
+  /** Middleware to add with `eventing.use`, in this order. */
   readonly middleware?: readonly Middleware<Tx>[] | undefined;
-  /** How long a shutdown waits for running handlers. Default 10,000. */
+  /** How many milliseconds a shutdown waits for running handlers. Default 10,000. */
   readonly stopTimeoutMs?: number | undefined;
 }
 
+/** The options of `forRootAsync`. `useFactory` receives the providers listed in `inject`, and returns the options of the module. */
 export interface EventingModuleAsyncOptions<Tx = unknown, Events extends Schemas = Schemas> {
   readonly imports?: ModuleMetadata['imports'];
   readonly inject?: FactoryProvider['inject'];
@@ -26,10 +27,12 @@ const logger = new Logger('Eventing');
 
 /** Provides `Eventing` and `EventingHealthIndicator` to all modules, and runs the handlers of the application. */
 export class EventingModule {
+  /** Configures the module with fixed options. Import the module only once, because it is global. */
   static forRoot<Tx, Events extends Schemas = undefined>(options: EventingModuleOptions<Tx, Events>): DynamicModule {
     return EventingModule.forRootAsync({ useFactory: () => options });
   }
 
+  /** Configures the module with options that depend on other providers, such as a database pool. */
   static forRootAsync<Tx, Events extends Schemas = undefined>(options: EventingModuleAsyncOptions<Tx, Events>): DynamicModule {
     const { imports = [], inject = [], useFactory } = options;
     if (typeof useFactory !== 'function') throw new InvalidValue('useFactory: must be a function that returns the options');
@@ -76,9 +79,9 @@ const createService = (all: Options | undefined): Eventing<unknown> => {
 /** `inspect` includes the cause, which has the stack of the handler. */
 const logError = (error: unknown): void => logger.error(error instanceof Error ? error.message : error, inspect(error));
 
-/** Handlers go to a second service that never starts. It checks them, and its sagas can be read. */
+/** Registers handlers on a second service that never starts, so that they are still validated and sagas can still be read. */
 const withoutConsumers = (eventing: Eventing<unknown>, options: EventingOptions<unknown, undefined>): Eventing<unknown> => {
-  // Without a broker, the services of this process would wait for its start. The first service has reported unknown options.
+  // Without a broker, other services in this process would wait for this one to start. Unknown options were already reported by the first service.
   // oxlint-disable-next-line typescript/prefer-nullish-coalescing -- an empty text is no broker
   const dormant = createEventing({ ...options, broker: options.broker || 'postgres', onError: () => undefined });
   const forward =

@@ -16,13 +16,13 @@ interface Database<Tx> extends Executor {
 }
 
 /**
- * Uses a Drizzle database on node-postgres or postgres.js. A transaction is what `transaction()` of this database passes.
+ * Adapts a Drizzle database on node-postgres or postgres.js. As `tx`, pass the transaction that the callback of `db.transaction()` receives.
  *
- * Drizzle does not know whether a transaction has ended, and its connection may serve another one by then. So this
- * replaces `db.transaction` with one that remembers which transactions are open.
+ * Drizzle does not track whether a transaction has ended, and by then its connection may belong to another transaction. This
+ * function therefore replaces `db.transaction` with a version that remembers which transactions are open.
  *
- * On node-postgres, Drizzle does not listen for errors of a connection that it uses, so a connection that is lost in one of
- * your own transactions ends the process. To prevent that: `pool.on('connect', (client) => client.on('error', log))`.
+ * On node-postgres, Drizzle does not listen for errors on a connection that it is using, so a connection that is lost during one of
+ * your own transactions crashes the process. To prevent that, add `pool.on('connect', (client) => client.on('error', log))`.
  */
 export const fromDrizzle = <Tx extends Database<Tx>>(db: Database<Tx>): DatabaseClient<Tx> => {
   if (db.$client && 'connection' in db.$client)
@@ -133,7 +133,7 @@ const onPostgresJs = <Tx extends Database<Tx>>(db: Database<Tx>): Connecting<Tx>
     transaction: (work) => transaction(work),
     query: (statement) =>
       run<never>(db, statement).catch(async (error: unknown) => {
-        // postgres.js does not say which connection it was. This replaces the next free one, and so that one in the end.
+        // postgres.js does not say which connection failed. Each failure replaces the next free connection, which eventually hits the broken one.
         if (spoilsOpenConnection(error)) await transaction(() => refuse(), true).catch(ignore);
         throw error;
       }),

@@ -33,8 +33,8 @@ export const throwUncommitted = (error: unknown): never => {
 };
 
 /**
- * Whether to replace the connection on which a statement of eventing has failed. It stays only if the data or another transaction is the cause.
- * Any other cause may be the session: its server is read-only after a failover, or a handler has left a role or a setting behind.
+ * Whether to replace the connection on which one of the library's statements failed. It is kept only if the data or another transaction caused
+ * the failure. Otherwise the session may be at fault: its server is read-only after a failover, or a handler has left a role or a setting behind.
  */
 export const spoilsConnection = (error: unknown): boolean =>
   !(error instanceof TransactionRequiredError) && !/^(22|23|25P0[12]|40|55P03|P0)/.test(sqlStateOf(error));

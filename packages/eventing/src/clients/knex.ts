@@ -21,7 +21,7 @@ interface Transaction {
 /** The open transactions of eventing. */
 const transactions = new WeakMap<object, Transaction>();
 
-/** Uses a Knex instance. A transaction is what `knex.transaction()` passes. */
+/** Adapts a Knex instance. As `tx`, pass the transaction that the callback of `knex.transaction()` receives. */
 export const fromKnex = (knex: Knex): DatabaseClient<Knex.Transaction> => ({
   query: (statement) => withSession(knex, (session) => session.run(statement.timeoutMs, () => run(knex, statement, session))),
   transaction: (work) => withSession(knex, (session) => transact(knex, session, work)),

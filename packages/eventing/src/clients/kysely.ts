@@ -14,11 +14,10 @@ interface Database<Tx> extends Executor {
 }
 
 /**
- * Uses a Kysely instance with its PostgresDialect. A transaction is what `db.transaction().execute()` passes.
+ * Adapts a Kysely instance that uses `PostgresDialect`. As `tx`, pass the transaction that the callback of `db.transaction().execute()` receives.
  *
- * Kysely does not listen for errors of a connection that it uses, so a lost one ends the process. To prevent that:
- * `pool.on('connect', (client) => client.on('error', log))`, and for idle connections
- * `pool.on('error', log)`.
+ * Kysely does not listen for errors on a connection that it is using, so a lost connection crashes the process. To prevent that,
+ * add `pool.on('connect', (client) => client.on('error', log))`, and `pool.on('error', log)` for idle connections.
  */
 export const fromKysely = <Tx extends Executor>(db: Database<Tx>): DatabaseClient<Tx> => ({
   query: (statement) =>
@@ -62,7 +61,7 @@ interface QueryExecutor extends ConnectionProvider {
 
 /** Transactions whose connection is to be replaced. */
 const spoiled = new WeakSet<Executor>();
-/** Transactions that send no more statements of their handler. Kysely itself would send those that wait after its ROLLBACK. */
+/** Transactions that refuse further statements from their handler. Kysely itself would still send queued statements after its ROLLBACK. */
 const ending = new WeakSet<Executor>();
 
 const executorOf = (db: Executor): QueryExecutor => (db as unknown as { getExecutor(): QueryExecutor }).getExecutor();

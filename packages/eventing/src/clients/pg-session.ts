@@ -6,7 +6,7 @@ const rollbackMs = 2_000;
 
 const sessions = new WeakMap<object, PgSession>();
 
-/** What eventing knows about a connection of the npm package `pg`, which TypeORM, Knex and Drizzle use too. It listens for as long as that lives. */
+/** Tracks the state of a connection of the npm package `pg`, which TypeORM, Knex and Drizzle use too, for as long as the connection lives. */
 export class PgSession {
   /** Idle, in a transaction, or in a failed one. Undefined for the native client, which does not tell. */
   status: string | undefined;
@@ -64,7 +64,7 @@ export class PgSession {
   expectAnswer(ms: number | undefined): void {
     if (ms === undefined) return;
     this.isWaiting = true;
-    // To restart a timer costs less than to make one for each transaction.
+    // Restarting a timer is cheaper than creating one for each transaction.
     if (ms === this.deadlineMs) return void this.deadline?.refresh();
     clearTimeout(this.deadline);
     this.deadlineMs = ms;
@@ -109,7 +109,7 @@ export class PgSession {
     if (this.status !== 'I') await run({ text: lastStatement }).catch(this.throwFailure).catch(throwUncommitted);
   }
 
-  /** Throws if the COMMIT of another client than `pg` has rolled back, because a statement had failed just before it. */
+  /** For clients other than `pg`. Throws if COMMIT rolled back because a statement had failed just before it. */
   checkCommitted(): void {
     if (this.isLent && this.isRolledBack) throw rolledBack();
   }
@@ -141,7 +141,7 @@ export class PgSession {
 
   /** Call this when a transaction has failed. Afterwards the connection is outside a transaction, or closed. Never rejects. */
   async recover(error: unknown): Promise<void> {
-    // It still waits if BEGIN has failed.
+    // `isWaiting` is still set if BEGIN failed.
     if (this.isWaiting || isReadOnly(error)) this.close();
     if (!this.isUsable || (this.status === 'I' && this.isAnswered)) return;
     this.expectAnswer(longestStatementMs);
@@ -176,7 +176,7 @@ export const closeConnection = (client: unknown): void => {
   // Without a listener, an error of the socket would end the process.
   closing?.on?.('error', ignore);
   closing?.end?.(ignore);
-  // `end` goes on reading. The pool would emit a last error of the server as its own, and so end a process that has no listener.
+  // `end` keeps reading. The pool would emit the server's last error as its own, which crashes a process that has no listener.
   closing?.connection?.stream?.destroy();
 };
 

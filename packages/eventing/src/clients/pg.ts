@@ -5,7 +5,7 @@ import { connectionOf } from './pg-connection.js';
 import { PgLoan } from './pg-loan.js';
 import { abandonConnection, listenForErrors, PgSession } from './pg-session.js';
 
-/** Uses a pool of `pg`. A transaction is a client of the pool between BEGIN and COMMIT. */
+/** Adapts a `pg` pool. As `tx`, pass a client of the pool on which you have run BEGIN. */
 export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
   listenForErrors(pool);
   return {
@@ -51,7 +51,7 @@ export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
   };
 };
 
-/** Makes a client as the pool does. Its options hide the password, so a copy of them would not do. A stand-in for a pool may have neither. */
+/** Creates a client the way the pool does. The pool's options hide the password, so they cannot be copied. A fake pool may lack both members. */
 const ownConnections = (pool: Pool): Pick<DatabaseClient, 'openConnection'> => {
   const { Client, options } = pool as { readonly Client?: new (options: object) => Client; readonly options?: object };
   return Client && options ? { openConnection: (events) => connectionOf(new Client(options), events) } : {};
@@ -78,8 +78,8 @@ interface Query extends Submittable {
 }
 
 /**
- * Saves a round trip: BEGIN leads the messages of the statement. If it fails, PostgreSQL skips the statement. This needs the `Query` of `pg`, which
- * calls `prepare` for a statement with values.
+ * Saves a round trip by sending BEGIN together with the statement. If BEGIN fails, PostgreSQL skips the statement. This relies on
+ * the `Query` of `pg`, which calls `prepare` for a statement with values.
  */
 const beginWith = (session: PgSession, client: PoolClient, statement: Statement): Promise<QueryResult> => {
   const { text, values } = statement;
@@ -113,7 +113,7 @@ const checkAndSend = async (client: PoolClient, statement: Statement): Promise<Q
   return send(client, statement);
 };
 
-/** `pg` before version 8.21 does not know. There, this takes a lock that blocks nothing: PostgreSQL rejects it outside a transaction. */
+/** `pg` before 8.21 does not report the transaction status. There, this takes a harmless lock, which PostgreSQL rejects outside a transaction. */
 const isInTransaction = async (client: Partial<PoolClient> | undefined): Promise<boolean> => {
   if (client?.getTransactionStatus) return client.getTransactionStatus() !== 'I';
   try {

@@ -5,7 +5,7 @@ import { endedByHandler, ignore, lastStatement, refuse, throwUncommitted } from 
 import { PgLoan } from './pg-loan.js';
 import { abandonConnection, PgSession } from './pg-session.js';
 
-/** Uses a TypeORM data source. A transaction is the entity manager that `dataSource.transaction()` passes. */
+/** Adapts a TypeORM data source. As `tx`, pass the entity manager that the callback of `dataSource.transaction()` receives. */
 export const fromTypeOrm = (dataSource: DataSource): DatabaseClient<EntityManager> => {
   const withRunner = async <Result>(use: (runner: Runner, session: PgSession) => Promise<Result>): Promise<Result> => {
     const runner = dataSource.createQueryRunner() as Runner;
@@ -46,8 +46,8 @@ const transactions = new WeakMap<EntityManager, Transaction>();
 const owner = new AsyncLocalStorage<Transaction>();
 
 /**
- * A handler and the subscribers share one query runner, because they may use it as a key or keep data in it. A subscriber may still use it at the
- * commit, when the handler may not. So the runner asks who calls it.
+ * A handler and TypeORM's subscribers share one query runner, because they may use it as a key or keep data in it. Subscribers may
+ * still use the runner during the commit, but the handler may not, so the runner checks who is calling.
  */
 class Transaction {
   private loan: PgLoan | undefined;

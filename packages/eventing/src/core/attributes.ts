@@ -1,8 +1,6 @@
 type Attributes = Record<string, unknown>;
 
-/**
- * Checks the attributes of a CloudEvent 1.0 in parsed JSON, and rewrites them in place to the forms of the type `CloudEvent`. Returns what is wrong.
- */
+/** Checks the attributes of a CloudEvent 1.0 in parsed JSON, and normalizes them in place to match the type `CloudEvent`. Returns the faults. */
 export const readAttributes = (json: unknown): readonly string[] => {
   if (typeof json !== 'object' || json === null || Array.isArray(json)) return ['body: must be an object'];
   const attributes = json as Attributes;

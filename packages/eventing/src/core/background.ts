@@ -16,7 +16,7 @@ export const pauseBefore = (
 export const pausedFor = (ms: number, signal: AbortSignal): Promise<void> =>
   sleep(ms, undefined, { signal }).catch(() => undefined);
 
-/** Settles as `work` does, or after `ms` milliseconds as `otherwise` does. `work` goes on. */
+/** Settles like `work`, or with the result of `otherwise` if `ms` milliseconds pass first. `work` is not cancelled. */
 export const withDeadline = async <Result, Late>(
   work: Promise<Result>,
   ms: number,

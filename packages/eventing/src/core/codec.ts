@@ -55,8 +55,8 @@ export const decodeEnvelope = (catalog: Catalog, body: Uint8Array): CloudEvent =
 };
 
 /**
- * Reads CloudEvents structured JSON and converts its data to the newest version of the catalog. Throws UnreadableMessage like `decodeEnvelope`, for a
- * type or version that the catalog does not know (`unknown_type`), and for a subject or data that does not fit its schema.
+ * Reads CloudEvents structured JSON and converts its data to the newest version of the catalog. Throws UnreadableMessage like `decodeEnvelope`,
+ * for a type or version that the catalog does not know (`unknown_type`), and for a subject or data that does not fit its schema.
  */
 export const decodeEvent = (catalog: Catalog, body: Uint8Array): CloudEvent => {
   const event = decodeEnvelope(catalog, body);

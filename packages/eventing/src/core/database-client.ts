@@ -1,8 +1,11 @@
-/** The service's own database client. */
+/**
+ * The adapter through which the library uses your database client. `fromPg` and the other `from…` functions return one; implement
+ * it to support another client.
+ */
 export interface DatabaseClient<Tx = unknown> extends Queryable {
   /**
-   * Runs `work` in a new transaction: commits when it resolves, rolls back when it rejects. With `startsWithQueryIn`, eventing promises that `work`
-   * first awaits a `queryIn`. A client may then send BEGIN together with that statement.
+   * Runs `work` in a new transaction, which commits if `work` resolves and rolls back if it rejects. `startsWithQueryIn` is a
+   * promise that `work` begins by awaiting a `queryIn`, so the adapter may send BEGIN together with that statement.
    */
   transaction<Result>(work: (tx: Tx) => Promise<Result>, options?: { readonly startsWithQueryIn?: boolean }): Promise<Result>;
 
@@ -13,46 +16,51 @@ export interface DatabaseClient<Tx = unknown> extends Queryable {
   queryIn<Row extends object>(tx: Tx, statement: Statement): Promise<Row[]>;
 
   /**
-   * Returns what a handler gets in place of `tx`. Eventing closes it when the handler has returned, thrown or timed out, and then goes on with
-   * `tx` itself. Without this member, a handler gets `tx`.
+   * Returns a revocable proxy of `tx` to pass to a handler. The library closes it once the handler has returned, thrown or timed out, and then
+   * continues with `tx` itself. Without this method, the handler gets `tx` directly. Call `onError` to pass a warning to the service's `onError`.
    */
-  lend?(tx: Tx): Loan<Tx>;
+  lend?(tx: Tx, onError?: (error: unknown) => void): Loan<Tx>;
 
   /**
-   * Called before `work` of `transaction` rejects while a handler may still use `tx`, and when its connection is silent. From then on no
-   * statement through `tx` may take effect. `ended` resolves when `transaction` has settled. A client that refuses statements from the start
-   * of its rollback needs none.
+   * Called when the library gives up on a transaction: before `work` rejects while a handler may still be using `tx`, or when the
+   * connection stops responding. From then on, no statement sent through `tx` may take effect. `ended` resolves when `transaction`
+   * has settled. You can omit this method if your client refuses statements as soon as its rollback begins.
    */
   abandon?(tx: Tx, ended: Promise<void>): void | Promise<void>;
 
   /**
-   * Resolves when the caller's transaction has committed or rolled back, so that its events leave at once. Returns undefined when the client
-   * cannot tell. Eventing then polls for them.
+   * Resolves when the caller's transaction has committed or rolled back, so that its events can be published at once. Returns
+   * undefined if the client cannot tell, in which case the library polls for the events.
    */
   endOf?(tx: Tx): Promise<void> | undefined;
 
-  /** Begins to open a connection outside the pool, on which processes wake each other. Without this member or the option `listen`, they poll. */
+  /**
+   * Starts opening a connection outside the pool, on which processes wake each other with LISTEN/NOTIFY. Without this method or the
+   * option `listen`, processes poll instead.
+   */
   openConnection?(events: ConnectionEvents): OwnConnection;
 }
 
+/** The callbacks that the library passes to `openConnection`. */
 export interface ConnectionEvents {
+  /** Called with the payload of each NOTIFY that arrives on the connection. */
   readonly onNotification: (payload: string) => void;
   /** Called when the connection cannot be opened, or is lost. */
   readonly onError: (error: unknown) => void;
 }
 
-/** Its statements wait until it is open. Eventing sends one at a time. */
+/** A connection that `openConnection` returns. Statements must wait until it is open. The library sends one statement at a time. */
 export interface OwnConnection extends Queryable {
-  /** The process id that the server has sent at the login. */
+  /** The backend process id that the server sent at login. */
   readonly processId?: number | undefined;
-  /** Closes it at once, also while it opens or is silent. */
+  /** Closes the connection immediately, even if it is still opening or does not respond. */
   close(): void;
 }
 
-/** A transaction in the hands of a handler. */
+/** What `lend` returns: a transaction that a handler can use until the library revokes it. */
 export interface Loan<Tx> {
   readonly tx: Tx;
-  /** From now on, every use of `tx` rejects and has no effect. A statement that has begun stays within the transaction. */
+  /** Revokes `tx`, so that every further use rejects and has no effect. A statement that is already running stays inside the transaction. */
   close(): void;
 }
 
@@ -62,19 +70,19 @@ export interface Queryable {
 }
 
 /**
- * One SQL statement with parameters $1, $2, …. So that it runs on any client, parameters are text, numbers or null with a
- * cast in the SQL, and columns are text, integer, float8 or boolean. Some clients are set up to return numbers as text.
+ * One SQL statement with the parameters $1, $2 and so on. To run on any client, it uses only strings, numbers and null as parameters, each with a
+ * cast in the SQL, and only text, integer, float8 and boolean as column types. Some clients are configured to return numbers as strings.
  */
 export interface Statement {
   readonly text: string;
   readonly values?: readonly (string | number | null)[];
   /** PostgreSQL plans a named statement once for each connection. The adapters `fromPg` and so on ignore the name. */
   readonly name?: string;
-  /** Eventing waits this long for the answer. An adapter can then close the connection. */
+  /** How many milliseconds the library waits for the result. After that, the adapter may close the connection. */
   readonly timeoutMs?: number;
 }
 
-/** The call needs an open transaction and did not get one. Nothing was written. */
+/** Thrown when a call that needs an open transaction, such as `publish`, did not get one. Nothing was written. */
 export class TransactionRequiredError extends Error {
   override readonly name = 'TransactionRequiredError';
 
@@ -87,7 +95,7 @@ export class TransactionRequiredError extends Error {
   }
 }
 
-/** The connection lives, but its transaction cannot commit because of what a handler has done. */
+/** The connection still works, but something that the handler did prevents its transaction from committing. */
 export class CommitRefused extends Error {}
 
 /**
@@ -128,9 +136,6 @@ export const nameOf = (prefix: string, text: string): string => {
   return name;
 };
 
-/** PostgreSQL cannot store NUL in text. */
-export const withoutNul = (text: string): string => text.replaceAll('\0', '\uFFFD');
-
 /** How long eventing waits for one of its own statements. */
 export const longestStatementMs = 20_000;
 
@@ -154,7 +159,7 @@ export const withDeadlines = (database: Queryable): Queryable => ({
     }),
 });
 
-/** After `close`, statements that wait for their answer reject, and so do new ones. So a silent database does not hold up a stop. */
+/** After `close`, pending and new statements reject, so that an unresponsive database cannot hold up a stop. */
 export const closable = (database: Queryable): Queryable & { close(): void } => {
   let waiting: Set<(error: Error) => void> | undefined = new Set();
   const stopped = (): Error => new DatabaseUnavailable('the service has stopped');
@@ -175,7 +180,7 @@ export const closable = (database: Queryable): Queryable & { close(): void } => 
   };
 };
 
-/** For a step of the library that has failed. Whatever the cause, it is not the handler's. */
+/** Marks the failure of one of the library's own steps as an outage, because the handler is not to blame, whatever the cause. */
 export const asOutage = (error: unknown): Error =>
   isOutage(error)
     ? (error as Error)
@@ -211,7 +216,7 @@ export const sqlStateOf = (error: unknown): string =>
 
 const isText = (value: unknown): value is string => typeof value === 'string' && value !== '';
 
-/** The work is tried again until the database can be reached. */
+/** Work that fails with this error is retried until the database can be reached. */
 export class DatabaseUnavailable extends Error {
   override readonly name = 'DatabaseUnavailable';
   readonly code = 'store_unavailable';
@@ -234,7 +239,7 @@ export const lockTimeout = '55P03';
 
 /** Whether an outage is only a lock that another transaction holds for too long. */
 export const isLocked = (error: unknown): boolean =>
-  isOutage(error) && error instanceof Error && codeOf(error.cause) === lockTimeout;
+  isOutage(error) && error instanceof Error && sqlStateOf(error.cause) === lockTimeout;
 
 // Classes of https://www.postgresql.org/docs/current/errcodes-appendix.html: connection, resources, operator intervention (query_canceled is
 // 57014); then errors of Node.js and Prisma.

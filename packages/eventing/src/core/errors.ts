@@ -1,21 +1,30 @@
 import type { CloudEvent } from './event.js';
-import { withGivenId } from './extensions.js';
+import { extensionsOf, type ExtensionValues, withGivenId } from './extensions.js';
 
-/** Where an error has occurred. It never has the data of an event. */
+/** The second argument of `onError`, which says where the error occurred. It never contains the data of an event. */
 export interface ErrorContext {
-  /** `handler`: an event, a timer or a schedule has failed. `service`: options, start and stop. The others name work in the background. */
+  /**
+   * `handler` means that an event, a timer or a schedule failed. `service` covers the options, `start` and `stop`. The other values
+   * name background tasks.
+   */
   readonly part: 'handler' | 'service' | 'consumer' | 'timers' | 'relay' | 'broker' | 'retention' | 'samples';
   /** `SERVICE` or `SERVICE.NAME`. */
   readonly consumer?: string;
-  /** The attempt that has failed. Counts from 1 over all deliveries of the event. */
+  /** The number of the failed attempt, counted from 1 across all deliveries of the event. */
   readonly attempt?: number;
   readonly event?: Pick<CloudEvent, 'id' | 'type' | 'source' | 'subject'>;
+  /** The extensions of `event`, such as its tenant. Absent if it has none. */
+  readonly extensions?: ExtensionValues;
 }
 
 export type OnError = (error: unknown, context: ErrorContext) => void;
 
 /** What an `ErrorContext` says of an event. */
-export const summaryOf = (event: CloudEvent): NonNullable<ErrorContext['event']> => {
+export const contextOf = (event: CloudEvent): Pick<ErrorContext, 'extensions'> & Required<Pick<ErrorContext, 'event'>> => {
   const { id, type, source, subject } = withGivenId(event);
-  return { id, type, source, subject };
+  const extensions = extensionsOf(event);
+  return { event: { id, type, source, subject }, ...(Object.keys(extensions).length > 0 && { extensions }) };
 };
+
+/** The message of a stored error, whose text begins with the name of its class. */
+export const withoutErrorName = (text: string): string => text.replace(/^\w*(?:error|exception|timeout|message): /i, '');

@@ -19,7 +19,10 @@ export class EventTypes {
     if (!this.allows(type)) throw this.unknown(type);
   }
 
-  /** What a queue must be bound to for a handler. With `strict`, the types that the pattern matches; throws InvalidValue for none. */
+  /**
+   * The bindings that a handler's queue needs. With `strict`, these are the types that the pattern matches; throws InvalidValue if
+   * there are none.
+   */
   bindingsOf(pattern: string): readonly string[] {
     if (!this.isStrict) return [pattern];
     const types = Object.keys(this.schemas ?? {}).filter((type) => matchesTopic(pattern, type));

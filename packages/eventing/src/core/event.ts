@@ -1,30 +1,40 @@
 import { randomFillSync } from 'node:crypto';
 import type { Schema } from './validation.js';
 
-/** The types of your extensions. Declare them with `declare module '@ordermill/eventing' { interface Extensions { tenant: string } }`. */
+/**
+ * The types of your CloudEvents extensions. Add them by declaration merging: `declare module '@ordermill/eventing' { interface
+ * Extensions { tenant: string } }`.
+ */
 export interface Extensions {}
 
-/** CloudEvents 1.0 with the extensions that Ordermill sets; `Data` and `dataschema` are of the newest version once decoded. */
+/**
+ * An event in the CloudEvents 1.0 format, with the extensions that Ordermill sets. In an event-sourced service, `data` and
+ * `dataschema` are upcast to the newest version when the event is decoded.
+ */
 // oxlint-disable-next-line typescript/no-generated-empty-object-type -- applications add to Extensions
 export interface CloudEvent<Data = unknown> extends Readonly<Partial<Extensions>> {
   readonly specversion: '1.0';
+  /** Identifies the event together with `source`. */
   readonly id: string;
+  /** Where the event comes from: `/SERVICE` for a published event, `/timers` for a timer, and `/schedules` for the run of a schedule. */
   readonly source: string;
   readonly type: string;
+  /** What the event is about, such as the id of an order. */
   readonly subject: string;
+  /** When `publish` was called, in ISO 8601. For a timer or the run of a schedule, it is the planned time, even if the handler runs later. */
   readonly time: string;
   readonly datacontenttype: string;
   readonly dataschema: string;
   readonly data: Data;
-  /** Identifies a flow, such as an order from its request to its delivery. */
+  /** Shared by all events of one flow, such as an order from its request to its delivery. */
   readonly correlationid: string;
-  /** The id of the event that led to this one; absent where nothing caused it. */
+  /** The id of the event that caused this one. Absent if no event caused it. */
   readonly causationid?: string;
-  /** Digits that grow with each event of a stream. Other producers may send any text. */
+  /** A decimal number that increases with each event of a stream. Other producers may send any text. */
   readonly sequence: string;
   readonly actor?: string;
   readonly traceparent?: string;
-  /** On a fired timer. */
+  /** The key of the timer. Only present on the event of a fired timer. */
   readonly timerkey?: string;
 }
 
@@ -54,10 +64,11 @@ export interface EventDefinition {
   readonly consumers: readonly string[];
   /** Services whose queues received it in an earlier version. Their bindings are removed. */
   readonly formerConsumers?: readonly string[];
-  /** Stays in the log of its service and is never published. */
+  /** If true, the event stays in the log of its service and is never published. */
   readonly internal?: true;
 }
 
+/** The definitions of events, keyed by event type. */
 export type Catalog = Readonly<Record<string, EventDefinition>>;
 
 /**
@@ -71,7 +82,7 @@ export const ownerOf = (catalog: Catalog, type: string): string | undefined => {
   return Object.values(catalog).some((definition) => definition.source === source) ? source : undefined;
 };
 
-/** Defines events of version 1 that stay in the log of their service. */
+/** Defines internal events, which stay in the log of their service and are never published. They all have version 1. */
 export const defineInternalEvents = (source: string, data: Readonly<Record<string, Schema>>): Catalog =>
   Object.fromEntries(
     Object.entries(data).map(([type, schema]) => [
@@ -80,7 +91,7 @@ export const defineInternalEvents = (source: string, data: Readonly<Record<strin
     ]),
   );
 
-/** `https://ordermill.dev/schemas/TYPE/vN` */
+/** Returns the `dataschema` of a version of an event type: `https://ordermill.dev/schemas/TYPE/vN`. */
 export const dataSchemaOf = (type: string, version: number): string =>
   `https://ordermill.dev/schemas/${type.replaceAll(notInUri, percentEncode)}/v${version}`;
 
@@ -116,7 +127,10 @@ export const randomBytes = (count: number): Buffer => {
   return random.subarray(used, (used += count));
 };
 
-/** A new UUID of version 7: these grow with time, which keeps indexes compact. https://www.rfc-editor.org/rfc/rfc9562#name-uuid-version-7 */
+/**
+ * Returns a new UUID of version 7. These UUIDs increase with time, which keeps indexes compact.
+ * https://www.rfc-editor.org/rfc/rfc9562#name-uuid-version-7
+ */
 export const newId = (): string => {
   const bytes = randomBytes(16);
   bytes.writeUIntBE(Date.now(), 0, 6);
@@ -125,3 +139,7 @@ export const newId = (): string => {
   const hex = bytes.toString('hex');
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20)}`;
 };
+
+/** The `causationid` of events that the handler of `event` appends. For a fired timer, it is the event that set the timer, if there was one. */
+export const causationOf = ({ id, source, causationid }: CloudEvent): string | undefined =>
+  source === timerSource ? causationid : id;

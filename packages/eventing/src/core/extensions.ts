@@ -1,15 +1,21 @@
 import { type CloudEvent, type Extensions, timerSource } from './event.js';
 import { InvalidValue } from './validation.js';
 
-/** Text of up to 1,024 bytes, a boolean, or an integer of 32 bits. */
+/** The value of an extension: a string of up to 1,024 bytes, a boolean, or a 32-bit integer. */
 export type ExtensionValue = string | number | boolean;
 
-/** Up to 32 extensions. A name has 1 to 20 lower-case letters and digits. Values that are `undefined` are left out. */
+/**
+ * The extensions of a new event, at most 32. Each name consists of 1 to 20 lower-case letters and digits. Values that are
+ * `undefined` are left out.
+ */
 export type NewExtensions = [keyof Extensions] extends [never]
   ? Readonly<Record<string, ExtensionValue | undefined>>
   : { readonly [Name in keyof Extensions]?: Extensions[Name] | undefined };
 
-/** An event as a handler gets it. With an empty `Extensions`, every other field has the type `unknown`. */
+/**
+ * An event as a handler receives it. Until you declare your extensions in `Extensions`, any additional field can be read and has
+ * the type `unknown`.
+ */
 export type WithExtensions<Event> = [keyof Extensions] extends [never] ? Event & Readonly<Record<string, unknown>> : Event;
 
 export type ExtensionValues = Readonly<Record<string, ExtensionValue>>;
@@ -34,7 +40,7 @@ export const addExtensions = (field: string, given: unknown, others?: ExtensionV
   if (given === undefined) return others;
   if (given instanceof Promise) given.catch(() => undefined); // reported in the next line
   if (Object.prototype.toString.call(given) !== '[object Object]')
-    throw new InvalidValue(`${field}: must be a plain object such as { tenant: 'acme' }, and no promise`);
+    throw new InvalidValue(`${field}: must be a plain object such as { tenant: 'acme' }, not a promise`);
   const all = { ...others };
   for (const [name, value] of Object.entries(given as Record<string, unknown>)) {
     checkExtensionName(`${field}.${name}`, name);
@@ -56,7 +62,7 @@ const isValue = (value: unknown): value is ExtensionValue => {
   return typeof value === 'boolean';
 };
 
-/** The extensions of an event that `publish` would take. */
+/** The extensions of a received event that `publish` would accept. */
 export const extensionsOf = (event: object): ExtensionValues =>
   Object.fromEntries(
     Object.entries(event)
@@ -64,13 +70,13 @@ export const extensionsOf = (event: object): ExtensionValues =>
       .slice(0, most.extensions),
   );
 
-/** A text that is equal for events with equal values for these extensions. */
+/** Returns a key that is the same for all events that have the same values for these extensions. */
 export const groupOf = (event: CloudEvent, names: readonly string[]): string =>
   JSON.stringify(names.map((name): unknown => Reflect.get(event, name)));
 
 /**
- * The event with the id that its sender knows. Within the library, a timer has the id of its row, which is new each time its key is set.
- * The `eventId` of `schedule` travels as the extension `eventid`.
+ * Returns the event with the id that the user gave it. Inside the library, a timer has the id of its row, which changes each time
+ * its key is set, and the `eventId` passed to `schedule` travels as the extension `eventid`.
  */
 export const withGivenId = (event: CloudEvent): CloudEvent => {
   if (event.source !== timerSource || !('eventid' in event)) return event;

@@ -4,22 +4,27 @@ import type { CloudEvent } from './event.js';
 export interface Message {
   readonly body: Uint8Array;
   readonly failedDeliveries: number;
+  /**
+   * The number of attempts that failed in those deliveries. Absent if 0.2.0 last handled the message, because it derived the number
+   * from the retry policy.
+   */
+  readonly attempts?: number | undefined;
   /** Absent on the first delivery. */
   readonly firstFailedAt?: Date;
   /** Whether the message was delivered before. The process that had it may have crashed. */
   readonly redelivered: boolean;
-  /** When the broker needs it back unless it is handled, by the clock of `performance.now()`. */
+  /** The time by which an unhandled message must be returned to the broker, on the clock of `performance.now()`. */
   readonly releaseAt?: number;
   readonly envelope?: Envelope | undefined;
   /** Present when an operator has redriven the message. */
   readonly earlier?: EarlierFailures | undefined;
   /** Present when its last delivery was postponed. */
   readonly postponed?: Postponed | undefined;
-  /** Since when it has waited in this process, by the clock of `performance.now()`. Default: since it was passed to the processor. */
+  /** When the message arrived in this process, on the clock of `performance.now()`. Default: when it was passed to the processor. */
   readonly receivedAt?: number;
 }
 
-/** What a postponed delivery passes on to the next one. A counted failure ends it. */
+/** The counts that a postponed delivery carries over to the next delivery. A counted failure resets them. */
 export interface Postponed {
   /** Failed attempts since the last delay of the retry policy. */
   readonly tries: number;
@@ -27,9 +32,9 @@ export interface Postponed {
   readonly times: number;
 }
 
-/** The message waits in PostgreSQL, and comes again with `postponed`. It counts neither as a failure nor as a crash. */
+/** The message waits in PostgreSQL, and is delivered again with `postponed`. This counts neither as a failure nor as a crash. */
 export interface Postponement {
-  /** Whole milliseconds. With 0 it keeps its place. */
+  /** The delay in whole milliseconds. With 0, the message keeps its position in the queue. */
   readonly ms: number;
   readonly postponed: Postponed | undefined;
 }
@@ -41,6 +46,10 @@ export interface Envelope {
   readonly properties: MessageProperties;
   /** Set for the timer of a named consumer and for the run of a schedule, whose body is always a CloudEvent. No broker delivers it. */
   readonly kind?: 'timer' | 'schedule';
+  /** The planned times of a timer that repeats. */
+  readonly repeat?: { readonly pattern: string; readonly timeZone: string };
+  /** Set when the message does not wait for its handlers, but for `onDeadLetter`. */
+  readonly notice?: { readonly id: string } & Pick<Failure, 'reason' | 'error'>;
 }
 
 /** The AMQP properties of a message. */
@@ -58,7 +67,7 @@ export interface MessageProperties {
   readonly timestamp?: number | undefined;
 }
 
-/** Why a message is retried or parked. `tries` counts every run of the handler. */
+/** Why a message is retried or dead-lettered. `tries` counts every run of the handler. */
 export interface Failure {
   readonly reason: 'unparseable' | 'too_large' | 'invalid' | 'unknown_type' | 'rejected' | 'exhausted' | 'crashed';
   readonly error: string;
@@ -80,11 +89,18 @@ export interface Delay {
 /** What the bus does with a delivered message. `release` returns it to the queue without counting an attempt. */
 export type Outcome =
   | { readonly type: 'done' }
-  /** Every table must follow `postponement`. A bus need not: its consumer moves such a message to eventing.jobs. */
+  /** A queue in a table must honour `postponement`. A bus may ignore it, because its consumer moves a postponed message to eventing.jobs. */
   | { readonly type: 'release'; readonly postponement?: Postponement }
-  /** An `uncounted` delivery adds nothing to `failedDeliveries`. */
-  | { readonly type: 'retry'; readonly delay: Delay; readonly failure: Failure; readonly uncounted?: boolean }
-  | { readonly type: 'park'; readonly failure: Failure };
+  /** An `uncounted` delivery adds nothing to `failedDeliveries`. If attempts failed in it, `attempts` is the new value for the message. */
+  | {
+      readonly type: 'retry';
+      readonly delay: Delay;
+      readonly failure: Failure;
+      readonly uncounted?: boolean;
+      readonly attempts?: number;
+    }
+  /** `isBeyondRetries`: the message had used up its retries before this delivery. */
+  | { readonly type: 'park'; readonly failure: Failure; readonly isBeyondRetries?: true };
 
 /** Handles messages in order and resolves with one outcome for each. Never rejects. When aborted, finishes only the messages that it has begun. */
 export type Processor = (messages: readonly Message[], signal: AbortSignal) => Promise<readonly Outcome[]>;
@@ -97,16 +113,16 @@ export interface EarlierFailures {
   readonly letterId?: string;
 }
 
-/** Something that is stuck, refused or disconnected. `message` says what to do. */
+/** Something that is stuck, refused or disconnected. Match on `code` in programs; `message` tells a person what to do. */
 export interface Problem {
   readonly code: string;
   readonly message: string;
 }
 
-/** The bus works, but does not accept this event. Events of other subjects can be published. */
+/** The bus is working, but refuses this particular event. Events of other subjects can still be published. */
 export class RefusedEvent extends Error {
   override readonly name = 'RefusedEvent';
-  /** Set where the relay reports it. */
+  /** The relay sets this when it reports the error. */
   declare event?: Pick<CloudEvent, 'id' | 'type' | 'subject'>;
 }
 
@@ -118,13 +134,13 @@ export interface Subscription {
   readonly process: Processor;
   /** The most messages handed to `process` at once. */
   readonly batchSize: number;
-  /** With it, `process` gets each message at its arrival, up to this many at once. Without it, one batch follows the other. */
+  /** If set, `process` gets each message as it arrives, with up to this many in flight. Otherwise it gets one batch after another. */
   readonly prefetch?: number;
   /** Milliseconds. Each delay has a retry queue. Default: the delays of the bus. */
   readonly retryDelays?: readonly number[];
   /** One consumer at a time receives the messages of the queue, in order. */
   readonly ordered?: boolean;
-  /** An exchange that exists. `patterns` are bound to it instead of the exchange of the namespace. */
+  /** An existing exchange to which `patterns` are bound, instead of the exchange of the namespace. */
   readonly exchange?: string;
 }
 
@@ -132,19 +148,19 @@ export interface Subscription {
 export interface Receiver {
   /** Whether messages can arrive now: false while a connection is being restored. */
   readonly attached: boolean;
-  /** Whether waiting messages are in the memory of this process, and hold up their publisher. */
+  /** Whether the queue is in the memory of this process, where waiting messages hold up their publisher. */
   readonly isInMemory?: boolean;
   /** Why the consumer cannot attach until an operator acts. */
   readonly refusal?: Error | undefined;
   /** Stores a dead letter for a message that was acknowledged before. Rejects when it is not stored. */
   park?(message: Message, failure: Failure, signal: AbortSignal): Promise<void>;
-  /** Changes the most messages that it takes ahead. With 0 it leaves the queue to other instances. */
+  /** Changes the prefetch limit. With 0, the receiver leaves the queue to other instances. */
   limit?(prefetch: number): void;
   /** Passes the messages that wait in memory for a retry to `store`. They count as handled when that has resolved. */
   handOverRetries?(store: (retries: readonly Retry[]) => Promise<void>): Promise<void>;
-  /** What keeps it from settling messages. */
+  /** The problems that keep the receiver from settling messages. */
   problems?(): readonly Problem[];
-  /** Takes no more messages, finishes those that it has begun, and returns the rest. */
+  /** Stops receiving, finishes the messages that have started, and requeues the rest. */
   drain(): Promise<void>;
 }
 
@@ -163,7 +179,7 @@ export interface ConsumerQueue {
   readonly delayed?: number;
   /** Undefined when this process does not know them. */
   readonly patterns: readonly string[] | undefined;
-  /** As `send` of the bus, for a message of any format. The consumer sees the envelope. Messages of one subject keep their order. */
+  /** Like `EventBus.send`, but for a message in any format. The consumer sees the envelope. Messages of one subject keep their order. */
   send(message: { readonly body: Uint8Array; readonly envelope: Envelope }, subject: string, again: boolean): Promise<void>;
 }
 
@@ -183,15 +199,15 @@ export abstract class EventBus {
   }
 
   /**
-   * Resolves when the bus has stored the event. After a rejection, publish the event again: inboxes detect repeats. `again` says that another
-   * process may have published it before. `copiedTo` has the ids of queues in the database that have the event already.
+   * Resolves when the bus has stored the event. If it rejects, publish the event again: inboxes detect duplicates. `again` means that another
+   * process may already have published the event. `copiedTo` lists the ids of the queues in the database that already have it.
    */
   abstract publish(event: CloudEvent, again?: boolean, copiedTo?: readonly string[]): Promise<void>;
-  /** As `publish`, but to one service only, whatever its patterns. Also rejects when the service has no queue. */
+  /** Like `publish`, but sends the event to one service regardless of its patterns. Also rejects if the service has no queue. */
   abstract send(service: string, event: CloudEvent, again?: boolean): Promise<void>;
   /** Counts the messages that wait for a service. Rejects when the service has no queue. */
   abstract waiting(service: string): Promise<number>;
-  /** As `waiting`, with the number of consumers in all processes. */
+  /** Like `waiting`, but also counts the consumers of the queue in all processes. */
   consumersOf?(service: string): Promise<{ readonly waiting: number; readonly consumers: number }>;
   /** Resolves with undefined when the service has no queue. */
   findQueue?(service: string): Promise<ConsumerQueue | undefined>;
@@ -199,7 +215,7 @@ export abstract class EventBus {
   abstract subscribe(subscription: Subscription): Promise<Receiver>;
   /** Drains the consumers, waits for pending confirms, then closes. */
   abstract close(): Promise<void>;
-  /** Cuts its connections, so that a `close` that waits for a silent server resolves. */
+  /** Destroys the connections, so that a `close` that is waiting for an unresponsive server resolves. */
   destroy?(): void;
 }
 
@@ -225,7 +241,7 @@ export abstract class Inbox {
    * as `once` does.
    */
   abstract countTry(body: Uint8Array): Promise<number>;
-  /** Forgets the count: the process has survived. */
+  /** Deletes the count of `countTry`, once the process has survived the message. */
   abstract forgetTries(body: Uint8Array): Promise<void>;
 }
 
@@ -233,15 +249,3 @@ export abstract class Inbox {
 export abstract class DeadLetterStore {
   abstract park(service: string, body: Uint8Array, failure: Failure, firstFailedAt: Date, envelope?: Envelope): Promise<void>;
 }
-
-/** `Map.groupBy`, which is missing in Node 20. */
-export const groupBy = <Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): Map<Key, Item[]> => {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group) group.push(item);
-    else groups.set(key, [item]);
-  }
-  return groups;
-};

@@ -1,4 +1,4 @@
-/** Whether an AMQP topic pattern matches a type. `*` stands for one word, `#` for any number of words. */
+/** Returns whether an AMQP topic pattern matches an event type. Words are separated by dots: `*` matches one word, and `#` matches zero or more. */
 export const matchesTopic = (pattern: string, type: string): boolean =>
   pattern === type || matchesWords(pattern.split('.'), type.split('.'));
 

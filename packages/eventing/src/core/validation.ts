@@ -9,7 +9,7 @@ export interface Schema<Input = unknown, Output = Input> {
   };
 }
 
-/** What a schema returns. */
+/** The result of validating a value with a schema. */
 export type SchemaResult<Output> =
   { readonly value: Output; readonly issues?: undefined } | { readonly issues: readonly SchemaIssue[] };
 
@@ -19,12 +19,12 @@ export interface SchemaIssue {
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
 }
 
-/** What a schema accepts. */
+/** The input type of a schema. */
 export type InputOf<Of extends Schema> = NonNullable<Of['~standard']['types']>['input'];
-/** The value that a schema returns. */
+/** The output type of a schema. */
 export type OutputOf<Of extends Schema> = NonNullable<Of['~standard']['types']>['output'];
 
-/** A value does not fit its schema. The message names the fields. */
+/** Thrown for an invalid option or argument, and for data that does not match its schema. The message names the invalid fields. */
 export class InvalidValue extends Error {
   override readonly name = 'InvalidValue';
 }
@@ -33,7 +33,7 @@ export class InvalidValue extends Error {
 export const validate = async <Output>(schema: Schema<unknown, Output>, value: unknown): Promise<Output> =>
   outputOf(await schema['~standard'].validate(value));
 
-/** As `validate`, for synchronous schemas. */
+/** Like `validate`, for synchronous schemas. */
 export const validateNow = <Output>(schema: Schema<unknown, Output>, value: unknown): Output => {
   const result = schema['~standard'].validate(value);
   if (result instanceof Promise) throw new TypeError('the schema of a catalog must not be asynchronous');
@@ -98,7 +98,7 @@ export const checkEvent = async (
       `type: "${owner}." is reserved for the service ${owner} of Ordermill; choose another type, ${useNamespace}`,
     );
   const json = storableJsonOf(data);
-  // As the handler receives it: a Date is text by then.
+  // Validate the data as the handler will receive it, when a Date has become a string.
   const schema = schemaOf(type);
   if (schema)
     await validate(schema, JSON.parse(json)).catch((error: unknown) => {
@@ -107,7 +107,7 @@ export const checkEvent = async (
   return { type, subject, data: JSON.parse(json) as object };
 };
 
-/** A copy of an object as JSON has it. Throws InvalidValue unless it could be the data of an event. */
+/** Copies an object through JSON. Throws InvalidValue unless it would be valid as the data of an event. */
 export const jsonObjectOf = (field: string, value: object): object => {
   try {
     return JSON.parse(storableJsonOf(value)) as object;

@@ -1,13 +1,11 @@
 import type { Queryable } from '../core/database-client.js';
 import type { Expiry } from '../outbox/retention.js';
-import { isUnclaimed } from '../postgres/claim-loop.js';
-import { isPaused } from '../postgres/pauses.js';
-import { isoTextOf } from '../postgres/stored-messages.js';
-import { isAlive } from '../runtime/presence.js';
+import { isAlive } from '../postgres/instances.js';
+import { isoTextOf, isUnclaimed, literalOf, millisecondsOf } from '../postgres/sql.js';
 import { type ScheduleDefinition, timesOf } from './planned-times.js';
 
-// A row of eventing.schedules has the planned times that wait in `runs`. The first of them is running, or waits until `retry_at`. Only when `runs`
-// is empty is `next_run` looked at. So the runs of a name never overlap, and a run that has begun is finished after any restart.
+// A row of eventing.schedules keeps its pending planned times in `runs`. The first of them is running, or waiting until `retry_at`. `next_run` is
+// only considered when `runs` is empty. So the runs of a schedule never overlap, and a run that has started is finished after any restart.
 
 export interface NamedSchedule extends ScheduleDefinition {
   readonly name: string;
@@ -18,7 +16,7 @@ export interface StoredSchedule extends NamedSchedule {
   readonly service: string;
   /** `SERVICE` or `SERVICE.NAME`. */
   readonly consumer: string;
-  /** `dormant`: no running instance declares it. `due`: a run waits for an instance or a place. */
+  /** `dormant`: no running instance declares it. `due`: a run waits for an instance or a slot. */
   readonly state: 'waiting' | 'due' | 'running' | 'retrying' | 'dormant';
   /** When a handler is next due, also for a retry. Null when the pattern matches no more. */
   readonly nextRun: string | null;
@@ -38,17 +36,16 @@ const dormantMs = 30 * 86_400_000;
 
 /** SQL: when a schedule has work. */
 export const dueAt = 'coalesce(retry_at, runs[1], next_run)';
-/** SQL */
-export const millisecondsOf = (time: string): string => `round(extract(epoch from ${time}) * 1000)::float8`;
 /** SQL: the parameter is a JSON list of names. */
-export const isAmong = (parameter: string): string => `name in (select json_array_elements_text(${parameter}::text::json))`;
+export const hasNameIn = (parameter: string): string => `name in (select json_array_elements_text(${parameter}::text::json))`;
 
-const isDeclared = `exists (
+/** SQL: a live instance declares the schedule. */
+export const isDeclared = `exists (
   select from eventing.instances where instances.schedules -> schedules.consumer @> to_jsonb(schedules.name) and ${isAlive})`;
 
 /**
- * Stores the definitions of an instance that starts. A changed one counts from now, or from the time that is overdue. A schedule that was dormant
- * for 30 days counts as new.
+ * Stores the definitions of an instance. A changed definition applies from now, or from its overdue planned time if it has one. A
+ * schedule that was dormant for 30 days counts as new.
  */
 export const declareSchedules = async (
   database: Queryable,
@@ -79,40 +76,50 @@ export const declareSchedules = async (
   });
 };
 
-/** Keeps schedules that still are declared from being deleted. */
-export const keepSchedules = async (database: Queryable, consumer: string, names: readonly string[]): Promise<void> => {
-  await database.query({
-    text: `update eventing.schedules set declared_at = now() where (consumer, name) in (
-             select consumer, name from eventing.schedules where consumer = $1::text and ${isAmong('$2')} for update skip locked)`,
-    values: [consumer, JSON.stringify(names)],
+/**
+ * Finds the schedules that an instance must declare again: it is the newest live instance that has them, and the stored definition
+ * either differs or needs refreshing so that it does not expire.
+ */
+export const findOutdated = async <Own extends NamedSchedule & { readonly consumer: string }>(
+  database: Queryable,
+  instanceId: string,
+  schedules: readonly Own[],
+): Promise<readonly Own[]> => {
+  const own = schedules.map(({ consumer, name, pattern, timeZone, missed }, index) => ({
+    index,
+    consumer,
+    name,
+    pattern,
+    zone: timeZone,
+    missed,
+  }));
+  const rows = await database.query<{ index: number | string }>({
+    text: `select index from json_to_recordset($2::text::json) as own (index integer, consumer text, name text, pattern text, zone text, missed text)
+           where not exists (
+               select from eventing.schedules where (consumer, name, pattern, time_zone, missed) = (own.consumer, own.name, own.pattern, own.zone, own.missed)
+                 and declared_at > now() - interval '1 hour')
+             and $1::text = (
+               select id from eventing.instances where schedules -> own.consumer @> to_jsonb(own.name) and ${isAlive}
+               order by started_at desc, id desc limit 1)`,
+    values: [instanceId, JSON.stringify(own)],
   });
+  return rows.flatMap(({ index }) => schedules[Number(index)] ?? []);
 };
 
 export const dormantSchedules = (service: string): Expiry => ({
   table: 'eventing.schedules',
   column: 'declared_at',
   ms: dormantMs,
-  condition: `service = '${service.replaceAll("'", "''")}'`,
+  condition: `service = ${literalOf(service)}`,
 });
 
-/** Lines up a planned time again. Resolves with false when there is no such schedule. */
+/** Queues a planned time again. Resolves with false if there is no such schedule. */
 export const addRun = (database: Queryable, consumer: string, name: string, time: string, offsetMs = 0): Promise<boolean> =>
   changeSchedule(database, `runs = runs || ($3::text::timestamptz - ${offsetMs} * interval '1 millisecond')`, [
     consumer,
     name,
     time,
   ]);
-
-/** Whether a schedule of these consumers is due or will be tried again. Dormant, paused and postponed ones do not count. */
-export const hasOpenRuns = async (database: Queryable, consumers: readonly string[]): Promise<boolean> => {
-  const rows = await database.query({
-    text: `select name from eventing.schedules where consumer in (select json_array_elements_text($1::text::json))
-             and (${dueAt} <= now() or error is not null) and ${isDeclared}
-             and (claimed_until > now() or not ${isPaused('schedules.consumer')}) limit 1`,
-    values: [JSON.stringify(consumers)],
-  });
-  return rows.length > 0;
-};
 
 /** At most 1,000 schedules, by consumer and name. By default those of all services. */
 export const listSchedules = async (database: Queryable, service?: string): Promise<readonly StoredSchedule[]> => {
@@ -121,7 +128,7 @@ export const listSchedules = async (database: Queryable, service?: string): Prom
              'missed', missed,
              'state', case when not ${isUnclaimed} then 'running' when not ${isDeclared} then 'dormant' when ${dueAt} <= now() then 'due'
                when retry_at is not null then 'retrying' else 'waiting' end,
-             'nextRun', ${isoTextOf('coalesce(retry_at, next_run)')}, 'currentRun', ${isoTextOf('runs[1]')}, 'error', error,
+             'nextRun', ${isoTextOf(`coalesce(case when ${isUnclaimed} then retry_at end, next_run)`)}, 'currentRun', ${isoTextOf('runs[1]')}, 'error', error,
              'lastRun', ${isoTextOf('last_run')}, 'lastEndedAt', ${isoTextOf('last_ended_at')}, 'lastError', last_error,
              'lastResult', case when last_error is not null then 'failed' when last_run is not null then 'succeeded' end)::text as schedule
            from eventing.schedules where service = coalesce($1::text, service) order by consumer, name limit 1000`,
@@ -131,8 +138,8 @@ export const listSchedules = async (database: Queryable, service?: string): Prom
 };
 
 /**
- * Adds a run with the present as its planned time. It follows one that is running. A run that waits already takes its place, and skips its delay.
- * Resolves with false when there is no such schedule.
+ * Adds a run that is planned for now, after any run in progress. If a run is already waiting, that run skips its delay instead.
+ * Resolves with false if there is no such schedule.
  */
 export const runScheduleNow = (database: Queryable, consumer: string, name: string): Promise<boolean> =>
   changeSchedule(

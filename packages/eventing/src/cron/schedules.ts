@@ -1,90 +1,147 @@
+import type { ConsumerContext, ConsumerExtension, WorkSource } from '../consumers/sources.js';
 import { decodeEnvelope } from '../core/codec.js';
-import type { Queryable } from '../core/database-client.js';
+import { groupBy } from '../core/collections.js';
 import type { CloudEvent } from '../core/event.js';
-import type { Message, Outcome, Problem, Processor } from '../core/ports.js';
-import { done, release } from '../handling/retries.js';
-import type { Work } from '../handling/scheduler.js';
-import { TableQueue, type TableQueueOptions } from '../postgres/table-queue.js';
-import { type Run, Runs } from './runs.js';
-import { addRun, declareSchedules, keepSchedules, type NamedSchedule } from './schedule-rows.js';
+import type { GaugeName, Labels, Reading } from '../core/metrics.js';
+import type { Message, Outcome, Processor } from '../core/ports.js';
+import { done, release } from '../engine/retries.js';
+import type { Work } from '../engine/scheduler.js';
+import type { Expiry } from '../outbox/retention.js';
+import { eventsTable } from '../queue/events.js';
+import type { Part, RuntimeContext } from '../runtime/parts.js';
+import { planRuns, runsTable } from './runs.js';
+import {
+  addRun,
+  declareSchedules,
+  dormantSchedules,
+  findOutdated,
+  hasNameIn,
+  listSchedules,
+  type NamedSchedule,
+} from './schedule-rows.js';
 
 /** A schedule that this instance declares. */
 export interface DeclaredSchedule extends NamedSchedule {
   readonly work: Work;
 }
 
-interface SchedulesOptions extends Omit<TableQueueOptions, 'process'> {
-  readonly database: Queryable;
-  readonly consumer: string;
-  readonly declared: readonly DeclaredSchedule[];
-  /** How far tests have moved the time. */
-  readonly offsetMs: () => number;
-  /** Gives work to the places of the consumer. */
-  readonly processorOf: (work: Work) => Processor;
-}
+/** Runs the schedules that a service's consumers declare. Any number of instances can do so at once. */
+export class Schedules implements Part {
+  readonly queueTables = [runsTable];
+  readonly expiries: readonly Expiry[];
+  private readonly declared: readonly (DeclaredSchedule & { readonly consumer: string })[];
 
-const keepEachMs = 3_600_000;
+  constructor(
+    private readonly context: RuntimeContext,
+    consumers: readonly { readonly name: string; readonly schedules?: readonly DeclaredSchedule[] }[],
+  ) {
+    this.expiries = [dormantSchedules(context.log.service)];
+    this.declared = consumers.flatMap(({ name: consumer, schedules = [] }) =>
+      schedules.map((schedule) => ({ ...schedule, consumer })),
+    );
+  }
 
-/** Runs the schedules of one consumer. Any number of instances can do so at once. */
-export class Schedules {
-  readonly names: readonly string[];
-  private readonly queue: TableQueue<Run>;
-  private keeping: NodeJS.Timeout | undefined;
+  namesOf(consumer: string): readonly string[] {
+    return this.declared.flatMap((schedule) => (schedule.consumer === consumer ? schedule.name : []));
+  }
 
-  constructor(private readonly options: SchedulesOptions) {
-    const { declared, processorOf, watchdog } = options;
-    const processors = new Map(declared.map(({ name, work }) => [name, processorOf(work)]));
-    const process = oneByOne((message) => processors.get(message.envelope?.routingKey ?? ''));
-    this.names = [...processors.keys()];
-    const onStuck = (error: unknown): void => {
-      watchdog?.begin();
-      watchdog?.failed(error);
+  /** From now on, the definitions of this instance apply. */
+  register(): Promise<void> {
+    return this.declare(this.declared);
+  }
+
+  /** When a newer instance has gone, the definitions of this one apply again. */
+  async onHeartbeat(): Promise<void> {
+    const { log, instanceId } = this.context;
+    if (this.declared.length > 0) await this.declare(await findOutdated(log.database, instanceId, this.declared));
+  }
+
+  extend(consumer: ConsumerContext): ConsumerExtension {
+    const { name, patterns } = consumer.definition;
+    const aroundEvents = (process: Processor): Processor => this.withRedrives(consumer, process);
+    if (this.namesOf(name).length === 0) return { sources: [], aroundEvents };
+    // A consumer without handlers leaves events to other instances, and claims only redriven runs. Their type and subject are both
+    // the schedule's name.
+    const redriven = {
+      table: eventsTable,
+      process: aroundEvents(consumer.process),
+      condition: () => 'type = subject and service is null',
     };
-    const runs = new Runs({ ...options, names: this.names, onEnd: () => this.queue.expect(), onStuck });
-    this.queue = new TableQueue(runs, { ...options, process });
+    return { sources: [this.sourceOf(consumer), ...(patterns.length === 0 ? [redriven] : [])], aroundEvents };
   }
 
-  /** From now on, the definitions of this instance hold. */
-  async declare(): Promise<void> {
-    const { database, consumer, declared, offsetMs } = this.options;
-    if (declared.length > 0) await declareSchedules(database, consumer, declared, offsetMs());
+  async readGauges(labelsOf: (consumer: string) => Labels): Promise<readonly Reading[]> {
+    const { database, service } = this.context.log;
+    return (await listSchedules(database, service)).flatMap(({ consumer, name, state, nextRun, lastRun }) => {
+      const labels = { ...labelsOf(consumer), schedule: name };
+      const timeAs = (gauge: GaugeName, time: string | null): readonly Reading[] =>
+        time === null ? [] : [{ name: gauge, labels, value: Date.parse(time) / 1_000 }];
+      return [
+        { name: 'ordermill_schedule_dormant' as const, labels, value: Number(state === 'dormant') },
+        ...timeAs('ordermill_schedule_next_run_timestamp_seconds', state === 'dormant' ? null : nextRun),
+        ...timeAs('ordermill_schedule_last_run_timestamp_seconds', lastRun),
+      ];
+    });
   }
 
-  start(): void {
-    const { database, consumer, onError } = this.options;
-    if (this.names.length === 0 || !this.queue.attached) return;
-    this.queue.start();
-    this.keeping ??= setInterval(() => void keepSchedules(database, consumer, this.names).catch(onError), keepEachMs).unref();
+  private async declare(schedules: Schedules['declared']): Promise<void> {
+    const { log, offsetMs } = this.context;
+    for (const [consumer, own] of groupBy(schedules, (schedule) => schedule.consumer))
+      await declareSchedules(log.database, consumer, own, offsetMs());
   }
 
-  problems(): readonly Problem[] {
-    return this.queue.problems();
-  }
-
-  drain(): Promise<void> {
-    clearInterval(this.keeping);
-    return this.queue.drain();
+  private sourceOf({ definition: { name: consumer }, processorOf, expect, watchdog, onError }: ConsumerContext): WorkSource {
+    const { log, offsetMs } = this.context;
+    const own = this.declared.filter((schedule) => schedule.consumer === consumer);
+    const processors = new Map(own.map(({ name, work }) => [name, processorOf(work)]));
+    const names = [...processors.keys()];
+    // A due run that cannot be claimed shows as a stall. Each poll tries it again.
+    const onStuck = (error: unknown): void => {
+      watchdog.begin();
+      watchdog.failed(error);
+    };
+    const onUnreadable = (error: Error): void => {
+      onStuck(error);
+      onError(error);
+    };
+    return {
+      table: runsTable,
+      condition: (parameter) => hasNameIn(parameter(JSON.stringify(names))),
+      process: oneByOne((message) => processors.get(message.envelope?.routingKey ?? '')),
+      aroundClaim: async (claim, limit) => {
+        try {
+          const nextMs = await planRuns({ database: log.database, consumer, names, offsetMs: offsetMs(), onUnreadable }, limit);
+          return nextMs > 0 ? nextMs : await claim();
+        } catch (error) {
+          onStuck(error);
+          throw error;
+        }
+      },
+      // The next run may be due already.
+      onSettled: (_run, outcome) => void ((outcome.type === 'done' || outcome.type === 'park') && expect(runsTable)),
+    };
   }
 
   /**
-   * A redriven run comes back among the consumer's events. It returns to its schedule, so that it overlaps no other run. If the schedule has been
+   * A redriven run arrives among the consumer's events. It returns to its schedule, so that it overlaps no other run. If the schedule has been
    * deleted, `process` gets it.
    */
-  withRedrives(process: Processor): Processor {
-    const { database, consumer, offsetMs } = this.options;
-    const giveBack: Processor = async (messages, signal) => {
+  private withRedrives({ definition, expect }: ConsumerContext, process: Processor): Processor {
+    const { log, offsetMs } = this.context;
+    const returnToSchedule: Processor = async (messages, signal) => {
       const run = messages[0] && readRun(messages[0]);
-      if (!run || !(await addRun(database, consumer, run.type, run.time, offsetMs()))) return process(messages, signal);
-      this.queue.expect();
+      if (!run || !(await addRun(log.database, definition.name, run.type, run.time, offsetMs())))
+        return process(messages, signal);
+      expect(runsTable);
       return [done];
     };
     const isRun = ({ envelope }: Message): boolean => envelope?.kind === 'schedule';
-    const each = oneByOne((message) => (isRun(message) ? giveBack : process));
+    const each = oneByOne((message) => (isRun(message) ? returnToSchedule : process));
     return (messages, signal) => (messages.some(isRun) ? each : process)(messages, signal);
   }
 }
 
-/** Undefined when an operator's edit has left no event. */
+/** Returns undefined if an operator has edited the body into something that is not an event. */
 const readRun = ({ body }: Message): CloudEvent | undefined => {
   try {
     return decodeEnvelope({}, body);

@@ -2,7 +2,7 @@ import { DomainError } from '@ordermill/kernel';
 import pg from 'pg';
 import { DataSource, type EntitySchema, type FindOptionsWhere } from 'typeorm';
 import { codeOf, isConnectionError, isReadOnly, lockTimeout, type Statement } from '../core/database-client.js';
-import { migrateSchema, readSchemaVersion, type Run, schemaVersions } from '../postgres/schema.js';
+import { migrateSchema, readSchemaVersion, type Execute, schemaVersions } from '../postgres/schema.js';
 import {
   claimDatabase,
   type Migration,
@@ -22,13 +22,13 @@ export interface DatabaseOptions {
   readonly service?: string;
   readonly entities: readonly EntitySchema[];
   readonly migrations: readonly Migration[];
-  /** Most connections, default 8. */
+  /** The maximum number of connections. Default 8. */
   readonly poolSize?: number;
   /** Called when an idle connection is lost; the pool replaces it. */
   readonly onError?: (error: Error) => void;
 }
 
-/** As Statement, with values of any type that `pg` takes. */
+/** Like `Statement`, but with values of any type that `pg` accepts. */
 export interface DatabaseStatement {
   readonly text: string;
   readonly values?: readonly unknown[];
@@ -37,8 +37,8 @@ export interface DatabaseStatement {
 
 /** With these, a connection notices within seconds that its server no longer answers. */
 const connectionLimits = { connectionTimeoutMillis: 5_000, keepAlive: true, keepAliveInitialDelayMillis: 5_000 };
-// Named statements keep their first plan, from when tables were empty, so the planner must choose the plan for large tables. A change that waits for a
-// lock delays others in the same statement, so it waits for 2 seconds at most.
+// Named statements keep their first plan, made when the tables were empty, so these settings force the plan for large tables. A
+// change that waits for a lock delays the other changes in its statement, so it waits for at most 2 seconds.
 const sessionSettings =
   '-c enable_seqscan=off -c enable_mergejoin=off -c jit=off -c plan_cache_mode=force_generic_plan -c lock_timeout=2s';
 // An application that embeds a service may have changed the parsers of the whole process.
@@ -97,7 +97,10 @@ export class Database {
     }
   }
 
-  /** One statement on the pool, prepared once per connection when it has a name. Rejects with the errors of translateError. */
+  /**
+   * Runs one statement on the pool. A named statement is prepared once per connection. Rejects with a DomainError
+   * `store_unavailable` or `unstorable_text`, with `ConcurrencyConflict`, or else with the driver's error.
+   */
   async query<Row extends object>(statement: DatabaseStatement): Promise<Row[]> {
     let isBroken = false;
     let client: pg.PoolClient | undefined;
@@ -115,7 +118,7 @@ export class Database {
     }
   }
 
-  /** The row of a view that matches, read through TypeORM. Rejects with the errors of translateError. */
+  /** Reads the matching row of a view through TypeORM, or resolves with null. Rejects like `query`. */
   async findRow<Row extends object>(view: EntitySchema<Row>, where: FindOptionsWhere<Row>): Promise<Row | null> {
     try {
       return await this.dataSource.getRepository(view).findOneBy(where);
@@ -128,7 +131,7 @@ export class Database {
   async migrate(): Promise<void> {
     await this.locked(async (client) => {
       await client.query('begin');
-      const run: Run = async <Row extends object>({ text }: Statement) => (await client.query<Row>(text)).rows;
+      const run: Execute = async <Row extends object>({ text }: Statement) => (await client.query<Row>(text)).rows;
       await upgradeFromOneService(run, this.service);
       await migrateSchema(run);
       await claimDatabase(run, this.service);
@@ -169,7 +172,7 @@ export class Database {
   }
 }
 
-/** The pool listens to idle connections only. When another is lost, its current or next query rejects. */
+/** The pool only listens for errors on idle connections. If a connection in use is lost, its current or next query rejects. */
 const ignore = (): void => undefined;
 
 const withDatabase = (serverUrl: string, name: string): string => {
@@ -214,11 +217,14 @@ const unstorable = /^(22021|22P05)$/;
 const isBrokenJson = (error: unknown): boolean =>
   error instanceof pg.DatabaseError && error.code === '22P02' && (error.routine ?? '').includes('json');
 
-/** Translates a driver's error into ConcurrencyConflict or a DomainError `store_unavailable` or `unstorable_text`. Returns other errors unchanged. */
+/**
+ * Translates a driver's error into ConcurrencyConflict or a DomainError `store_unavailable` or `unstorable_text`. Returns other errors unchanged.
+ */
 export const translateError = (error: unknown): unknown => {
   if (error instanceof DomainError || error instanceof ConcurrencyConflict) return error;
   const code = codeOf(error);
-  if (conflict.test(code)) return new ConcurrencyConflict('another transaction was first', { cause: error });
+  if (conflict.test(code))
+    return new ConcurrencyConflict('another transaction made a conflicting change first', { cause: error });
   if (code === lockTimeout)
     return new DomainError('unavailable', 'store_unavailable', 'another transaction holds a lock', { cause: error });
   if (unstorable.test(code) || isBrokenJson(error))

@@ -3,7 +3,7 @@ import type { DomainEvent } from '../core/event.js';
 import type { TimerChange } from './transaction.js';
 import type { PostgresUnitOfWork } from './unit-of-work.js';
 
-/** How the events of one kind of stream become state, a view row and timers. */
+/** Defines how the events of one kind of stream become a state, a view row and timers. */
 interface EventSourced<State, Event extends DomainEvent, Row extends object> {
   /** Streams are named `CATEGORY-ID`. */
   readonly category: string;
@@ -14,11 +14,11 @@ interface EventSourced<State, Event extends DomainEvent, Row extends object> {
    * newest event with this property.
    */
   readonly summary?: string;
-  /** Needs `toRow`. Leave out both when only decisions read the state. */
+  /** The table of the view, which also needs `toRow`. Omit both if the state is only read to make decisions. */
   readonly view?: EntitySchema<Row>;
-  /** The row of the view for this state, or undefined while it has none. */
+  /** Returns the row of the view for a state, or undefined if the stream has no row yet. */
   readonly toRow?: (state: State, id: string) => Row | undefined;
-  /** `state` includes all events of the decision. */
+  /** Returns the timers that an event sets or cancels. `state` is the state after all events of the decision. */
   readonly timers?: (event: Event, id: string, state: State) => readonly TimerChange[];
 }
 
@@ -30,9 +30,9 @@ export class EventSourcedRepository<State, Event extends DomainEvent, Row extend
   ) {}
 
   /**
-   * Decides on the current state and stores the events. Resolves with the state after them. `decide` must be pure, because it runs again after a
-   * conflict with another transaction. Rejects with what `decide` throws, or with a DomainError `unavailable` when the database cannot be
-   * reached or the conflicts do not end.
+   * Calls `decide` with the current state, stores the events that it returns, and resolves with the new state. `decide` must be
+   * pure, because it runs again after a conflict with another transaction. Rejects with the error that `decide` throws, or with a
+   * DomainError `unavailable` if the database cannot be reached or the conflicts persist.
    */
   change(id: string, decide: (state: State) => readonly Event[]): Promise<State> {
     return this.decide(id, decide, false);
@@ -43,7 +43,7 @@ export class EventSourcedRepository<State, Event extends DomainEvent, Row extend
     return this.change(id, () => []);
   }
 
-  /** As `change`, for an id that most likely has no events yet. Saves reading the stream. */
+  /** Like `change`, but faster for an id that probably has no events yet, because it does not read the stream first. */
   start(id: string, decide: (state: State) => readonly Event[]): Promise<State> {
     return this.decide(id, decide, true);
   }
@@ -73,7 +73,10 @@ export class EventSourcedRepository<State, Event extends DomainEvent, Row extend
     });
   }
 
-  /** As `change`, in a transaction of its own: committed when it resolves. Changes that `also` makes belong to this transaction. */
+  /**
+   * Like `change`, but in a separate transaction that has committed when the call resolves. The changes that `also` makes are part
+   * of that transaction.
+   */
   commit(
     id: string,
     decide: (state: State) => readonly Event[],
@@ -88,7 +91,7 @@ export class EventSourcedRepository<State, Event extends DomainEvent, Row extend
   }
 }
 
-/** The decision if it appends events. Undefined if it appends nothing or throws: this may be wrong on an outdated stream. */
+/** Returns the decision if it appends events. Returns undefined if it appends nothing or throws, because an outdated stream may be the cause. */
 const ifAppending = <Decision extends { readonly events: readonly unknown[] }>(decide: () => Decision): Decision | undefined => {
   try {
     const decision = decide();
@@ -106,10 +109,11 @@ export interface Projection {
   readonly rowOf: (events: readonly DomainEvent[], id: string) => object | undefined;
 }
 
-/** EventSourced with a view. */
+/** An `EventSourced` definition that has a view. */
 export type Projected<State, Event extends DomainEvent, Row extends object> = EventSourced<State, Event, Row> &
   Required<Pick<EventSourced<State, Event, Row>, 'view' | 'toRow'>>;
 
+/** Returns the projection with which the view of a definition can be rebuilt from the log. */
 export const projectionOf = <State, Event extends DomainEvent, Row extends object>({
   category,
   initial,

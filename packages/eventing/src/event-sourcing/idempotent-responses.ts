@@ -11,9 +11,10 @@ export class IdempotentResponses {
   constructor(private readonly unitOfWork: PostgresUnitOfWork) {}
 
   /**
-   * Runs `work` and stores its response in the same transaction as its changes. A repeated request gets the stored response. Of several requests at
-   * the same time one runs, and all get its response. `work` may run again, so all its effects must go through the unit of work. When `work` throws,
-   * nothing is stored. `formerFingerprint` returns the fingerprint that an earlier version stored for this request.
+   * Runs `work`, and stores its response in the same transaction as its changes. A repeated request gets the stored response. If
+   * several identical requests arrive at once, only one takes effect and all get its response. `work` may run more than once, so
+   * all its effects must go through the unit of work. If it throws, nothing is stored. `formerFingerprint` returns the fingerprint
+   * that an earlier version stored for this request.
    */
   once(
     request: RepeatableRequest,

@@ -11,7 +11,7 @@ export {
 } from '../core/event.js';
 export { InProcessEventBus } from '../transports/in-process/bus.js';
 export { EventBus, type Failure, Inbox, type Message, type Processor, type Receiver as Consumer } from '../core/ports.js';
-export { PostgresDeadLetterStore } from '../postgres/dead-letters.js';
+export { PostgresDeadLetterStore } from '../queue/dead-letters.js';
 export {
   beginning,
   cursorAt,
@@ -26,10 +26,10 @@ export {
 export { LogTail } from '../outbox/log-tail.js';
 export { Relay, type RelayStatus } from '../outbox/relay.js';
 export { Retention } from '../outbox/retention.js';
-export type { TimersStatus } from '../postgres/timer-rows.js';
-export { type FiredTimer, Timers } from '../postgres/timers.js';
-export { byType, createProcessor, type Handlers, type ProcessorOptions } from '../handling/processor.js';
-export { defaultRetryPolicy, longestRetryMs } from '../handling/retries.js';
+export type { TimersStatus } from '../queue/timer-status.js';
+export { type FiredTimer, Timers } from '../consumers/event-sourced-timers.js';
+export { byType, createProcessor, type Handlers, type ProcessorOptions } from '../engine/processor.js';
+export { defaultRetryPolicy, longestRetryMs } from '../engine/retries.js';
 export { RabbitMqEventBus } from '../transports/rabbitmq/bus.js';
 export { formerServicesOf, namesOf, servicesOf, type Topology } from '../transports/rabbitmq/topology.js';
 export { currentTrace, inTrace } from '../core/tracing.js';

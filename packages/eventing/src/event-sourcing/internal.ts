@@ -2,14 +2,14 @@
 export { keepRunning, pauseBefore, Signal } from '../core/background.js';
 export { matchesTopic } from '../core/topics.js';
 export { LocalBus } from '../transports/in-process/local-bus.js';
-export { withSubscribers } from '../options.js';
-export { discardHeldEvent, retryHeldEvent } from '../postgres/held-events.js';
-export { countHeld, countWaitingEvents, type HeldCounts, type HeldSubject, listHeldSubjects } from '../postgres/held-subjects.js';
+export { withSubscribers } from '../runtime/options.js';
+export { discardHeldEvent, retryHeldEvent } from '../queue/ordered.js';
+export { countHeld, countWaitingEvents, type HeldCounts, type HeldSubject, listHeldSubjects } from '../queue/held-subjects.js';
 export { listKnownConsumers, listPauses, type Pause, pauseConsumer, resumeConsumer } from '../postgres/pauses.js';
-export { Runtime, type RuntimeOptions } from '../runtime/runtime.js';
-export { eventingMetrics, onDuration, readMetrics } from '../runtime/metrics.js';
+export { ServiceRuntime as Runtime, type ServiceRuntimeOptions as RuntimeOptions } from '../features.js';
+export { eventingMetrics, onDuration, readMetrics } from '../core/metrics.js';
 export { identityOf } from '../core/codec.js';
-export { groupBy } from '../core/ports.js';
+export { groupBy } from '../core/collections.js';
 export { eventColumns, type EventRow, toPublishedEvent } from '../outbox/outbox.js';
 export { scheduleSource, timerSource } from '../core/event.js';
 export { startSpan } from '../core/tracing.js';
@@ -18,23 +18,31 @@ export { parseBrokerUrls } from '../transports/rabbitmq/urls.js';
 export { closeChannel, RenewableChannel } from '../transports/rabbitmq/connection.js';
 export { propertiesOf, propertiesOfCopy, redriveHeaders, senderHeaders } from '../transports/rabbitmq/messages.js';
 export { hasReplyCode, queuesOf } from '../transports/rabbitmq/topology.js';
-export { moveLettersToJobs } from '../postgres/dead-letters.js';
-export { countQueues, type QueueCounts } from '../postgres/queue-counts.js';
-export { readInstances } from '../runtime/presence.js';
+export { moveLettersToJobs } from '../queue/dead-letters.js';
+export { countQueues, type QueueCounts } from '../queue/counts.js';
+export { readInstances } from '../postgres/instances.js';
 export { ConcurrencyConflict, longestQuery, translateError } from './database.js';
 export { storedColumns } from './streams.js';
 export { toRecords, upsertRows } from './views.js';
 export { DatabaseUnavailable, type Queryable, type Statement } from '../core/database-client.js';
-export { crashKeyOf, crashKeysOf } from '../handling/crashes.js';
+export { crashKeyOf, crashKeysOf } from '../engine/crashes.js';
 export { forgetTries } from '../postgres/inbox.js';
 export { schemaVersions } from '../postgres/schema.js';
 export { discardRefusedEvent, listRefusedEvents, type StoredRefusal } from '../outbox/refused-events.js';
 export { readRelayProblems, readRelayStatus } from '../outbox/relay-status.js';
 export { isNestedTooDeep, maxNesting } from '../core/validation.js';
 export { listSchedules, runScheduleNow, type StoredSchedule } from '../cron/schedule-rows.js';
-export { cancelTimer, listNamedTimers, runTimerNow, type StoredTimer, type TimerFilter } from '../postgres/stored-timers.js';
+export { firstRows } from '../postgres/sql.js';
+export {
+  cancelTimer,
+  consumersWithTimers,
+  listNamedTimers,
+  runTimerNow,
+  type StoredTimer,
+  type TimerFilter,
+} from '../queue/stored-timers.js';
 export { keyPrefixOf } from '../sagas/names.js';
 export { countSagas, listSagas, readSaga, requestSagaFailure } from '../sagas/stored-sagas.js';
 export type { SagaCount, SagaDetails, SagaFilter, StoredSaga } from '../sagas/stored-sagas.js';
-export { planReplay } from '../outbox/replay.js';
-export { cancelReplay, findReplay, listReplays, type Replay, storeReplay } from '../outbox/replay-rows.js';
+export { planReplay } from '../replays/replay.js';
+export { cancelReplay, findReplay, listReplays, type Replay, storeReplay } from '../replays/replay-rows.js';

@@ -1,13 +1,15 @@
 import type { MigrationInterface, QueryRunner } from 'typeorm';
-import type { Run } from '../postgres/schema.js';
+import type { Execute } from '../postgres/schema.js';
+import { literalOf } from '../postgres/sql.js';
 
+/** A TypeORM migration class. */
 export type Migration = new () => MigrationInterface;
 
 /** Tables that only event-sourced services have: idempotent responses, rebuilds and samples of the relay's lag. */
 export class ServiceTables1764000000020 implements MigrationInterface {
   readonly name = 'ServiceTables1764000000020';
 
-  // `if not exists`: databases of version 0.1 have most of these tables.
+  // The first 0.1.0 release, which had no schema version, already created most of these tables. That is why they use `if not exists`.
   async up(runner: QueryRunner): Promise<void> {
     await runner.query(`
       create table if not exists eventing.answers (
@@ -55,7 +57,7 @@ export class ServiceTables1764000000020 implements MigrationInterface {
   }
 }
 
-/** The streams of a service, so that operators can read their events and rebuild their views, and dead letters in the samples. */
+/** Adds the list of a service's streams, with which operators read events and rebuild views, and the number of dead letters in each sample. */
 export class Streams1764000000021 implements MigrationInterface {
   readonly name = 'Streams1764000000021';
 
@@ -99,15 +101,15 @@ export class RebuildOrigin1764000000023 implements MigrationInterface {
 }
 
 /**
- * Brings the tables of version 0.1, which had one service in a database, to the first version of the schema. Needs one transaction. All processes
- * of the old version must have stopped.
+ * Brings the tables of the first 0.1.0 release, which had no schema version and one service per database, to schema version 1. It
+ * must run in one transaction, after all processes of that release have stopped.
  */
-export const upgradeFromOneService = async (run: Run, service: string): Promise<void> => {
+export const upgradeFromOneService = async (run: Execute, service: string): Promise<void> => {
   const [old] = await run<{ exists: boolean }>({
     text: `select to_regclass('eventing.relay_checkpoint') is not null as exists`,
   });
   if (!old?.exists) return;
-  const name = `'${service.replaceAll("'", "''")}'`;
+  const name = literalOf(service);
   for (const text of [
     `alter table eventing.event_log
        add column service text not null default ${name}, add column if not exists appended_at timestamptz not null default now(),
@@ -156,12 +158,12 @@ export const upgradeFromOneService = async (run: Run, service: string): Promise<
  * Makes the event-sourced service the default owner of new rows; a database can have one such service. Services that use `createEventing` name
  * themselves in each row, so they can share the database.
  */
-export const claimDatabase = async (run: Run, service: string): Promise<void> => {
+export const claimDatabase = async (run: Execute, service: string): Promise<void> => {
   const [column] = await run<{ owner: string }>({
     text: `select pg_get_expr(adbin, adrelid) as owner from pg_attrdef join pg_attribute on attrelid = adrelid and attnum = adnum
            where adrelid = 'eventing.event_log'::regclass and attname = 'service'`,
   });
-  const name = `'${service.replaceAll("'", "''")}'`;
+  const name = literalOf(service);
   if (column?.owner === `${name}::text`) return;
   if (column)
     throw new Error(`The service ${name} needs a database without another event-sourced service: this one has ${column.owner}`);

@@ -1,6 +1,6 @@
 import { DomainError } from '@ordermill/kernel';
+import { groupBy } from '../core/collections.js';
 import { type Catalog, type CloudEvent, dataSchemaOf, type DomainEvent, upcast } from '../core/event.js';
-import { groupBy } from '../core/ports.js';
 import { eventColumns, type EventRow, toPublishedEvent } from '../outbox/outbox.js';
 import type { Database, DatabaseStatement } from './database.js';
 import type { Stream } from './transaction.js';
@@ -154,8 +154,9 @@ export class RecentStreams {
 }
 
 /**
- * The first `limit` events of these streams, in the order of the log and without internal ones. Their data is of the newest version. A recorded
- * event has the sequence of its source. Rejects with the errors of translateError and explainNewerEvent.
+ * Reads the first `limit` events of these streams in log order, leaving out internal events. Their data is upcast to the newest
+ * version. An event that was recorded from another service keeps its original `sequence`. Rejects like `Database.query`, or with a
+ * DomainError `newer_version` if a newer version of the service wrote one of the events.
  */
 export const readEvents = async (
   database: Pick<Database, 'query'>,
@@ -193,8 +194,8 @@ const toNewest = (catalog: Catalog, row: EventRow): CloudEvent => {
 };
 
 /**
- * During a rolling update, an old replica may read events that a new one has written. The error says that another attempt may succeed, because it may
- * reach a new replica. Returns other errors unchanged.
+ * During a rolling update, an old replica may read events that a new one has written. The error says that another attempt may
+ * succeed, because it may reach a new replica. Returns other errors unchanged.
  */
 const explainNewerEvent = (error: unknown): unknown =>
   error instanceof TypeError || error instanceof RangeError

@@ -3,7 +3,8 @@ import type { EntityMetadata, EntitySchema } from 'typeorm';
 import { isLocked, isOutage, nameOf } from '../core/database-client.js';
 import type { DomainEvent } from '../core/event.js';
 import type { EventMetadata } from '../outbox/outbox.js';
-import { type TimerId, recordFired } from '../postgres/timer-rows.js';
+import { literalOf } from '../postgres/sql.js';
+import { type TimerId, recordFired } from '../queue/timers.js';
 import type { Database, DatabaseStatement } from './database.js';
 import { toRecords, upsertRows } from './views.js';
 
@@ -30,6 +31,7 @@ interface TimerSetting {
   readonly subject: string;
 }
 
+/** Sets a timer, or cancels the timer with the given key. */
 export type TimerChange = { readonly set: TimerSetting } | { readonly cancel: string };
 
 /** A row of the log. Its properties are in the order of jsonb: by length, then by name. PostgreSQL reads them faster than in another order. */
@@ -239,7 +241,7 @@ const deleteFiredTimers = (rows: string): string => `delete from ${firedTimers(r
 const deleteTimers =
   (service: string) =>
   (keys: string): string =>
-    `delete from eventing.timers where service = '${service.replaceAll("'", "''")}' and key = any(array(select jsonb_array_elements_text(${keys})))`;
+    `delete from eventing.timers where service = ${literalOf(service)} and key = any(array(select jsonb_array_elements_text(${keys})))`;
 
 const insertResponses = (rows: string): string => `
   insert into eventing.answers (id, fingerprint, status, headers, body) select id, fingerprint, status, headers, body
@@ -250,7 +252,7 @@ const upsertTimers = (rows: string): string => `
   select key, id, due, type, subject, metadata
   from jsonb_to_recordset(${rows}) as row (key text, id uuid, due timestamptz, type text, subject text, metadata jsonb)
   on conflict (key, service) do update set id = excluded.id, due = excluded.due, type = excluded.type, subject = excluded.subject,
-    metadata = excluded.metadata, claimed_until = null, rounds = 0, error = null`;
+    metadata = excluded.metadata, claim = null, claimed_until = null, rounds = 0, error = null`;
 
 const writeView = (view: EntityMetadata, rows: ReadonlyMap<string, object>): [Write, readonly object[]] => {
   const sorted = inOrder([...rows], ([key]) => key).map(([, row]) => row);

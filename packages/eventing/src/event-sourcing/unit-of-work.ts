@@ -2,9 +2,11 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DomainError } from '@ordermill/kernel';
 import { pauseBefore } from '../core/background.js';
+import { groupBy } from '../core/collections.js';
 import { isOutage } from '../core/database-client.js';
 import {
   type Catalog,
+  causationOf,
   type CloudEvent,
   type DomainEvent,
   type EventDefinition,
@@ -12,14 +14,14 @@ import {
   timerSource,
   versionOf,
 } from '../core/event.js';
-import { groupBy, Inbox } from '../core/ports.js';
-import { crashCounts } from '../postgres/inbox.js';
-import { causationOf, type TimerId } from '../postgres/timer-rows.js';
+import { Inbox } from '../core/ports.js';
 import { currentTrace } from '../core/tracing.js';
+import { crashCounts } from '../postgres/inbox.js';
+import type { TimerId } from '../queue/timers.js';
 import { ConcurrencyConflict, type Database } from './database.js';
 import { RecentStreams, StreamReader } from './streams.js';
 import { linkToTrace } from './trace-links.js';
-import { Committer, type NewEvent, type HandledEvent, type Stream, type TimerChange, Transaction } from './transaction.js';
+import { Committer, type HandledEvent, type NewEvent, type Stream, type TimerChange, Transaction } from './transaction.js';
 
 interface Ambient {
   readonly transaction: Transaction;
@@ -38,8 +40,9 @@ interface StreamOptions {
 const longestConflictMs = 10_000;
 
 /**
- * Runs work in an ambient transaction. It reads first and takes no lock, then writes everything in one statement. After a conflict with another
- * transaction the work runs again from the start, so all its effects must go through the transaction.
+ * Runs work in an ambient transaction with optimistic concurrency: the work reads without taking locks, and all its changes are
+ * written in one statement at the end. After a conflict with another transaction, the work runs again from the start, so all its
+ * effects must go through the transaction.
  */
 export class PostgresUnitOfWork extends Inbox {
   override readonly service: string;
@@ -74,7 +77,7 @@ export class PostgresUnitOfWork extends Inbox {
     if (ambient) return work(ambient.transaction);
     let late = Infinity;
     for (let conflicts = 0; ; conflicts += 1) {
-      // After a second conflict there may be many changes at once.
+      // A second conflict suggests heavy contention, so back off.
       if (conflicts > 1) await sleep(pauseBefore(conflicts, Math.random(), { first: 1, longest: 256 }));
       const transaction = new Transaction(conflicts > 0);
       try {
@@ -150,8 +153,8 @@ export class PostgresUnitOfWork extends Inbox {
   }
 
   /**
-   * The stream as this transaction sees it, its own appends included. It may be outdated: what this process last wrote, or empty when the
-   * stream `isNew`. Check `isCurrent` before a decision to append nothing.
+   * Returns the stream as this transaction sees it, including its own appends. The stream may be outdated, because it can come from
+   * this process's cache, or be assumed empty with `isNew`. Check `isCurrent` before you decide to append nothing.
    */
   stream(transaction: Transaction, name: string, { summary, isNew = false }: StreamOptions = {}): Promise<Stream> {
     const known = transaction.streams.get(name) ?? this.open(transaction, name, summary, isNew);
@@ -170,7 +173,7 @@ export class PostgresUnitOfWork extends Inbox {
   append(transaction: Transaction, stream: Stream, subject: string, events: readonly DomainEvent[]): void {
     const flow = this.flowOf(stream);
     if (stream.version === 0) stream.firstTrace = flow.traceparent;
-    // A request begins a trace of its own. A handler continues one that has its link already.
+    // A request starts its own trace, which needs a link. A handler continues a trace that is already linked.
     else if (stream.firstTrace && !this.ambient.getStore()?.cause) linkToTrace(stream.firstTrace);
     stream.events = [...stream.events, ...events];
     stream.isCurrent = true;
@@ -200,7 +203,10 @@ export class PostgresUnitOfWork extends Inbox {
     transaction.events.push(recordedEvent(event, this.definitionOf(event.type), stream));
   }
 
-  /** Sets or cancels a timer. Its cause is the newest published event that the transaction adds to its stream, or else what caused the transaction. */
+  /**
+   * Sets or cancels a timer. Its cause is the newest published event that the transaction adds to its stream, or else what caused
+   * the transaction.
+   */
   changeTimer(transaction: Transaction, stream: Stream, change: TimerChange): void {
     if ('cancel' in change) return void transaction.timers.set(change.cancel, null);
     const newest = transaction.events.findLast((event) => event.stream === stream.name && !event.internal);

@@ -27,14 +27,14 @@ export type Condition = readonly [sql: string, value: unknown];
 type WrittenCondition = (parameter: (value: unknown) => string) => string;
 
 /**
- * Returns SQL that selects `created_at` and the key of the rows of a page from other tables. `page` ends a `where`: it has the period, the cursor,
- * the order and the limit.
+ * Returns SQL that finds the rows of a page in other tables, and selects their `created_at` and key. Put `page` at the end of its
+ * `where` clause: it contains the period, the cursor, the order and the limit.
  */
 export type Candidates = (parameter: (value: unknown) => string, page: string) => string;
 
 /**
- * One page of a view with a `createdAt`, stable while rows are added; `key` is its primary key, a UUID. With `candidates`, `where` applies to them.
- * Throws DomainError `invalid_request` for a cursor that no page returned.
+ * Reads one page of a view that has a `createdAt`. Paging stays stable while rows are added. `key` is the view's primary key, which must be a
+ * UUID. If you pass `candidates`, `where` applies to the candidates. Rejects with a DomainError `invalid_request` if the cursor is invalid.
  */
 export const readPage = async <Row extends { readonly createdAt: Date }>(
   database: Database,
@@ -87,9 +87,8 @@ export interface Found {
 }
 
 /**
- * SQL that selects the first rows of a query: about 1 MiB, and at least one row; `size` is SQL for the bytes of a row. The rows
- * are in order, and each has `found`.
- * Large rows beyond the limit never leave the database.
+ * Returns SQL that selects the first rows of a query in order, up to about 1 MiB but at least one row, so that further large rows
+ * never leave the database. `size` is SQL for the size of a row in bytes. Each row has the column `found`.
  */
 export const firstMebibyte = (query: string, order: string, size: string): string => `(
   select *, count(*) over ()::integer as found,
@@ -106,7 +105,7 @@ const readCursor = (cursor: string): readonly [createdAt: Date, key: string] => 
   return [new Date(Number(time)), key];
 };
 
-/** Converts the ISO 8601 times of a state to dates. */
+/** A state whose `createdAt` and `updatedAt` are dates instead of ISO 8601 strings. */
 export type ViewRow<State extends { readonly createdAt: string; readonly updatedAt: string }> = Omit<
   State,
   'createdAt' | 'updatedAt'
@@ -115,6 +114,7 @@ export type ViewRow<State extends { readonly createdAt: string; readonly updated
   readonly updatedAt: Date;
 };
 
+/** Converts the ISO 8601 times of a state to the dates that a view stores. */
 export const toViewRow = <State extends { readonly createdAt: string; readonly updatedAt: string }>(
   state: State,
 ): ViewRow<State> => ({

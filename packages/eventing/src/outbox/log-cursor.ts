@@ -1,8 +1,8 @@
 /**
- * A place in the log. A position alone is not enough, because a row with a lower position may be committed later. So a reader goes from snapshot
- * to snapshot. It has read all rows that `last` shows, and of the rows that only `next` shows, those up to `position`. When both are equal, no
- * rows are left between them. Example: `10:10:`, `14:14:` and 57 mean all rows of transactions below 10, and those of 10 to 13 up to position 57.
- * https://www.postgresql.org/docs/current/functions-info.html#FUNCTIONS-PG-SNAPSHOT
+ * How far a reader has read the log. A position alone is not enough, because a row with a lower position may commit later, so a reader advances
+ * from snapshot to snapshot. It has read all rows that are visible in `last`. Of the rows that are only visible in `next`, it has read those up
+ * to `position`. For example, `10:10:`, `14:14:` and 57 mean all rows of transactions below 10, and the rows of transactions 10 to 13 up to
+ * position 57. https://www.postgresql.org/docs/current/functions-info.html#FUNCTIONS-PG-SNAPSHOT
  */
 export interface LogCursor {
   readonly last: string;

@@ -1,20 +1,23 @@
 import type { Queryable } from '../core/database-client.js';
 
 /**
- * The rows of the log that were committed at one moment. Unlike a snapshot, a mark keeps its meaning on another server.
+ * Identifies the rows of the log that were committed at one moment. Unlike a snapshot, a mark keeps its meaning on another server.
  *
- * Transaction ids can be compared only within one origin: one PostgreSQL server from its start to its stop. Each row stores its origin. Positions
- * grow from one origin to the next, so they decide about the rows of other origins.
+ * Transaction ids are only comparable within one origin, which is one run of a PostgreSQL server from start to stop. Each row
+ * stores its origin. Positions keep increasing from one origin to the next, so rows of other origins are compared by position.
  */
 export interface LogMark {
   readonly snapshot: string;
-  /** No later position was committed. Decimal. */
+  /** The highest committed position, in decimal. */
   readonly newest: string;
-  /** Absent in a checkpoint of schema version 2. Then the snapshot decides about all rows up to `newest`. */
+  /** Absent in a checkpoint from schema version 2. The snapshot then applies to all rows up to `newest`. */
   readonly origin?: string;
 }
 
-/** A LogCursor of marks. A reader has read all rows of `last`, and those of `next` up to `position`. Without `next`, no page is half read. */
+/**
+ * Like LogCursor, but with marks. A reader has read all rows in `last`, and the rows in `next` up to `position`. `next` is only set
+ * while a read is incomplete.
+ */
 export interface Checkpoint {
   readonly last: LogMark;
   readonly next?: LogMark;
@@ -42,16 +45,7 @@ export const readMark = async (database: Queryable): Promise<LogMark> => {
   return mark ?? firstCheckpoint.last;
 };
 
-/** Adds a value to a statement and returns its placeholder. */
-export type Parameter = (value: string | number) => string;
-
-/** Builds a statement from parts that have values. */
-export const statementOf = (build: (parameter: Parameter) => string) => {
-  const values: (string | number)[] = [];
-  return { text: build((value) => `$${values.push(value)}`), values };
-};
-
-/** SQL: a mark has a row of the log. `sqlOf` turns each field of the mark into SQL. `select` parses a value once, not for each row. */
+/** SQL: whether a mark includes a row of the log. `sqlOf` turns each field of the mark into SQL. The subselects parse a value once, not per row. */
 export const isIn = ({ snapshot, newest, origin }: LogMark, sqlOf: (field: string) => string): string => {
   const isOther = origin === undefined ? '' : `coalesce(origin, '-infinity') <> (select ${sqlOf(origin)}::text::timestamptz) or `;
   return `(position <= ${sqlOf(newest)}::text::bigint

@@ -1,14 +1,15 @@
 import type { Queryable } from '../core/database-client.js';
+import { type Parameter, statementOf } from '../postgres/sql.js';
 import { parseSnapshot } from './log-cursor.js';
-import { currentOrigin, type LogMark, type Parameter, statementOf } from './log-mark.js';
+import { currentOrigin, type LogMark } from './log-mark.js';
 import { eventColumns } from './outbox.js';
 
-// The ways to look through the log. Services may share it, and no index has the service. So each way takes a limited number of rows from an
-// index first, and tests them afterwards. Each is sorted like its index, so that PostgreSQL uses the index even without statistics.
+// The queries that scan the log. Services may share the log, and no index includes the service. Each query therefore takes a limited number of rows
+// from an index first, and filters them afterwards. It sorts in the order of that index, so that PostgreSQL uses it even without statistics.
 
 /** The most rows to sort for one page. When there are more, they are read in the order of their positions. */
 export const maxSorted = 5_000;
-/** The most rows that one statement passes in the order of an index. */
+/** The maximum number of rows that one statement scans in an index. */
 const maxPassed = 20_000;
 /** A page ends with the event that reaches this size. Parsed, many small objects take 20 times as much memory. */
 const pageBytes = 1024 * 1024;
@@ -26,15 +27,16 @@ export const edgeAfter = (position: string): string =>
   `(select position from eventing.event_log where position > ${position}::text::bigint order by position offset (select ${maxPassed - 1}) limit 1)`;
 
 /**
- * SQL: the `position` of rows that a mark may not have, some twice, and whether they are `internal`. `own` is true for those of the service that
- * it has not. The result is complete when it has fewer than `maxSorted` positions. Later positions are new, whatever their transaction ids are.
+ * SQL: the `position` and `internal` of rows that a mark may not include, possibly with duplicates. `own` is true for the rows of
+ * this service that are new. The result is complete if it has fewer than `maxSorted` positions. Positions after the mark are always
+ * new, whatever their transaction ids.
  */
 export const newRows = (service: string, mark: LogMark, parameter: Parameter): string => `
   (select position, internal, service = ${parameter(service)}::text as own from eventing.event_log
    where position > ${parameter(mark.newest)}::text::bigint order by position ${sorted})
   union all ${lateRows(service, mark, parameter)}`;
 
-/** SQL: as `newRows`, for rows that were committed after a mark although their position may be lower: their transactions are later, or were open. */
+/** SQL: like `newRows`, for rows that committed after a mark but may have a lower position, because their transaction was newer or still open. */
 export const lateRows = (service: string, mark: LogMark, parameter: Parameter): string => {
   const { xmax, running } = parseSnapshot(mark.snapshot);
   const rows = `select position, internal, service = ${parameter(service)}::text and ${hasOriginOf(mark, parameter)} as own
@@ -65,24 +67,27 @@ const isNear = ({ snapshot, origin }: LogMark, parameter: Parameter): string =>
 interface LateSearch {
   readonly service: string;
   readonly mark: LogMark;
-  /** A later mark. Only its rows count. */
+  /** A later mark. Rows that it does not include are ignored. */
   readonly next: LogMark;
   readonly goesOn: () => boolean;
 }
 
-/** A position before the first row of a service that `next` has and `mark` has not. Undefined when `goesOn` or a new server ends the search. */
+/**
+ * Finds a position before the service's first row that is in `next` but not in `mark`. Resolves with undefined if `goesOn` returns
+ * false or the server changes.
+ */
 export const beforeNew = async (
   database: Queryable,
   { service, mark, next, goesOn }: LateSearch,
 ): Promise<string | undefined> => {
   const { xmax, running } = parseSnapshot(mark.snapshot);
-  // The search must end although others go on writing.
+  // The search must end even if others keep writing.
   const endId = mark.origin === next.origin ? parseSnapshot(next.snapshot).xmax : undefined;
   let before = BigInt(mark.newest);
   let after = { id: `${xmax}`, position: '0' };
   for (let open = running; before > 0n; open = []) {
     if (!goesOn()) return undefined;
-    // Of an open transaction, the first row of any service is good enough. With `=`, PostgreSQL may look for it by position.
+    // For an open transaction, its first row for any service is good enough. `between` is used because with `=` PostgreSQL may scan by position.
     const statement = statementOf(
       (parameter) => `
         with later as (
@@ -110,9 +115,8 @@ export const beforeNew = async (
 };
 
 /**
- * SQL: the rows at an array of `positions`, up to the size of a page, and at least one. The sum stops at
- * the row that fills the page, so later rows are not unpacked. PostgreSQL looks up the rows of an array by the primary key. Without `offset 0`, it would sum
- * again for each row.
+ * SQL: the rows at an array of `positions`, up to the size of a page, and at least one. The sum stops at the row that fills the page, so later
+ * rows are not unpacked. PostgreSQL looks up the rows of an array by the primary key. Without `offset 0`, it would sum again for each row.
  */
 export const pageAt = (positions: string): string => `
   select transaction_id::text as transaction_id, position::text as position, internal::integer as internal, ${eventColumns}

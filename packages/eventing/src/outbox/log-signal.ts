@@ -9,8 +9,8 @@ const reads = { perDoubling: 2, afterAnother: 4, expecting: 12 };
 const longestGapMs = 50;
 
 /**
- * Tells a reader when to read the log again. Wake-ups of other processes can be lost, so it also polls. Without events, the pause doubles from 50 ms to
- * 500 ms. It starts at 1 ms when a transaction of this process is about to commit.
+ * Tells a reader when to read the log again. Wake-ups of other processes can be lost, so it also polls. Without events, the pause
+ * doubles from 50 ms to 500 ms. It starts at 1 ms when a transaction of this process is about to commit.
  */
 export class LogSignal extends Signal {
   /** Events that open transactions of this process have written, and that were not read yet. */

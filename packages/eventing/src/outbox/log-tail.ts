@@ -15,7 +15,7 @@ export interface LogTailOptions<Change> {
   readonly onError?: (error: unknown) => void;
 }
 
-/** Called after each read, also when there are no changes. `reached` is the new place in the log. */
+/** Called after each read, even if there are no changes. `reached` is the new cursor. */
 type Listener<Change> = (changes: readonly Change[], reached: LogCursor) => void;
 
 const batchSize = 500;

@@ -1,7 +1,8 @@
 import { nameOf, type Queryable } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
+import { type Parameter, statementOf } from '../postgres/sql.js';
 import type { LogPlace } from './log-cursor.js';
-import { type Checkpoint, checkpointAt, currentOrigin, isIn, type LogMark, type Parameter, statementOf } from './log-mark.js';
+import { type Checkpoint, checkpointAt, currentOrigin, isIn, type LogMark } from './log-mark.js';
 import { beforeNew, edgeAfter, lateRows, maxSorted, newRows, pageAt, rowsAfter } from './log-scan.js';
 import { type EventRow, toCloudEvent } from './outbox.js';
 
@@ -36,7 +37,7 @@ export interface LogEntry extends LogPlace {
 export interface LogPage {
   /** Events of one subject are in the order of their commits. */
   readonly entries: readonly LogEntry[];
-  /** Has all entries. */
+  /** A mark that includes all entries of the page. */
   readonly mark: LogMark;
   /** Read the next page after this. */
   readonly reached: Checkpoint;
@@ -62,7 +63,7 @@ interface LogQuery {
   readonly also?: { readonly name: string; readonly update: (parameter: Parameter) => string };
   /** SQL for a text that is read with the same snapshot. */
   readonly beside?: ((parameter: Parameter) => string) | undefined;
-  /** Asked between the statements of a long search. When it returns false, the page is empty and reaches no further. */
+  /** Called between the statements of a long search. If it returns false, the page is empty and the checkpoint does not advance. */
   readonly goesOn?: () => boolean;
 }
 
@@ -139,7 +140,7 @@ const selectPage = ({ service, after, limit, skipsInternal = false, also, beside
       where coalesce(service = ${parameter(service)}::text and ${isWanted} and ${isIn(next, parameter)}
         and not ${isIn(after.last, parameter)}, false)
       order by position limit ${most} + 1) as positions offset 0) unread`;
-  // Reads only new positions: behind the newest row, the index can have many deleted ones.
+  // Reads only new positions, because the index can hold many deleted rows before the newest one.
   const newer = `(select position from eventing.event_log where position > ${parameter(after.last.newest)}::text::bigint
                   order by position desc limit 1)::text`;
   return `${also ? `with also as (${also.update(parameter)} returning 1)` : ''}

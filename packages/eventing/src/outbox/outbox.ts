@@ -84,7 +84,7 @@ export interface EventRow {
   readonly sequence: string;
 }
 
-/** Without names in snake_case, which a service's client may be set up to change. */
+/** The aliases avoid snake_case, because the user's client may be configured to convert such names. */
 export const eventColumns = `id, type, schema_version as revision, subject, (extract(epoch from time) * 1000)::float8 as time,
   data::text as data, metadata::text as metadata, coalesce(version, position)::text as sequence`;
 

@@ -42,12 +42,12 @@ export const listRefusedEvents = async (database: Queryable, service: string, li
 };
 
 /**
- * Gives up a refused event, so that later events of its subject leave. It stays in the log like a published one. Resolves with false when no
- * such event is held.
+ * Drops a refused event, so that later events of its subject can be published. It stays in the log like a published event. Resolves
+ * with false if there is no such refused event.
  */
 export const discardRefusedEvent = async (database: Queryable, service: string, eventId: string): Promise<boolean> => {
   let isDiscarded = false;
-  // No index has the id of an event.
+  // Event ids are not indexed, so scan in batches.
   for (let after: string | null = '0'; after !== null;) {
     const rows: readonly { freed: number | string; edge: string | null }[] = await database.query({
       text: `with next as (select position, service from eventing.refused_events where position > $3::text::bigint order by position limit 5000),

@@ -1,5 +1,6 @@
 import type { Queryable } from '../core/database-client.js';
-import { type Checkpoint, checkpointAt, firstCheckpoint, type LogMark, type Parameter } from './log-mark.js';
+import type { Parameter } from '../postgres/sql.js';
+import { type Checkpoint, checkpointAt, firstCheckpoint, type LogMark } from './log-mark.js';
 
 // A row of eventing.relays has the checkpoint twice: as `marks`, and as the snapshots `last` and `next`, which are all that a relay of schema
 // version 2 reads and writes. The marks are valid while their snapshots match.
@@ -11,9 +12,10 @@ const writerOf = (row: string): string => {
 };
 
 /**
- * SQL: `newest` for a checkpoint without marks. If its snapshot is ahead of the transaction that stored it, it was copied from another cluster,
- * and says nothing about rows that were appended here. Such a row has an id between the creation of the primary key and its own writer. A
- * copied row that looks the same is repeated. Any other snapshot shows no row that was appended after it was stored.
+ * SQL: `newest` for a checkpoint without marks. If the checkpoint's snapshot is ahead of the transaction that stored it, it was
+ * copied from another cluster and says nothing about rows appended on this one. Those rows have a transaction id between the one
+ * that created the primary key and the one that wrote the row. A copied row that happens to look the same is published again. In
+ * all other cases, the snapshot already excludes every row that was appended after it was stored.
  */
 const newestWithoutMarks = `(
   select coalesce(max(position), 0)::text from eventing.event_log
@@ -50,8 +52,8 @@ export const toCheckpoint = ({ marks, position }: CheckpointRow): Checkpoint => 
 };
 
 /**
- * Without a broker, the checkpoint waits for the handlers, also through their retries. This tells how far a leader has handed events to them.
- * It is stored beside the marks, and only reports use it.
+ * Without a broker, the checkpoint waits for the handlers, including their retries. This records how far a leader has handed events
+ * to the handlers. It is stored next to the marks, and only used for status reports.
  */
 export interface Handed {
   readonly leader: string;

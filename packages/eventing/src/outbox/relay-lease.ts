@@ -1,10 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { type Checkpoint, currentOrigin, firstCheckpoint, type Parameter, statementOf } from './log-mark.js';
-import type { ServiceLog } from './log.js';
-import { assignCheckpoint, type CheckpointRow, derivedMarks, storedMarks, toCheckpoint } from './relay-checkpoint.js';
 import { endSilentStatements } from '../postgres/silent-statements.js';
+import { type Parameter, statementOf, unflushed } from '../postgres/sql.js';
+import type { ServiceLog } from './log.js';
+import { type Checkpoint, currentOrigin, firstCheckpoint } from './log-mark.js';
+import { assignCheckpoint, type CheckpointRow, derivedMarks, storedMarks, toCheckpoint } from './relay-checkpoint.js';
 
 type Log = Pick<ServiceLog, 'database' | 'service'>;
 
@@ -17,8 +18,9 @@ export class LeaseLost extends Error {
 }
 
 /**
- * The right to publish the log of a service and to store its checkpoint. It is valid on one origin only: a promoted replica or a restored backup
- * may lack what the leader has read, and uses its transaction ids and positions again. The checkpoint that such a server has stored is right.
+ * The right to publish a service's log and to store its checkpoint. A lease is only valid on one origin, because a promoted replica
+ * or a restored backup may lack rows that the leader has read, and will reuse their transaction ids and positions. The checkpoint
+ * stored on such a server is the correct one to continue from.
  */
 export class Lease {
   private isRenewing = false;
@@ -77,10 +79,10 @@ export class Lease {
   renewal(parameter: Parameter, checkpoint?: Checkpoint, handedUpTo?: Checkpoint): string {
     const handed = handedUpTo && { leader: this.leader, upTo: handedUpTo };
     return `update eventing.relays set ${checkpoint ? `${assignCheckpoint(checkpoint, parameter, { handed })}, ` : ''}leader_until = ${leaseEnd}
-            from (select set_config('synchronous_commit', 'off', true)) setting where ${this.isHeld(parameter, checkpoint)}`;
+            from (select ${unflushed}) setting where ${this.isHeld(parameter, checkpoint)}`;
   }
 
-  /** Does nothing while an earlier call waits: otherwise a locked row would take all connections of the service's pool. */
+  /** Does nothing while an earlier call is pending, because otherwise a locked row would tie up every connection of the service's pool. */
   async renew(): Promise<void> {
     if (this.isRenewing) return;
     this.isRenewing = true;
@@ -120,7 +122,10 @@ export class Lease {
     return JSON.parse(row.result ?? '[]') as Row[];
   }
 
-  /** SQL. Also false for a checkpoint that is ahead of its origin: when one process of PostgreSQL crashes, the server recovers without a new start. */
+  /**
+   * SQL: whether the lease is still held. Also false if the checkpoint is ahead of the server, because after a backend crash
+   * PostgreSQL recovers without changing its start time.
+   */
   private isHeld(parameter: Parameter, checkpoint?: Checkpoint): string {
     const mark = checkpoint?.next ?? checkpoint?.last;
     const { snapshot } = mark?.origin === this.origin ? mark : firstCheckpoint.last;
@@ -140,7 +145,7 @@ const machine = ((): string => {
   }
 })();
 
-/** Identifies a relay. Another relay of this machine can see from it whether its process has ended. */
+/** Returns a new id for a relay. Another relay on this machine can tell from the id whether its process has ended. */
 export const newLeaderName = (): string => `${machine} ${process.pid} ${randomUUID()}`;
 
 /** Whether the process of a relay has ended. False for a process on another machine. */

@@ -1,7 +1,8 @@
 import { pauseBefore } from '../core/background.js';
-import { withoutNul } from '../core/database-client.js';
+import { groupBy } from '../core/collections.js';
 import type { CloudEvent } from '../core/event.js';
-import { groupBy, RefusedEvent } from '../core/ports.js';
+import { RefusedEvent } from '../core/ports.js';
+import { storable } from '../postgres/sql.js';
 import type { LogEntry } from './log.js';
 import { pageAt } from './log-scan.js';
 import { type EventRow, toCloudEvent } from './outbox.js';
@@ -35,12 +36,12 @@ interface Retry {
 }
 
 const pauses = { first: 1_000, longest: 60_000 };
-// A refusal can close the channel that all events use. So only a few subjects are tried in a second, until all of them succeed.
+// A refusal can close the channel that all events use, so only a few subjects are retried per second until all of them succeed.
 const limits = { fewSubjects: 10, eventsOfSubject: 100, events: 500 };
 
 /**
- * Holds the subjects of refused events for one leader, and tries them again. The database lists their events, so the checkpoint can pass them
- * and memory does not grow. Calls of the async methods must not overlap.
+ * Holds back the subjects of refused events for one leader, and retries them. Their events are listed in the database, so the
+ * checkpoint can move past them and memory does not grow. Calls of the async methods must not overlap.
  */
 export class Refusals {
   private unstored: Refusal[] = [];
@@ -63,7 +64,7 @@ export class Refusals {
     if (!this.errors.has(subject)) this.errors.set(subject, refusal.error);
   }
 
-  /** A refusal that holds a subject, but that `holdLater` has not seen. */
+  /** Returns a refusal that blocks the subject but is not stored yet, so that `holdLater` cannot know about it. */
   unstoredOf(subject: string): RefusedEvent | undefined {
     return this.errors.get(subject);
   }
@@ -88,7 +89,7 @@ export class Refusals {
     return new Set(rows.map(({ position }) => position));
   }
 
-  /** Publishes held events that are due. Does not wait for the broker: `track` gets the promise of that. */
+  /** Publishes the held events that are due. It does not wait for the broker, but passes the promise of the publications to `track`. */
   async retryDue(track: (retrying: Promise<void>) => void): Promise<void> {
     if (!this.mayHold || performance.now() < this.nextRetryAt) return;
     const rows = await this.readDue();
@@ -199,4 +200,4 @@ export class Refusals {
 }
 
 /** The message of an error as PostgreSQL can store it: the encoding replaces half of a surrogate pair. */
-const textOf = ({ message }: Error): string => withoutNul(Buffer.from(message.slice(0, 2_000)).toString());
+const textOf = ({ message }: Error): string => storable(message.slice(0, 2_000));

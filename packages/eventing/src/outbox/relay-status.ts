@@ -25,7 +25,7 @@ export const readRelayStatus = async (database: Queryable, service: string): Pro
 const seconds = { withoutLeader: 10, behind: 60 };
 const mostNamed = 10;
 
-/** What keeps events of a service from leaving. Names the 10 oldest refused events. Needs no running relay. */
+/** The problems that keep a service's events from being published, including its 10 oldest refused events. Needs no running relay. */
 export const readRelayProblems = async (database: Queryable, service: string): Promise<readonly Problem[]> => {
   const { checkpoint, handed, leading, isMigrated } = await readStoredRelay(database, service);
   const { lagSeconds, isWhole } = await countUnread(database, service, handed ?? checkpoint);
@@ -35,7 +35,7 @@ export const readRelayProblems = async (database: Queryable, service: string): P
   // The database does not know whether a service has a broker.
   const start = 'no process publishes. Start an instance of the service, or check the problems that its status() shows.';
   const check = handed
-    ? 'Its process holds as many unfinished events as it can. Check its handlers: they are slow, or an old event waits for a retry.'
+    ? 'Its process has reached the limit of unfinished events. Check whether its handlers are slow, or whether an old event is waiting for a retry.'
     : 'Check the errors of the service, and the problems that its status() shows.';
   if (!leading && lagSeconds > seconds.withoutLeader) problems.push({ code: 'no_relay', message: `${waited}, and ${start}` });
   else if (!leading && !isWhole)

@@ -1,18 +1,19 @@
 import { withDeadline } from '../core/background.js';
 import type { CloudEvent } from '../core/event.js';
 import { type EventBus, RefusedEvent } from '../core/ports.js';
-import type { Copied, PostgresBus } from '../transports/postgres/bus.js';
-import { isLater } from './log-cursor.js';
-import { type Checkpoint, type Parameter, readMark } from './log-mark.js';
-import type { LogSignal } from './log-signal.js';
+import type { Parameter } from '../postgres/sql.js';
 import { type LogEntry, type LogPage, readLog } from './log.js';
+import { isLater } from './log-cursor.js';
+import { type Checkpoint, readMark } from './log-mark.js';
+import type { LogSignal } from './log-signal.js';
 import { type Lease, LeaseLost, leaseMs } from './relay-lease.js';
 import { Refusals } from './relay-refusals.js';
+import type { Copied, TableBus } from './table-bus.js';
 
 interface TermOptions {
   readonly lease: Lease;
   readonly bus: EventBus;
-  readonly tables?: PostgresBus | undefined;
+  readonly tables?: TableBus | undefined;
   readonly signal: LogSignal;
   /** Milliseconds until the relay must have stopped; Infinity while it runs. */
   readonly timeLeft: () => number;
@@ -23,9 +24,9 @@ interface TermOptions {
 
 const milliseconds = { renewal: 1_500, idleCheckpoint: 60_000, disconnected: 3_000, lastConfirms: 500 };
 const batchSize = 500;
-// Unconfirmed events, as JSON. Reading pauses at this size.
+// Reading pauses when the JSON of the unconfirmed events reaches this size.
 const mostBytes = 32 * 1024 * 1024;
-// Reading pauses when this many events were published after the first unconfirmed one. Until then, a service that fails delays no other.
+// Reading pauses when this many events were published after the first unconfirmed one. Up to then, a failing service does not delay others.
 const longestSpan = 20_000;
 // The checkpoint moves after this many rows of other services, because every count of the backlog starts there.
 const mostUnstoredRows = 2_000;
@@ -71,7 +72,7 @@ export class Term {
     try {
       await this.publishAll();
     } finally {
-      // The next leader must not publish while these are in flight: they could arrive after its own. After the lease, it may lead anyway.
+      // Wait for publications in flight, which could otherwise arrive after the next leader's publications. That leader takes over anyway once the lease expires.
       const ms = Math.max(milliseconds.lastConfirms, bus.connected ? Math.min(leaseMs, timeLeft()) : 0);
       await withDeadline(Promise.all(this.publishing), ms, () => undefined);
     }
@@ -112,7 +113,10 @@ export class Term {
     return this.failures.length === 0 && timeLeft() > 0 && performance.now() - this.connectedAt < milliseconds.disconnected;
   }
 
-  /** How many events can be published now. Events that wait for their subject take no room in the window, so other subjects can pass them. */
+  /**
+   * How many events can be published now. Events that wait for their subject do not count towards the window, so other subjects can
+   * overtake them.
+   */
   private room(): number {
     if (this.heldBytes >= mostBytes || this.prefix.span >= longestSpan) return 0;
     return Math.max(0, Math.min(batchSize, this.options.bus.window - this.subjects.size));
@@ -153,7 +157,10 @@ export class Term {
     return page;
   }
 
-  /** Fills the queues in the database, before a broker gets the events. Where nothing else is open, the checkpoint moves in the same transaction. */
+  /**
+   * Fills the queues in the database before a broker gets the events. If nothing else is unconfirmed, the checkpoint moves in the
+   * same transaction.
+   */
   private async copy(page: LogPage, held: ReadonlySet<string>): Promise<ReadonlyMap<LogEntry, Copied | undefined> | undefined> {
     const { lease, bus, tables, onProgress } = this.options;
     if (!tables) return undefined;
@@ -200,7 +207,7 @@ export class Term {
     this.read = reached;
   }
 
-  /** No callback keeps `event`: its parsed data can take much more memory than `bytes`. */
+  /** The callbacks must not retain `event`, because its parsed data can take much more memory than `bytes`. */
   private publishOne({ position, event, bytes }: LogEntry, confirm: () => void, copied: Copied | undefined): void {
     const { bus, tables, signal } = this.options;
     const { id, type, subject } = event;

@@ -2,15 +2,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { keepRunning, pausedFor } from '../core/background.js';
 import { messageOf } from '../core/database-client.js';
 import type { EventBus, Problem } from '../core/ports.js';
+import { explainMissingSchema } from '../postgres/schema.js';
+import type { PostgresBus } from '../transports/postgres/bus.js';
+import { countUnread, type ServiceLog } from './log.js';
 import { readMark } from './log-mark.js';
 import { LogSignal } from './log-signal.js';
-import { countUnread, type ServiceLog } from './log.js';
 import { readStoredRelay } from './relay-checkpoint.js';
 import { Lease, LeaseLost, leaseMs, newLeaderName } from './relay-lease.js';
 import { type Backlog, readRelayStatus } from './relay-status.js';
 import { Term } from './relay-term.js';
-import { explainMissingSchema } from '../postgres/schema.js';
-import type { PostgresBus } from '../transports/postgres/bus.js';
 
 export interface RelayOptions {
   readonly log: ServiceLog;
@@ -35,7 +35,7 @@ const milliseconds = { leadRetry: 1_000, poll: 50, drain: leaseMs + 250, stalled
  * process that reaches the broker leads. A leader that lost its lease without noticing can only repeat events that its successor publishes too.
  */
 export class Relay {
-  /** Its name as a leader. */
+  /** The id under which this relay takes the lease. */
   readonly id = newLeaderName();
   private readonly signal = new LogSignal();
   private running: Promise<void> | undefined;
@@ -73,8 +73,8 @@ export class Relay {
   }
 
   /**
-   * Stops when the events that are committed now have left, through this process or the one that leads. Gives up after about 5 seconds, or when
-   * the broker cannot be reached. Writes the checkpoint and releases the lease.
+   * Stops once the events committed so far have been published, by this process or by the leader. Gives up after about 5 seconds,
+   * or if the broker cannot be reached. Writes the checkpoint and releases the lease.
    */
   async drain(): Promise<void> {
     this.deadline = Math.min(this.deadline, performance.now() + milliseconds.drain);
@@ -88,13 +88,16 @@ export class Relay {
     return { ...(await readRelayStatus(database, service)), isLeader: this.isLeader };
   }
 
-  /** `stalled` when this relay has got nowhere for 30 seconds, whatever the cause, unless a problem of the bus says why. */
+  /** Reports `stalled` if this relay has made no progress for 30 seconds, unless a problem of the bus already explains why. */
   problems(): readonly Problem[] {
     const { bus, log } = this.options;
     const ms = performance.now() - this.progressAt;
     if (ms < milliseconds.stalled || this.stopping.signal.aborted) return [];
     if (bus.problems?.().some(({ code }) => code !== 'topology_incomplete')) return [];
-    const why = this.lastError === undefined ? 'It waits for an answer.' : `Last error: ${messageOf(this.lastError)}`;
+    const why =
+      this.lastError === undefined
+        ? 'It is waiting for the database or the broker to respond.'
+        : `Last error: ${messageOf(this.lastError)}`;
     const message = `The publishing of ${log.service} has made no progress for ${Math.round(ms / 1_000)} seconds. ${why}`;
     return [{ code: 'stalled', message }];
   }
@@ -108,7 +111,7 @@ export class Relay {
     }
   }
 
-  /** The leader may stop before it has read the events of this process. So this one waits for them, and leads when it can. */
+  /** The leader may stop before it has read this process's events, so this relay waits until they are published, and takes over if it can. */
   private async finish(): Promise<void> {
     const { database, service } = this.options.log;
     let newest: bigint | undefined;

@@ -1,6 +1,7 @@
 import type { Queryable } from '../core/database-client.js';
+import { type Parameter, statementOf } from '../postgres/sql.js';
 import { parseSnapshot } from './log-cursor.js';
-import { checkpointAt, isIn, type LogMark, type Parameter, statementOf } from './log-mark.js';
+import { checkpointAt, isIn, type LogMark } from './log-mark.js';
 import { edgeAfter, rowsAfter } from './log-scan.js';
 import { assignCheckpoint, readStoredRelay } from './relay-checkpoint.js';
 
@@ -11,8 +12,9 @@ interface Republished {
 }
 
 /**
- * Sets back the checkpoint of every service in a database, or of `only` one, so that its relay publishes all events since a time again. They keep
- * their ids, so consumers ignore those that they have handled. A running relay loses its lease, and then continues at the new checkpoint.
+ * Rewinds the checkpoint of every service in a database, or just of `only`, so that its relay publishes all events since a given
+ * time again. The events keep their ids, so consumers skip those that they have handled. A running relay loses its lease, and then
+ * continues from the new checkpoint.
  */
 export const republish = async (database: Queryable, since: Date, only?: string): Promise<readonly Republished[]> => {
   const republished: Republished[] = [];
@@ -46,7 +48,7 @@ export const servicesIn = async (database: Queryable, only?: string): Promise<re
   throw new Error(`The service "${only}" has not published from this database. Its services: ${services.join(', ') || 'none'}`);
 };
 
-/** Takes the events since a time out of a mark. A lower `newest` does that. The snapshot goes back too, for relays of schema version 2. */
+/** Returns a mark without the events since a given time, by lowering `newest`. The snapshot is rewound too, for relays of schema version 2. */
 const markBefore = async (database: Queryable, service: string, since: Date, mark: LogMark): Promise<LogMark> => {
   const isOwn = (parameter: Parameter): string => `service = ${parameter(service)}::text`;
   // `appended_at` is the start of the transaction, which can be before the time that `publish` gave the event.
@@ -66,7 +68,7 @@ const markBefore = async (database: Queryable, service: string, since: Date, mar
       select min(greatest(transaction_id::text::bigint, 1)) from ${rows}
       where ${isOwn(parameter)} and (transaction_id > '0' or ${isRecent(parameter)})
         ${mark.origin ? `and origin = ${parameter(mark.origin)}::text::timestamptz` : ''}`,
-    // After a restore, those relays gave published events the id 0, which every snapshot shows.
+    // After a restore, relays of schema version 2 gave published events the transaction id 0, which is visible in every snapshot.
     (rows, parameter) => `
       update eventing.event_log set transaction_id = '1' where position = any (array(
         select position from ${rows} where transaction_id = '0' and ${isOwn(parameter)} and ${isRecent(parameter)}))`,

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { keepRunning } from '../core/background.js';
 import type { Queryable } from '../core/database-client.js';
-import { keepRecordsOfHeld } from '../postgres/held-subjects.js';
-import { isIn, textOfTime } from './log-mark.js';
+import { firstRows, literalOf } from '../postgres/sql.js';
 import type { ServiceLog } from './log.js';
+import { isIn, textOfTime } from './log-mark.js';
 import { storedMarks } from './relay-checkpoint.js';
 
 /** Rows that are deleted `ms` after the time in `column`. */
@@ -17,9 +17,26 @@ export interface Expiry {
   readonly indexed?: string;
   /** SQL: a change that commits with each batch. It reads the times of the rows as `at` from `deleted`. */
   readonly record?: string;
+  /** `row` is SQL for a text that describes a deleted row. `onDeleted` gets those of each batch. */
+  readonly report?: { readonly row: string; readonly onDeleted: (rows: readonly string[]) => void };
+  /** More columns that `record` reads from `deleted`. */
+  readonly returning?: readonly string[];
   /** Runs before the rows that are older than `cutoff` are deleted. */
   readonly prepare?: (database: Queryable, cutoff: string, signal: AbortSignal) => Promise<void>;
 }
+
+/**
+ * How inbox records are deleted. It also records the time of the newest event whose record was deleted, which replays need to know.
+ * That time comes from the event's producer and may be wrong, so it is capped at the present.
+ */
+export const inboxExpiry = {
+  table: 'eventing.inbox',
+  column: 'handled_at',
+  returning: ['service', 'event_time'],
+  record: `insert into eventing.deleted_events as known
+           select 'inbox:' || service, least(max(coalesce(event_time, at)), now()) from deleted group by service order by service
+           on conflict (service) do update set until = greatest(known.until, excluded.until)`,
+};
 
 export interface RetentionOptions {
   readonly log: Pick<ServiceLog, 'database' | 'service'>;
@@ -36,7 +53,7 @@ const batchSize = 1_000;
 /** The most rows that one statement looks at, unless more have the same time. */
 const mostPassed = 10_000;
 
-/** How far the rows of an expiry were looked at. Rows that stay, such as those of other services, are passed again only once in an hour. */
+/** How far the rows of an expiry have been scanned. Rows that are kept, such as those of other services, are only scanned again once per hour. */
 interface Progress {
   /** A time. */
   after: string;
@@ -47,17 +64,13 @@ interface Progress {
 export class Retention {
   private readonly stopping = new AbortController();
   private running: Promise<void> | undefined;
-  private readonly expiries: readonly Expiry[];
+  private readonly all: readonly Expiry[];
   private readonly progress = new Map<Expiry, Progress>();
 
   constructor(private readonly options: RetentionOptions) {
     const { log, inboxMs: ms, others = [] } = options;
-    const condition = `service = '${log.service.replaceAll("'", "''")}'`;
-    this.expiries = [
-      { table: 'eventing.inbox', column: 'handled_at', ms, condition },
-      { table: 'eventing.tries', column: 'last_at', ms, condition },
-      ...others,
-    ];
+    const condition = `service = ${literalOf(log.service)}`;
+    this.all = [{ ...inboxExpiry, ms, condition }, { table: 'eventing.tries', column: 'last_at', ms, condition }, ...others];
   }
 
   start(): void {
@@ -71,7 +84,7 @@ export class Retention {
   }
 
   private async clean(): Promise<void> {
-    for (const expiry of this.expiries) await this.deleteAll(expiry);
+    for (const expiry of this.all) await this.deleteAll(expiry);
     await sleep(milliseconds.betweenRounds, undefined, { signal: this.stopping.signal });
   }
 
@@ -90,7 +103,11 @@ export class Retention {
     await prepare?.(database, expired.cutoff, signal);
     const text = deleteBatch(expiry);
     while (!signal.aborted) {
-      const [row] = await database.query<{ reached: string | null }>({ text, values: [progress.after, expired.cutoff] });
+      const [row] = await database.query<{ reached: string | null; reported?: string | null }>({
+        text,
+        values: [progress.after, expired.cutoff],
+      });
+      if (row?.reported) expiry.report?.onDeleted(JSON.parse(row.reported) as string[]);
       if (!row?.reached) return;
       progress.after = row.reached;
       await sleep(milliseconds.betweenBatches, undefined, { signal });
@@ -108,27 +125,27 @@ export class Retention {
 
 /**
  * SQL: deletes rows between the times $1 and $2. `reached` is the time after which the next batch begins, or null after the last batch.
- * `skip locked` lets replicas delete at the same time. `coalesce` and a hidden limit keep the planner on the index of the time.
+ * `skip locked` lets replicas delete at the same time. `coalesce` keeps the planner on the index of the time.
  */
-const deleteBatch = ({ table, column, condition = 'true', indexed = 'true', record }: Expiry): string => {
+const deleteBatch = ({ table, column, condition = 'true', indexed = 'true', record, returning = [], report }: Expiry): string => {
   const rows = `${table} where ${indexed} and ${column} > $1::text::timestamptz`;
   const isExpired = `coalesce(${column} < $2::text::timestamptz, false)`;
+  const batch = `select ctid as place from ${rows} and ${column} <= least((select at from edge), $2::text::timestamptz)
+                   and ${isExpired} and coalesce(${condition}, false) order by ${column}`;
   return `
-    with edge as (select ${column} as at from ${rows} order by ${column} offset (select ${mostPassed - 1}) limit 1),
+    with edge as (select at from (${firstRows(`select ${column} as at from ${rows} order by ${column}`, mostPassed)}) passed offset ${mostPassed - 1}),
     deleted as (
       delete from ${table} where ctid = any (array(
-        select ctid from ${rows} and ${column} <= least((select at from edge), $2::text::timestamptz)
-          and ${isExpired} and coalesce(${condition}, false)
-        order by ${column} limit (select ${batchSize}) for update skip locked))
-      returning ${column} as at)${record ? `, recorded as (${record})` : ''}
+        ${firstRows(batch, batchSize, 'for update skip locked')}))
+      returning ${[`${column} as at`, ...returning, ...(report ? [`${report.row} as described`] : [])].join(', ')})${record ? `, recorded as (${record})` : ''}
     select ${textOfTime(`case when count(*) = ${batchSize} then max(at) - interval '1 microsecond'
-                         else (select at from edge where at < $2::text::timestamptz) end`)} as reached
+                         else (select at from edge where at < $2::text::timestamptz) end`)} as reached${report ? ', json_agg(described)::text as reported' : ''}
     from deleted`;
 };
 
-/** The published events of a service that uses `createEventing`, `ms` after they were appended. None while its checkpoint has no marks. */
+/** Deletes the published events of a service that uses `createEventing`, `ms` after they were appended, once its checkpoint has marks. */
 export const publishedEvents = (service: string, ms: number): Expiry => {
-  const name = `'${service.replaceAll("'", "''")}'`;
+  const name = literalOf(service);
   const isOwn = `service = ${name}`;
   const isPassed = isIn(
     { snapshot: 'snapshot', newest: 'newest', origin: 'origin' },
@@ -144,21 +161,4 @@ export const publishedEvents = (service: string, ms: number): Expiry => {
     record: `insert into eventing.deleted_events as known select ${name}, max(at) from deleted having count(*) > 0
              on conflict (service) do update set until = greatest(known.until, excluded.until)`,
   };
-};
-
-const samplesMs = 2 * 86_400_000;
-const replaysMs = 30 * 86_400_000;
-
-/** The records of the named consumers of a service, its ended replays and its samples. */
-export const expiriesOfService = (service: string, inboxMs: number): readonly Expiry[] => {
-  const name = `'${service.replaceAll("'", "''")}'`;
-  const ofNamedConsumers = `starts_with(service, ${name} || '.')`;
-  const prepare: Expiry['prepare'] = (database, cutoff, signal) => keepRecordsOfHeld(database, service, cutoff, signal);
-  return [
-    { table: 'eventing.inbox', column: 'handled_at', ms: inboxMs, condition: ofNamedConsumers, prepare },
-    { table: 'eventing.tries', column: 'last_at', ms: inboxMs, condition: ofNamedConsumers },
-    { table: 'eventing.fired_timers', column: 'fired_at', ms: inboxMs, condition: `split_part(consumer, '.', 1) = ${name}` },
-    { table: 'eventing.replays', column: 'finished_at', ms: replaysMs, condition: `service = ${name}` },
-    { table: 'eventing.samples', column: 'at', ms: samplesMs },
-  ];
 };

@@ -1,11 +1,22 @@
-import { createHash } from 'node:crypto';
-import { type Queryable, readCommitted, type Statement, throwOutage } from '../core/database-client.js';
+import { batched, groupBy } from '../core/collections.js';
+import {
+  DatabaseUnavailable,
+  isLocked,
+  lockTimeout,
+  type Queryable,
+  readCommitted,
+  sqlStateOf,
+  type Statement,
+  throwOutage,
+} from '../core/database-client.js';
 import { type CloudEvent, timerSource } from '../core/event.js';
-import { gathered } from '../core/gathered.js';
-import { groupBy, type Inbox } from '../core/ports.js';
-import type { Attempt } from '../handling/attempt.js';
-import type { Steps, Transactions } from './transactions.js';
-import { arrayIn } from './stored-messages.js';
+import type { Inbox } from '../core/ports.js';
+import type { Attempt } from '../engine/attempt.js';
+import { arrayIn, hashOf, storable } from './sql.js';
+import { withRole } from './roles.js';
+import type { HandlerTransaction, Transactions } from './transactions.js';
+
+type LastStep<Tx> = (transaction: HandlerTransaction<Tx>) => Promise<unknown>;
 
 /** Records handled events with the service's own client. A failure of these statements is an outage. */
 export class TransactionInbox<Tx> {
@@ -14,21 +25,36 @@ export class TransactionInbox<Tx> {
     private readonly transactions: Transactions<Tx>,
     /** `SERVICE` or `SERVICE.NAME`. */
     private readonly consumer: string,
+    /** The id of this instance in eventing.instances. */
+    private readonly instanceId: () => string,
+    /** Returns a last step for the transaction of a handler, or undefined if the attempt needs none. */
+    private readonly lastStepOf?: (attempt: Attempt, events: readonly CloudEvent[]) => LastStep<Tx> | undefined,
   ) {}
 
-  /** Runs `work` with the events of the attempt that have no record, in the transaction that records them. Does nothing when all have one. */
-  once(attempt: Attempt, work: (fresh: readonly CloudEvent[], steps: Steps<Tx>) => Promise<unknown>): Promise<undefined> {
+  /**
+   * Runs `work` with the attempt's events that have no inbox record yet, in the transaction that records them. Does nothing if all have a record.
+   */
+  once(
+    attempt: Attempt,
+    work: (fresh: readonly CloudEvent[], steps: HandlerTransaction<Tx>) => Promise<unknown>,
+  ): Promise<undefined> {
     const { events, numberOf } = attempt;
     return this.transactions.run(attempt, async (steps) => {
-      // While its handler runs, the row of a timer changes: the claim is renewed.
+      // Timers need READ COMMITTED, because renewing the claim changes the timer's row while its handler runs.
       if (events[0]?.source === timerSource) await steps.query(readCommitted);
-      const added = await steps.query<Key>(
-        this.insert(
-          events.map((event) => recordOf(event, numberOf(event))),
-          attempt,
-        ),
-      );
-      if (added.length > 0) await work(added.length === events.length ? events : firstWithKeys(events, added), steps);
+      const added = await steps
+        .query<Added>(
+          this.insert(
+            events.map((event) => recordOf(event, numberOf(event))),
+            attempt,
+          ),
+        )
+        .catch(explainLock);
+      if (!added[0]) return undefined;
+      const fresh = added.length === events.length ? events : firstWithKeys(events, added);
+      await work(fresh, steps);
+      const step = this.lastStepOf?.(attempt, fresh);
+      if (step) await withRole(steps, added[0].role, step);
       return undefined;
     });
   }
@@ -41,18 +67,27 @@ export class TransactionInbox<Tx> {
     work: (tx: Tx) => Result | PromiseLike<Result>,
   ): Promise<Result | undefined> {
     return this.transactions.run(attempt, async (steps) => {
-      const added = await steps.query(this.insert(recordsOf(attempt, event, suffixes), attempt));
-      return added.length === suffixes.length ? steps.call(work) : undefined;
+      if (event.source === timerSource) await steps.query(readCommitted);
+      const added = await steps.query<Added>(this.insert(recordsOf(attempt, event, suffixes), attempt)).catch(explainLock);
+      if (!added[0] || added.length < suffixes.length) return undefined;
+      const result = await steps.call(work);
+      const step = this.lastStepOf?.(attempt, [event]);
+      if (step) await withRole(steps, added[0].role, step);
+      return result;
     });
   }
 
   /** Adds these records for a handler that needed no transaction. */
   record(attempt: Attempt, event: CloudEvent, suffixes: readonly string[]): Promise<unknown> {
-    return this.write(recordsOf(attempt, event, suffixes));
+    const records = recordsOf(attempt, event, suffixes);
+    // The records of several events share a statement, and the locked record may belong to another event. So retry these records alone.
+    return this.write(records).catch((error: unknown) =>
+      isLocked(error) ? this.database.query(this.insert(records)).catch(throwOutage) : throwOutage(error),
+    );
   }
 
-  /** Resolves with those suffixes to the id of an event that have a record. Rejects when the database is read-only, so that no handler begins. */
-  readonly findRecords = gathered(
+  /** Resolves with the suffixes for which the event has a record. Rejects if the database is read-only, so that no handler starts. */
+  readonly findRecords = batched(
     async (wanted: readonly { readonly event: CloudEvent; readonly suffixes: readonly string[] }[]) => {
       const rows = wanted.map(({ event, suffixes }, place) => ({ place, suffixes, ...storedKeyOf(event) }));
       const found = await this.database
@@ -70,35 +105,23 @@ export class TransactionInbox<Tx> {
     },
   );
 
-  private readonly write = gathered((records: readonly (readonly InboxRecord[])[]) =>
+  private readonly write = batched((records: readonly (readonly InboxRecord[])[]) =>
     this.database.query(this.insert(records.flat())).catch(throwOutage),
   );
 
-  /** A list of values is faster to plan. Records are inserted in one order, which prevents deadlocks. */
   private insert(records: readonly InboxRecord[], attempt?: Attempt): Statement {
-    const into = 'insert into eventing.inbox (service, source, id, event_time, tries)';
-    const unlessThere = `on conflict do nothing returning pg_current_xact_id()::text as xid${limitsOf(attempt?.options.timeoutMs)}`;
-    const [first, second, third] = records;
-    const row = (id: string): string =>
-      `($1::text, $2::text, ${id}::text, to_timestamp($3::text::float8 / 1000), $4::text::integer)`;
-    if (first && !second)
-      return {
-        text: `${into} values ${row('$5')} ${unlessThere}`,
-        values: [this.consumer, first.source, first.time, `${first.tries}`, first.id],
-      };
-    if (first && second && !third && first.event === second.event)
-      return {
-        text: `${into} values ${row('$5')}, ${row('$6')} ${unlessThere}`,
-        values: [this.consumer, first.source, first.time, `${first.tries}`, ...[first.id, second.id].sort()],
-      };
     return {
-      text: `${into} select $1::text, source, id, to_timestamp(time / 1000), tries
-             from json_to_recordset($2::text::json) as record (source text, id text, time float8, tries integer)
-             order by source, id ${unlessThere}, source, id`,
-      values: [this.consumer, JSON.stringify(records.map(({ source, id, time, tries }) => ({ source, id, time, tries })))],
+      text: `select added_source as source, added_id as id, current_setting('role') as role, pg_current_xact_id()::text as xid${limitsOf(attempt?.options.timeoutMs)}
+             from eventing.add_to_inbox($1::text, $2::text, $3::text::json)`,
+      values: [this.consumer, this.instanceId(), JSON.stringify(records)],
     };
   }
 }
+
+const explainLock = (cause: unknown): never => {
+  if (sqlStateOf(cause) !== lockTimeout) throw cause;
+  throw new DatabaseUnavailable('another transaction is still handling the event, or has locked the inbox', { cause });
+};
 
 /**
  * SQL: after `timeoutMs`, the library ends the transaction. Where it cannot, because the pool is full or the instance is cut off, PostgreSQL does so
@@ -116,16 +139,13 @@ export const probeInbox = (database: Queryable): Promise<unknown> =>
   database.query({ text: `insert into eventing.inbox (service, source, id) select '', '', '' where false` });
 
 type Key = Pick<CloudEvent, 'source' | 'id'>;
+type Added = Key & { readonly role: string };
 
 interface InboxRecord extends Key {
-  readonly event: CloudEvent;
   /** Milliseconds since 1970. */
   readonly time: string | null;
   readonly tries: number;
 }
-
-/** Replaces NUL and halves of surrogate pairs. One such text would fail the statement that several events share. */
-export const storable = (text: string): string => text.replaceAll(/[\0\p{Cs}]/gu, '\uFFFD');
 
 const storedKeyOf = ({ source, id }: Key): Key => ({ source: storable(source), id: storable(id) });
 const textOf = ({ source, id }: Key): string => `${source}\0${id}`;
@@ -133,7 +153,6 @@ const textOf = ({ source, id }: Key): string => `${source}\0${id}`;
 const recordOf = (event: CloudEvent, tries: number, suffix = ''): InboxRecord => {
   const time = Date.parse(event.time);
   return {
-    event,
     source: storable(event.source),
     id: storable(event.id) + suffix,
     time: Number.isNaN(time) ? null : `${time}`,
@@ -148,10 +167,6 @@ const firstWithKeys = (events: readonly CloudEvent[], keys: readonly Key[]): rea
   const left = new Set(keys.map(textOf));
   return events.filter((event) => left.delete(textOf(storedKeyOf(event))));
 };
-
-export const hashOf = (content: Uint8Array | string): string => createHash('sha256').update(content).digest('hex');
-/** Instances of the release dc502a1 count a message that runs alone under this key. */
-const aloneKeyOf = (hash: string): string => `${hash}-alone`;
 
 const countAll = async (database: Queryable, service: string, hashes: readonly string[]): Promise<readonly number[]> => {
   const rows = await database.query<{ hash: string; tries: number | string }>({
@@ -171,13 +186,13 @@ const forgetAll = (database: Queryable, service: string, hashes: readonly string
   database.query({
     name: 'forget-tries',
     text: `delete from eventing.tries where body_hash = any (${arrayIn('$1', 'text')}) and service = $2::text`,
-    values: [`{${[...hashes, ...hashes.map(aloneKeyOf)].join()}}`, service],
+    values: [`{${hashes.join()}}`, service],
   });
 
 /** Counts and forgets the crashes of a service. Calls at the same time share a statement. */
 export const crashCounts = (database: Queryable, service: string): Pick<Inbox, 'countTry' | 'forgetTries'> => {
-  const count = gathered((hashes: readonly string[]) => countAll(database, service, hashes));
-  const forget = gathered((hashes: readonly string[]) => forgetAll(database, service, hashes));
+  const count = batched((hashes: readonly string[]) => countAll(database, service, hashes));
+  const forget = batched((hashes: readonly string[]) => forgetAll(database, service, hashes));
   return { countTry: (body) => count(hashOf(body)), forgetTries: (body) => forget(hashOf(body)).then(() => undefined) };
 };
 

@@ -4,7 +4,7 @@ import type { ConnectionEvents, OwnConnection, Queryable, Statement } from '../c
 export type Connect = (events: ConnectionEvents) => OwnConnection;
 
 const answerMs = 5_000;
-/** Which of two connections asks next. It is irregular, so that a pooler that takes its sessions in turn shows too. */
+/** Which of two connections sends the next query. The pattern is irregular, so that it also detects a pooler that assigns sessions round-robin. */
 const turns = [0, 0, 1, 0, 1, 1, 0, 1, 0, 0, 1, 1, 0, 1, 1, 0];
 
 /** A connection outside the pool. It closes at its first failure, and its statements reject then. */
@@ -36,8 +36,9 @@ export class Listening implements Queryable {
   }
 
   /**
-   * False behind a pooler in transaction mode. LISTEN would stay in one of its sessions, whose next clients would get the notifications.
-   * A proxy makes up the process id that it sends at the login. Then a second connection shows for a moment whether sessions are shared.
+   * Returns false behind a pooler in transaction mode, where LISTEN would stay on a shared session and send notifications to other
+   * clients. A proxy also invents the process id that it sends at login, so in that case a second connection is opened briefly to
+   * test whether sessions are shared.
    */
   async hasOwnSession(): Promise<boolean> {
     const own = await backendOf(this);

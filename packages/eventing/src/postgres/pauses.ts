@@ -1,17 +1,18 @@
 import type { Queryable } from '../core/database-client.js';
-import { after } from './stored-messages.js';
+import { after } from './sql.js';
 
 // `consumer` is SERVICE or SERVICE.NAME. A pause holds for its events, timers and schedules.
 
 export interface Pause {
   readonly consumer: string;
   readonly since: Date;
-  /** Null: until it is resumed. */
+  /** Null if the pause lasts until the consumer is resumed. */
   readonly until: Date | null;
 }
 
+/** The options of `eventing.pause`. */
 export interface PauseOptions {
-  /** Resumes by itself after this many milliseconds. Default: never. */
+  /** Resumes the consumer automatically after this many milliseconds. By default, it stays paused until you call `resume`. */
   readonly forMs?: number | undefined;
 }
 
@@ -19,7 +20,7 @@ export interface PauseOptions {
 export const isPaused = (consumer: string): string =>
   `exists (select from eventing.pauses where pauses.consumer = ${consumer} and until > now())`;
 
-/** SQL: when the pause of the consumer that an expression names ends, but at most in a day. Without a pause: now or earlier. */
+/** SQL: when the pause of the given consumer ends, capped at one day from now. If it is not paused, the result is now or earlier. */
 export const endOfPause = (consumer: string): string =>
   `select coalesce((select least(until, now() + interval '1 day') from eventing.pauses where consumer = ${consumer}), now())`;
 
@@ -42,7 +43,7 @@ const store = async (database: Queryable, consumer: string, ms: number | undefin
 export const pauseConsumer = (database: Queryable, consumer: string, { forMs }: PauseOptions = {}): Promise<void> =>
   store(database, consumer, forMs, 'excluded.until');
 
-/** As `pauseConsumer`, but a longer pause stays. */
+/** Like `pauseConsumer`, but never shortens an existing pause. */
 export const extendPause = (database: Queryable, consumer: string, ms: number): Promise<void> =>
   store(database, consumer, ms, 'greatest(pauses.until, excluded.until)');
 

@@ -1,5 +1,5 @@
 import { keepRunning, pausedFor } from '../core/background.js';
-import type { ServiceLog } from '../outbox/log.js';
+import type { Queryable } from '../core/database-client.js';
 
 const periodMs = 15_000;
 
@@ -13,7 +13,7 @@ export interface Sample {
 }
 
 interface SamplerOptions {
-  readonly log: Pick<ServiceLog, 'database' | 'service'>;
+  readonly log: { readonly database: Queryable; readonly service: string };
   readonly read: () => Promise<readonly Sample[]>;
   /** Called with every failure. Sampling continues. */
   readonly onError: (error: unknown) => void;

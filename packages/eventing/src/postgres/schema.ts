@@ -1,7 +1,8 @@
 import { type DatabaseClient, readCommitted, type Statement } from '../core/database-client.js';
+import { jobsSchema } from './jobs-schema.js';
 
 /** Runs one statement of an open transaction. */
-export type Run = <Row extends object>(statement: Statement) => Promise<Row[]>;
+export type Execute = <Row extends object>(statement: Statement) => Promise<Row[]>;
 
 /** What operators did. Event-sourced services of earlier releases created this table too, and dropped it when they reverted. */
 const createOperations = [
@@ -19,11 +20,11 @@ const createOperations = [
 ];
 
 /**
- * Locks the tables in the order in which a running relay does. Every `publish` waits behind a request for this lock. So while a long transaction
- * or a dump uses the log, the request is withdrawn and repeated, for about 40 seconds. No request waits longer than the session's own
+ * Locks tables for a migration. Every writer waits behind a request for this lock. So while a long transaction
+ * or a dump uses the last of the tables, the request is withdrawn and repeated, for about 40 seconds. No request waits longer than the session's own
  * `lock_timeout`, because writers with the same limit would fail behind it.
  */
-const lockLog = `do $$
+const lockTables = (...tables: readonly string[]): string => `do $$
     declare
       usual text := current_setting('lock_timeout');
       most integer := (select nullif(setting::integer, 0) from pg_settings where name = 'lock_timeout');
@@ -32,16 +33,19 @@ const lockLog = `do $$
       foreach ms in array array[250, 500, 1000, 2000, 4000, 8000, 8000, 8000] loop
         begin
           perform set_config('lock_timeout', least(ms, most)::text, true);
-          lock table eventing.relays, eventing.event_log;
+          lock table ${tables.join(', ')};
           perform set_config('lock_timeout', usual, true);
           return;
         exception when lock_not_available or deadlock_detected then
           perform pg_sleep(1);
         end;
       end loop;
-      raise 'The migration cannot lock eventing.event_log, because a long transaction or a dump uses it. Try again when that has ended.'
+      raise 'The migration cannot lock ${tables.at(-1)}, because a long transaction or a dump uses it. Try again when that has ended.'
         using errcode = 'lock_not_available';
     end $$`;
+
+/** The first key of the advisory locks that tie the transactions of handlers to their instance. It is part of schema version 6. */
+export const instanceLock = 1_868_000_006;
 
 /**
  * The statements of each version of the schema, oldest first. A version that was released never changes: add another.
@@ -139,7 +143,8 @@ export const schemaVersions: readonly (readonly string[])[] = [
     'create index timers_due on eventing.timers (service, due)',
   ],
   [
-    lockLog,
+    // In the order in which a running relay locks them.
+    lockTables('eventing.relays', 'eventing.event_log'),
     // The consumers of each service, for operators. `consumer` is SERVICE or SERVICE.NAME, like `service` in inbox, tries and dead_letters.
     `create table eventing.consumers (
       consumer text primary key,
@@ -165,7 +170,7 @@ export const schemaVersions: readonly (readonly string[])[] = [
       primary key (consumer, at)
     )`,
     'create index samples_at on eventing.samples (at)',
-    // The queue of an ordered consumer, see held-events.ts. A subject has a row while it has events, at the positions `head` to `tail`.
+    // The queue of an ordered consumer, see queue/ordered.ts. A subject has a row while it has events, at the positions `head` to `tail`.
     `create table eventing.held_subjects (
       id uuid primary key default gen_random_uuid(),
       consumer text not null,
@@ -256,7 +261,7 @@ export const schemaVersions: readonly (readonly string[])[] = [
       has_broker boolean not null,
       revision uuid not null default gen_random_uuid()
     )`,
-    // Messages that wait for one consumer, see jobs.ts. A claim changes no column of an index.
+    // Messages that wait for one consumer, see queue/events.ts. A claim changes no column of an index.
     `create table eventing.jobs (
       id uuid primary key default gen_random_uuid(),
       consumer text not null,
@@ -276,11 +281,11 @@ export const schemaVersions: readonly (readonly string[])[] = [
       key text
     )`,
     'create index jobs_due on eventing.jobs (consumer, due, id) where key is null',
-    // Timers of named consumers, see named-timers.ts.
+    // Timers of named consumers, see queue/timers.ts.
     'create unique index jobs_key on eventing.jobs (key, service) where key is not null',
     'create index jobs_timers_due on eventing.jobs (consumer, due, id) where key is not null',
     'create index jobs_timers_subject on eventing.jobs (subject) where key is not null',
-    // For journeys, see timer-rows.ts.
+    // For journeys, see queue/timers.ts.
     `create table eventing.fired_timers (
       subject text not null,
       id uuid not null,
@@ -381,7 +386,7 @@ export const schemaVersions: readonly (readonly string[])[] = [
     'create index saga_events_stored_at on eventing.saga_events (stored_at)',
     // Only tests write its one row, see moved-time.ts.
     'create table eventing.clock (id boolean primary key default true check (id), offset_ms bigint not null)',
-    // See outbox/replay-rows.ts.
+    // See replays/replay-rows.ts.
     `create table eventing.replays (
       id uuid primary key default gen_random_uuid(),
       service text not null,
@@ -412,10 +417,64 @@ export const schemaVersions: readonly (readonly string[])[] = [
       where (select is_called from eventing.event_log_position_seq) and not exists (select from eventing.event_log where position = 1)
         and not exists (select from (select stream from eventing.event_log order by position limit 1) first where stream is not null)`,
   ],
+  [
+    lockTables('eventing.instances', 'eventing.consumers', 'eventing.jobs', 'eventing.timers'),
+    'alter table eventing.timers add column claim uuid',
+    // `ordered` lists the instance's ordered consumers. It is null for an instance of 0.2.0.
+    'alter table eventing.instances add column started_at timestamptz not null default now(), add column ordered jsonb',
+    // Finds the timers of named consumers by their keys. If the statistics say that eventing.jobs has no timers, a plain query would read all of
+    // another index on timers instead. Only the index of the key has this order, and sorting is disabled.
+    `create function eventing.find_timer_ids(of_keys text[]) returns uuid[]
+    language plpgsql stable set enable_sort = off set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
+    begin
+      return array(select id from eventing.jobs where key = any (of_keys) order by key);
+    end $$`,
+    // Locks the key of a timer until the transaction ends, and deletes the timer. An insert waits for every open transaction that has inserted
+    // the same key, even if that transaction has deleted its row again. Each statement of the function sees what the earlier ones waited for.
+    `create function eventing.take_timer_key(of_service text, of_key text, from_timers boolean, from_jobs boolean) returns boolean
+    language plpgsql set enable_seqscan = off set jit = off as $$
+    declare
+      was_free boolean;
+      was_deleted boolean := false;
+    begin
+      insert into eventing.timers (key, service, id, due, type, subject, metadata)
+      values (of_key, of_service, '00000000-0000-0000-0000-000000000000', '9999-12-31', '', '', '{}')
+      on conflict (key, service) do update set rounds = 0 where false;
+      was_free := found;
+      if was_free or from_timers then
+        delete from eventing.timers where key = of_key and coalesce(service = of_service, false);
+        was_deleted := not was_free;
+      end if;
+      if from_jobs then
+        delete from eventing.jobs where id = any (array(select unnest(eventing.find_timer_ids(array[of_key]))))
+          and coalesce(service = of_service, false);
+        was_deleted := was_deleted or found;
+      end if;
+      return was_deleted;
+    end $$`,
+    // Adds inbox records in one order, which prevents deadlocks. It does not wait long for a record that another transaction holds, because the
+    // host of that transaction may have vanished. The advisory lock shows in pg_locks which instance a transaction belongs to.
+    `create function eventing.add_to_inbox(of_consumer text, of_instance text, records json) returns table (added_source text, added_id text)
+    language plpgsql set lock_timeout = '250ms' set plan_cache_mode = force_generic_plan as $$
+    begin
+      perform pg_advisory_xact_lock_shared(${instanceLock}, hashtext(of_instance));
+      return query
+        insert into eventing.inbox (service, source, id, event_time, tries)
+        select of_consumer, source, id, to_timestamp(time / 1000), tries
+        from json_to_recordset(records) as record (source text, id text, time float8, tries integer) order by source, id
+        on conflict do nothing returning source, id;
+    end $$`,
+    // The functions have the rights of their caller, so every role that can use the tables may call them.
+    'grant execute on function eventing.find_timer_ids, eventing.take_timer_key, eventing.add_to_inbox to public',
+    // Earlier releases deleted inbox records without a note, so their retention setting is all that is known. See replays/replay-inbox.ts.
+    `insert into eventing.deleted_events
+      select 'earlier inbox:' || consumer, now() - coalesce(inbox_ms * interval '1 millisecond', interval '30 days') from eventing.consumers`,
+    ...jobsSchema,
+  ],
 ];
 
 /** The version of the schema in a database; 0 when there is none. */
-export const readSchemaVersion = async (run: Run): Promise<number> => {
+export const readSchemaVersion = async (run: Execute): Promise<number> => {
   // to_regclass() does not always see a schema that another connection has created after an earlier call.
   const [found] = await run<{ tables: number | string }>({
     text: `select count(*)::integer as tables from pg_catalog.pg_class join pg_catalog.pg_namespace on pg_namespace.oid = relnamespace
@@ -432,7 +491,7 @@ export const readSchemaVersion = async (run: Run): Promise<number> => {
 const migrationLock = 1_868_000_004;
 
 /** Brings the schema to the newest version in the transaction of `run`. Processes that start together wait for each other. */
-export const migrateSchema = async (run: Run): Promise<void> => {
+export const migrateSchema = async (run: Execute): Promise<void> => {
   await run({ text: `select pg_advisory_xact_lock(${migrationLock})::text as locked` });
   const current = await readSchemaVersion(run);
   if (current >= schemaVersions.length) return;
@@ -466,7 +525,7 @@ const damaged = (what: string, options?: ErrorOptions): Error =>
   );
 
 /** Rejects when a schema of the newest version lacks a table or a trigger. */
-export const checkSchema = async (run: Run): Promise<void> => {
+export const checkSchema = async (run: Execute): Promise<void> => {
   const rows = await run<{ name: string }>({
     text: `select unnest(array['table eventing.' || relname, 'trigger ' || tgname]) as name
            from pg_catalog.pg_class join pg_catalog.pg_namespace on pg_namespace.oid = relnamespace
@@ -497,6 +556,15 @@ export const explainMissingSchema = (cause: unknown): never => {
   if (table)
     throw new Error(
       `The schema eventing does not exist yet, or has lost the table ${table}. Call start() first, or run: npx @ordermill/eventing migrate`,
+      { cause },
+    );
+  if (
+    /schema "eventing" does not exist|function eventing\.\w+\(.*\) does not exist|column "claim" of relation "timers"/.test(
+      messages,
+    )
+  )
+    throw new Error(
+      'The schema eventing does not exist yet, or is older than this version needs. Call start() first, or run: npx @ordermill/eventing migrate',
       { cause },
     );
   const [column] = /column \S+ (of relation \S+ )?does not exist/.exec(messages) ?? [];

@@ -16,10 +16,10 @@ import {
   type Statement,
   TransactionRequiredError,
 } from '../core/database-client.js';
-import type { Attempt } from '../handling/attempt.js';
+import type { Attempt } from '../engine/attempt.js';
 
 /** The steps of a transaction in which a handler runs. */
-export interface Steps<Tx> {
+export interface HandlerTransaction<Tx> {
   /** For the library only. */
   readonly tx: Tx;
   /** Runs a statement of eventing. A column `xid` of its result must be the id of the transaction. */
@@ -28,31 +28,32 @@ export interface Steps<Tx> {
   call<Result>(handler: (tx: Tx) => Result | PromiseLike<Result>): Promise<Result>;
 }
 
-/** Begins with `steps.query`. */
-type Work<Tx, Result> = (steps: Steps<Tx>) => Promise<Result>;
+/** It must begin by calling `steps.query`. */
+type Work<Tx, Result> = (steps: HandlerTransaction<Tx>) => Promise<Result>;
 
 const rollbackMs = 2_000;
 const startsWithQueryIn = { startsWithQueryIn: true };
 
 /**
- * Runs the transactions of all consumers of a service. It limits their number, so that they leave connections of its pool to others.
+ * Runs the transactions of all consumers of a service, and limits their number so that the pool has connections left for other work.
  *
- * The phase of a failure decides whether it is the handler's own:
- *
- * - Before the handler: never.
- * - In the handler or after it: unless the connection is then found dead, and no limit on the time of a transaction has ended it.
- * - At COMMIT: when the server has refused the changes.
+ * When a transaction fails, its phase decides whether the handler is to blame. A failure before the handler never counts against
+ * it. A failure in or after the handler does, unless the connection turns out to be dead for a reason other than a transaction
+ * timeout. A failure at COMMIT counts if the server refused the changes.
  */
 export class Transactions<Tx> {
-  /** A mark for each transaction that may begin. Marks are used again, because some clients keep a plan for each text. */
+  /**
+   * One mark (an SQL comment, see `newMark`) for each transaction that may still begin. Marks are reused, because some clients
+   * cache a plan for each text.
+   */
   private readonly free: string[];
   private readonly waiting: ((mark: string) => void)[] = [];
-  /** Transactions that were given up while the database could not be reached. The server may still hold their locks. */
+  /** Transactions that were abandoned while the database could not be reached. The server may still hold their locks. */
   private readonly unended: Statement[] = [];
 
   constructor(
     private readonly client: DatabaseClient<Tx>,
-    /** For statements beside the transactions. */
+    /** For statements outside the handlers' transactions. */
     private readonly database: Queryable,
     private readonly limit: number,
     private readonly onError: (error: unknown, attempt: Attempt) => void,
@@ -63,7 +64,7 @@ export class Transactions<Tx> {
   /** Rejects with DatabaseUnavailable unless the failure is the handler's own, or the attempt was abandoned. */
   async run<Result>(attempt: Attempt, work: Work<Tx, Result>): Promise<Result> {
     const mark = this.free.pop() ?? (await new Promise<string>((resolve) => this.waiting.push(resolve)));
-    const transaction = new WatchedTransaction(this.client, this.database, mark, attempt);
+    const transaction = new WatchedTransaction(this.client, this.database, mark, attempt, this.onError);
     try {
       attempt.check();
       if (this.unended.length > 0) await this.endUnended();
@@ -101,7 +102,7 @@ export class Transactions<Tx> {
     return hidesReason ? new Error(`COMMIT has failed: ${messageOf(own)}`, { cause: own }) : own;
   }
 
-  /** The error for a handler that has run for longer than PostgreSQL keeps a transaction. Not all clients pass on the reason of the server. */
+  /** Returns an error if the handler exceeded one of PostgreSQL's transaction timeouts. Not all clients pass on the server's reason. */
   private async findLimit(handlerMs: number, cause: unknown): Promise<Error | undefined> {
     const ran = `the handler ran for ${Math.round(handlerMs)} ms, and PostgreSQL has ended its transaction`;
     const named = limits[sqlStateOf(cause)];
@@ -159,7 +160,7 @@ const isRefusedCommit = (error: unknown): boolean => {
 const expiredInPrisma = 'P2028';
 
 /** A transaction with a deadline for the steps before its handler, and another for those after it. */
-class WatchedTransaction<Tx> implements Steps<Tx> {
+class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   tx!: Tx;
   phase: 'before' | 'handler' | 'after' | 'commit' = 'before';
   handlerMs = 0;
@@ -183,6 +184,7 @@ class WatchedTransaction<Tx> implements Steps<Tx> {
     private readonly database: Queryable,
     private readonly mark: string,
     private readonly attempt: Attempt,
+    private readonly onError: (error: unknown, attempt: Attempt) => void,
   ) {}
 
   run<Result>(work: Work<Tx, Result>): Promise<Result> {
@@ -226,7 +228,7 @@ class WatchedTransaction<Tx> implements Steps<Tx> {
     return new Promise((resolve, reject) => {
       const { attempt, tx } = this;
       attempt.check();
-      const loan = (this.loan = this.client.lend?.(tx));
+      const loan = (this.loan = this.client.lend?.(tx, (error) => this.onError(error, attempt)));
       const began = performance.now();
       const wasPaused = attempt.resume();
       const end = (): void => {
@@ -284,7 +286,7 @@ class WatchedTransaction<Tx> implements Steps<Tx> {
     }
   }
 
-  /** The connection also lives when the handler or the client has ended the transaction. */
+  /** Probes the connection. It counts as alive even if the handler or the client has ended the transaction. */
   private findLoss(): Promise<unknown> {
     return this.client.queryIn(this.tx, { text: 'select 1 as one' }).then(
       () => undefined,

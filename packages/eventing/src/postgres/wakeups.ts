@@ -29,7 +29,7 @@ interface Unsent extends Wakeup {
   readonly since: number;
 }
 
-/** Only the leader needs to hear of the log, and only instances with handlers of the rest. */
+/** Only the relay's leader listens on `log`, and only instances with handlers listen on `work`. */
 type Channel = 'log' | 'work';
 
 const milliseconds = { start: 1_000, stop: 500, heartbeat: 10_000, soon: 2_000, transaction: 30_000, look: 100 };
@@ -38,8 +38,8 @@ const mostUnsent = 1_000;
 const reportedFailure = 3;
 
 /**
- * Tells other processes about work, with NOTIFY on a connection of its own. A NOTIFY in the caller's transaction would make all commits of the
- * server take turns. Any wake-up may be lost: polls find the work too.
+ * Tells other processes about work, with NOTIFY on a dedicated connection. A NOTIFY in the caller's transaction would serialize all
+ * notifying commits on the server. A wake-up may be lost, because polling finds the work too.
  */
 export class Wakeups {
   private readonly id = randomUUID();
@@ -52,7 +52,7 @@ export class Wakeups {
   private connection: Listening | undefined;
   private running: Promise<void> | undefined;
   private onSettled: (() => void) | undefined;
-  /** Since the last statement that was sent to wake, or to check the connection. */
+  /** The number of failures since the last successful wake-up or connection check. */
   private failures = 0;
   private hasReportedPooler = false;
 
@@ -134,7 +134,7 @@ export class Wakeups {
     this.unsent.clear();
     const rows = taken.map(([key, { kind, name, due, after }]) => {
       const [service = name] = name.split('.');
-      // Clocks differ, so the time is sent as a distance.
+      // Clocks differ between machines, so the due time is sent as a delay.
       const payload = `${this.id} ${kind} ${name} ${Math.max(0, Math.ceil(due - Date.now()))}`;
       return { key, after, payload, channel: channelOf(kind === 'log' ? kind : 'work', service) };
     });
@@ -162,11 +162,11 @@ export class Wakeups {
       this.options.onWakeup({ kind: kind as Wakeup['kind'], name, due: Date.now() + Number(ms) });
   }
 
-  /** A connection that is replaced at once is not worth a report. One that stays away gets one. */
+  /** Reports the third failure in a row, so that a connection that is replaced at once causes no report. */
   private report(cause: unknown): void {
     this.failures += 1;
     if (this.failures !== reportedFailure) return;
-    const message = `The connection for wake-ups has failed: ${messageOf(cause)}. Until it is back, events wait up to a second for a poll. listen: false turns it off.`;
+    const message = `The connection for wake-ups has failed: ${messageOf(cause)}. Until it is back, events wait up to a second for a poll. To do without this connection, set listen: false.`;
     this.options.onError(new Error(message, { cause }));
   }
 
@@ -179,6 +179,6 @@ export class Wakeups {
   }
 }
 
-/** A channel has at most 63 bytes, as a service alone may. */
+/** The service's name is hashed, because a channel name has at most 63 bytes, and the name alone can be that long. */
 const channelOf = (channel: Channel, service: string): string =>
   `eventing_${channel}_${createHash('sha256').update(service).digest('hex').slice(0, 16)}`;

@@ -1,10 +1,11 @@
+import { withDeadline } from '../core/background.js';
+import { groupBy } from '../core/collections.js';
 import type { Queryable } from '../core/database-client.js';
-import { groupBy } from '../core/ports.js';
-import { isInHandler } from '../handling/handling.js';
-import { moveStoredTimes, readClock } from '../postgres/moved-time.js';
+import { isInHandler } from '../engine/handler-scope.js';
+import { readInstances } from '../postgres/instances.js';
 import { unlessTimersAreFake } from './fake-timers.js';
 import { untilQuiet } from './idle.js';
-import { readInstances } from './presence.js';
+import { moveStoredTimes, readClock, type StoredClock } from './moved-time.js';
 import type { Runtime } from './runtime.js';
 
 interface ClockOptions {
@@ -19,30 +20,56 @@ interface Member extends ClockOptions {
   readonly runtime: Runtime;
   schemaId: string;
   offsetMs: number;
-  /** Settles when the calls of `advance` that concern it have ended. */
+  /** Settles when all calls of `advance` that affect this service have ended. */
   turn: Promise<unknown>;
 }
 
 const running = new Set<Member>();
+/** The clocks that were created since the last `advance`. Some belong to instances that only publish. */
+const clocks = new Set<WeakRef<Clock>>();
+const forgotten = new FinalizationRegistry<WeakRef<Clock>>((reference) => clocks.delete(reference));
+/** Until a test has moved the time, the clock runs no extra statements. */
+let hasMoved = false;
+const longestLookMs = 1_000;
 
 /**
  * The time of a service, which tests can move forward.
  *
  * - The offset is stored in the database. So it lasts over a restart, and ends with the schema.
  * - Services of this process move together when they share a database, or hear each other without a broker.
+ * - An instance that does not run follows the time of its database.
  * - Time moves in steps, from one due time to the next, and only while no work is due or running.
  */
 export class Clock {
   private member: Member | undefined;
 
-  constructor(private readonly options: ClockOptions) {}
+  /** What this instance has last read from its database while it was not running. */
+  private stored: StoredClock | undefined;
+
+  constructor(private readonly options: ClockOptions) {
+    if (this.refusal) return;
+    const reference = new WeakRef(this);
+    clocks.add(reference);
+    forgotten.register(this, reference);
+  }
 
   /** How far the time has been moved. An instance that does not run follows a running one. */
   get offsetMs(): number {
-    const { member, options } = this;
+    const { member, stored, options } = this;
     if (member && running.has(member)) return member.offsetMs;
-    for (const other of running) if (other.database === options.database || hearEachOther(other, options)) return other.offsetMs;
-    return member?.offsetMs ?? 0;
+    for (const other of running)
+      if (other.database === options.database || other.schemaId === stored?.schemaId || hearEachOther(other, options))
+        return other.offsetMs;
+    return (stored ?? member)?.offsetMs ?? 0;
+  }
+
+  /** Whether the time may have been moved without this instance. Then call `follow` before you use its time. */
+  get mayBeBehind(): boolean {
+    return hasMoved && !this.refusal && !(this.member && running.has(this.member));
+  }
+
+  async follow(database = this.options.database): Promise<void> {
+    this.stored = await readClock(database);
   }
 
   now(): Date {
@@ -54,6 +81,8 @@ export class Clock {
     if (this.refusal) return;
     this.member = { ...this.options, runtime, ...(await readClock(runtime.database)), turn: Promise.resolve() };
     running.add(this.member);
+    this.stored = undefined;
+    hasMoved ||= this.member.offsetMs > 0;
     if (groupOf(this.member).some(({ offsetMs }) => offsetMs !== this.offsetMs)) await move(await checkGroup(this.member), 0);
   }
 
@@ -61,17 +90,27 @@ export class Clock {
     if (this.member) running.delete(this.member);
   }
 
-  /** Calls that overlap take turns. */
+  /** Overlapping calls run one after another. */
   async advance(ms: number): Promise<void> {
     const { member, refusal } = this;
     if (refusal) throw new Error(refusal);
     if (isInHandler()) throw new Error('advance() waits for all handlers, so a handler cannot call it');
     if (!member || !running.has(member)) throw new Error('Call start() before advance()');
     const group = groupOf(member);
-    const advancing = Promise.all(group.map(({ turn }) => turn)).then(() => advance(member, ms));
+    hasMoved = true;
+    const advancing = Promise.all(group.map(({ turn }) => turn))
+      .then(() => this.inviteOthers())
+      .then(() => advance(member, ms));
     const turn = Promise.allSettled([advancing]).then(() => undefined);
     for (const other of group) other.turn = turn;
     await unlessTimersAreFake('advance', advancing);
+  }
+
+  /** Lets instances that were never started find out which database they use. One from an earlier test may have a closed or hanging client. */
+  private async inviteOthers(): Promise<void> {
+    const others = [...clocks].flatMap((reference) => reference.deref() ?? []).filter((clock) => !clock.member);
+    clocks.clear();
+    await withDeadline(Promise.allSettled(others.map((clock) => clock.follow())), longestLookMs, () => undefined);
   }
 
   private get refusal(): string | undefined {
@@ -92,7 +131,7 @@ const groupOf = (member: Member): readonly Member[] => {
   return [...group];
 };
 
-/** As `groupOf`. But an earlier test may have left a service running, and then closed its client or dropped its schema. */
+/** Like `groupOf`, but leaves out services that an earlier test left running with a closed client or a dropped schema. */
 const checkGroup = async (member: Member): Promise<readonly Member[]> => {
   const checks = groupOf(member).map(async (one) => {
     try {
@@ -134,7 +173,7 @@ const checkNoneOutside = async (group: readonly Member[]): Promise<void> => {
     );
 };
 
-/** `nextMs`: until work is due. The instances of a consumer share its rate limit, so it waits as a whole when one of them does. */
+/** `nextMs` is the time until work is due. The instances of a consumer share its rate limit, so if one of them must wait, all do. */
 const lookAt = async (group: readonly Member[]) => {
   const looks = await Promise.all(group.map(({ runtime }) => runtime.lookAhead()));
   const consumers = groupBy(
@@ -159,7 +198,8 @@ const move = async (group: readonly Member[], ms: number): Promise<void> => {
     for (const members of groupBy(group, ({ schemaId }) => schemaId).values()) {
       const [first] = members;
       const behindMs = offsetMs - furthest(members);
-      if (first && behindMs > 0) await moveStoredTimes(first.runtime.database, behindMs, offsetMs);
+      if (first && behindMs > 0)
+        await moveStoredTimes(first.runtime.database, [...first.runtime.queueTables, ...first.runtime.parts], behindMs, offsetMs);
       for (const member of members) member.offsetMs = offsetMs;
     }
   } finally {

@@ -1,12 +1,13 @@
+import type { RunningConsumer } from '../consumers/running-consumer.js';
 import { withDeadline } from '../core/background.js';
-import { groupBy, type Problem } from '../core/ports.js';
-import { listSchedules } from '../cron/schedule-rows.js';
-import type { RetryPolicy } from '../handling/retries.js';
+import { groupBy } from '../core/collections.js';
+import type { GaugeName, Labels, Reading } from '../core/metrics.js';
+import type { Problem } from '../core/ports.js';
+import type { RetryPolicy } from '../engine/retries.js';
 import type { ServiceLog } from '../outbox/log.js';
 import type { Relay } from '../outbox/relay.js';
-import { countQueues } from '../postgres/queue-counts.js';
-import type { GaugeName, Labels, Reading } from './metrics.js';
-import type { RunningConsumer } from './running-consumer.js';
+import { countQueues } from '../queue/counts.js';
+import type { Part } from './parts.js';
 import { readStoredStatus } from './status.js';
 
 interface Measured {
@@ -14,16 +15,24 @@ interface Measured {
   readonly policy: RetryPolicy;
   readonly relay: Relay;
   readonly consumers: readonly RunningConsumer[];
+  readonly parts: readonly Part[];
   readonly findProblems: () => Promise<readonly Problem[]>;
 }
 
 const longestCountMs = 1_500;
 
 /**
- * The gauges of a service. The number of statements does not grow with its consumers. A service without its database or broker has no values:
- * alerts look for the missing series.
+ * Reads the gauges of a service, with a number of statements that does not depend on the number of consumers. Values that need an
+ * unavailable database or broker are left out, and alerts detect the missing series.
  */
-export const readGauges = async ({ log, policy, relay, consumers, findProblems }: Measured): Promise<readonly Reading[]> => {
+export const readGauges = async ({
+  log,
+  policy,
+  relay,
+  consumers,
+  parts,
+  findProblems,
+}: Measured): Promise<readonly Reading[]> => {
   const { database, service } = log;
   const readings: Reading[] = [];
   const add = (name: GaugeName, value: number | boolean | null | undefined, labels: Labels = { service }): void => {
@@ -34,10 +43,10 @@ export const readGauges = async ({ log, policy, relay, consumers, findProblems }
   const unlessDown = async <Result>(read: () => Promise<Result>): Promise<Result | undefined> =>
     stored.relay && withDeadline(read(), longestCountMs, () => undefined).catch(() => undefined);
   const names = consumers.map(({ definition }) => definition.name);
-  const [leadership, counts, schedules = [], waiting] = await Promise.all([
+  const [leadership, counts, ofParts, waiting] = await Promise.all([
     unlessDown(() => relay.status()),
     unlessDown(() => countQueues(database, names)),
-    unlessDown(() => listSchedules(database, service)),
+    Promise.all(parts.map((part) => unlessDown(async () => part.readGauges?.(labelsOf)))),
     Promise.all(consumers.map((consumer) => consumer.waiting())),
   ]);
 
@@ -60,13 +69,5 @@ export const readGauges = async ({ log, policy, relay, consumers, findProblems }
     add('ordermill_held_subjects', count?.heldSubjects, labels);
     add('ordermill_held_events', count?.heldEvents, labels);
   });
-  for (const { consumer, name, state, nextRun, lastRun } of schedules) {
-    const labels = { ...labelsOf(consumer), schedule: name };
-    add('ordermill_schedule_dormant', state === 'dormant', labels);
-    add('ordermill_schedule_next_run_timestamp_seconds', state === 'dormant' ? null : secondsOf(nextRun), labels);
-    add('ordermill_schedule_last_run_timestamp_seconds', secondsOf(lastRun), labels);
-  }
-  return readings;
+  return [...readings, ...ofParts.flatMap((ofPart) => ofPart ?? [])];
 };
-
-const secondsOf = (time: string | null): number | null => (time === null ? null : Date.parse(time) / 1_000);

@@ -1,18 +1,25 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withDeadline } from '../core/background.js';
+import { serviceOf } from '../core/consumer-names.js';
 import type { EventBus, Problem } from '../core/ports.js';
 import type { ServiceLog } from '../outbox/log.js';
-import { type Backlog, readBacklogs } from '../postgres/backlogs.js';
+import { readInstances } from '../postgres/instances.js';
 import { listPauses } from '../postgres/pauses.js';
-import { consumersWithTimers } from '../postgres/stored-timers.js';
-import { problemsWithoutBroker, readInstances } from './presence.js';
+import { firstRows } from '../postgres/sql.js';
+import { queueTables, readWaitingMs } from '../queue/counts.js';
+import { eventsTable } from '../queue/events.js';
+import { orderedTable } from '../queue/ordered.js';
+import { consumersWithTimers } from '../queue/stored-timers.js';
+import type { QueueTable } from '../queue/table.js';
+import { readQueues } from '../transports/postgres/queues.js';
+import { problemsWithoutBroker } from './presence.js';
 
-/** A deploy takes a while, and a claim of a process that has ended lasts 9 seconds. */
+/** `unclaimed` allows for a deploy, and for the claim of a dead process, which lasts 9 seconds. */
 const milliseconds = { unclaimed: 15_000, broker: 1_000, again: 300, withoutQueue: 60_000 };
 
-/** Finds events that are stored for a consumer of a service that no instance runs, such as after it was renamed. */
+/** Finds events that are waiting for a consumer that no instance runs. It may be a renamed consumer of this service, or belong to a subscriber. */
 export class MissingConsumers {
-  /** When the broker last had no queue. Each such question is an error in its log. */
+  /** When the broker last reported each queue as missing. Asking about a missing queue logs an error on the broker, so this is rarely repeated. */
   private readonly withoutQueue = new Map<string, number>();
 
   constructor(
@@ -34,37 +41,50 @@ export class MissingConsumers {
              group by consumer`,
       values: [service, this.namespace],
     });
-    const instances = (await readInstances(database, this.namespace)).filter((instance) => instance.service === service);
-    const paused = (await listPauses(database, service)).map(({ consumer }) => consumer);
-    // An instance leaves the queue of the broker alone while it has older events in the database.
+    const instances = await readInstances(database, this.namespace);
+    const paused = (await listPauses(database)).map(({ consumer }) => consumer);
+    // A running instance counts as present even if it is not consuming, which happens while it has older events in the database.
     const handling = instances.flatMap(({ consumers }) => Object.keys(consumers).filter((name) => consumers[name]?.length));
     const present = new Set([...this.running, ...paused, ...handling]);
     const others = known.map(({ consumer }) => consumer).filter((consumer) => !present.has(consumer));
-    const backlogs = others.length > 0 ? await readBacklogs(database, others) : [];
-    const problems = others.map(async (consumer, index) => {
+    const unread = await this.findUnreadQueues(present);
+    const stored = new Set([...(await this.withStoredWork(others)), ...unread]);
+    const problems = [...others, ...unread].map(async (consumer) => {
       const queue = `${this.namespace}.${consumer}`;
       const advice =
-        'Start an instance that has this consumer, until they are handled. If a new consumer has the same handlers, it may have handled some already.';
-      if (await this.hasStoredEvents(consumer, backlogs[index]))
+        'Start an instance that has this consumer, and keep it running until they are handled. If a new consumer has the same handlers, it may have handled some already.';
+      if (stored.has(consumer))
         return `Events wait in the database for the consumer ${consumer}, which no instance runs. ${advice} If it is gone for good, run: npx @ordermill/eventing consumers remove ${consumer}`;
       if (!known.some((one) => one.consumer === consumer && Number(one.queues) > 0)) return undefined;
-      // A consumer leaves its queue for a moment when it changes its prefetch.
+      // Check twice, because a consumer briefly detaches from its queue when it changes its prefetch.
       const waiting =
         (await this.countInQueue(consumer)) && (await sleep(milliseconds.again).then(() => this.countInQueue(consumer)));
       if (waiting === 0) return undefined;
       return `Events in the queue ${queue}: ${waiting}. No instance runs their consumer. ${advice} If it is gone for good, delete the queue.`;
     });
     const missing = (await Promise.all(problems)).flatMap((message) => (message ? { code: 'consumer_missing', message } : []));
-    return [...missing, ...problemsWithoutBroker(instances)];
+    return [...missing, ...problemsWithoutBroker(instances.filter((instance) => instance.service === service))];
   }
 
-  private async hasStoredEvents(consumer: string, backlog: Backlog | undefined): Promise<boolean> {
-    const { database } = this.log;
-    if ((backlog?.unclaimedMs ?? 0) < milliseconds.unclaimed) return false;
-    // An instance of schema version 3 shows only by its claims, which end within seconds.
-    const text = `select 1 as found from eventing.held_subjects
-                  where consumer = $1::text and due > now() and due < now() + interval '10 seconds' and claim is not null limit 1`;
-    return (await database.query({ text, values: [consumer] })).length === 0;
+  /** The consumers of other services for which this service has stored events that nobody reads. It looks at the newest 1,000 of each. */
+  private async findUnreadQueues(read: ReadonlySet<string>): Promise<readonly string[]> {
+    const { database, service } = this.log;
+    const queues = (await readQueues(database, this.namespace)).map(({ consumer }) => consumer);
+    const unread = await this.withStoredWork(queues.filter((consumer) => serviceOf(consumer) !== service && !read.has(consumer)));
+    const newest = ({ name, of }: QueueTable, publisher: string): string =>
+      firstRows(`select ${publisher} as publisher from ${name} where ${of('$1::text')} order by due desc`, 1_000);
+    // 0.2.0 does not store the publisher of an event, so every service reports such a queue.
+    const text = `select 1 as found from ((${newest(eventsTable, 'service')}) union all (${newest(orderedTable, 'substr(source, 2)')})) stored
+                  where coalesce(publisher = $2::text, true) limit 1`;
+    const filled: string[] = [];
+    for (const consumer of unread)
+      if ((await database.query({ text, values: [consumer, service] })).length > 0) filled.push(consumer);
+    return filled;
+  }
+
+  private async withStoredWork(consumers: readonly string[]): Promise<readonly string[]> {
+    const waiting = consumers.length > 0 ? await readWaitingMs(this.log.database, queueTables, consumers) : [];
+    return consumers.filter((_, index) => Object.values(waiting[index] ?? {}).some((ms) => (ms ?? 0) >= milliseconds.unclaimed));
   }
 
   private async countInQueue(consumer: string): Promise<number> {

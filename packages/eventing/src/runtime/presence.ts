@@ -1,16 +1,17 @@
 import { randomUUID } from 'node:crypto';
-import type { Queryable } from '../core/database-client.js';
 import type { Problem } from '../core/ports.js';
 import type { ServiceLog } from '../outbox/log.js';
+import { textOfTime } from '../outbox/log-mark.js';
+import { heartbeatMs, type Instance, isAlive } from '../postgres/instances.js';
+import { endLostTransactions, isLost } from '../postgres/lost-instances.js';
 import { bindQueues, markQueues, type QueueDefinition } from '../transports/postgres/queues.js';
 
 export interface PresenceOptions {
   readonly log: Pick<ServiceLog, 'database' | 'service'>;
   readonly namespace: string;
-  /** The name of this instance, which its relay has as a leader. */
+  /** The id of this instance, which is also its relay's name in the lease. */
   readonly id: string;
-  /** `own`: the caller brings its bus, as the shop does. Such an instance only shows that it runs. */
-  readonly transport: 'process' | 'postgres' | 'rabbitmq' | 'own';
+  readonly transport: Instance['transport'];
   readonly consumers: readonly (QueueDefinition & {
     readonly exchange?: string | undefined;
     readonly schedules?: readonly string[] | undefined;
@@ -19,50 +20,47 @@ export interface PresenceOptions {
   readonly subscribers?: readonly QueueDefinition[] | undefined;
   /** Whether the broker routes events to all consumers. */
   readonly isBound: () => boolean;
+  readonly onHeartbeat: () => Promise<unknown>;
   readonly onError: (error: unknown) => void;
 }
 
-export interface Instance {
-  readonly service: string;
-  readonly process: string;
-  readonly transport: PresenceOptions['transport'];
-  /** Patterns by consumer. */
-  readonly consumers: Readonly<Record<string, readonly string[]>>;
-  readonly isLeader: boolean;
-}
-
-const beatMs = 10_000;
-/** SQL: an instance that has missed three beats has ended. */
-export const isAlive = `seen_at > now() - interval '${3 * beatMs} milliseconds'`;
 const thisProcess = randomUUID();
 
 /** Tells the other instances that this one runs, and keeps the subscriptions of its consumers in the database. */
 export class Presence {
   /** The ids of its consumers' queues in the database. */
   queues: ReadonlyMap<string, string> = new Map();
+  /** Reports transactions of lost instances that this instance has no right to terminate. */
+  problems: readonly Problem[] = [];
+  /** Remembered in case the instance's row expires and has to be written again. */
+  private startedAt: string | null = null;
+  /** Both by the clock of `performance.now()`. */
+  private beatAt: number | undefined;
+  private trustsSilenceAt = 0;
   private timer: NodeJS.Timeout | undefined;
   private beating: Promise<void> | undefined;
 
   constructor(private readonly options: PresenceOptions) {}
 
-  /** Resolves when every publisher on PostgreSQL fills the queues of the consumers. */
+  /** Registers the instance and its subscriptions. From then on, publishers on PostgreSQL fill the queues of its consumers. */
   async begin(): Promise<void> {
     const { log, namespace, transport, subscribers = [] } = this.options;
     if (transport === 'own') return;
-    await this.beat(true);
-    await bindQueues(log.database, subscribers, { namespace, hasBroker: false, isStart: false });
+    await this.beat();
+    await bindQueues(log.database, subscribers, { namespace, hasBroker: false, isOwn: false });
   }
 
   start(): void {
     const beat = (): void =>
-      void (this.beating ??= this.beat(false)
+      void (this.beating ??= this.beat()
+        .then(this.options.onHeartbeat)
         .catch(this.options.onError)
         .then(() => (this.beating = undefined)));
-    this.timer ??= setInterval(beat, beatMs).unref();
+    this.timer ??= setInterval(beat, heartbeatMs).unref();
     if (this.options.transport === 'rabbitmq' || this.options.transport === 'own') beat();
   }
 
-  /** Never rejects. A row that stays expires. */
+  /** Never rejects. If the row cannot be deleted, it expires later. */
   async drain(): Promise<void> {
     const { log, id } = this.options;
     clearInterval(this.timer);
@@ -70,45 +68,51 @@ export class Presence {
     await Promise.allSettled([log.database.query({ text: 'delete from eventing.instances where id = $1::text', values: [id] })]);
   }
 
-  private async beat(isStart: boolean): Promise<void> {
+  private async beat(): Promise<void> {
     const { log, namespace, id, transport, consumers, isBound } = this.options;
     const { database, service } = log;
     const patterns = Object.fromEntries(consumers.map(({ consumer, patterns: own }) => [consumer, own]));
     const schedules = Object.fromEntries(consumers.map(({ consumer, schedules: names = [] }) => [consumer, names]));
-    const [row] = await database.query<{ on_postgres: number | string }>({
+    const ordered = consumers.flatMap((one) => (one.ordered ? one.consumer : []));
+    const [row] = await database.query<Record<'postgres' | 'lost', number | string> & { started: string }>({
       text: `with seen as (
-               insert into eventing.instances (id, service, namespace, process, transport, consumers, schedules)
-               values ($1::text, $2::text, $3::text, $4::text, $5::text, $6::text::jsonb, $7::text::jsonb)
-               on conflict (id) do update set seen_at = now()),
+               insert into eventing.instances (id, service, namespace, process, transport, consumers, schedules, ordered, started_at)
+               values ($1::text, $2::text, $3::text, $4::text, $5::text, $6::text::jsonb, $7::text::jsonb, $8::text::jsonb,
+                 coalesce($9::text::timestamptz, now()))
+               on conflict (id) do update set seen_at = now() returning started_at),
              expired as (
                delete from eventing.instances where id in (
-                 select id from eventing.instances where id <> $1::text and not ${isAlive} for update skip locked))
-             select count(*)::integer as on_postgres from eventing.instances
-             where service = $2::text and transport = 'postgres' and ${isAlive}`,
-      values: [id, service, namespace, thisProcess, transport, JSON.stringify(patterns), JSON.stringify(schedules)],
+                 select id from eventing.instances where id <> $1::text and seen_at < now() - interval '1 day' for update skip locked))
+             select (count(*) filter (where transport = 'postgres' and ${isAlive}))::integer as postgres,
+               (count(*) filter (where id <> $1::text and ${isLost}))::integer as lost, (select ${textOfTime('started_at')} from seen) as started
+             from eventing.instances where service = $2::text`,
+      values: [
+        id,
+        service,
+        namespace,
+        thisProcess,
+        transport,
+        ...[patterns, schedules, ordered].map((value) => JSON.stringify(value)),
+        this.startedAt,
+      ],
     });
+    this.startedAt = row?.started ?? null;
+    // After an outage of the database every instance looks lost, so the others get time for their heartbeats.
+    const now = performance.now();
+    if (now - (this.beatAt ?? now) > 3 * heartbeatMs) this.trustsSilenceAt = now + 2 * heartbeatMs;
+    this.beatAt = now;
+    this.problems = Number(row?.lost) > 0 && now >= this.trustsSilenceAt ? await endLostTransactions(database, service) : [];
     const queues = consumers.filter(
       ({ patterns: own, exchange = `${namespace}.events` }) => own.length > 0 && exchange === `${namespace}.events`,
     );
     if (transport === 'process' || transport === 'own' || queues.length === 0) return;
-    await bindQueues(database, queues, { namespace, hasBroker: transport === 'rabbitmq', isStart });
-    // While instances of both kinds run, publishers fill the tables, which all of them read.
-    const hasChanged = isBound() && Number(row?.on_postgres) === 0;
+    await bindQueues(database, queues, { namespace, hasBroker: transport === 'rabbitmq', isOwn: true });
+    // While some instances use PostgreSQL and others RabbitMQ, publishers keep filling the tables, which both kinds read.
+    const hasChanged = isBound() && Number(row?.postgres) === 0;
     const names = queues.map(({ consumer }) => consumer);
     this.queues = await markQueues(database, names, transport === 'postgres' ? false : hasChanged || undefined);
   }
 }
-
-/** The instances that run in a namespace, or in any. */
-export const readInstances = async (database: Queryable, namespace?: string): Promise<readonly Instance[]> => {
-  const rows = await database.query<{ instance: string }>({
-    text: `select json_build_object('service', service, 'process', process, 'transport', transport, 'consumers', consumers,
-             'isLeader', exists (select from eventing.relays where service = instances.service and leader = instances.id))::text as instance
-           from eventing.instances where namespace = coalesce($1::text, namespace) and ${isAlive} limit 1000`,
-    values: [namespace ?? null],
-  });
-  return rows.map(({ instance }) => JSON.parse(instance) as Instance);
-};
 
 /** Without a broker, events reach only the handlers of the process that publishes them. Takes the instances of one service. */
 export const problemsWithoutBroker = (instances: readonly Instance[]): readonly Problem[] => {

@@ -1,14 +1,14 @@
-import { type ErrorContext, type OnError, summaryOf } from '../core/errors.js';
-import { type CloudEvent, timerSource } from '../core/event.js';
+import { contextOf, type ErrorContext, type OnError } from '../core/errors.js';
+import type { CloudEvent } from '../core/event.js';
 import type { Failure } from '../core/ports.js';
-import type { Failed } from '../handling/retries.js';
+import type { Failed } from '../engine/retries.js';
 
 // oxlint-disable-next-line no-console -- without `onError`, errors must still be visible
 const printError = (error: unknown): void => console.error(error);
 
-/** A row has the time when its transaction began, by the clock of the database. */
+/** A row's time is the start of its transaction by the database's clock, so it can be earlier than the event's time. */
 const republishMarginMs = 10 * 60_000;
-/** Types can contain ids, and each reported one stays in memory. */
+/** Limits the memory for reported types, because types can contain ids. */
 const mostUnroutedTypes = 10_000;
 
 /** Turns what goes wrong in a service into errors for its `onError`. */
@@ -32,20 +32,15 @@ export class Reports {
   readonly onError = (error: unknown): void => this.report(error, { part: 'service' });
 
   readonly onFailure = (outcome: Failed, event: CloudEvent | undefined, consumer: string): void => {
-    const summary = event && summaryOf(event);
-    const what = summary ? `${summary.type} ${summary.id}` : 'a message';
+    const context = event && contextOf(event);
+    const what = context ? `${context.event.type} ${context.event.id}` : 'a message';
     const where = consumer === this.service ? '' : ` in ${consumer}`;
     const next = outcome.type === 'retry' ? `it is tried again in ${outcome.delay.ms} ms` : 'it is a dead letter now';
-    this.reportFailure(`${what} failed${where}, ${next}`, outcome.failure, consumer, summary);
+    this.reportFailure(`${what} failed${where}, ${next}`, outcome.failure, consumer, context);
   };
 
-  readonly onTimerFailure = (failure: Failure, { key }: { readonly key: string }): void =>
-    this.reportFailure(
-      `the timer "${key}" failed`,
-      failure,
-      this.service,
-      failure.event && { ...failure.event, source: timerSource },
-    );
+  readonly onTimerFailure = (failure: Failure, { key, event }: { readonly key: string; readonly event?: CloudEvent }): void =>
+    this.reportFailure(`the timer "${key}" failed`, failure, this.service, event && contextOf(event));
 
   /** Reports the first event of each type. */
   onUnrouted(event: CloudEvent, hasBroker: boolean): void {
@@ -61,13 +56,13 @@ export class Reports {
       new Error(
         `${type} ${id} reached ${cure}. If no service needs it, set reportUnrouted: false. To send it again, run: ${command}`,
       ),
-      { part: 'relay', event: summaryOf(event) },
+      { part: 'relay', ...contextOf(event) },
     );
   }
 
   /** An attempt that an outage has prevented has no number. */
-  private reportFailure(what: string, failure: Failure, consumer: string, event: ErrorContext['event']): void {
-    const known = { ...(failure.tries > 0 && { attempt: failure.tries }), ...(event && { event }) };
+  private reportFailure(what: string, failure: Failure, consumer: string, about: Partial<ErrorContext> | undefined): void {
+    const known = { ...(failure.tries > 0 && { attempt: failure.tries }), ...about };
     this.report(new Error(`${what}: ${failure.error}`, { cause: errorOf(failure) }), { part: 'handler', consumer, ...known });
   }
 }

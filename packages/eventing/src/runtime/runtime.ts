@@ -1,27 +1,30 @@
+import { Timers, type TimersOptions } from '../consumers/event-sourced-timers.js';
+import { type NextDue, RunningConsumer } from '../consumers/running-consumer.js';
+import { type ConsumerShape, definitionOf } from '../consumers/shapes.js';
+import type { ConsumerContext } from '../consumers/sources.js';
 import { withDeadline } from '../core/background.js';
+import { batched } from '../core/collections.js';
 import { type Queryable, withDeadlines } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
-import { gathered } from '../core/gathered.js';
+import { addGauges, counterOf, exportMetrics, type Reading } from '../core/metrics.js';
 import type { EventBus, Problem } from '../core/ports.js';
-import type { Failed, RetryPolicy } from '../handling/retries.js';
-import { LocalBus } from '../transports/in-process/local-bus.js';
-import type { PostgresBus } from '../transports/postgres/bus.js';
-import { readBacklogs } from '../postgres/backlogs.js';
-import { ClaimLoop } from '../postgres/claim-loop.js';
+import type { Failed, RetryPolicy } from '../engine/retries.js';
 import type { ServiceLog, Written } from '../outbox/log.js';
 import { Relay } from '../outbox/relay.js';
-import { Replayer } from '../outbox/replayer.js';
-import { expiriesOfService, type Expiry, Retention } from '../outbox/retention.js';
+import { type Expiry, Retention } from '../outbox/retention.js';
 import { type Sample, Sampler } from '../postgres/samples.js';
-import { Timers, type TimersOptions } from '../postgres/timers.js';
 import { type Wakeup, Wakeups, type WakeupsOptions } from '../postgres/wakeups.js';
-import { type ConsumerShape, definitionOf } from './consumer-shapes.js';
+import { ClaimLoop } from '../queue/claim-loop.js';
+import { countWaiting, hasOpenJobs, queueTables, readWaitingMs } from '../queue/counts.js';
+import type { QueueTable } from '../queue/table.js';
+import { LocalBus } from '../transports/in-process/local-bus.js';
+import type { PostgresBus } from '../transports/postgres/bus.js';
+import { expiriesOfService } from './expiries.js';
 import { readGauges } from './gauges.js';
-import { hasNoStoredWork, hasPendingEvents, lookAtNamespace, type Quiet, untilQuiet } from './idle.js';
+import { hasPendingEvents, lookAtNamespace, type Quiet, untilQuiet } from './idle.js';
 import { MissingConsumers } from './missing-consumers.js';
+import type { Feature, Part } from './parts.js';
 import { Presence, type PresenceOptions } from './presence.js';
-import { type Outlook, RunningConsumer } from './running-consumer.js';
-import { addGauges, counterOf, exportMetrics, type Reading } from './metrics.js';
 
 export interface RuntimeOptions {
   readonly log: ServiceLog;
@@ -30,14 +33,13 @@ export interface RuntimeOptions {
   readonly bus: EventBus;
   /** Fills the queues in the database. It can be `bus` itself. */
   readonly tables?: PostgresBus | undefined;
-  /** That of the bus, for replays. */
-  readonly encode?: PostgresBus['options']['encode'];
-  /** With it, other instances know of this one. */
+  /** If set, this instance registers itself in eventing.instances. */
   readonly presence?: Pick<PresenceOptions, 'transport' | 'subscribers'>;
-  /** With it, instances wake each other. */
+  /** If set, instances wake each other with LISTEN/NOTIFY. */
   readonly listen?: Pick<WakeupsOptions, 'connect' | 'isChosen'> | undefined;
-  readonly consumers: readonly ConsumerShape[];
-  /** Timers on the batched store. On the service's own client, a consumer has `timers`. */
+  /** `resultsMs` is how long a consumer keeps the results of its jobs. */
+  readonly consumers: readonly (ConsumerShape & { readonly resultsMs?: number | undefined })[];
+  /** Timers of an event-sourced service. A service made by `createEventing` sets `timers` on its consumers instead. */
   readonly timers?: Pick<TimersOptions, 'inbox' | 'begin' | 'handle' | 'isSlow'> | undefined;
   /** The retries of timers. */
   readonly policy: RetryPolicy;
@@ -59,15 +61,16 @@ const longestLookMs = 3_000;
 /** Running services of this process without a broker. */
 const local = new Set<Runtime>();
 
-/** Assembles the background work of a service, for `createEventing` and for the shop. Call `attach` and `register`, then `start`. */
+/** Runs the background work of a service and of its features, for `createEventing` and for the shop. Call `attach` and `register`, then `start`. */
 export class Runtime {
   readonly relay: Relay;
   readonly loop: ClaimLoop;
-  readonly replays: Replayer;
+  /** Every table in which work of this service can wait. */
+  readonly queueTables: readonly QueueTable[];
+  readonly parts: readonly Part[];
   private readonly log: ServiceLog;
   private readonly consumers: readonly RunningConsumer[];
   private readonly timers: Timers | undefined;
-  private readonly retention: Retention;
   private readonly sampler: Sampler;
   private readonly missing: MissingConsumers;
   private readonly presence: Presence | undefined;
@@ -77,7 +80,10 @@ export class Runtime {
   private isRunning = false;
   private removeGauges: (() => void) | undefined;
 
-  constructor(private readonly options: RuntimeOptions) {
+  constructor(
+    private readonly options: RuntimeOptions,
+    features: readonly Feature[] = [],
+  ) {
     const { bus, tables, namespace, policy, inboxMs, offsetMs = (): number => 0 } = options;
     const { service, database } = options.log;
     const log: ServiceLog = {
@@ -98,10 +104,20 @@ export class Runtime {
       options.onError(error, 'timers');
     });
     this.loop = loop;
-    const { encode } = options;
-    this.replays = new Replayer({ ...log, namespace, bus, tables, loop, encode, onError: errorsOf('relay') });
-    const readBacklog = gathered((consumers: readonly string[]) => readBacklogs(log.database, consumers));
-    const shared = { log, bus: bus === tables ? undefined : bus, loop, isFilled: tables !== undefined, offsetMs, readBacklog };
+    const added = features.map((feature) => feature({ log, namespace, bus, tables, loop, offsetMs, instanceId: this.relay.id }));
+    this.queueTables = [...queueTables, ...added.flatMap((part) => part.queueTables ?? [])];
+    const shared = {
+      log,
+      namespace,
+      bus: bus === tables ? undefined : bus,
+      loop,
+      isFilled: tables !== undefined,
+      offsetMs,
+      extend: (consumer: ConsumerContext) => added.flatMap((part) => part.extend?.(consumer) ?? []),
+      countWaiting: batched((consumers: readonly string[]) => countWaiting(log.database, consumers)),
+      readWaitingMs: batched((consumers: readonly string[]) => readWaitingMs(log.database, this.queueTables, consumers)),
+      onTimerFailure: options.onTimerFailure,
+    };
     this.consumers = options.consumers.map(definitionOf).map((definition) => {
       const onFailure = (outcome: Failed, event: CloudEvent | undefined): void => {
         this.sampler.count(definition.name, 'failed');
@@ -120,29 +136,38 @@ export class Runtime {
         log,
         namespace,
         id: this.relay.id,
-        consumers: this.consumers.map(({ definition: { name, patterns, ordered, exchange, schedules } }) => ({
+        consumers: this.consumers.map(({ definition: { name, patterns, ordered, exchange } }) => ({
           consumer: name,
           patterns,
           ordered,
           exchange,
-          schedules: schedules?.map((schedule) => schedule.name),
+          schedules: added.flatMap((part) => part.namesOf?.(name) ?? []),
         })),
         isBound: () => this.attached && bus.connected,
+        onHeartbeat: () => Promise.all(added.map(async (part) => part.onHeartbeat?.())),
         onError: errorsOf('samples'),
       });
-    const firing = this.consumers.find(({ timers }) => timers);
     const isPaused = (): boolean => this.find(service)?.flow.pause.isPaused === true;
-    const timers = firing?.timers ? { ...firing.timers, parksRejected: true } : options.timers && { ...options.timers, isPaused };
-    const onTimersError = (error: unknown): void => {
-      firing?.watchdog.note(error);
-      options.onError(error, 'timers');
-    };
     this.timers =
-      timers && new Timers({ ...timers, log, loop, policy, offsetMs, onFailure: options.onTimerFailure, onError: onTimersError });
+      options.timers &&
+      new Timers({
+        ...options.timers,
+        log,
+        loop,
+        policy,
+        offsetMs,
+        isPaused,
+        onFailure: options.onTimerFailure,
+        onError: errorsOf('timers'),
+      });
     const names = options.consumers.flatMap(({ name, patterns }) => (patterns.length > 0 ? name : []));
     this.missing = new MissingConsumers(log, namespace, names, bus);
-    const others = [...options.expiries, ...expiriesOfService(service, inboxMs)];
-    this.retention = new Retention({ log, inboxMs, others, onError: errorsOf('retention') });
+    const others = [...options.expiries, ...added.flatMap((part) => part.expiries ?? []), ...expiriesOfService(service, inboxMs)];
+    this.parts = [
+      ...added,
+      new Retention({ log, inboxMs, others, onError: errorsOf('retention') }),
+      ...(this.timers ? [this.timers] : []),
+    ];
     this.sampler = new Sampler({ log, read: () => this.readSamples(), onError: errorsOf('samples') });
     this.unrouted = counterOf('ordermill_unrouted_events_total', { service });
   }
@@ -166,19 +191,25 @@ export class Runtime {
     return this.consumers.find(({ refusal }) => refusal)?.refusal;
   }
 
-  /** Stores the schedules, and the consumers for operators. One that has only schedules here may have a queue that others read. */
+  /**
+   * Stores the settings of features, and lists the consumers for operators. A consumer that has only schedules in this instance
+   * does not overwrite the patterns that other instances have stored.
+   */
   async register(): Promise<void> {
     const { database, service } = this.log;
-    await Promise.all(this.consumers.map(({ schedules }) => schedules.declare()));
-    const rows = this.options.consumers.map(({ name, patterns, policy: { delays }, ordered = false, exchange }) => {
-      return { consumer: name, patterns, delays, ordered, exchange };
-    });
+    await Promise.all(this.parts.map(async (part) => part.register?.()));
+    const rows = this.options.consumers.map(
+      ({ name, patterns, policy: { delays }, ordered = false, exchange, resultsMs = 0 }) => {
+        return { consumer: name, patterns, delays, ordered, exchange, results_ms: resultsMs };
+      },
+    );
     await database.query({
-      text: `insert into eventing.consumers (service, namespace, consumer, patterns, delays, ordered, exchange, inbox_ms)
+      text: `insert into eventing.consumers (service, namespace, consumer, patterns, delays, ordered, exchange, results_ms, inbox_ms)
              select $1::text, $2::text, known.*, $4::text::float8 from json_to_recordset($3::text::json)
-               as known (consumer text, patterns jsonb, delays jsonb, ordered boolean, exchange text) order by consumer
+               as known (consumer text, patterns jsonb, delays jsonb, ordered boolean, exchange text, results_ms float8) order by consumer
              on conflict (consumer) do update set namespace = excluded.namespace, patterns = excluded.patterns, delays = excluded.delays,
-               ordered = excluded.ordered, exchange = excluded.exchange, inbox_ms = excluded.inbox_ms, started_at = now()
+               ordered = excluded.ordered, exchange = excluded.exchange, inbox_ms = excluded.inbox_ms,
+               results_ms = excluded.results_ms, started_at = now()
              where excluded.patterns <> '[]' or consumers.patterns = '[]'`,
       values: [service, this.options.namespace, JSON.stringify(rows), `${this.options.inboxMs}`],
     });
@@ -187,8 +218,8 @@ export class Runtime {
   /** Starts to receive messages. */
   async attach(): Promise<void> {
     exportMetrics();
-    const { log, relay, consumers } = this;
-    const measured = { log, relay, consumers, policy: this.options.policy, findProblems: () => this.findProblems() };
+    const { log, relay, consumers, parts } = this;
+    const measured = { log, relay, consumers, parts, policy: this.options.policy, findProblems: () => this.findProblems() };
     this.removeGauges ??= addGauges(() => readGauges(measured));
     if (this.presence) await Promise.all([this.presence.begin(), this.wakeups?.start()]);
     await Promise.all(this.consumers.map((consumer) => consumer.attach()));
@@ -196,8 +227,7 @@ export class Runtime {
 
   /** Starts timers and publishing. */
   start(): void {
-    for (const part of [this.relay, this.replays, this.retention, this.sampler, this.timers, this.presence, ...this.consumers])
-      part?.start();
+    for (const part of [this.relay, ...this.parts, this.sampler, this.presence, ...this.consumers]) part?.start?.();
     this.isRunning = true;
     if (this.options.bus instanceof LocalBus) local.add(this);
   }
@@ -207,12 +237,7 @@ export class Runtime {
     local.delete(this);
     this.isRunning = false;
     this.removeGauges?.();
-    await Promise.all([
-      this.timers?.drain(),
-      this.replays.drain(),
-      this.retention.drain(),
-      ...this.consumers.map((consumer) => consumer.drain()),
-    ]);
+    await Promise.all([...this.parts, ...this.consumers].map(async (part) => part.drain?.()));
     await withDeadline(this.relay.drain(), this.options.longestConfirmMs, () => undefined);
     await Promise.all([this.sampler.drain(), this.presence?.drain(), this.wakeups?.drain()]);
   }
@@ -236,10 +261,10 @@ export class Runtime {
   /** The problems that this process knows without asking a server. */
   problems(): readonly Problem[] {
     const consumers = this.consumers.flatMap((consumer) => consumer.problems());
-    return [...(this.options.bus.problems?.() ?? []), ...consumers, ...this.relay.problems()];
+    return [...(this.options.bus.problems?.() ?? []), ...consumers, ...this.relay.problems(), ...(this.presence?.problems ?? [])];
   }
 
-  /** As `problems`, after a look for work that waits elsewhere. `readStoredStatus` has the others. Never rejects. */
+  /** Like `problems`, but first looks for work that is waiting elsewhere. `readStoredStatus` finds the remaining problems. Never rejects. */
   async findProblems(): Promise<readonly Problem[]> {
     const looking = Promise.all([this.missing.problems().catch(() => []), ...this.consumers.map((one) => one.lookForBacklog())]);
     const [missing] = await withDeadline(looking, longestLookMs, () => [[]] as const);
@@ -248,10 +273,10 @@ export class Runtime {
 
   /** Resolves when no work is left: in the services of this process without a broker, or in those that share its tables. */
   async idle(): Promise<void> {
-    const { bus, tables, namespace, policy } = this.options;
+    const { bus, tables, namespace } = this.options;
     await untilQuiet(async () => {
       if (local.has(this)) return this.lookAtProcess();
-      if (bus === tables && this.isRunning) return lookAtNamespace(this.log.database, namespace, policy);
+      if (bus === tables && this.isRunning) return lookAtNamespace(this.log.database, namespace, this.hasNoStoredWork);
       throw new Error(
         "idle() needs a service that runs without a broker: call start() first, and leave out `broker` or set it to 'postgres'",
       );
@@ -259,13 +284,13 @@ export class Runtime {
   }
 
   /** For `advance`: whether events of this service are on their way, and when its consumers have work. */
-  async lookAhead(): Promise<{ readonly isPublishing: boolean; readonly consumers: readonly Outlook[] }> {
+  async lookAhead(): Promise<{ readonly isPublishing: boolean; readonly consumers: readonly NextDue[] }> {
     const isPublishing = await hasPendingEvents(this.log.database, this.log.service);
     if (isPublishing) this.relay.wake();
     return { isPublishing, consumers: await Promise.all(this.consumers.map((consumer) => consumer.lookAhead())) };
   }
 
-  /** The relay has filled the tables of these consumers. Other instances may have free places, also where this one handles. */
+  /** Called when the relay has filled these consumers' tables. Also wakes other instances, which may have free slots even if this one is running. */
   private expect(names: ReadonlySet<string>): void {
     for (const name of names) {
       const wakeup = { kind: 'queue', name, due: Date.now() } as const;
@@ -274,7 +299,7 @@ export class Runtime {
     }
   }
 
-  /** Tells other instances of a commit. The leader needs a wake-up only to learn when its transaction has ended. */
+  /** Tells other instances about a commit. If this instance leads, it only needs a wake-up to learn when an open transaction has ended. */
   private announce({ events, nextTimer, consumer, transactionId }: Written): void {
     const { service: name } = this.log;
     if (events.length > 0 && (!this.relay.leads || transactionId !== undefined))
@@ -283,11 +308,16 @@ export class Runtime {
   }
 
   private readonly wake = ({ kind, name, due }: Wakeup): void => {
-    const consumer = this.find(name);
-    if (kind === 'log') this.relay.wake();
-    else if (kind === 'queue') consumer?.expect();
-    else if (name === this.log.service) this.timers?.expectSet(due);
-    else consumer?.expectTimer(due);
+    if (kind === 'log') return this.relay.wake();
+    this.find(name)?.expect(kind, due);
+    if (kind === 'timers' && name === this.log.service) this.timers?.expectSet(due);
+  };
+
+  /** Rejects when an event cannot be published. */
+  private readonly hasNoStoredWork = async (service: string, consumers: readonly string[]): Promise<boolean> => {
+    const { database } = this.log;
+    if (await hasPendingEvents(database, service)) return false;
+    return !(await hasOpenJobs(database, this.queueTables, consumers, this.options.policy.delays.length));
   };
 
   private find(name: string): RunningConsumer | undefined {
@@ -303,11 +333,10 @@ export class Runtime {
   }
 
   private async isIdle(): Promise<boolean> {
-    const { database, service } = this.log;
     const consumers = this.consumers.map(({ definition }) => definition.name);
-    // Otherwise their events would count as pending until the delay has passed.
+    // Store the retries of paused consumers, or their events would count as pending until the delay has passed.
     for (const consumer of this.consumers) if (consumer.flow.pause.isPaused) await consumer.storeRetries();
-    const isStoredIdle = await hasNoStoredWork(database, { service, consumers, timers: this.timers && this.options.policy });
+    const isStoredIdle = await this.hasNoStoredWork(this.log.service, consumers);
     return isStoredIdle && this.consumers.every(({ isIdle }) => isIdle);
   }
 

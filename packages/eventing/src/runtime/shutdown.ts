@@ -3,15 +3,15 @@ import type { EventBus } from '../core/ports.js';
 import type { Runtime } from './runtime.js';
 
 /** What `start` has opened. */
-export interface Running {
+export interface Running<Kind extends Runtime = Runtime> {
   readonly bus: EventBus;
-  readonly runtime: Runtime;
+  readonly runtime: Kind;
   readonly statements: { close(): void };
 }
 
 const milliseconds = { cleanUp: 3_000, broker: 2_000, close: 10_000 };
 
-/** Each deadline removes one cause of a wait: first handlers, then a silent database, then a silent broker. */
+/** Stops a service in stages. Each deadline gives up on one thing: first on handlers, then on an unresponsive database, then on the broker. */
 export const shutDown = async (
   { runtime, bus, statements }: Running,
   timeoutMs: number,
@@ -26,7 +26,9 @@ export const shutDown = async (
   await withDeadline(finished, timeoutMs, () => {
     const aborted = runtime.abandon();
     if (aborted > 0)
-      onError(new Error(`stop() has waited ${timeoutMs} ms, and aborts handlers: ${aborted}. Their events come again.`));
+      onError(
+        new Error(`stop() has waited ${timeoutMs} ms, and aborts handlers: ${aborted}. Their events will be delivered again.`),
+      );
   });
   await withDeadline(finished, milliseconds.cleanUp, () => undefined);
   statements.close();

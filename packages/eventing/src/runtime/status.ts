@@ -1,27 +1,28 @@
 import { withDeadline } from '../core/background.js';
 import type { Problem } from '../core/ports.js';
-import type { RetryPolicy } from '../handling/retries.js';
-import { readHeldProblems } from '../postgres/held-subjects.js';
-import { readOldTransactionProblems } from '../postgres/old-transactions.js';
+import type { RetryPolicy } from '../engine/retries.js';
 import type { ServiceLog } from '../outbox/log.js';
 import { readRelayProblems, readRelayStatus } from '../outbox/relay-status.js';
+import { readOldTransactionProblems } from '../postgres/old-transactions.js';
 import { listPauses } from '../postgres/pauses.js';
 import { isRateLimited } from '../postgres/rates.js';
 import { explainMissingSchema } from '../postgres/schema.js';
-import { readTimersStatus, type TimersStatus } from '../postgres/timer-rows.js';
+import { readHeldProblems } from '../queue/held-subjects.js';
+import { readTimersStatus, type TimersStatus } from '../queue/timer-status.js';
 
+/** What `status` and `start` resolve with. */
 export interface EventingStatus {
-  /** This instance has started, is not stopping, and reaches its database and its broker. For readiness probes. */
+  /** True if this instance has started, is not stopping, and can reach its database and its broker. Use it for readiness probes. */
   readonly ready: boolean;
-  /** Whether events can arrive. */
+  /** Whether this instance is attached to its queues, so that events can arrive. */
   readonly attached: boolean;
-  /** Events that are committed and not yet published, counted up to 5,000. */
+  /** The number of events that are committed but not yet published. The count stops at 5,000. */
   readonly pending: number;
-  /** Age of the oldest of them in seconds. */
+  /** The age of the oldest unpublished event, in seconds. */
   readonly lagSeconds: number;
   /** The names of the paused consumers. The default consumer has the name of the service. */
   readonly paused: readonly string[];
-  /** Empty only when nothing is stuck, refused or disconnected. */
+  /** Everything that is stuck, refused or disconnected. The list is empty when the service is healthy. */
   readonly problems: readonly Problem[];
 }
 
@@ -39,7 +40,7 @@ export interface StoredStatus {
 const longestMs = 8_000;
 const lateSeconds = 60;
 
-/** Never rejects: a database that cannot be read is a problem. */
+/** Never rejects: if the database cannot be read, that is returned as a problem. */
 export const readStoredStatus = async (log: ServiceLog, policy: RetryPolicy): Promise<StoredStatus> => {
   const { database, service } = log;
   let known: Omit<StoredStatus, 'problems'> = {};
@@ -65,7 +66,7 @@ export const readStoredStatus = async (log: ServiceLog, policy: RetryPolicy): Pr
 
 const problemsOfTimers = (timers: TimersStatus): readonly Problem[] => {
   const failing = `Timers whose last attempt failed: ${timers.failing}. The console and the table eventing.timers show their errors.`;
-  const late = `A timer has been due for ${Math.round(timers.lateSeconds)} seconds. Check that an instance runs with a handler of eventing.on for it.`;
+  const late = `A timer has been due for ${Math.round(timers.lateSeconds)} seconds. Check that an instance is running and has added a handler for it with eventing.on.`;
   return [
     ...(timers.failing > 0 ? [{ code: 'timers_failing', message: failing }] : []),
     ...(timers.lateSeconds > lateSeconds ? [{ code: 'timers_late', message: late }] : []),

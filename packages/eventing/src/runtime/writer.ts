@@ -1,24 +1,23 @@
+import type { NewEvent, NewTimer, NewTimerIn } from '../consumers/new-events.js';
 import type { DatabaseClient } from '../core/database-client.js';
-import { newId } from '../core/event.js';
+import { causationOf, newId } from '../core/event.js';
 import type { EventTypes } from '../core/event-types.js';
 import { addExtensions, type ExtensionValues } from '../core/extensions.js';
 import { currentTrace } from '../core/tracing.js';
 import { checkEvent, checkText } from '../core/validation.js';
-import type { Handling } from '../handling/handling.js';
-import type { NewEvent, NewTimer, NewTimerIn } from '../new-events.js';
-import { checkTimer } from '../options.js';
+import type { HandlerScope } from '../engine/handler-scope.js';
 import type { Written } from '../outbox/log.js';
 import { appendToOutbox, type EventMetadata } from '../outbox/outbox.js';
-import { setNamedTimer } from '../postgres/named-timers.js';
 import { explainMissingSchema } from '../postgres/schema.js';
-import { cancelTimerIn, causationOf, setTimer, type TimerToSet } from '../postgres/timer-rows.js';
+import { cancelTimerIn, setTimer, type TimerToSet } from '../queue/timer-changes.js';
 import type { Clock } from './clock.js';
+import { checkTimer } from './options.js';
 
 interface WriterOptions<Tx> {
   readonly service: string;
   readonly namespace: string;
   readonly database: DatabaseClient<Tx>;
-  readonly handling: Handling<Tx>;
+  readonly scope: HandlerScope<Tx>;
   readonly clock: Clock;
   readonly types: EventTypes;
   /** The option `extensions`. */
@@ -45,6 +44,7 @@ export class Writer<Tx> {
   async append(tx: Tx, checked: readonly Checked[]): Promise<void> {
     const { service, database, clock } = this.options;
     const usual = { source: `/${service}`, actor: service, ...this.flow() };
+    if (clock.mayBeBehind) await this.followClock(tx);
     const time = clock.now().toISOString();
     const rows = checked.map(({ type, subject, data, eventId = newId(), correlationId = usual.correlationid, extensions }) => {
       const metadata = { ...usual, correlationid: correlationId, ...(extensions && { extensions }) };
@@ -54,39 +54,46 @@ export class Writer<Tx> {
     this.notifyAfter(tx, { events: rows.map(({ id }) => ({ id })), nextTimer: Infinity, transactionId });
   }
 
-  async schedule(tx: Tx, timer: NewTimer | NewTimerIn): Promise<void> {
+  /** `repeat` is for a timer whose `at` is the first of its planned times. */
+  async schedule(tx: Tx, timer: NewTimer | NewTimerIn, repeat?: TimerToSet['repeat']): Promise<void> {
     const { key, inMs, consumer: name } = timer;
-    // Rows have the time of the database.
-    const due = new Date(checkTimer(timer).getTime() - (inMs === undefined ? this.options.clock.offsetMs : 0));
+    const { clock } = this.options;
+    const at = checkTimer(timer);
     const { eventId, correlationId, extensions, ...event } = await this.check(timer, this.commonExtensions());
-    // Every release makes each field of this an attribute of the timer's event.
+    if (clock.mayBeBehind) await this.followClock(tx);
+    // Rows have the time of the database.
+    const due = new Date(at.getTime() - (inMs === undefined ? clock.offsetMs : 0));
+    // All releases turn each field of the metadata into an attribute of the timer's event.
     const metadata = {
       ...extensions,
       ...(correlationId && { correlationid: correlationId }),
       ...(eventId && { eventid: eventId }),
     };
-    await this.setTimer(tx, { key, due, inMs, ...event, metadata }, name && `${this.options.service}.${name}`);
+    const keepsExisting = timer.ifExists === 'keep';
+    await this.setTimer(
+      tx,
+      { key, due, inMs, ...event, metadata, keepsExisting, repeat },
+      name && `${this.options.service}.${name}`,
+    );
   }
 
   /** Sets a timer that was checked before. `consumer` is `SERVICE.NAME`. */
   async setTimer(tx: Tx, timer: Omit<TimerToSet, 'id'>, consumer: string | undefined): Promise<void> {
-    const { service, database, handling } = this.options;
+    const { service, database, scope } = this.options;
     const { offsetMs } = this.options.clock;
-    await handling.deleteOwnTimer(tx, timer.key);
+    if ((await scope.guard?.(tx, timer.key)) === false) return;
     const row = { ...timer, id: newId(), metadata: { ...this.flow(), ...timer.metadata } };
-    const transactionId = await (
-      consumer ? setNamedTimer(database, tx, { service, consumer, offsetMs }, row) : setTimer(database, tx, service, row)
-    ).catch(explainMissingSchema);
+    const transactionId = await setTimer(database, tx, { service, consumer, offsetMs }, row).catch(explainMissingSchema);
     this.notifyAfter(tx, { events: [], nextTimer: timer.due.getTime(), consumer, transactionId });
   }
 
   async cancel(tx: Tx, key: string): Promise<boolean> {
-    const { service, database, handling } = this.options;
-    await handling.deleteOwnTimer(tx, key);
+    const { service, database, scope } = this.options;
+    if ((await scope.guard?.(tx, key)) === false) return false;
     return cancelTimerIn(database, tx, service, key).catch(explainMissingSchema);
   }
 
-  /** Those of the option `extensions`. */
+  /** The extensions that the option `extensions` returns. */
   commonExtensions(): ExtensionValues | undefined {
     const { extensions } = this.options;
     return addExtensions('extensions()', extensions?.());
@@ -104,9 +111,14 @@ export class Writer<Tx> {
     return { type, subject, data, eventId, correlationId, extensions };
   }
 
+  private followClock(tx: Tx): Promise<void> {
+    const { database, clock } = this.options;
+    return clock.follow({ query: (statement) => database.queryIn(tx, statement) }).catch(explainMissingSchema);
+  }
+
   /** Correlation, cause and trace of the event that is being handled, or new ones. */
   private flow(): Pick<EventMetadata, 'correlationid' | 'causationid' | 'traceparent'> {
-    const cause = this.options.handling.event;
+    const cause = this.options.scope.event;
     const causationid = cause && causationOf(cause);
     return {
       correlationid: cause?.correlationid ?? newId(),

@@ -1,6 +1,6 @@
 import { inspect, isDeepStrictEqual, types } from 'node:util';
-import type { HandlerContext } from '../consumer.js';
 import { InvalidValue, jsonObjectOf, type Schema, validate } from '../core/validation.js';
+import type { HandlerContext } from '../engine/consumer-types.js';
 import { isEnd } from './names.js';
 import type { SagaEvent, SagaRow } from './saga-rows.js';
 import { reasonOf } from './stored-sagas.js';
@@ -12,7 +12,7 @@ export interface Rules {
   readonly check: (event: SagaEvent & { readonly subject: string }) => Promise<SagaEvent>;
 }
 
-/** What a handler has decided. What is undefined stays as it is. */
+/** What a handler has decided. Fields that are undefined stay unchanged. */
 interface Decided {
   readonly step: string;
   readonly state: object | undefined;
@@ -36,7 +36,7 @@ export class Decision<Tx> {
   readonly #undo: Promise<SagaEvent>[] = [];
   #step: string;
   #state: object;
-  /** The state to store, once it has changed. The schema transforms it anew at each read, so never twice. */
+  /** The state to store, once it has changed. It is stored untransformed, because the schema transforms it again on every read. */
   #changed: object | undefined;
   #isStateStale = false;
   #reason: string | undefined;
@@ -153,7 +153,7 @@ export class Decision<Tx> {
     this.#checkRunning('fail');
     this.#step = 'failed';
     this.#reason = reason === undefined ? undefined : reasonOf(typeof reason === 'string' ? reason : inspect(reason));
-    // Stored ones are not checked again: a later schema must not keep a saga from failing.
+    // Stored compensations are not validated again, because a newer schema must not keep a saga from failing.
     this.#events.push(...[...this.#row.undo.map((event) => Promise.resolve(event)), ...this.#undo].toReversed());
     return this;
   }
@@ -174,7 +174,7 @@ export class Decision<Tx> {
   }
 }
 
-/** A replacer. JSON would store these as `{}` or `null`. */
+/** A replacer that rejects values that JSON would silently store as `{}` or `null`. */
 const refuseLosses = (key: string, value: unknown): unknown => {
   if (types.isMap(value) || types.isSet(value))
     throw new InvalidValue(`state: "${key}" is a Map or a Set, which JSON cannot store; pass an array or a plain object`);
@@ -183,7 +183,7 @@ const refuseLosses = (key: string, value: unknown): unknown => {
   return value;
 };
 
-/** Each step reads the state anew. With a default such as a random id, each would see another one. */
+/** Rejects a schema whose output varies, such as one with a random id as a default, because each step would then see a different state. */
 const checkState = async (schema: Schema, state: object): Promise<void> => {
   const read = (): Promise<unknown> =>
     validate(schema, structuredClone(state)).catch((error: unknown) => {
@@ -193,6 +193,6 @@ const checkState = async (schema: Schema, state: object): Promise<void> => {
   // A schema can return new functions, which are equal only as text.
   if (isDeepStrictEqual(first, second) || inspect(first, { depth: null }) === inspect(second, { depth: null })) return;
   throw new InvalidValue(
-    'state: its schema gives another value at each read. Pass a new id or the time to begin or goTo, instead of using a default',
+    'state: its schema gives another value at each read. Pass values such as a new id or the current time to begin() or goTo(), instead of using a default',
   );
 };

@@ -1,15 +1,15 @@
-import type { HandlerContext } from '../consumer.js';
+import { HandlerList } from '../consumers/handler-list.js';
+import { handlingChecks } from '../consumers/options.js';
+import { aFlag, anything, aSchema, checkFunction, consumerName, listOf, onlyFields } from '../core/checks.js';
 import { withDeadlines } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import { EventTypes } from '../core/event-types.js';
 import { matchesTopic } from '../core/topics.js';
 import { checkText, InvalidValue, type Schema, validate } from '../core/validation.js';
-import { HandlerList } from '../handling/handlers.js';
-import type { Middleware } from '../handling/middleware.js';
-import { checkFunction } from '../options.js';
+import type { Middleware } from '../engine/middleware.js';
 import { explainMissingSchema } from '../postgres/schema.js';
 import type { Decision } from './decision.js';
-import { isEnd, notStarted } from './names.js';
+import { isEnd, notStarted, timerTypes } from './names.js';
 import type { SagaListOptions, SagaOptions, SagaPage, SagaStatus } from './saga.js';
 import { type Declared, type SagaService, type StepHandler, takeStep } from './steps.js';
 import { findSaga, listSagas, type StoredSaga } from './stored-sagas.js';
@@ -21,11 +21,17 @@ interface Handler<Tx> {
   readonly handle: StepHandler<Tx>;
 }
 
-/** The consumer of a saga. One handler takes all its events and timers, as they came: the saga applies the schemas. */
-class SagaConsumer<Tx> extends HandlerList<Tx> implements Declared<Tx> {
+/**
+ * The steps of a saga and their handlers. Its consumer has a single handler, which receives all events and timers unvalidated,
+ * because the saga applies the schemas itself.
+ */
+class SagaDefinition<Tx> implements Declared<Tx> {
   readonly steps: readonly string[];
   readonly state: Schema | undefined;
+  readonly handlers: HandlerList<Tx>;
   readonly declared: Handler<Tx>[] = [];
+  /** The patterns that the consumer subscribes to. */
+  readonly bindings: string[] = [];
   onDeadline = failAtDeadline<Tx>;
 
   constructor(
@@ -33,18 +39,10 @@ class SagaConsumer<Tx> extends HandlerList<Tx> implements Declared<Tx> {
     { steps, state, ...options }: SagaOptions,
     service: SagaService<Tx>,
   ) {
-    super(consumer, options, { ...service, types: new EventTypes(undefined) });
     this.steps = [...steps];
     this.state = state;
-    this.on('#', (event: CloudEvent, tx: Tx, context: HandlerContext) => takeStep(this, service, event, tx, context));
-  }
-
-  override get patterns(): readonly string[] {
-    return [...new Set(this.declared.flatMap(({ bindings }) => bindings))];
-  }
-
-  override get isEmpty(): boolean {
-    return this.declared.length === 0;
+    this.handlers = new HandlerList(consumer, options, { ...service, types: new EventTypes(undefined) }, [timerTypes.deadline]);
+    this.handlers.onAll(this.bindings, (event, tx, context) => takeStep(this, service, event, tx, context));
   }
 
   handlerOf(step: string, type: string): StepHandler<Tx> | undefined {
@@ -55,7 +53,7 @@ class SagaConsumer<Tx> extends HandlerList<Tx> implements Declared<Tx> {
     return this.declared.some((handler) => handler.step !== notStarted && this.takes(handler, type));
   }
 
-  /** A second start reaches only a handler that names its type, and no pattern. */
+  /** Once the saga has started, a start event only reaches a handler that names its exact type, never a handler with a pattern. */
   private takes({ step, pattern, bindings }: Handler<Tx>, type: string): boolean {
     if (pattern === type) return true;
     return bindings.some((binding) => matchesTopic(binding, type)) && (step === notStarted || !this.handlerOf(notStarted, type));
@@ -64,9 +62,9 @@ class SagaConsumer<Tx> extends HandlerList<Tx> implements Declared<Tx> {
 
 const failAtDeadline = <Tx>(saga: Decision<Tx>): unknown => saga.fail('the deadline has passed');
 
-/** What `eventing.saga` returns. `Saga` has its types. */
+/** What `eventing.saga` returns. Users see it as the type `Saga`. */
 export class DeclaredSaga<Tx> {
-  readonly consumer: SagaConsumer<Tx>;
+  readonly definition: SagaDefinition<Tx>;
 
   /** `name` is `SERVICE.NAME`. */
   constructor(
@@ -74,7 +72,7 @@ export class DeclaredSaga<Tx> {
     options: SagaOptions,
     private readonly service: SagaService<Tx>,
   ) {
-    this.consumer = new SagaConsumer(name, options, service);
+    this.definition = new SagaDefinition(name, options, service);
   }
 
   start(type: string, handler: (event: CloudEvent, begin: (step: string, state?: object) => Decision<Tx>) => unknown): this {
@@ -91,19 +89,22 @@ export class DeclaredSaga<Tx> {
   onDeadline(handler: (saga: Decision<Tx>) => unknown): this {
     this.service.checkStopped();
     checkFunction('handler', handler);
-    if (this.consumer.onDeadline !== failAtDeadline) throw new InvalidValue(`onDeadline: ${this.consumer.name} has one already`);
-    this.consumer.onDeadline = handler;
+    if (this.definition.onDeadline !== failAtDeadline)
+      throw new InvalidValue(`onDeadline: ${this.definition.consumer} has one already`);
+    this.definition.onDeadline = handler;
     return this;
   }
 
   use(middleware: Middleware<Tx>): this {
-    this.consumer.use(middleware);
+    this.definition.handlers.use(middleware);
     return this;
   }
 
   async get(subject: string): Promise<SagaStatus | undefined> {
     checkText('subject', subject);
-    const saga = await findSaga(withDeadlines(this.service.database), this.consumer.name, subject).catch(explainMissingSchema);
+    const saga = await findSaga(withDeadlines(this.service.database), this.definition.consumer, subject).catch(
+      explainMissingSchema,
+    );
     return saga && this.statusOf(saga);
   }
 
@@ -111,7 +112,7 @@ export class DeclaredSaga<Tx> {
     const [other] = Object.keys(others);
     if (other) throw new InvalidValue(`${other}: is not an option. Options: step, olderThanMs, limit, cursor`);
     if (step !== undefined) this.checkStep(step);
-    const filter = { consumer: this.consumer.name, step, olderThanMs, limit, cursor, withState: true };
+    const filter = { consumer: this.definition.consumer, step, olderThanMs, limit, cursor, withState: true };
     const { data, nextCursor } = await listSagas(withDeadlines(this.service.database), filter).catch(explainMissingSchema);
     const sagas = data.map(async (saga) => ({
       subject: saga.subject,
@@ -122,31 +123,43 @@ export class DeclaredSaga<Tx> {
   }
 
   private add(step: string, pattern: string, handle: StepHandler<Tx>): this {
-    const { name, declared } = this.consumer;
+    const { consumer: name, declared } = this.definition;
     this.service.checkStopped();
     checkText('type', pattern);
     if (declared.some((other) => other.step === step && other.pattern === pattern))
       throw new InvalidValue(
         `type: ${name} has a handler for "${pattern}" ${step === notStarted ? 'as a start' : `in "${step}"`} already`,
       );
-    declared.push({ step, pattern, bindings: this.service.types.bindingsOf(pattern), handle });
+    const bindings = this.service.types.bindingsOf(pattern);
+    declared.push({ step, pattern, bindings, handle });
+    this.definition.bindings.push(...bindings);
     return this;
   }
 
   private checkStep(step: string): void {
-    const { steps } = this.consumer;
+    const { steps } = this.definition;
     if (!isEnd(step) && !steps.includes(step))
       throw new InvalidValue(`step: "${step}" is not one of ${steps.join(', ')}, done, failed`);
   }
 
   private async statusOf({ step, state: stored = {}, deadline, reason }: StoredSaga): Promise<SagaStatus> {
-    const schema = this.consumer.state;
+    const schema = this.definition.state;
     const state = schema ? await validate(schema, stored).catch(() => stored) : stored;
     return { step, state: state as object, deadline: deadline === null ? null : this.timeOf(deadline), reason };
   }
 
-  /** A stored time as `now()` of the service counts it. */
+  /** Converts a stored time to the time of `eventing.now()`, which tests can advance. */
   private timeOf(stored: string): Date {
     return new Date(Date.parse(stored) + this.service.clock.offsetMs);
   }
 }
+
+/** Throws InvalidValue for a bad name, and for a bad or unknown option. */
+export const checkSaga = (name: string, options: SagaOptions): void => {
+  consumerName('name', name);
+  onlyFields({ steps: anything, state: aSchema, ...handlingChecks, ordered: aFlag })('', options);
+  listOf(1_000, checkText)('steps', options.steps);
+  if (options.steps.length === 0) throw new InvalidValue('steps: must name at least one step');
+  const taken = options.steps.find((step) => isEnd(step) || step === notStarted);
+  if (taken) throw new InvalidValue(`steps: every saga has the step "${taken}"; choose another name`);
+};

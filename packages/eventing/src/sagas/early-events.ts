@@ -1,16 +1,16 @@
+import { serviceOf } from '../core/consumer-names.js';
 import { isOpen, type Queryable } from '../core/database-client.js';
 import { type CloudEvent, timerSource } from '../core/event.js';
-import { hashOf, storable } from '../postgres/inbox.js';
-import { serviceOf } from '../runtime/consumer-names.js';
+import { hashOf, storable } from '../postgres/sql.js';
 import { keyPrefixOf } from './names.js';
 import { isSaga, type SagaRow } from './saga-rows.js';
 import { isBeingOffered } from './stored-sagas.js';
 
-// An early event stays in its table until a handler has taken it. When the saga reaches a step that takes it, a timer with its type, data and
-// extensions offers it. So it has an attempt of its own, with middleware, retries and a dead letter, and its failure rolls back no other step.
-//
-// Events keep their order: one whose turn has come lets the later ones wait, until it has taken effect or failed. Its transaction then makes
-// the next timer due. A failure commits nothing, so the next few timers are set in advance, one second apart.
+// An early event is one that arrived before the saga reached a step that handles it. It stays in its table until then. At that point,
+// a timer with the event's type, data and extensions "offers" it to the handler. The event thus gets its own attempt, with
+// middleware, retries and a dead letter, and its failure does not roll back another step. Early events keep their order: later ones
+// wait until the offered event has taken effect or failed. Its transaction then makes the next timer due. Because a failure commits
+// nothing, the next few timers are set in advance, one second apart.
 
 export interface EarlyEvent {
   readonly id: string;
@@ -95,7 +95,7 @@ export class EarlyEvents {
     this.events.push({ id, type, status: 'waiting' });
   }
 
-  /** Resolves with their number. */
+  /** Removes the matching events, and resolves with their number. */
   async remove(isRemoved: (event: EarlyEvent) => boolean): Promise<number> {
     const removed = this.events.filter(isRemoved);
     if (removed.length === 0) return 0;
@@ -104,7 +104,7 @@ export class EarlyEvents {
     return removed.length;
   }
 
-  /** By default all offers, for a change of step. A timer that is left finds no handler, or is replaced. */
+  /** Withdraws offers, by default all of them because the step has changed. A leftover timer either finds no handler or is replaced. */
   async withdrawOffers(events: readonly EarlyEvent[] = this.events): Promise<void> {
     const offered = events.filter(({ status }) => status !== 'waiting');
     if (offered.length === 0) return;
@@ -112,7 +112,7 @@ export class EarlyEvents {
     for (const event of offered) event.status = 'waiting';
   }
 
-  /** Offers the first events that the present step takes. `hasMoved`: an event has taken effect, so it is the turn of the next. */
+  /** Offers the first events that the current step handles. `hasMoved` means that an event has taken effect, so the next one is due now. */
   async offerNext(takes: (type: string) => boolean, hasMoved: boolean): Promise<void> {
     const next = this.events.filter(({ type, status }) => status !== 'failed' && takes(type)).slice(0, offeredAhead);
     for (const [place, event] of next.entries())
@@ -121,7 +121,7 @@ export class EarlyEvents {
 
   async offer(early: EarlyEvent, ahead: number): Promise<void> {
     const event = await this.read(early);
-    // It has expired just before the start.
+    // The event expired just before the saga started.
     if (!event) return;
     if (early.status === 'waiting')
       await this.run(`update eventing.saga_events set is_offered = true where ${areAmong}`, idsOf([early]));

@@ -1,7 +1,6 @@
 import { isOpen, type Queryable } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
-import type { Expiry } from '../outbox/retention.js';
-import { storable } from '../postgres/inbox.js';
+import { storable } from '../postgres/sql.js';
 import { isEnd, notStarted } from './names.js';
 
 // Every transaction of a saga locks its row first. The handler's rows, the subject of `publish` and the timers follow, and the early events
@@ -20,7 +19,7 @@ export interface SagaEvent {
 
 export interface SagaRow extends SagaKey {
   readonly step: string;
-  /** As it was given, so with fields that the schema of this instance does not know. */
+  /** The state as it was stored, including fields that this instance's schema does not know. */
   readonly state: object;
   /** Oldest first. */
   readonly undo: readonly SagaEvent[];
@@ -33,9 +32,9 @@ export interface SagaRow extends SagaKey {
   readonly hasEvents: boolean;
 }
 
-/** What is undefined stays as it is. */
+/** Fields that are undefined stay unchanged. */
 export interface SagaChange {
-  /** Another step than the present one, and the event that leads there. */
+  /** The new step, and the event that led to it. Only set if the step changes. */
   readonly step?: { readonly name: string; readonly cause: CloudEvent } | undefined;
   readonly state?: object | undefined;
   readonly undo?: readonly SagaEvent[] | undefined;
@@ -43,15 +42,14 @@ export interface SagaChange {
   readonly deadline?: { readonly id: string; readonly due: Date } | null | undefined;
   readonly metadata?: object | undefined;
   readonly hasEvents?: boolean | undefined;
-  /** Is added. */
+  /** Added to the stored count. */
   readonly ignored?: number | undefined;
 }
 
 const historyLength = 50;
-const earlyEventsMs = 86_400_000;
 
 export const isSaga = 'consumer = $1::text and subject = $2::text';
-/** SQL. A cursor has milliseconds. */
+/** SQL: the current time, truncated to the milliseconds that a cursor can hold. */
 const now = `date_trunc('milliseconds', statement_timestamp())`;
 const columns = `step, state::text as state, undo::text as undo, reason, deadline_id as timer, metadata::text as metadata,
   has_events::integer as early`;
@@ -82,7 +80,7 @@ const read = async (tx: Queryable, { consumer, subject }: SagaKey, text: string)
 export const lockSaga = (tx: Queryable, key: SagaKey): Promise<SagaRow | undefined> =>
   read(tx, key, `select ${columns} from eventing.sagas where ${isSaga} for update`);
 
-/** Waits for a transaction that inserts the same row, and then has that one. */
+/** If another transaction is inserting the same row, this waits for it and then locks that row. */
 export const lockOrInsertSaga = (tx: Queryable, key: SagaKey): Promise<SagaRow | undefined> =>
   read(
     tx,
@@ -126,34 +124,4 @@ export const saveSaga = (tx: Queryable, row: SagaRow, change: SagaChange): Promi
     );
   if (ignored) sets.push(`ignored = least(ignored, 2000000000) + ${text(`${ignored}`)}::integer`);
   return tx.query({ text: `update eventing.sagas set ${sets.join(', ')} where ${isSaga} and ${isOpen}`, values });
-};
-
-/**
- * Ended sagas, and early events without a start. Both stay while the subject has a dead letter, because its redrive needs them. An ended saga also
- * stays while one of its early events waits for a retry.
- */
-export const expiriesOfSagas = (service: string, inboxMs: number): readonly Expiry[] => {
-  const isOf = (consumer: string): string => `split_part(${consumer}, '.', 1) = '${service.replaceAll("'", "''")}'`;
-  // Dead letters have no index by subject. In this form, a statement reads them once.
-  const canExpire = `${isOf('consumer')} and (consumer, subject) not in (
-    select letter.service, letter.subject from eventing.dead_letters letter where ${isOf('letter.service')} and letter.subject is not null)`;
-  const hasOffers = `exists (
-    select from eventing.jobs where key is not null and jobs.subject = sagas.subject and jobs.consumer = sagas.consumer offset 0)`;
-  return [
-    {
-      table: 'eventing.sagas',
-      column: 'ended_at',
-      ms: inboxMs,
-      indexed: 'ended_at is not null',
-      condition: `${canExpire} and not (has_events and ${hasOffers})`,
-    },
-    { table: 'eventing.sagas', column: 'since', ms: earlyEventsMs, indexed: 'started_at is null', condition: canExpire },
-    {
-      table: 'eventing.saga_events',
-      column: 'stored_at',
-      ms: earlyEventsMs,
-      condition: `${canExpire} and (select started_at is null from eventing.sagas
-        where sagas.consumer = saga_events.consumer and sagas.subject = saga_events.subject)`,
-    },
-  ];
 };

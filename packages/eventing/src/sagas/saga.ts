@@ -1,3 +1,6 @@
+import type { DataToPublish } from '../consumers/new-events.js';
+import type { WithExtensions } from '../core/extensions.js';
+import type { InputOf, OutputOf, Schema } from '../core/validation.js';
 import type {
   ConsumerOptions,
   EventSchemas,
@@ -6,19 +9,16 @@ import type {
   HandlingOptions,
   SchemaOf,
   Schemas,
-} from '../consumer.js';
-import type { WithExtensions } from '../core/extensions.js';
-import type { InputOf, OutputOf, Schema } from '../core/validation.js';
-import type { Middleware } from '../handling/middleware.js';
-import type { DataToPublish } from '../new-events.js';
-import type { EventOf, KnownPattern } from '../strict.js';
+} from '../engine/consumer-types.js';
+import type { Middleware } from '../engine/middleware.js';
+import type { EventOf, KnownPattern } from '../consumers/strict.js';
 
-/** Options of a saga. The others are those of its consumer. */
+/** The options of `eventing.saga`. The inherited options apply to the saga's consumer. */
 export interface SagaOptions<Step extends string = string, State extends Schema | undefined = Schema | undefined>
   extends HandlingOptions, Pick<ConsumerOptions, 'ordered'> {
-  /** The steps in which it waits for events. `done` and `failed` always exist. */
+  /** The names of the steps in which the saga waits for events. The final steps `done` and `failed` always exist. */
   readonly steps: readonly Step[];
-  /** Checks and types the state, which is a JSON object. Without it, any object is valid. */
+  /** A schema that validates and types the state, which is a JSON object. Without a schema, any object is valid. */
   readonly state?: State;
 }
 
@@ -34,19 +34,22 @@ export type StateToRead<State extends Schema | undefined> = Readonly<
 /** The types that a saga can publish. `Strict` is the option `strict` of the service. */
 export type SagaTypes<Events extends Schemas, Strict extends boolean> = Strict extends true ? keyof Events & string : string;
 
-/** Handlers with one row for each subject. A step is one transaction, and the steps of a subject never overlap. */
+/** A process that keeps a step and a state for each subject. Each handler runs in one transaction, and the handlers of one subject never overlap. */
 export interface Saga<
   Tx,
   Events extends Schemas = undefined,
   Step extends string = string,
   State extends Schema | undefined = undefined,
 > {
-  /** The first event of this type for a subject starts its saga, if the handler calls `begin`. A second start is ignored and reported. */
+  /** Adds a handler that starts the saga of the event's subject by calling `begin`. A second start for the same subject is ignored and reported. */
   start<Type extends string>(
     type: Type,
     handler: (event: WithExtensions<EventToHandle<Events, Type>>, begin: BeginSaga<Tx, Events, Step, State>) => unknown,
   ): this;
-  /** Adds the handler for a type or pattern in a step, or after the end. An event without a handler in the present step waits for a later one. */
+  /**
+   * Adds a handler for an event type or pattern in one step, which can also be `done` or `failed`. An event that has no handler in
+   * the current step is kept for a later step.
+   */
   on<At extends Step | 'done' | 'failed', Type extends string>(
     step: At,
     type: Type,
@@ -55,13 +58,13 @@ export interface Saga<
       saga: [At] extends [Step] ? RunningSaga<Tx, Events, Step, State> : EndedSaga<Tx, Events, State>,
     ) => unknown,
   ): this;
-  /** Runs when the deadline has passed, in any step. Without it, the saga then fails. */
+  /** Sets the handler that runs when the deadline passes, in any step. Without this handler, the saga fails at its deadline. */
   onDeadline(handler: (saga: RunningSaga<Tx, Events, Step, State>) => unknown): this;
-  /** As `use` of the service, for this saga only. */
+  /** Adds middleware like `eventing.use`, for this saga only. */
   use(middleware: Middleware<Tx>): this;
-  /** Undefined unless the saga of this subject has started. Works without `start` of the service. */
+  /** Reads the saga of a subject, or resolves with undefined if it has not started. Works without `eventing.start`. */
   get(subject: string): Promise<SagaStatus<Step, State> | undefined>;
-  /** Those that have been in their step the longest come first. */
+  /** Lists sagas one page at a time, beginning with those that have been in their current step the longest. */
   list(filter?: SagaListOptions<Step>): Promise<SagaPage<Step, State>>;
 }
 
@@ -113,7 +116,7 @@ export type BeginSaga<
     : [state: StateToStore<State>]
 ) => RunningSaga<Tx, Events, Step, State, Strict>;
 
-/** What every handler of a saga gets. Its calls take effect when the handler has ended, in the handler's transaction. */
+/** What every handler of a saga receives. Calls of its methods take effect after the handler has returned, in the handler's transaction. */
 export interface SagaContext<
   Tx,
   Events extends Schemas,
@@ -121,15 +124,15 @@ export interface SagaContext<
   Strict extends boolean = false,
 > extends HandlerContext {
   readonly subject: string;
-  /** As its schema returns it. Only `goTo` changes it. */
+  /** The current state, as its schema returns it. Use `goTo` to change it. */
   readonly state: StateToRead<State>;
   /** The transaction of this step. */
   readonly tx: Tx;
-  /** Publishes an event with the subject of the saga, and with the extensions of the event that has started it. */
+  /** Publishes an event with the saga's subject, and with the extensions of the event that started the saga. */
   publish<Type extends SagaTypes<Events, Strict>>(type: Type, data: DataToPublish<SchemaOf<Events, Type>>): this;
 }
 
-/** A saga in one of its own steps. */
+/** A saga that has started and not yet ended. */
 export interface RunningSaga<
   Tx,
   Events extends Schemas,
@@ -138,15 +141,15 @@ export interface RunningSaga<
   Strict extends boolean = false,
 > extends SagaContext<Tx, Events, State, Strict> {
   readonly step: Step;
-  /** Changes the step, and the fields of the state that `change` names. The step can be the present one. */
+  /** Moves the saga to a step, and merges `change` into the state. To change only the state, pass the current step. */
   goTo(step: Step, change?: Partial<StateToStore<State>>): this;
-  /** Stores an event that is published if the saga fails. */
+  /** Stores a compensating event, which is published if the saga fails. */
   undoWith<Type extends SagaTypes<Events, Strict>>(type: Type, data: DataToPublish<SchemaOf<Events, Type>>): this;
-  /** Replaces the deadline, which holds over changes of step. Null removes it. */
+  /** Sets the deadline to `ms` milliseconds from now, replacing any earlier one. It stays in force when the step changes. Pass null to remove it. */
   deadline(ms: number | null): this;
   /** Ends the saga in the step `done`. */
   done(): EndedSaga<Tx, Events, State, Strict>;
-  /** Ends the saga in the step `failed`, and publishes what `undoWith` has stored, newest first. */
+  /** Ends the saga in the step `failed`, and publishes the events stored with `undoWith`, newest first. */
   fail(reason: string): EndedSaga<Tx, Events, State, Strict>;
 }
 
@@ -158,36 +161,36 @@ export interface EndedSaga<
   Strict extends boolean = false,
 > extends SagaContext<Tx, Events, State, Strict> {
   readonly step: 'done' | 'failed';
-  /** Why it has failed. */
+  /** Why the saga failed, or null if it did not fail. */
   readonly reason: string | null;
 }
 
-/** What `get` of a saga returns. */
+/** What `saga.get` returns. */
 export interface SagaStatus<Step extends string = string, State extends Schema | undefined = undefined> {
   readonly step: Step | 'done' | 'failed';
-  /** As its schema returns it. A state that the schema refuses is given as it is stored. */
+  /** The state as its schema returns it. If the schema rejects the stored state, it is returned unchanged. */
   readonly state: StateToRead<State>;
   readonly deadline: Date | null;
-  /** Why it has failed. */
+  /** Why the saga failed, or null if it did not fail. */
   readonly reason: string | null;
 }
 
-/** Options of `list` of a saga. */
+/** The options of `saga.list`. */
 export interface SagaListOptions<Step extends string = string> {
-  /** Default: all steps, `done` and `failed` too. */
+  /** Lists only the sagas in this step. Default: all steps, including `done` and `failed`. */
   readonly step?: Step | 'done' | 'failed' | undefined;
-  /** The least time in the present step. */
+  /** Lists only the sagas that have been in their current step for at least this many milliseconds. */
   readonly olderThanMs?: number | undefined;
-  /** 1 to 1,000. Default 100. */
+  /** The maximum size of the page: 1 to 1,000. Default 100. */
   readonly limit?: number | undefined;
-  /** The `nextCursor` of the page before. */
+  /** The `nextCursor` of the previous page. */
   readonly cursor?: string | null | undefined;
 }
 
-/** What `list` of a saga returns. */
+/** What `saga.list` returns. */
 export interface SagaPage<Step extends string = string, State extends Schema | undefined = undefined> {
-  /** `since` is when the saga reached its step. */
+  /** The sagas on this page. `since` is when each saga reached its current step. */
   readonly data: readonly (SagaStatus<Step, State> & { readonly subject: string; readonly since: Date })[];
-  /** A page can be short: only null ends the list. */
+  /** The cursor of the next page, or null on the last page. A page with fewer sagas than `limit` is not necessarily the last. */
   readonly nextCursor: string | null;
 }

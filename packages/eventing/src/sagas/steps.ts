@@ -1,12 +1,12 @@
-import type { HandlerContext } from '../consumer.js';
+import type { HandlerService } from '../consumers/handler-list.js';
 import { UnreadableMessage } from '../core/codec.js';
 import type { DatabaseClient, Queryable } from '../core/database-client.js';
-import { summaryOf } from '../core/errors.js';
+import { contextOf } from '../core/errors.js';
 import { type CloudEvent, newId, timerSource } from '../core/event.js';
 import { extensionsOf, type ExtensionValues } from '../core/extensions.js';
 import { checkEvent, checkText, type Schema, validate } from '../core/validation.js';
-import type { HandlerService } from '../handling/handlers.js';
-import { storable } from '../postgres/inbox.js';
+import type { HandlerContext } from '../engine/consumer-types.js';
+import { storable } from '../postgres/sql.js';
 import type { Clock } from '../runtime/clock.js';
 import type { Writer } from '../runtime/writer.js';
 import { Decision, type Rules } from './decision.js';
@@ -19,6 +19,8 @@ export interface SagaService<Tx> extends HandlerService<Tx> {
   readonly database: DatabaseClient<Tx>;
   readonly writer: Writer<Tx>;
   readonly clock: Pick<Clock, 'offsetMs'>;
+  /** How long ended sagas are kept. */
+  readonly inboxMs: number;
 }
 
 export type StepHandler<Tx> = (event: CloudEvent, saga: Decision<Tx>) => unknown;
@@ -36,7 +38,7 @@ export interface Declared<Tx> {
   readonly onDeadline: (saga: Decision<Tx>) => unknown;
 }
 
-/** A deadline lets early events pass whose turn has come. */
+/** A deadline is postponed by this much while early events are being offered, so that they go first. */
 const deadlineYieldsMs = 100;
 
 /** Handles one event or timer of a saga, in the transaction of its attempt. */
@@ -102,17 +104,18 @@ class Step<Tx> {
     if (isSecondStart)
       this.service.onError(
         new Error(`${event.type} ${event.id} is ignored: the saga ${saga.consumer} of "${row.subject}" has started already`),
-        { part: 'handler', consumer: saga.consumer, event: summaryOf(event) },
+        { part: 'handler', consumer: saga.consumer, ...contextOf(event) },
       );
     if (isSecondStart || (!handler && isEnd(row.step))) return this.save({ ignored: 1 });
     if (!stored) {
       await this.checked(event);
       await early.add(event);
+      if (row.step === notStarted) this.reportIfOld();
     }
     return this.save({});
   }
 
-  /** It is the turn of an early event, unless the saga has moved on. */
+  /** Handles the timer that offers an early event. The saga may have moved to another step since the offer. */
   async offer(): Promise<void> {
     const { saga, early } = this;
     const { event: timer, row } = this.locked;
@@ -140,11 +143,19 @@ class Step<Tx> {
     else await this.decide(event, await this.readState(), this.saga.onDeadline, { deadline: null });
   }
 
-  /** An operator has asked for it. That also works in a step or with a state that this instance does not know. */
+  /** Fails the saga at an operator's request. This works even with a step or a state that this instance does not know. */
   async fail(): Promise<void> {
     const { event, row } = this.locked;
     if (row.step === notStarted || isEnd(row.step)) return;
     await this.decide(event, row.state, (saga) => saga.fail((event.data as { reason?: unknown } | null)?.reason));
+  }
+
+  /** An event this old is not early. Its saga has probably ended and expired, so nothing will ever handle it. */
+  private reportIfOld(): void {
+    const { event, row } = this.locked;
+    if (!(Date.now() - Date.parse(event.time) > this.service.inboxMs)) return;
+    const message = `${event.type} ${event.id} found no saga ${row.consumer} of "${row.subject}". The event is older than retention.inboxMs, so the saga may have ended and expired. Check whether the event needs handling by hand.`;
+    this.service.onError(new Error(message), { part: 'handler', consumer: row.consumer, ...contextOf(event) });
   }
 
   /** An instance without a handler in this step may have stored events for which this one has a handler. They come first. */
@@ -204,7 +215,7 @@ class Step<Tx> {
     const step = change.step?.name ?? row.step;
     let { ignored = 0 } = change;
     if (!early.isEmpty && step !== notStarted) {
-      // A newer instance has stored a type that this one does not know. It decides.
+      // An unknown type was stored by a newer instance. Offer it, so that such an instance can decide.
       const takes = (type: string): boolean => saga.handlerOf(step, type) !== undefined || !saga.awaits(type);
       if (change.step) await early.withdrawOffers();
       if (isEnd(step)) ignored += await early.remove(({ type }) => !takes(type));
@@ -230,7 +241,7 @@ class Step<Tx> {
     return this.setTimer(timer, { ...this.extensions(), eventid });
   }
 
-  /** Middleware, `onError` and the events that the handler publishes take the timer for the event. */
+  /** The timer carries the event's id and flow, so that middleware, `onError` and the events that the handler publishes treat it as that event. */
   private readonly setOffer = (key: string, event: CloudEvent, inMs: number): Promise<Date> => {
     const { id, type, data, correlationid, traceparent } = event;
     const flow = { correlationid, causationid: id, eventid: id, ...(traceparent && { traceparent }) };
@@ -247,7 +258,7 @@ class Step<Tx> {
     return due;
   }
 
-  /** Those of the start, and of the option `extensions`. */
+  /** The extensions of the start event, and those that the option `extensions` returns. */
   private extensions(): ExtensionValues | undefined {
     const all = { ...extensionsOf(this.metadata), ...this.service.writer.commonExtensions() };
     return Object.keys(all).length > 0 ? all : undefined;
@@ -268,7 +279,7 @@ class Step<Tx> {
     if (step !== notStarted && !isEnd(step) && !this.saga.steps.includes(step)) throw unknown(`no step "${step}"`);
   }
 
-  /** A newer instance may have written it, so a refusal is no failure at first. */
+  /** A newer instance may have written the state, so an invalid state is retried like an unknown type, without counting as a failure at first. */
   private async readState(): Promise<object> {
     const state = structuredClone(this.locked.row.state);
     if (!this.saga.state) return state;

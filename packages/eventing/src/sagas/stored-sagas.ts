@@ -1,10 +1,9 @@
+import { serviceOf } from '../core/consumer-names.js';
 import type { Queryable } from '../core/database-client.js';
 import { newId } from '../core/event.js';
 import { InvalidValue } from '../core/validation.js';
-import { storable } from '../postgres/inbox.js';
-import { envelopeOf, isoTextOf, mostClaimedBytes } from '../postgres/stored-messages.js';
-import { bodyOfTimer } from '../postgres/timer-rows.js';
-import { serviceOf } from '../runtime/consumer-names.js';
+import { isoTextOf, storable } from '../postgres/sql.js';
+import { bodyOfTimer, envelopeOfTimer } from '../queue/timers.js';
 import { keyPrefixOf, notStarted, timerTypes } from './names.js';
 import { isSaga } from './saga-rows.js';
 
@@ -57,7 +56,9 @@ export interface SagaDetails extends StoredSaga {
   readonly history: readonly { readonly step: string; readonly at: string; readonly type: string; readonly eventId: string }[];
   /** The types that a failure would publish, in that order. */
   readonly undo: readonly string[];
-  /** Early events in the order of their arrival, at most 1,000. `hasFailed`: its handler has thrown, and it waits for a retry or is a dead letter. */
+  /**
+   * Early events in the order of their arrival, at most 1,000. `hasFailed`: its handler has thrown, and it waits for a retry or is a dead letter.
+   */
   readonly waiting: readonly {
     readonly eventId: string;
     readonly type: string;
@@ -66,11 +67,11 @@ export interface SagaDetails extends StoredSaga {
   }[];
   /** Events that no handler has taken: second starts, and events at or after the end. */
   readonly ignored: number;
-  /** A request to fail it waits for the service. */
+  /** Whether an operator has asked to fail the saga, and the service has not done so yet. */
   readonly isFailRequested: boolean;
 }
 
-const limits = { counted: 10_000, page: 1_000, reason: 2_000 };
+const limits = { counted: 10_000, page: 1_000, pageBytes: 8 * 1024 * 1024, reason: 2_000 };
 
 /** SQL: the condition of the index by step. */
 const byStep = `step <> ''`;
@@ -104,7 +105,10 @@ export const countSagas = (database: Queryable, service?: string): Promise<reado
     [service ?? null],
   );
 
-/** Those that have been in their step the longest come first. A page can be short: only `nextCursor: null` ends the list. Rejects with InvalidValue. */
+/**
+ * Lists sagas, beginning with those that have been in their step the longest. Only `nextCursor: null` marks the last page, because
+ * a page can be short. Rejects with InvalidValue for an invalid filter.
+ */
 export const listSagas = async (
   database: Queryable,
   filter: SagaFilter,
@@ -128,7 +132,7 @@ export const listSagas = async (
          where coalesce(present = $2::text, present <> '${notStarted}') ${onlyRunning ? `and present not in ('done', 'failed')` : ''}
          order by since, subject limit $6::integer + 1) page
        window first as (order by since, subject)) sized
-     where place <= $6::integer and coalesce(bytes, 0) < ${mostClaimedBytes} order by place`,
+     where place <= $6::integer and coalesce(bytes, 0) < ${limits.pageBytes} order by place`,
     [
       consumer,
       step === undefined ? null : storable(step),
@@ -159,7 +163,7 @@ export const findSaga = async (database: Queryable, consumer: string, subject: s
   return (await read<StoredSaga>(database, text, [consumer, storable(subject)]))[0];
 };
 
-/** SQL: the timer that offers the row of eventing.saga_events waits or runs, and has neither failed nor been put off. */
+/** SQL: whether the timer that offers a row of eventing.saga_events is waiting or running, and has neither failed nor been postponed. */
 export const isBeingOffered = (service: string, keyPrefix: string): string => `exists (
   select from eventing.jobs where key = ${keyPrefix}::text || saga_events.id and service = ${service}::text and error is null and postponed is null)`;
 
@@ -211,22 +215,25 @@ export const requestSagaFailure = async (
       id,
       type,
       bodyOfTimer({ key, id, type, subject, due: new Date(), data, metadata }),
-      envelopeOf({ envelope: { exchange: '', routingKey: type, properties: {}, kind: 'timer' } }),
+      envelopeOfTimer(type),
     ],
   });
   return true;
 };
 
-/** For the removal of a consumer. Deletes its sagas that have not ended, and refuses that without `force`. Retention deletes the others. Resolves with whether it has deleted any. */
-export const removeOpenSagas = async (database: Queryable, consumer: string, force = false): Promise<boolean> => {
-  const [row] = await database.query<{ count: number | string }>({
-    text: `with deleted as (delete from eventing.sagas where consumer = $1::text and ended_at is null returning 1)
-           select count(*)::integer as count from deleted`,
+/**
+ * For the removal of a consumer. Deletes its sagas, but refuses without `force` while some have not ended. Resolves with whether it
+ * has deleted any.
+ */
+export const removeSagas = async (database: Queryable, consumer: string, force = false): Promise<boolean> => {
+  const [row] = await database.query<Record<'deleted' | 'open', number | string>>({
+    text: `with deleted as (delete from eventing.sagas where consumer = $1::text returning ended_at)
+           select count(*)::integer as deleted, (count(*) - count(ended_at))::integer as open from deleted`,
     values: [consumer],
   });
-  if (!force && Number(row?.count) > 0)
+  if (!force && Number(row?.open) > 0)
     throw new Error(
-      `Sagas of ${consumer} run, or wait for their start: ${row?.count}. Let them end, or fail them in the console. With --force, they are deleted and nothing is undone.`,
+      `Sagas of ${consumer} run, or wait for their start: ${row?.open}. Let them end, or fail them in the console. With --force, they are deleted and nothing is undone.`,
     );
-  return Number(row?.count) > 0;
+  return Number(row?.deleted) > 0;
 };

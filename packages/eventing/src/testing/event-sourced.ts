@@ -7,7 +7,7 @@ export interface Decider<State, Command, Event> {
   readonly initial: State;
 }
 
-/** Tests a decision: `given(events, decider).when(command).then(...events)`, or `.thenThrows(check)`. */
+/** Tests a decision: `given(events, decider).when(command).then(...events)`, or `.thenThrows(check)` if it should fail. */
 export const given = <State, Command, Event>(
   history: readonly Event[],
   { decide, evolve, initial }: Decider<State, Command, Event>,

@@ -1,6 +1,7 @@
 import { EventEmitter, once } from 'node:events';
+import { groupBy } from '../core/collections.js';
 import type { CloudEvent } from '../core/event.js';
-import { type Failure, groupBy, Inbox, DeadLetterStore } from '../core/ports.js';
+import { DeadLetterStore, type Failure, Inbox } from '../core/ports.js';
 
 /** A list that a test can wait for. */
 export class Arrivals<Item> {
@@ -16,7 +17,7 @@ export class Arrivals<Item> {
     this.events.emit('arrival');
   }
 
-  /** Resolves with the list when it has at least `count` items. */
+  /** Resolves with the list once it has at least `least` items. */
   async count(least: number): Promise<readonly Item[]> {
     return this.until((items) => items.length >= least);
   }

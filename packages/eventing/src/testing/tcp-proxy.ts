@@ -89,7 +89,7 @@ export class TcpProxy {
   }
 }
 
-/** Returns the bytes to pass on. Other bytes are lost. */
+/** The bytes that an interceptor passes on. All other bytes are dropped. */
 export type Passed = Iterable<Buffer> | AsyncIterable<Buffer>;
 
 /** Decides which bytes of one connection pass, and when. */

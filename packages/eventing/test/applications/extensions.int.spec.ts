@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import type pg from 'pg';
 import { type CloudEvent, type ErrorContext, InvalidValue, type NewEvent, type NewExtensions } from '../../src/index.js';
 import { republish } from '../../src/outbox/republish.js';
-import { moveLettersToJobs } from '../../src/postgres/dead-letters.js';
+import { moveLettersToJobs } from '../../src/queue/dead-letters.js';
 import { withChannel } from '../../src/testing/index.js';
 import { redriveHeaders } from '../../src/transports/rabbitmq/messages.js';
 import { peek } from '../support/rabbitmq.js';

@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect } from 'chai';
 import type pg from 'pg';
 import { z } from 'zod';
-import { throughMiddleware } from '../../src/handling/middleware.js';
+import { throughMiddleware } from '../../src/engine/middleware.js';
 import {
   createEventing,
   type ErrorContext,

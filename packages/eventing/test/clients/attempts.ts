@@ -7,7 +7,7 @@ import pg from 'pg';
 import { listSchedules, runScheduleNow } from '../../src/cron/schedule-rows.js';
 import { type CloudEvent, createEventing, RetryAfter } from '../../src/index.js';
 import { migrateDatabase } from '../../src/postgres/schema.js';
-import { listNamedTimers } from '../../src/postgres/stored-timers.js';
+import { listNamedTimers } from '../../src/queue/stored-timers.js';
 import { readSaga, requestSagaFailure } from '../../src/sagas/stored-sagas.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
 import { endBackends, until } from '../support/test-log.js';

@@ -1,6 +1,6 @@
-import { spawn } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
+import { randomUUID } from 'node:crypto';
+import { spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
@@ -9,7 +9,7 @@ import { type DatabaseClient, TransactionRequiredError } from '../../src/core/da
 import { createEventing } from '../../src/index.js';
 import { appendToOutbox } from '../../src/outbox/outbox.js';
 import { migrateDatabase } from '../../src/postgres/schema.js';
-import { setTimer } from '../../src/postgres/timer-rows.js';
+import { setTimer } from '../../src/queue/timer-changes.js';
 import { Arrivals } from '../../src/testing/in-memory.js';
 import { TcpProxy } from '../../src/testing/tcp-proxy.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
@@ -126,7 +126,7 @@ export const behavesAsDatabaseClient = <Tx>(
           metadata: { source: '/a', correlationid: 'a' },
         };
         await appendToOutbox(database, tx, 'billing', turns % 2 === 0 ? [event] : [event, { ...event, id: `${turns} b` }]);
-        await setTimer(database, tx, 'billing', { ...event, key: event.id, id: randomUUID(), due: new Date() });
+        await setTimer(database, tx, { service: 'billing' }, { ...event, key: event.id, id: randomUUID(), due: new Date() });
       };
       for (let turns = 0; turns < 40; turns += 1) {
         const late: Promise<unknown>[] = [];

@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { buildPrismaProject, prismaProject } from '@ordermill/testbed';
 import { outlastsPrisma, play, scenarios } from './attempts.js';
 import { behavesAsDatabaseClient } from './behaviour.js';
+import { joinsHandlersTransaction, type Prisma } from './prisma-writes.js';
 import type { Service } from './service.js';
 
 const models = `
@@ -33,6 +34,7 @@ const program = `
         },
         run: (tx: Tx, text: string) => tx.$executeRawUnsafe(text),
         others: { prisma },
+        prisma,
         close: () => prisma.$disconnect(),
       };
     };`;
@@ -58,7 +60,7 @@ describe('Prisma client @long', () => {
   const connect = async (url: string) => {
     const globals = new Set(Object.keys(globalThis));
     const service = (await import(source.module)) as {
-      connect(url: string): Service<unknown>;
+      connect(url: string): Service<unknown> & { readonly prisma: Prisma };
     };
     // Mocha reports new global variables as leaks. These are Prisma's.
     for (const name of Object.keys(globalThis).filter((key) => !globals.has(key))) {
@@ -68,6 +70,8 @@ describe('Prisma client @long', () => {
   };
 
   behavesAsDatabaseClient('Prisma', connect, source);
+
+  joinsHandlersTransaction(async (url) => (await connect(url)).prisma);
 
   for (const [title, scenario] of Object.entries(scenarios)) it(title, () => play(scenario, { Prisma: connect }));
   it('counts and names its own timeout', () => play(outlastsPrisma, { Prisma: connect }));

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { expect } from 'chai';
-import { decodeWith } from '../../src/handling/decode.js';
+import { decodeWith } from '../../src/consumers/decode.js';
 
 const message = { body: Buffer.alloc(0), failedDeliveries: 0, redelivered: false };
 const decode = (result: object) => decodeWith(() => ({ id: 'm1', type: 'a.b', data: 1, ...result }), message, 'store');

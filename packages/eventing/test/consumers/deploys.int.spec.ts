@@ -45,11 +45,15 @@ describe('A deploy', () => {
           await services.publish(first, ['x']);
           await hanging.opened;
           await first.stop({ timeoutMs: 0 });
-          // What is left is what dc502a1 writes, and reads.
-          if (isOld) await services.pool.query(`delete from eventing.inbox where id like '% rank %'`);
-          expect(await records()).to.satisfy((ids: string[]) =>
-            ids.some((id) => id.endsWith(` ${patterns[before.charAt(0)]} 0`)),
-          );
+          // dc502a1 named a record by the handler's position.
+          if (isOld)
+            for (const [position, text] of before.slice(0, before.indexOf('!')).split('').entries())
+              await services.pool.query('update eventing.inbox set id = replace(id, $1, $2)', [
+                ` ${patterns[text]} rank 0`,
+                ` ${patterns[text]} ${position}`,
+              ]);
+          expect(await records()).to.have.length(before.indexOf('!'));
+          expect((await records()).every((id) => id.includes(' rank '))).to.equal(!isOld);
           await run(after);
           await until(async () => (await records()).some((id) => !id.includes(' ')));
           expect((await services.effects()).join('')).to.equal(effects);

@@ -122,7 +122,7 @@ describe('A service that waits @long', () => {
   it('goes on when one database connection goes silent, and hands over the event of a handler that hangs in stop()', async function () {
     const statements = [
       'eventing.event_log',
-      'into eventing.inbox',
+      'eventing.add_to_inbox',
       'begin\0',
       'commit\0',
       'eventing claims',

@@ -1,9 +1,11 @@
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
+import { JobStore } from '../../src/queue/store.js';
+import { defaultTimersTable } from '../../src/queue/timers.js';
 import { TcpProxy, withChannel } from '../../src/testing/index.js';
 import { gate, Services, subjects, writeEffect } from '../support/services.js';
 import { until } from '../support/test-log.js';
@@ -270,7 +272,7 @@ describe('Timers of createEventing', () => {
     expect(await services.effects()).to.deep.equal(['t', role]);
   });
 
-  it('are claimed only while a place is free, and at most 8 MiB at a time @long', async () => {
+  it('are claimed only up to the prefetch, and a claim ends at its limit in bytes @long', async () => {
     const [begun, end] = [gate(), gate()];
     const eventing = services.open({ concurrency: 1 }).on('thing.*', () => (begun.open(), end.opened));
     await eventing.start();
@@ -283,7 +285,11 @@ describe('Timers of createEventing', () => {
     const first = await read();
     // A renewal comes later than the next search would.
     await until(async () => (await read())?.until !== first?.until);
-    expect((await read())?.count).to.equal(9);
+    expect((await read())?.count).to.equal(2);
+    const store = new JobStore({ database: services.database, table: defaultTimersTable, consumer: 'shop' });
+    const { jobs } = await store.claim(18, 8 * 1024 * 1024);
+    expect(jobs).to.have.length(9);
+    await Promise.all(jobs.map((job) => store.defer({ job, state: null })));
     end.open();
     await eventing.idle();
   });

@@ -86,6 +86,11 @@ const stuck = async (services: Services): Promise<void> => {
   await mail.start();
   await clock.start();
   await services.pool.query('alter table eventing.rates add constraint closed check (false)');
+  // The zone comes from a newer instance. Without one, the running instance would store its own definition again.
+  await services.pool
+    .query(`insert into eventing.instances (id, service, namespace, process, transport, consumers, schedules, seen_at)
+                             select 'newer', service, namespace, 'other', transport, consumers, schedules, now() + interval '1 hour'
+                             from eventing.instances where service = 'clock'`);
   await services.pool.query(`update eventing.schedules set time_zone = 'Mars/Base', next_run = now()`);
   await services.publish(mail, ['a']);
   const untilStalled = (eventing: typeof mail, cause: string): Promise<void> =>

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { InvalidValue } from '../../src/index.js';
-import { RateLimiter } from '../../src/handling/rate-limiter.js';
+import { RateLimiter } from '../../src/engine/rate-limiter.js';
 import { slotsOf } from '../../src/postgres/rates.js';
 import { migrateDatabase } from '../../src/postgres/schema.js';
 import { gate, Services, subjects, textOf, transports, writeEffect, countOf, expectWithin } from '../support/services.js';

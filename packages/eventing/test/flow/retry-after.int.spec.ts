@@ -101,7 +101,7 @@ describe('a handler that throws RetryAfter', () => {
 
   it('is understood in transaction(work), as a cause, and from another copy of the package', async function () {
     services = await Services.create(this);
-    const url = new URL('../../src/handling/retry-after.js?copy', import.meta.url);
+    const url = new URL('../../src/engine/retry-after.js?copy', import.meta.url);
     const copy = (await import(url.href)) as { RetryAfter: typeof RetryAfter };
     const errors: Record<string, Error> = {
       plain: new RetryAfter(hourMs),

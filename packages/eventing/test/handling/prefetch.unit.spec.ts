@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { type SinonFakeTimers, useFakeTimers } from 'sinon';
-import { Prefetch, type PrefetchOptions } from '../../src/handling/prefetch.js';
+import { Prefetch, type PrefetchOptions } from '../../src/engine/prefetch.js';
 
 describe('Prefetch', () => {
   let clock: SinonFakeTimers;
@@ -9,7 +9,7 @@ describe('Prefetch', () => {
   });
   afterEach(() => clock.restore());
 
-  const busy = { held: 12, following: 0, hasFreePlace: false };
+  const busy = { held: 12, following: 0, hasFreeSlot: false };
   const build = (options: Partial<PrefetchOptions> = {}) => {
     const values: number[] = [];
     const prefetch: Prefetch = new Prefetch({ concurrency: 6, batchSize: 1, ...options }, () => values.push(prefetch.value));
@@ -48,14 +48,13 @@ describe('Prefetch', () => {
 
   it('grows up to 200 while places are empty because events wait for their subject', () => {
     const { prefetch } = build();
-    for (let held = 1; held <= prefetch.value; held += 1)
-      prefetch.arrived(100, { held, following: held - 1, hasFreePlace: true });
+    for (let held = 1; held <= prefetch.value; held += 1) prefetch.arrived(100, { held, following: held - 1, hasFreeSlot: true });
     expect(prefetch.value).to.equal(200);
   });
 
   it('also grows when a place becomes free without an event, as after a timer', () => {
     const { prefetch } = build();
-    prefetch.review({ held: 12, following: 11, hasFreePlace: true });
+    prefetch.review({ held: 12, following: 11, hasFreeSlot: true });
     expect(prefetch.value).to.equal(24);
   });
 
@@ -68,7 +67,7 @@ describe('Prefetch', () => {
 
   it('never changes what the user has set', () => {
     const { prefetch, values, work } = build({ prefetch: 500 });
-    prefetch.arrived(1024 * 1024, { held: 500, following: 499, hasFreePlace: true });
+    prefetch.arrived(1024 * 1024, { held: 500, following: 499, hasFreeSlot: true });
     work(2_000, 3);
     work(0, 5);
     expect([prefetch.value, values]).to.deep.equal([500, []]);

@@ -14,8 +14,8 @@ import {
   type ProcessorOptions,
 } from '../../src/event-sourcing/index.js';
 import type { Outcome } from '../../src/core/ports.js';
-import { crashKeysOf } from '../../src/handling/crashes.js';
-import { delayAfter } from '../../src/handling/retries.js';
+import { crashKeysOf } from '../../src/engine/crashes.js';
+import { delayAfter } from '../../src/engine/retries.js';
 import { testCatalog, testEvent } from '../../src/testing/conformance/fixtures.js';
 import { InMemoryInbox } from '../../src/testing/index.js';
 

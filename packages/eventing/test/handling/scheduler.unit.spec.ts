@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import type { CloudEvent } from '../../src/core/event.js';
-import { processorOfBatches } from '../../src/handling/processor.js';
-import { crashed, crashesBeforeParking, defaultRetryPolicy, done } from '../../src/handling/retries.js';
-import { Scheduler } from '../../src/handling/scheduler.js';
+import { processorOfBatches } from '../../src/engine/processor.js';
+import { crashed, crashesBeforeParking, defaultRetryPolicy, done } from '../../src/engine/retries.js';
+import { Scheduler } from '../../src/engine/scheduler.js';
 import { InMemoryInbox } from '../../src/testing/index.js';
 
 describe('Scheduler', () => {

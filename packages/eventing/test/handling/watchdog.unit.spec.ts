@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { type SinonFakeTimers, useFakeTimers } from 'sinon';
-import { Watchdog } from '../../src/handling/watchdog.js';
+import { Watchdog } from '../../src/engine/watchdog.js';
 
 describe('Watchdog', () => {
   let clock: SinonFakeTimers;

@@ -1,14 +1,15 @@
 import { expect } from 'chai';
 import type { Queryable, Statement } from '../../src/core/database-client.js';
 import { RefusedEvent } from '../../src/core/ports.js';
-import { checkpointAt, firstCheckpoint, readMark } from '../../src/outbox/log-mark.js';
 import { readLog } from '../../src/outbox/log.js';
+import { checkpointAt, firstCheckpoint, readMark } from '../../src/outbox/log-mark.js';
+import { Relay } from '../../src/outbox/relay.js';
 import { readStoredRelay } from '../../src/outbox/relay-checkpoint.js';
 import { readRelayStatus } from '../../src/outbox/relay-status.js';
-import { Relay } from '../../src/outbox/relay.js';
 import { republish } from '../../src/outbox/republish.js';
-import { expiriesOfService, Retention } from '../../src/outbox/retention.js';
-import { countHeld } from '../../src/postgres/held-subjects.js';
+import { Retention } from '../../src/outbox/retention.js';
+import { countHeld } from '../../src/queue/held-subjects.js';
+import { expiriesOfService } from '../../src/runtime/expiries.js';
 import { RecordingBus } from '../support/recording-bus.js';
 import { idsOf, TestLog, until } from '../support/test-log.js';
 

@@ -1,11 +1,11 @@
 import { expect } from 'chai';
 import pg from 'pg';
 import sinon from 'sinon';
+import { Timers } from '../../src/consumers/event-sourced-timers.js';
 import type { Statement } from '../../src/core/database-client.js';
-import { defaultRetryPolicy } from '../../src/handling/retries.js';
+import { defaultRetryPolicy } from '../../src/engine/retries.js';
 import { Lease } from '../../src/outbox/relay-lease.js';
 import { readSchemaVersion, schemaVersions } from '../../src/postgres/schema.js';
-import { Timers } from '../../src/postgres/timers.js';
 import { RecordingBus } from '../support/recording-bus.js';
 import { TestLog, until } from '../support/test-log.js';
 

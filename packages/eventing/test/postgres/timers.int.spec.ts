@@ -1,8 +1,8 @@
 import { EventEmitter, once } from 'node:events';
 import { expect } from 'chai';
+import type { TimersOptions } from '../../src/consumers/event-sourced-timers.js';
+import type { RetryPolicy } from '../../src/engine/retries.js';
 import { byType, type FiredTimer, Timers } from '../../src/event-sourcing/index.js';
-import type { TimersOptions } from '../../src/postgres/timers.js';
-import type { RetryPolicy } from '../../src/handling/retries.js';
 import { type Accounts, credit, openAccounts } from '../../src/testing/accounts.js';
 
 const policy: RetryPolicy = { immediateTries: 1, delays: [20], jitter: 0 };

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { type CloudEvent, type Database, dataSchemaOf, readEvents, Relay } from '../../src/event-sourcing/index.js';
-import type { TimerId } from '../../src/postgres/timer-rows.js';
+import type { TimerId } from '../../src/queue/timers.js';
 import { type Accounts, catalog, credit, message, openAccounts } from '../../src/testing/accounts.js';
 import { RecordingBus } from '../support/recording-bus.js';
 

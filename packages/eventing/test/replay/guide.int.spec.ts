@@ -39,7 +39,8 @@ describe('guide to replays @long', () => {
       const cli = startProgram(fileURLToPath(new URL('../../src/cli.js', import.meta.url)), env, args);
       return `${await cli.exited} ${cli.stdout()}${cli.stderr()}`;
     };
-    expect(await run(...command, '2020-01-01')).to.match(/^1 since: the inbox of search.index forgets events after 30 days/);
+    await services.pool.query(`insert into eventing.deleted_events values ('inbox:search.index', '2021-01-01Z')`);
+    expect(await run(...command, '2020-01-01')).to.match(/^1 since: the inbox of search.index has forgotten events up to 2021/);
     expect(await run(...command, '2020-01-01', '--force')).to.match(
       /^0 [^]*catalog: sent 1 event to search.index, the oldest from/,
     );

@@ -2,11 +2,11 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { expect } from 'chai';
 import { type CloudEvent, PermanentError } from '../../src/index.js';
-import { planReplay } from '../../src/outbox/replay.js';
-import { listReplays, storeReplay } from '../../src/outbox/replay-rows.js';
+import { planReplay } from '../../src/replays/replay.js';
+import { listReplays, storeReplay } from '../../src/replays/replay-rows.js';
 import { withChannel } from '../../src/testing/index.js';
-import { removeSubscription } from '../../src/transports/postgres/subscriptions.js';
-import { findRoute } from '../../src/transports/recipients.js';
+import { removeConsumer } from '../../src/features.js';
+import { findRoute } from '../../src/replays/recipients.js';
 import { countOf, Services, subjects, textOf, transports, writeEffect } from '../support/services.js';
 import { TestLog, until } from '../support/test-log.js';
 
@@ -200,10 +200,10 @@ describe('replay @long', () => {
     });
   });
 
-  it('names the cause of a bad request, and takes the retention of the consumer’s own inbox', async function () {
+  it('names the cause of a bad request', async function () {
     const services = await create(this, 'on PostgreSQL');
     const shop = await shopWith(services, ['a1']);
-    const search = await startSearch(services, { retention: { inboxMs: 2 * day } });
+    const search = await startSearch(services);
     const bad: readonly (readonly [object, RegExp])[] = [
       [{ to: 'search.indx' }, /to: there is no consumer "search.indx".*search.index/],
       [{ to: undefined }, /to: must be/],
@@ -213,7 +213,6 @@ describe('replay @long', () => {
       [{ types: ['thing.*'] }, /no handler for "thing.\*"/],
       [{ since: 'yesterday' }, /since: must be a Date/],
       [{ since: ago(-day) }, /since: is in the future/],
-      [{ since: ago(3 * day) }, /since: the inbox of search.index forgets events after 2 days.*force/],
       [{ until: new Date() }, /until: is no option/],
     ];
     for (const [change, message] of bad)
@@ -221,30 +220,61 @@ describe('replay @long', () => {
         .to.match(message)
         .and.match(/^InvalidValue/);
     expect(await countOf(services, 'replays')).to.equal(0);
-    expect(await shop.replay({ ...request, since: ago(3 * day), force: true })).to.include({ sent: 1 });
     expect(await search.replay({ ...request, to: 'index' })).to.deep.equal({ sent: 0, oldest: null });
     await shop.stop();
     expect(await errorOf(shop.replay(request))).to.include('Call start() before replay()');
   });
 
-  it('fails when it has waited until the inbox may have forgotten its events, unless it is forced', async function () {
+  /** Lets retention delete all inbox records of the service `search`. */
+  const forgetAll = async (services: Services): Promise<void> => {
+    await services.pool.query(`update eventing.inbox set handled_at = handled_at - interval '3 days'`);
+    const search = await startSearch(services, { retention: { inboxMs: 2 * day } });
+    await until(async () => (await countOf(services, 'inbox')) === 0);
+    await search.stop();
+  };
+
+  it('goes by the inbox records that were deleted, and not by the present retention', async function () {
     const services = await create(this, 'on PostgreSQL');
-    const shop = services.open();
-    await startSearch(services, { retention: { inboxMs: 2 * day } });
-    await services.publish(shop, ['a1']);
+    const shop = await shopWith(services, ['a1']);
+    await services.pool.query(`update eventing.event_log set time = time - interval '3 days'`);
+    const first = await startSearch(services, { retention: { inboxMs: 2 * day } });
+    const lastWeek = { ...request, since: ago(7 * day) };
+    const { oldest } = await shop.replay(lastWeek);
+    expect(await services.effects(1)).to.deep.equal(['a1']);
+    await first.stop();
+    await forgetAll(services);
+
+    const search = services.open({ service: 'search', retention: { inboxMs: 30 * day } });
+    for (const name of ['index', 'titles']) search.consumer(name).on('thing.made', writeEffect);
+    await search.start();
+    for (const since of [lastWeek.since, oldest ?? new Date()])
+      expect(await errorOf(shop.replay({ ...request, since })))
+        .to.include(`InvalidValue: since: the inbox of search.index has forgotten events up to ${oldest?.toISOString()}`)
+        .and.include('force');
+    expect(await shop.replay({ ...request, since: new Date(Number(oldest) + 1) })).to.include({ sent: 0 });
+    expect(await shop.replay({ ...lastWeek, to: 'search.titles' })).to.include({ sent: 1 });
+    expect(await shop.replay({ ...lastWeek, force: true })).to.include({ sent: 1 });
+    expect(await services.effects(3)).to.have.length(3);
+  });
+
+  it('fails when it has waited until the inbox has forgotten its events, unless it is forced', async function () {
+    const services = await create(this, 'on PostgreSQL');
+    const search = await startSearch(services);
+    const shop = await shopWith(services, ['a1']);
+    await services.effects(1);
+    await Promise.all([shop.stop(), search.stop()]);
     for (const force of [false, true])
       await storeReplay(
         services.database,
         await planReplay(services.database, { service: 'shop' }, { ...request, force }),
         'ada',
       );
-    await services.pool.query(`update eventing.event_log set time = time - interval '3 days';
-      update eventing.replays set since = since - interval '3 days'`);
+    await forgetAll(services);
     await shop.start();
     await until(async () => (await countOf(services, 'replays where outcome is null')) === 0);
     const [forced, late] = await listReplays(services.database, 'shop', 2);
     expect([forced?.sent, late?.sent, late?.status]).to.deep.equal([1, 0, 'failed']);
-    expect(late?.error).to.match(/^since: the inbox of search.index forgets events after 2 days.*force/);
+    expect(late?.error).to.match(/^since: the inbox of search.index has forgotten events up to .*force/);
   });
 
   it('ends when its consumer is removed', async function () {
@@ -254,7 +284,7 @@ describe('replay @long', () => {
     await search.stop();
     const replaying = errorOf(shop.replay(request));
     await until(async () => (await countOf(services, 'jobs')) === 100);
-    await removeSubscription(services.database, 'search.index', { force: true });
+    await removeConsumer(services.database, 'search.index', { force: true });
     expect(await countOf(services, 'replays where outcome is null')).to.equal(0);
     expect(await replaying).to.include('An operator has stopped the replay to search.index');
   });

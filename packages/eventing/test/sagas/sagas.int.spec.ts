@@ -3,10 +3,11 @@ import { expect } from 'chai';
 import { z } from 'zod';
 import { createEventing, InvalidValue, type NewEvent, PermanentError } from '../../src/index.js';
 import { Retention } from '../../src/outbox/retention.js';
-import { moveLettersToJobs } from '../../src/postgres/dead-letters.js';
-import { expiriesOfSagas, isSaga } from '../../src/sagas/saga-rows.js';
-import { countSagas, listSagas, readSaga, removeOpenSagas, requestSagaFailure } from '../../src/sagas/stored-sagas.js';
-import { removeSubscription } from '../../src/transports/postgres/subscriptions.js';
+import { moveLettersToJobs } from '../../src/queue/dead-letters.js';
+import { removeSubscription } from '../../src/runtime/subscriptions.js';
+import { expiriesOfSagas } from '../../src/sagas/feature.js';
+import { isSaga } from '../../src/sagas/saga-rows.js';
+import { countSagas, listSagas, readSaga, removeSagas, requestSagaFailure } from '../../src/sagas/stored-sagas.js';
 import { failureOf } from '../clients/loans.js';
 import { countOf, gate, Services } from '../support/services.js';
 import { until } from '../support/test-log.js';
@@ -496,7 +497,8 @@ describe('sagas', () => {
     const log = { database: services.database, service: 'shop' };
     const retention = new Retention({ log, inboxMs: 30 * day, others: expiriesOfSagas('shop', 30 * day) });
     retention.start();
-    await until(async () => (await details('renewed'))?.waiting.length === 1);
+    // Retention deletes the row of a saga that never started last, after its early events.
+    await until(async () => !(await column(services, 'select subject from eventing.sagas')).includes('early'));
     await retention.drain();
     expect(await column(services, 'select subject from eventing.sagas')).to.have.members([
       'recent',
@@ -541,7 +543,7 @@ describe('sagas', () => {
     await play('signup.requested', 'card.charged');
     await eventing.stop();
     const remove = (force: boolean) =>
-      removeSubscription(services.database, 'shop.signup', { force, also: (tx) => removeOpenSagas(tx, 'shop.signup', force) });
+      removeSubscription(services.database, 'shop.signup', { force, also: (tx) => removeSagas(tx, 'shop.signup', force) });
     expect(String(await failureOf(remove(false)))).to.include('Sagas of shop.signup run, or wait for their start: 1');
     expect((await details())?.waiting).to.have.length(1);
     await remove(true);
@@ -560,7 +562,7 @@ describe('sagas', () => {
     await eventing.stop();
     await removeSubscription(services.database, 'shop.signup', {
       force: true,
-      also: (tx) => removeOpenSagas(tx, 'shop.signup', true),
+      also: (tx) => removeSagas(tx, 'shop.signup', true),
     });
     expect(await details()).to.equal(undefined);
   });

@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import sinon from 'sinon';
-import { Jobs } from '../../src/postgres/jobs.js';
+import { eventsTable } from '../../src/queue/events.js';
+import { JobStore } from '../../src/queue/store.js';
 import { Services } from '../support/services.js';
 import { until } from '../support/test-log.js';
 
@@ -47,7 +48,8 @@ for (const [side, skew] of Object.entries({ behind: -2 * hour, 'ahead of': 2 * h
       );
       const hoursAgo: number[] = [];
       const onClaimed = (time: number): void => void hoursAgo.push(Math.round((Date.now() - time) / hour));
-      await new Jobs(services.database, 'shop.mail', 'jobs', { onClaimed, broker: () => undefined }).claim(1, 1_000);
+      const store = new JobStore({ database: services.database, table: eventsTable, consumer: 'shop.mail' });
+      onClaimed((await store.claim(1, 1_000)).claimedUpTo);
       expect(hoursAgo).to.deep.equal([1]);
     });
   });

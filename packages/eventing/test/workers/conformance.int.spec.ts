@@ -35,7 +35,7 @@ describe('on PostgreSQL @long', () => {
     await migrateDatabase(database);
     await pool.query('truncate eventing.queues, eventing.jobs, eventing.dead_letters');
     const queues = Object.entries(services).map(([consumer, patterns]) => ({ consumer, patterns }));
-    await bindQueues(database, queues, { namespace, hasBroker: false, isStart: true });
+    await bindQueues(database, queues, { namespace, hasBroker: false, isOwn: true });
     const bus = new PostgresBus({ database, namespace, onError });
     const letters = async (service: string) => {
       const text = `select service, body, json_build_object('reason', reason, 'error', error, 'tries', tries) as failure

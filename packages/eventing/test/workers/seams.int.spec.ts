@@ -15,7 +15,9 @@ describe('A consumer with tables', () => {
     services = await Services.create(this, 'on RabbitMQ');
     let isBroken = false;
     const query: typeof services.database.query = (statement) =>
-      isBroken && statement.name === 'claim-jobs' ? Promise.reject(new Error('cut')) : services.database.query(statement);
+      isBroken && statement.name?.startsWith('claim-events')
+        ? Promise.reject(new Error('cut'))
+        : services.database.query(statement);
     const worker = services.open({ database: { ...services.database, query } }).on('thing.made', writeEffect);
     await worker.start();
     await worker.pause();

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import type { Queryable, Statement } from '../../src/core/database-client.js';
-import { ClaimLoop, type Source } from '../../src/postgres/claim-loop.js';
+import { ClaimLoop, type Source } from '../../src/queue/claim-loop.js';
 import { storeCopies } from '../../src/transports/postgres/copies.js';
 
 const databaseOf = (onStatement: (statement: Statement) => void): Queryable => ({

@@ -1,6 +1,7 @@
 import { deepStrictEqual, ok, rejects, strictEqual } from 'node:assert/strict';
 import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises';
-import { groupBy, type Outcome, type Processor } from '../../core/ports.js';
+import { groupBy } from '../../core/collections.js';
+import type { Outcome, Processor } from '../../core/ports.js';
 import { Arrivals } from '../in-memory.js';
 import { broker, brokerless, failure, poison } from './failures.js';
 import {

@@ -15,7 +15,7 @@ interface Absence {
 
 const longestMs = 30_000;
 
-/** Services that are starting or stopping. Publishing waits for them. Otherwise an event would be lost for them. */
+/** The services that are starting or stopping. Publishing waits for them, because they would otherwise miss events. */
 const absent = new Map<LocalService, Absence>();
 
 /** All waiting events share one promise: thousands of listeners would block the process. */
@@ -30,7 +30,7 @@ export const announceChange = (): void => {
   resolveChange();
 };
 
-/** Buses that were created `before` wait for the service for 30 seconds, or until it is back. */
+/** Makes buses that were created before the time `before` wait until the service is back, for at most 30 seconds. */
 export const awaitService = (service: LocalService, before: number): void => {
   stopAwaiting((other) => other === service);
   const timeout = setTimeout(() => stopAwaiting((other) => other === service), longestMs).unref();

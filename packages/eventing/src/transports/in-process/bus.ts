@@ -5,28 +5,29 @@ import { encodeEvent } from '../../core/codec.js';
 import type { CloudEvent } from '../../core/event.js';
 import {
   type ConsumerQueue,
+  type DeadLetterStore,
   type EarlierFailures,
   EventBus,
   type Failure,
   type Message,
   type Outcome,
-  type DeadLetterStore,
   type Problem,
   type Receiver,
   type Retry,
   type Subscription,
 } from '../../core/ports.js';
-import { RefusedCopies } from '../refused-copies.js';
-import { type Delivery, InProcessQueue, type QueueReader, type QueueLengths } from './queue.js';
+import { RefusedCopies } from '../../engine/refused-copies.js';
+import { attemptsAfter } from '../../engine/retries.js';
+import { type Delivery, InProcessQueue, type QueueLengths, type QueueListener } from './queue.js';
 
 interface InProcessOptions {
-  /** Called when a message cannot be parked yet, and when a processor rejects. */
+  /** Called when a dead letter cannot be stored yet, and when a processor rejects. */
   readonly onError?: (error: unknown) => void;
 }
 
 /**
- * The bus within one process. An event is confirmed when every matching service has handled or parked it. Until then it is only in memory, and after a
- * crash the relay publishes it again from the log. Services must subscribe before the first event is published.
+ * The bus within one process. An event is confirmed when every matching service has handled or dead-lettered it. Until then it is only in memory,
+ * and after a crash the relay publishes it again from the log. Services must subscribe before the first event is published.
  */
 export class InProcessEventBus extends EventBus {
   protected queues = new Map<string, InProcessQueue>();
@@ -66,7 +67,7 @@ export class InProcessEventBus extends EventBus {
     await this.queueOf(service).put(body, false, earlier);
   }
 
-  /** Counts the messages that wait for a service or for their next try. */
+  /** Counts the messages that are waiting for a service, or for a retry. */
   lengthsOf(service: string): QueueLengths {
     return this.find(service)?.lengths ?? { waiting: 0, delayed: 0, consumers: 0 };
   }
@@ -109,7 +110,7 @@ interface ReceiverOptions {
 }
 
 /** Handles waiting messages in batches, or one by one. */
-class InProcessReceiver implements Receiver, QueueReader {
+class InProcessReceiver implements Receiver, QueueListener {
   readonly isInMemory = true;
   private readonly draining = new AbortController();
   private readonly working = new Set<Promise<void>>();
@@ -136,7 +137,7 @@ class InProcessReceiver implements Receiver, QueueReader {
     return this.prefetch === 0;
   }
 
-  /** Batches follow each other, whatever the limit. */
+  /** Batches always run one at a time, whatever the limit. */
   limit(prefetch: number): void {
     this.prefetch = this.subscription.prefetch === undefined ? Math.min(1, prefetch) : prefetch;
     this.options.queue.notify();
@@ -210,11 +211,18 @@ class InProcessReceiver implements Receiver, QueueReader {
 
   private async settle(delivery: Delivery, outcome: Outcome | undefined): Promise<void> {
     if (outcome?.type === 'done') delivery.resolve();
-    if (outcome?.type === 'retry') this.options.queue.retry(delivery, outcome.delay.ms, outcome.uncounted, outcome.failure.error);
+    if (outcome?.type === 'retry')
+      this.options.queue.retry(
+        delivery,
+        outcome.delay.ms,
+        outcome.uncounted,
+        outcome.failure.error,
+        attemptsAfter(delivery, outcome),
+      );
     if (outcome?.type === 'park') await this.parkOrRequeue(delivery, outcome.failure);
   }
 
-  /** Repeats until the message is parked or the consumer is drained. */
+  /** Retries until the dead letter is stored or the consumer is drained. */
   private async parkOrRequeue(delivery: Delivery, failure: Failure): Promise<void> {
     const { queue, onError } = this.options;
     const { signal } = this.draining;

@@ -76,7 +76,7 @@ export class LocalBus extends InProcessEventBus {
     await Promise.all(matching.map((queue) => queue.put(body, again, undefined, envelope)));
   }
 
-  /** All consumers of a service must subscribe in one turn, because the first ends the wait for it. */
+  /** All consumers of a service must subscribe in the same tick, because publishers stop waiting for the service when the first one subscribes. */
   override subscribe(subscription: Subscription): Promise<Receiver> {
     const { service } = this.local;
     this.subscribed.add(subscription.service);

@@ -1,9 +1,9 @@
 import type { EarlierFailures, Envelope, Message, Retry } from '../../core/ports.js';
 import { matchesTopic } from '../../core/topics.js';
 
-/** A message in memory. It is settled when it is handled or parked, or when no consumer is left. */
+/** A message in memory. It is settled when it is handled or dead-lettered, or when no consumer is left. */
 export interface Delivery extends Message {
-  /** Its place in the queue. */
+  /** Its position in the queue. */
   readonly number: number;
   readonly resolve: () => void;
   readonly reject: (error: Error) => void;
@@ -23,18 +23,21 @@ export interface QueueLengths {
 }
 
 /** A consumer that is notified of new messages. */
-export interface QueueReader {
-  /** It takes no messages for a while, and then goes on. */
+export interface QueueListener {
+  /** Whether the consumer is temporarily taking no messages. */
   readonly isPaused?: boolean;
   notify(): void;
 }
 
-/** The queue of one service, shared by its consumers. When the last consumer leaves, the remaining messages are rejected. Their publisher still has them. */
+/**
+ * The queue of one service, shared by its consumers. When the last consumer leaves, the remaining messages are rejected. Their
+ * publisher still has them.
+ */
 export class InProcessQueue {
   private count = 0;
   private exchange: string | undefined;
   readonly patterns = new Set<string>();
-  private readonly consumers = new Set<QueueReader>();
+  private readonly consumers = new Set<QueueListener>();
   private readonly delayed = new Map<NodeJS.Timeout, Delayed>();
   private readonly waiting: Delivery[] = [];
 
@@ -58,22 +61,22 @@ export class InProcessQueue {
   }
 
   /** Only the first consumer takes the messages of an ordered queue. */
-  isFirst(consumer: QueueReader): boolean {
+  isFirst(consumer: QueueListener): boolean {
     return [...this.consumers].find(({ isPaused }) => !isPaused) === consumer;
   }
 
-  attach(consumer: QueueReader): void {
+  attach(consumer: QueueListener): void {
     this.consumers.add(consumer);
   }
 
-  detach(consumer: QueueReader): void {
+  detach(consumer: QueueListener): void {
     this.consumers.delete(consumer);
     if (this.consumers.size > 0) return this.notify();
     const left = [...this.waiting.splice(0), ...this.takeDelayed().map(({ message }) => message)];
     for (const { reject } of left) reject(this.noConsumer());
   }
 
-  /** Resolves when the message is handled or parked. Rejects when it is returned and no other consumer is left. */
+  /** Resolves when the message is handled or dead-lettered. Rejects if it is requeued and no other consumer is left. */
   put(body: Uint8Array, redelivered = false, earlier?: EarlierFailures, envelope?: Envelope): Promise<void> {
     return new Promise((resolve, reject) =>
       this.add({ number: (this.count += 1), body, failedDeliveries: 0, redelivered, earlier, envelope, resolve, reject }),
@@ -86,7 +89,7 @@ export class InProcessQueue {
   }
 
   /** Returns messages that `consumer` did not handle to the front of the queue. Rejects them when there is no other consumer. */
-  requeue(deliveries: readonly Delivery[], consumer: QueueReader): void {
+  requeue(deliveries: readonly Delivery[], consumer: QueueListener): void {
     const others = [...this.consumers].filter((other) => other !== consumer || other.isPaused);
     if (others.length === 0) for (const { reject } of deliveries) reject(this.noConsumer());
     else if (deliveries.length > 0) {
@@ -97,13 +100,13 @@ export class InProcessQueue {
   }
 
   /** Delivers a failed message again after `ms` milliseconds. */
-  retry(delivery: Delivery, ms: number, uncounted = false, error = ''): void {
+  retry(delivery: Delivery, ms: number, uncounted = false, error = '', attempts = delivery.attempts): void {
     const { firstFailedAt = new Date() } = delivery;
-    const message = { ...delivery, failedDeliveries: delivery.failedDeliveries + (uncounted ? 0 : 1), firstFailedAt };
+    const message = { ...delivery, failedDeliveries: delivery.failedDeliveries + (uncounted ? 0 : 1), attempts, firstFailedAt };
     this.delay({ message, error, dueAt: performance.now() + ms }, ms);
   }
 
-  /** When `store` rejects, the messages go on waiting here. */
+  /** If `store` rejects, the messages keep waiting in memory. */
   async handOverRetries(store: (retries: readonly Retry[]) => Promise<void>): Promise<void> {
     const taken = this.takeDelayed();
     const msUntil = (time: number): number => Math.max(0, time - performance.now());

@@ -1,36 +1,34 @@
+import { batched } from '../../core/collections.js';
 import type { Queryable } from '../../core/database-client.js';
 import type { CloudEvent } from '../../core/event.js';
-import { gathered } from '../../core/gathered.js';
 import { EventBus, type Receiver, RefusedEvent, type Subscription } from '../../core/ports.js';
 import { matchesTopic } from '../../core/topics.js';
-import type { Parameter } from '../../outbox/log-mark.js';
-import { readBacklogs } from '../../postgres/backlogs.js';
-import { ClaimLoop } from '../../postgres/claim-loop.js';
-import { type Job, Jobs } from '../../postgres/jobs.js';
-import { TableQueue } from '../../postgres/table-queue.js';
+import type { Copied, Fence, TableBus } from '../../outbox/table-bus.js';
+import type { Parameter } from '../../postgres/sql.js';
+import { ClaimLoop } from '../../queue/claim-loop.js';
+import { countWaiting } from '../../queue/counts.js';
+import { eventsTable } from '../../queue/events.js';
+import { QueueReader } from '../../queue/reader.js';
 import type { RabbitMqOptions } from '../rabbitmq/bus.js';
 import { type RoutedMessage, routedMessageOf } from '../routed-message.js';
-import { type Copy, type Fence, storeCopies } from './copies.js';
+import { type Copy, storeCopies } from './copies.js';
 import { bindQueues, type Queue, readQueues, revisionOfQueues } from './queues.js';
 
 interface PostgresBusOptions extends Pick<RabbitMqOptions, 'encode' | 'onUnrouted'> {
   readonly database: Queryable;
   readonly namespace: string;
-  /** The service publishes to RabbitMQ. Then this fills only the queues of consumers that have not changed to it yet. */
+  /** True if the service publishes to RabbitMQ. This bus then only fills the queues of consumers that have not switched to RabbitMQ yet. */
   readonly isBesideBroker?: boolean;
   readonly onError: (error: unknown) => void;
 }
 
-/** For each event: why it cannot be published, or the ids of the queues that have got it. */
-export type Copied = RefusedEvent | readonly string[];
-
 /** The bus in the tables of one database. An event is copied to the queue of each consumer whose patterns match. */
-export class PostgresBus extends EventBus {
+export class PostgresBus extends EventBus implements TableBus {
   /** Called with the consumers that have got messages. */
   onCopied: ((consumers: ReadonlySet<string>) => void) | undefined;
   private readonly exchange: string;
   private known: { readonly revision: string | undefined; readonly queues: readonly Queue[] } | undefined;
-  private readonly receivers = new Map<TableQueue<Job>, string>();
+  private readonly receivers = new Map<QueueReader, string>();
   private readonly loop: ClaimLoop;
   private isClosed = false;
 
@@ -44,8 +42,9 @@ export class PostgresBus extends EventBus {
   readonly revision = (parameter: Parameter): string => revisionOfQueues(this.options.namespace, parameter);
 
   /**
-   * Stores events in one transaction with an update of the caller. `fenceOf` learns whether an event is refused; later events of its subject are
-   * then refused too. Resolves with undefined when the fence has failed. Beside a broker, it runs no statement while no queue needs a copy.
+   * Stores events in one transaction with the caller's fence, which is an update that must change a row. Resolves with undefined if
+   * it does not. `fenceOf` is told whether all events were accepted; once an event is refused, later events of its subject are too.
+   * Next to a broker, it stores nothing while no queue needs a copy.
    */
   async copy(
     events: readonly CloudEvent[],
@@ -89,16 +88,24 @@ export class PostgresBus extends EventBus {
 
   override async waiting(service: string): Promise<number> {
     if (!(await this.queuesAt()).some(({ consumer }) => consumer === service)) throw noQueue(service);
-    const [backlog] = await readBacklogs(this.options.database, [service]);
-    return backlog?.waiting ?? 0;
+    const [waiting = 0] = await countWaiting(this.options.database, [service]);
+    return waiting;
   }
 
   /** Reads in batches. The consumers of a `Runtime` read their tables themselves, whatever their bus. */
   override async subscribe({ service: consumer, patterns, process, batchSize }: Subscription): Promise<Receiver> {
     const { database, namespace, onError } = this.options;
     this.checkOpen();
-    await bindQueues(database, [{ consumer, patterns }], { namespace, hasBroker: false, isStart: true });
-    const queue = new TableQueue(new Jobs(database, consumer), { loop: this.loop, process, capacity: () => batchSize, onError });
+    await bindQueues(database, [{ consumer, patterns }], { namespace, hasBroker: false, isOwn: true });
+    const queue = new QueueReader({
+      database,
+      table: eventsTable,
+      consumer,
+      loop: this.loop,
+      process,
+      capacity: () => batchSize,
+      onError,
+    });
     this.receivers.set(queue, consumer);
     queue.start();
     return queue;
@@ -109,9 +116,9 @@ export class PostgresBus extends EventBus {
     await Promise.all([...this.receivers.keys()].map((queue) => queue.drain()));
   }
 
-  private readonly copyOne = gathered(async (events: readonly CloudEvent[]) => (await this.copy(events)) ?? []);
+  private readonly copyOne = batched(async (events: readonly CloudEvent[]) => (await this.copy(events)) ?? []);
 
-  private readonly sendOne = gathered(async (sent: readonly { readonly service: string; readonly event: CloudEvent }[]) => {
+  private readonly sendOne = batched(async (sent: readonly { readonly service: string; readonly event: CloudEvent }[]) => {
     const queues = await this.queuesAt();
     const copies = sent.map(({ service, event }) => ({
       event,

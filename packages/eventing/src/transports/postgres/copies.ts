@@ -1,10 +1,10 @@
 import type { Queryable } from '../../core/database-client.js';
 import type { CloudEvent } from '../../core/event.js';
 import type { Message } from '../../core/ports.js';
-import { type Parameter, statementOf } from '../../outbox/log-mark.js';
-import { heldRowsOf, holdRows } from '../../postgres/held-events.js';
-import { storable } from '../../postgres/inbox.js';
-import { base64Of, envelopeOf } from '../../postgres/stored-messages.js';
+import type { Fence } from '../../outbox/table-bus.js';
+import { statementOf, storable } from '../../postgres/sql.js';
+import { heldRowsOf, holdRows } from '../../queue/ordered.js';
+import { base64Of, envelopeOf } from '../../queue/stored-messages.js';
 import type { Queue } from './queues.js';
 
 /** A message, and the queues that get it. */
@@ -14,15 +14,12 @@ export interface Copy {
   readonly queues: readonly Pick<Queue, 'consumer' | 'ordered'>[];
 }
 
-/** SQL: an update that must change a row, or else nothing is stored. */
-export type Fence = (parameter: Parameter) => string;
-
 /** Adds messages to their queues, in their order and in one statement. Leaves out removed queues. Resolves with false when the fence has failed. */
 export const storeCopies = async (database: Queryable, copies: readonly Copy[], fence?: Fence): Promise<boolean> => {
-  const jobs = copies.flatMap(({ event: { id, type, subject }, message, queues }) => {
+  const jobs = copies.flatMap(({ event: { id, type, source, subject }, message, queues }) => {
     const consumers = queues.flatMap(({ consumer, ordered }) => (ordered ? [] : consumer));
     if (consumers.length === 0) return [];
-    const names = { id: storable(id), type: storable(type), subject: storable(subject) };
+    const names = { id: storable(id), type: storable(type), subject: storable(subject), service: storable(source.slice(1)) };
     return { consumers, ...names, body: base64Of(message.body), envelope: envelopeOf(message) };
   });
   const held = copies.flatMap(({ event, message, queues }) => {
@@ -39,14 +36,14 @@ export const storeCopies = async (database: Queryable, copies: readonly Copy[], 
          where consumer in (select json_array_elements_text(${parameter(JSON.stringify([...consumers]))}::text::json))
            and exists (select from fence) order by consumer for key share)`,
     ];
-    // A microsecond for each row keeps their order.
+    // A microsecond for each row keeps their order. `service` is the publisher, whose status shows it when nobody reads the queue.
     if (jobs.length > 0)
       steps.push(`added as (
-        insert into eventing.jobs (consumer, due, event_id, type, subject, body, envelope)
-        select consumer, now() + place * interval '1 microsecond', id, type, subject, decode(body, 'base64'), envelope
+        insert into eventing.jobs (consumer, due, event_id, type, subject, service, body, envelope)
+        select consumer, now() + place * interval '1 microsecond', id, type, subject, service, decode(body, 'base64'), envelope
         from rows from (json_to_recordset(${parameter(JSON.stringify(jobs))}::text::json)
-            as (consumers text[], id text, type text, subject text, body text, envelope text))
-          with ordinality job (consumers, id, type, subject, body, envelope, place), unnest(consumers) consumer
+            as (consumers text[], id text, type text, subject text, service text, body text, envelope text))
+          with ordinality job (consumers, id, type, subject, service, body, envelope, place), unnest(consumers) consumer
         where consumer = any (array(select consumer from queue)))`);
     if (held.length > 0) steps.push(holdRows(parameter(heldRowsOf(held)), 'consumer = any (array(select consumer from queue))'));
     return `with ${steps.join(', ')} select count(*)::integer as passed from fence`;

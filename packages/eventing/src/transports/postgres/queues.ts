@@ -1,5 +1,6 @@
 import type { Queryable } from '../../core/database-client.js';
-import type { Parameter } from '../../outbox/log-mark.js';
+import { isHandledLive } from '../../postgres/instances.js';
+import type { Parameter } from '../../postgres/sql.js';
 
 // A row of eventing.queues subscribes a consumer to the events of its database and namespace. `revision` changes with every change of the row.
 
@@ -12,35 +13,39 @@ export interface QueueDefinition {
 
 export interface Queue extends QueueDefinition {
   readonly id: string;
-  /** Its consumer has changed to RabbitMQ, so publishers on RabbitMQ leave it out. */
+  /** The consumer has switched to RabbitMQ, so publishers that use RabbitMQ no longer fill this queue. */
   readonly hasBroker: boolean;
 }
 
 interface Binding {
   readonly namespace: string;
-  /** For a queue that is new. */
+  /** Only applies to a queue that is newly created. */
   readonly hasBroker: boolean;
-  /** False for the queue of another service, and after the start: `ordered` of an existing queue stays. */
-  readonly isStart: boolean;
+  /** False for the queue of another service. Then `ordered` of an existing queue stays. */
+  readonly isOwn: boolean;
 }
 
-/** Creates the queues that are missing, and adds patterns. It never removes one, so an old instance cannot unsubscribe a new type. */
+/**
+ * Creates the queues that are missing, and adds patterns. It never removes a pattern, so an old instance cannot unsubscribe a new type. A queue is
+ * ordered while any live instance declares it so. An instance of 0.2.0 does not say, so it leaves the queue as it is.
+ */
 export const bindQueues = async (
   database: Queryable,
   queues: readonly QueueDefinition[],
-  { namespace, hasBroker, isStart }: Binding,
+  { namespace, hasBroker, isOwn }: Binding,
 ): Promise<void> => {
   if (queues.length === 0) return;
-  const ordered = isStart ? 'excluded.ordered' : 'queues.ordered';
+  const isWanted = isHandledLive('queues.consumer', 'coalesce(instances.ordered @> to_jsonb(queues.consumer), true)');
+  const ordered = (declared: string): string => (isOwn ? `(${declared} or (queues.ordered and ${isWanted}))` : 'queues.ordered');
   await database.query({
     text: `insert into eventing.queues (namespace, consumer, patterns, ordered, has_broker)
            select $1::text, consumer, patterns, coalesce(ordered, false), ${hasBroker}
            from json_to_recordset($2::text::json) as queue (consumer text, patterns text[], ordered boolean)
            where not exists (
              select from eventing.queues where namespace = $1::text and consumer = queue.consumer and patterns @> queue.patterns
-               ${isStart ? 'and ordered = coalesce(queue.ordered, false)' : ''})
+               and ordered = ${ordered('coalesce(queue.ordered, false)')})
            order by consumer
-           on conflict (consumer) do update set namespace = excluded.namespace, ordered = ${ordered}, revision = gen_random_uuid(),
+           on conflict (consumer) do update set namespace = excluded.namespace, ordered = ${ordered('excluded.ordered')}, revision = gen_random_uuid(),
              patterns = array(select distinct unnest(queues.patterns || excluded.patterns) order by 1)`,
     values: [namespace, JSON.stringify(queues)],
   });

@@ -34,7 +34,7 @@ export interface RabbitMqOptions {
   readonly onError?: (error: unknown) => void;
 }
 
-/** How long a missing write right stays a problem. The relay tries again within this time. */
+/** How long a missing write permission is reported as a problem. The relay retries within this time. */
 const forbiddenMs = 15_000;
 
 /**
@@ -48,9 +48,9 @@ export class RabbitMqEventBus extends EventBus {
   private readonly consumers = new Set<RabbitMqReceiver>();
   private consuming: Connection | undefined;
   private readonly closing = new AbortController();
-  /** Counts waiting messages. */
+  /** The channel on which waiting messages are counted. */
   private counting: RenewableChannel | undefined;
-  /** Why the last check could not restore the topology. */
+  /** The errors that kept the last check from restoring the topology. */
   private undeclared: readonly string[] = [];
   /** When RabbitMQ last refused the account the right to write to the exchange. */
   private forbiddenAt = -Infinity;
@@ -86,7 +86,7 @@ export class RabbitMqEventBus extends EventBus {
   override problems(): readonly Problem[] {
     const failure = this.publishing.failure ?? this.consuming?.failure;
     const blocked = 'RabbitMQ is short of memory or disk space, and accepts no events until that ends';
-    const forbidden = `No event can leave: give the account the write right for the exchange "${this.declaration.exchange}"`;
+    const forbidden = `No event can be published: give the account the write right for the exchange "${this.declaration.exchange}"`;
     return [
       failure === undefined ? [] : { code: 'broker_disconnected', message: failure },
       this.publishing.blocked ? { code: 'broker_blocked', message: blocked } : [],

@@ -53,8 +53,8 @@ export class Declaration {
   }
 
   /**
-   * Reports once each service of the topology whose patterns match an event, but on another exchange than the one that it goes to. Binding its
-   * queue there unasked would give it the messages of other publishers, in formats that it may not read.
+   * Reports, once per service, that its patterns match an event but are bound to a different exchange than the event goes to. The queue is not
+   * bound there automatically, because it would also receive other publishers' messages, in formats that it may not understand.
    */
   checkRoute(type: string, exchange: string, routingKey: string): void {
     for (const service of Object.keys(this.topology.services)) {
@@ -65,7 +65,7 @@ export class Declaration {
       this.onError(
         new Error(
           `subscribers: ${service} is listed for the exchange "${listed.exchange}", but ${type} goes to "${exchange}". These events do ` +
-            `not wait for it until it has run. If it reads them there, list it as { patterns, exchange: '${exchange}' }`,
+            `not wait for it if it has never run. If it should receive them from that exchange, list it as { patterns, exchange: '${exchange}' }`,
         ),
       );
     }
@@ -275,8 +275,8 @@ const patternsIn = (services: Topology['services'], service: string): readonly s
   Object.hasOwn(services, service) ? (services[service] ?? []) : [];
 
 /**
- * Resolves when the broker routes by every binding that it has confirmed on the connection. From version 3.13 on, RabbitMQ confirms a binding shortly
- * before it routes by it. Events that are published in between are lost:
+ * Resolves when the broker routes by every binding that it has confirmed on the connection. From version 3.13 on, RabbitMQ confirms
+ * a binding shortly before it routes by it. Events that are published in between are lost:
  * https://github.com/rabbitmq/rabbitmq-server/blob/v4.0.5/deps/rabbit/src/rabbit_db_binding.erl
  */
 export const untilRouted = async ({ connection }: ChannelModel): Promise<void> => {

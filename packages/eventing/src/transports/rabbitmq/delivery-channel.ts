@@ -16,10 +16,11 @@ const slowMs = 10_000;
 const gatherAcksMs = 25;
 
 /**
- * Consumes a queue on one channel. Messages can be settled only on the channel that delivered them; once it is closed, settling does nothing.
+ * Consumes a queue on one channel. Messages can only be settled on the channel that delivered them; once it is closed, settling does nothing.
  *
- * The prefetch is 1 until a message is no suspect, or is slow: a queue first delivers the messages that another consumer has not acknowledged.
- * If one of them crashes this process, only that one is redelivered. Otherwise the others would also reach the delivery limit.
+ * The prefetch starts at 1, and widens once a message is not suspected of a crash or turns out to be slow. A queue first redelivers
+ * the messages that another consumer did not acknowledge. If one of them crashes this process, only that message is redelivered,
+ * whereas with a larger prefetch the innocent ones would reach the delivery limit too.
  */
 export class DeliveryChannel {
   /** Settles when no more messages can arrive: resolves when the connection is lost, rejects when the channel or the queue is. */
@@ -96,7 +97,10 @@ export class DeliveryChannel {
     });
   }
 
-  /** Rejects, because from RabbitMQ 4.3 on a nack does not count towards the delivery limit: https://github.com/rabbitmq/rabbitmq-server/pull/15387 */
+  /**
+   * Uses `reject`, because from RabbitMQ 4.3 on a nack does not count towards the delivery limit:
+   * https://github.com/rabbitmq/rabbitmq-server/pull/15387
+   */
   requeue(message: ConsumeMessage): void {
     this.unsettled.delete(message.fields.deliveryTag);
     this.settle(() => this.channel.reject(message, true));

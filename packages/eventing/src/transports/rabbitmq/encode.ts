@@ -3,11 +3,11 @@ import { messageOf } from '../../core/database-client.js';
 import type { CloudEvent } from '../../core/event.js';
 import { checkProperties } from './fields.js';
 
-/** An event in a message format of your own. */
+/** What the option `encode` returns: an event as a message in your own format. */
 export interface EncodedMessage {
-  /** Text is sent as UTF-8. */
+  /** The body of the message. A string is sent as UTF-8. */
   readonly body: Uint8Array | string;
-  /** An exchange that exists. Default: the exchange of the namespace. */
+  /** An existing exchange to publish to. Default: the exchange of the namespace. */
   readonly exchange?: string | undefined;
   /** Default: the type of the event. */
   readonly routingKey?: string | undefined;
@@ -15,7 +15,7 @@ export interface EncodedMessage {
   readonly properties?: Options.Publish | undefined;
 }
 
-/** Calls a team's `encode`, and throws when the result is no message. So a test without a broker fails where RabbitMQ would. */
+/** Calls the user's `encode`, and throws unless the result is a valid message, so that a test without a broker fails where RabbitMQ would. */
 export const encodeWith = (
   encode: ((event: CloudEvent) => EncodedMessage | undefined) | undefined,
   event: CloudEvent,

@@ -15,7 +15,10 @@ export const propertiesOf = ({ id, type, correlationid, time }: CloudEvent): Opt
     timestamp: Math.floor(Date.parse(time) / 1000),
   });
 
-/** Names the queues in the database that have the event too, so that their consumers do not handle it twice at once. It needs no other queue. */
+/**
+ * Adds a header with the database queues that also have the event, so that their consumers do not handle both copies at once. The
+ * event is then not unrouted even if no queue on the broker receives it.
+ */
 export const markAsCopied = (options: Options.Publish, queues: readonly string[]): void => {
   options.headers = { ...(options.headers as Headers | undefined), 'x-ordermill-copied-to': queues.slice(0, 200).join() };
   options.mandatory = false;
@@ -66,7 +69,7 @@ export const propertiesOfReplay = ({ exchange, routingKey, properties }: Envelop
 /** The failures of a message as its headers state them. Any publisher may have written the headers. */
 export interface History {
   readonly failedDeliveries: number;
-  /** Tries before an operator redrove the message. */
+  /** The number of attempts before an operator redrove the message. */
   readonly earlierTries: number;
   readonly firstFailedAt: Date;
   /** The first failure before an operator redrove the message. */
@@ -77,6 +80,9 @@ export interface History {
 }
 
 type Headers = Readonly<Record<string, unknown>>;
+
+/** The attempts that have failed since the message was published or last redriven. */
+export const attemptsHeader = 'x-ordermill-attempts';
 
 const highestCount = 1_000;
 // Far below a frame's 128 KiB and the 64 KiB that amqplib can encode.
@@ -95,8 +101,8 @@ const truncate = (text: string, bytes: number): string => {
 const textOf = (value: unknown, otherwise: string): string =>
   truncate(typeof value === 'string' ? value : otherwise, maxBytes.name);
 
-const countOf = (value: unknown): number =>
-  typeof value === 'number' && Number.isInteger(value) && value > 0 ? Math.min(value, highestCount) : 0;
+const countOf = (value: unknown, highest = highestCount): number =>
+  typeof value === 'number' && Number.isInteger(value) && value > 0 ? Math.min(value, highest) : 0;
 
 /** Returns `now` for a time that is invalid or in the future. */
 const pastTimeOf = (value: unknown, now: Date): Date => {
@@ -136,9 +142,11 @@ export const toMessage = (message: ConsumeMessage): Message => {
   const letter = typeof letterId === 'string' && uuidPattern.test(letterId) ? { letterId } : undefined;
   const earlier = (earlierFailedAt ?? letter) && { tries, firstFailedAt: earlierFailedAt ?? firstFailedAt, ...letter };
   const envelope = { exchange, routingKey, properties };
+  const attempts = countOf(properties.headers?.[attemptsHeader], highestCount ** 2);
   return {
     body,
     failedDeliveries,
+    ...(attempts > 0 && { attempts }),
     firstFailedAt,
     redelivered: fields.redelivered,
     releaseAt: performance.now() + longestInHandMs,
@@ -157,7 +165,7 @@ export const toHistory = ({ failedDeliveries, firstFailedAt = new Date(), earlie
   routingKey: envelope?.routingKey ?? '',
 });
 
-/** Headers of a message that waits for its next try. */
+/** The headers of a message that is waiting for a retry. */
 export const retryHeaders = (
   { failedDeliveries, earlierTries, firstFailedAt, earlierFailedAt, exchange, routingKey }: History,
   { error }: Failure,

@@ -217,7 +217,7 @@ export class Publisher {
     }
   }
 
-  /** Not at once: later publications of the subject, which the caller is about to add, must fail too. */
+  /** Fails asynchronously, because later publications of the subject, which the caller is about to add, must fail too. */
   private refuse(pending: Pending, error: RefusedEvent): void {
     this.forget(pending);
     setImmediate(() => this.fail(pending, error));
@@ -273,7 +273,7 @@ export class Publisher {
         follower.reject(new Failure('an earlier publication of the same subject has failed', { cause: error }));
       this.followers.delete(subject);
     }
-    // Not at once: a closing channel rejects every publication before it emits `close`.
+    // Pump later, because a closing channel rejects every publication before it emits `close`.
     queueMicrotask(() => this.pump());
   }
 

@@ -2,13 +2,21 @@ import { setMaxListeners } from 'node:events';
 import type { ConsumeMessage } from 'amqplib';
 import { keepRunning, pauseBefore, pausedFor, withDeadline } from '../../core/background.js';
 import type { Failure, Message, Outcome, Problem, Receiver, Subscription } from '../../core/ports.js';
-import { afterOutage, type Failed, release } from '../../handling/retries.js';
-import { RefusedCopies } from '../refused-copies.js';
+import { RefusedCopies } from '../../engine/refused-copies.js';
+import { afterOutage, attemptsAfter, type Failed, release } from '../../engine/retries.js';
 import type { Connection } from './connection.js';
-import { DeliveryChannel } from './delivery-channel.js';
-import { deadLetterHeaders, propertiesOfCopy, retryHeaders, senderHeaders, toHistory, toMessage } from './messages.js';
-import { type Publication, type Publisher, Unroutable } from './publisher.js';
 import type { Declaration } from './declaration.js';
+import { DeliveryChannel } from './delivery-channel.js';
+import {
+  attemptsHeader,
+  deadLetterHeaders,
+  propertiesOfCopy,
+  retryHeaders,
+  senderHeaders,
+  toHistory,
+  toMessage,
+} from './messages.js';
+import { type Publication, type Publisher, Unroutable } from './publisher.js';
 import { UnorderedQueue } from './topology.js';
 
 interface ReceiverOptions {
@@ -26,19 +34,19 @@ interface Delivery {
   readonly channel: DeliveryChannel;
 }
 
-// RabbitMQ gives up a message after 20 deliveries. When it is released again and again, a copy takes its place before that.
+// RabbitMQ dead-letters a message after 20 deliveries. A message that keeps being requeued is replaced by a copy before that happens.
 const mostDeliveries = 10;
 
 /** Counts earlier deliveries. */
 const deliveriesOf = ({ properties }: ConsumeMessage): number => Number(properties.headers?.['x-delivery-count'] ?? 0);
 
 const milliseconds = { longestCopy: 5_000, afterFailure: 5_000, cancel: 3_000, slowCopy: 250, crowdedDelay: 500 };
-/** The most messages that wait for their copy beside the prefetch. */
-const mostAside = 200;
+/** The maximum number of messages that may wait for their copy without counting towards the prefetch. */
+const mostExcluded = 200;
 
 /**
- * Hands the messages of a queue to a processor, in batches or one by one. Then acknowledges, requeues, retries or parks each message as the
- * processor decided. Opens a new channel when one is lost.
+ * Hands the messages of a queue to a processor, in batches or one by one. It then acknowledges, requeues, retries or dead-letters
+ * each message as the processor decided. Opens a new channel when one is lost.
  */
 export class RabbitMqReceiver implements Receiver {
   refusal: Error | undefined;
@@ -54,8 +62,8 @@ export class RabbitMqReceiver implements Receiver {
   private working: Promise<void> | undefined;
   /** Copies that are being published. Their originals are acknowledged later. */
   private readonly copies = new Set<Promise<void>>();
-  /** Messages that have waited for their copy for a while: all, and those that still count towards the prefetch. */
-  private readonly aside = { all: 0, counted: new Set<Delivery>() };
+  /** Messages whose copy is slow to be confirmed: their total number, and those that still count towards the prefetch. */
+  private readonly excluded = { all: 0, counted: new Set<Delivery>() };
   private readonly refused = new RefusedCopies();
   private prefetch: number;
   private onLimit: (() => void) | undefined;
@@ -205,7 +213,7 @@ export class RabbitMqReceiver implements Receiver {
   private settle(batch: readonly Delivery[], outcomes: readonly Outcome[]): void {
     try {
       for (const [index, delivery] of batch.entries()) this.settleOne(delivery, outcomes[index]);
-      // No other message is in work whose acknowledgement could join.
+      // No other message is in flight, so there are no more acknowledgements to wait for.
       if (this.singles.size === 0) batch[0]?.channel.sendAcks();
     } catch (error) {
       this.options.onError(error);
@@ -232,8 +240,8 @@ export class RabbitMqReceiver implements Receiver {
 
   /** Does not wait: while RabbitMQ is short of memory it confirms no copy, and the other messages must be handled. */
   private copy(delivery: Delivery, outcome: Failed): void {
-    let isAside = false;
-    const slow = setTimeout(() => (isAside = this.setAside(delivery)), milliseconds.slowCopy);
+    let isExcluded = false;
+    const slow = setTimeout(() => (isExcluded = this.exclude(delivery)), milliseconds.slowCopy);
     const copying = this.replace(delivery, outcome)
       .catch((error: unknown) => {
         this.options.onError(error);
@@ -242,25 +250,25 @@ export class RabbitMqReceiver implements Receiver {
       .finally(() => {
         clearTimeout(slow);
         this.copies.delete(copying);
-        this.aside.counted.delete(delivery);
-        if (isAside) this.aside.all -= 1;
+        this.excluded.counted.delete(delivery);
+        if (isExcluded) this.excluded.all -= 1;
       });
     this.copies.add(copying);
   }
 
   /** Messages that wait for their copy must not fill a small prefetch. */
-  private setAside(delivery: Delivery): true {
-    const { aside, prefetch, subscription } = this;
-    aside.all += 1;
-    aside.counted.add(delivery);
-    if (subscription.prefetch !== undefined && aside.counted.size >= prefetch / 2 && aside.all + prefetch <= mostAside) {
-      aside.counted.clear();
+  private exclude(delivery: Delivery): true {
+    const { excluded, prefetch, subscription } = this;
+    excluded.all += 1;
+    excluded.counted.add(delivery);
+    if (subscription.prefetch !== undefined && excluded.counted.size >= prefetch / 2 && excluded.all + prefetch <= mostExcluded) {
+      excluded.counted.clear();
       delivery.channel.makeRoom();
     }
     return true;
   }
 
-  /** A delay that costs no attempt needs no queue of its own: the message waits here, and its copy goes to the end of the queue. */
+  /** An uncounted delay needs no retry queue. The message waits in this process, and its copy then goes to the end of the queue. */
   private waitsHere(outcome: Failed): boolean {
     return (
       outcome.type === 'retry' &&
@@ -274,7 +282,7 @@ export class RabbitMqReceiver implements Receiver {
     const { channel, message } = delivery;
     const { signal } = channel;
     if (outcome.type === 'retry' && this.waitsHere(outcome)) {
-      const isCrowded = this.copies.size >= mostAside / 4;
+      const isCrowded = this.copies.size >= mostExcluded / 4;
       await pausedFor(isCrowded ? milliseconds.crowdedDelay : outcome.delay.ms, this.delivering.signal);
     }
     for (let attempt = 0; ; attempt += 1) {
@@ -300,7 +308,12 @@ export class RabbitMqReceiver implements Receiver {
     const options = { ...propertiesOfCopy(properties), mandatory: true };
     if (outcome.type === 'retry') {
       const { tier, ms } = outcome.delay;
-      const headers = { ...senderHeaders(properties), ...retryHeaders(history, outcome.failure, outcome.uncounted) };
+      const attempts = attemptsAfter(message, outcome);
+      const headers = {
+        ...senderHeaders(properties),
+        ...retryHeaders(history, outcome.failure, outcome.uncounted),
+        ...(attempts && { [attemptsHeader]: attempts }),
+      };
       if (this.waitsHere(outcome)) return { ...copy, routingKey: queue, options: { ...options, headers } };
       return { ...copy, routingKey: retryQueue(tier), options: { ...options, headers, expiration: ms } };
     }

@@ -9,8 +9,9 @@ const mostRoutes = 1_000;
 const routeOf = ({ exchange, routingKey }: Sent): string => `${exchange}\n${routingKey}`;
 
 /**
- * RabbitMQ refuses a message that is too large or forbidden by closing the channel, and one that it cannot read by closing the connection. All unconfirmed messages lose their confirms. So suspects
- * are sent alone: the messages of a closed channel until the cause is found, and then all that resemble the cause.
+ * RabbitMQ refuses a message that is too large or forbidden by closing the channel, and an unreadable message by closing the
+ * connection. All unconfirmed messages then lose their confirms. Suspects are therefore sent one at a time: first the messages of a
+ * closed channel, until the culprit is found, and then all messages that resemble it.
  */
 export class Suspects {
   private lost = new WeakSet<Sent>();

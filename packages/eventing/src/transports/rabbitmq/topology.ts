@@ -16,6 +16,7 @@ export interface Topology {
   readonly retryDelays: readonly number[];
 }
 
+/** Returns the names of the exchange and of a service's queues on RabbitMQ. */
 export const namesOf = (namespace: string, service: string) => ({
   exchange: `${namespace}.events`,
   queue: `${namespace}.${service}`,

@@ -1,0 +1,176 @@
+import { connectorOf } from './clients/pg-connection.js';
+import { Firing } from './consumers/firing.js';
+import { defaults, policyOf } from './consumers/options.js';
+import type { ConsumerDefinition } from './consumers/sources.js';
+import { type DatabaseClient, type Queryable, withDeadlines } from './core/database-client.js';
+import { type EventBus, RefusedEvent } from './core/ports.js';
+import type { DeclaredSchedule } from './cron/schedules.js';
+import type { DeclaredConsumer } from './declared-consumer.js';
+import type { EventSchemas } from './engine/consumer-types.js';
+import { ServiceRuntime } from './features.js';
+import type { JobsOfConsumer } from './jobs/feature.js';
+import { noticesWorkOf } from './jobs/notices.js';
+import { Tracker } from './jobs/tracker.js';
+import type { ServiceLog } from './outbox/log.js';
+import { publishedEvents } from './outbox/retention.js';
+import { crashCounts, TransactionInbox } from './postgres/inbox.js';
+import { checkSchema, migrateDatabase, readSchemaVersion, schemaVersions } from './postgres/schema.js';
+import { Transactions } from './postgres/transactions.js';
+import { defaultTimersTable, namedTimersTable } from './queue/timers.js';
+import { brokerUrlsOf, type EventingOptions, transportOf, withSubscribers } from './runtime/options.js';
+import type { Reports } from './runtime/reports.js';
+import type { RuntimeOptions } from './runtime/runtime.js';
+import { PostgresBus } from './transports/postgres/bus.js';
+import type { QueueDefinition } from './transports/postgres/queues.js';
+import { RabbitMqEventBus, type RabbitMqOptions } from './transports/rabbitmq/bus.js';
+
+export type BusOptions = Pick<RabbitMqOptions, 'encode' | 'onUnrouted'> & { readonly onError: (error: unknown) => void };
+
+/** What `createEventing` has gathered before it starts. */
+interface Setup<Tx> {
+  readonly options: EventingOptions<Tx, EventSchemas | undefined>;
+  readonly namespace: string;
+  readonly log: ServiceLog;
+  readonly consumers: readonly DeclaredConsumer<Tx>[];
+  readonly reports: Reports;
+  readonly listen: RuntimeOptions['listen'];
+  readonly busOptions: BusOptions;
+  /** Opens the bus of a service without `broker`. */
+  readonly joinProcess: () => EventBus;
+  readonly isStopping: () => boolean;
+  readonly offsetMs: () => number;
+}
+
+const confirmMs = { broker: 6_000, inProcess: 2_000 };
+/**
+ * The default retries end after about a minute. After this many failures in a row, the default consumer slows down, so that a fault
+ * that affects all events does not dead-letter its whole queue.
+ */
+const throttleAfter = 100;
+
+/** Opens the bus of a service, and puts its runtime together. */
+export const assemble = <Tx>(setup: Setup<Tx>): { readonly bus: EventBus; readonly runtime: ServiceRuntime } => {
+  const { options, namespace, log, reports, busOptions } = setup;
+  const { eventsMs = defaults.eventsMs, inboxMs = defaults.inboxMs } = options.retention ?? {};
+  const consumers = setup.consumers.filter(({ isEmpty }) => !isEmpty);
+  const slots = consumers.map(
+    ({
+      handlers: {
+        options: { transaction = true, concurrency = 0 },
+      },
+    }) => (transaction ? concurrency : 0),
+  );
+  const limit = options.maxTransactions ?? Math.max(defaults.concurrency, ...slots);
+  const database = withDeadlines(log.database);
+  const transactions = new Transactions(options.database, database, limit, (error, attempt) =>
+    reports.report(error, { part: 'consumer', ...attempt.context }),
+  );
+  const transport = transportOf(options);
+  const tables =
+    transport === 'process'
+      ? undefined
+      : new PostgresBus({ database, namespace, isBesideBroker: transport === 'rabbitmq', ...busOptions });
+  const bus = openRabbitMq(setup) ?? tables ?? setup.joinProcess();
+  const inboxOf: Stores<Tx>['inboxOf'] = (consumer, tracker) =>
+    new TransactionInbox(database, transactions, consumer, () => runtime.relay.id, tracker?.lastStepOf);
+  const stores = { client: options.database, database, service: log.service, inboxOf, inboxMs };
+  const runtime: ServiceRuntime = new ServiceRuntime({
+    log,
+    namespace,
+    bus,
+    tables,
+    encode: options.encode,
+    listen: setup.listen,
+    presence: { transport, subscribers: transport === 'postgres' ? queuesOf(options) : [] },
+    consumers: consumers.map((consumer) => definitionOf(consumer, stores)),
+    policy: policyOf(options),
+    offsetMs: setup.offsetMs,
+    inboxMs,
+    expiries: [publishedEvents(log.service, eventsMs)],
+    onSagaError: reports.report,
+    longestConfirmMs: tables ? confirmMs.broker : confirmMs.inProcess,
+    onFailure: reports.onFailure,
+    onTimerFailure: reports.onTimerFailure,
+    // Services in this process refuse events while they stop. Those events are published after the next start, so this is not reported.
+    onError: (error, part, consumer) => {
+      if (part === 'relay' && setup.isStopping()) return;
+      const event = error instanceof RefusedEvent && error.event && { ...error.event, source: `/${log.service}` };
+      reports.report(error, { part, ...(consumer && { consumer }), ...(event && { event }) });
+    },
+  });
+  return { bus, runtime };
+};
+
+const openRabbitMq = <Tx>({ options, namespace, busOptions }: Setup<Tx>): EventBus | undefined => {
+  const { service, subscribers, tls } = options;
+  const urls = brokerUrlsOf(options);
+  // Each consumer declares its own retry queues.
+  const topology = withSubscribers({ namespace, services: {}, retryDelays: [] }, subscribers);
+  return urls && new RabbitMqEventBus({ urls, tls, topology, name: service, ...busOptions });
+};
+
+const queuesOf = ({ subscribers = {} }: Pick<EventingOptions<unknown, undefined>, 'subscribers'>): readonly QueueDefinition[] =>
+  Object.entries(subscribers).map(([consumer, queue]) => ({ consumer, ...('patterns' in queue ? queue : { patterns: queue }) }));
+
+interface Stores<Tx> {
+  readonly client: DatabaseClient<Tx>;
+  readonly database: Queryable;
+  readonly service: string;
+  readonly inboxOf: (consumer: string, tracker: Tracker | undefined) => TransactionInbox<Tx>;
+  readonly inboxMs: number;
+}
+
+const definitionOf = <Tx>(
+  { handlers, schedules, deadLetterHandler: handler, shared }: DeclaredConsumer<Tx>,
+  stores: Stores<Tx>,
+): ConsumerDefinition & JobsOfConsumer & { readonly schedules: readonly DeclaredSchedule[] } => {
+  const { name, patterns, options, batchSize, deadlineTypes } = handlers;
+  const { concurrency = defaults.concurrency, ordered = false, exchange, prefetch, rateLimit, batchBy } = options;
+  const { group, priorityBy, trackJobs = false, transaction: hasTransaction = true } = options;
+  const isDefault = name === stores.service;
+  const tracker = trackJobs ? new Tracker({ ...stores, consumer: name, hasTransaction, onError: shared.onError }) : undefined;
+  const inbox = stores.inboxOf(name, tracker);
+  const events = handlers.events(inbox);
+  const timers = handlers.timers(inbox, new Firing({ ...stores, table: isDefault ? defaultTimersTable : namedTimersTable }));
+  return {
+    name,
+    patterns,
+    policy: policyOf(options),
+    inbox: crashCounts(stores.database, name),
+    events: tracker?.around(events) ?? events,
+    tracker,
+    resultsMs: tracker && (typeof trackJobs === 'object' ? trackJobs.keepMs : stores.inboxMs),
+    notices: handler && noticesWorkOf({ consumer: name, handler, shared, inbox, decode: events.decode }),
+    // An ordered consumer has tables of its own.
+    lanes: !ordered && (group ?? priorityBy ?? tracker) ? { group, priorityBy } : undefined,
+    ...(isDefault ? { timers } : { namedTimers: timers }),
+    deadlineTypes,
+    schedules: schedules.withWork(inbox),
+    places: { concurrency, batchSize, prefetch },
+    batchBy: group && batchSize > 1 ? [...(batchBy ?? []), group.by] : batchBy,
+    ordered,
+    exchange,
+    rateLimit,
+    timeoutMs: options.timeoutMs ?? (isDefault ? undefined : defaults.timeoutMs),
+    throttleAfter: isDefault && !options.retry ? throttleAfter : Infinity,
+  };
+};
+
+/** How the service opens its connection for wake-ups, if at all. */
+export const listenOf = <Tx>({ listen, database }: EventingOptions<Tx, EventSchemas | undefined>): RuntimeOptions['listen'] => {
+  if (listen) return { connect: connectorOf(listen), isChosen: true };
+  const connect = database.openConnection?.bind(database);
+  return listen === false || !connect ? undefined : { connect, isChosen: false };
+};
+
+/** Migrates the schema if that is allowed. Rejects when it is behind or damaged. */
+export const prepareSchema = async <Tx>(client: DatabaseClient<Tx>, mayMigrate: boolean): Promise<void> => {
+  const database = withDeadlines(client);
+  const version = await readSchemaVersion((statement) => database.query(statement));
+  if (version >= schemaVersions.length) return checkSchema((statement) => database.query(statement));
+  if (!mayMigrate)
+    throw new Error(
+      `The schema eventing has version ${version}, and ${schemaVersions.length} is needed. Run: npx @ordermill/eventing migrate`,
+    );
+  await migrateDatabase(client);
+};

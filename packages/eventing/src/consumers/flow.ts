@@ -1,0 +1,112 @@
+import { randomUUID } from 'node:crypto';
+import type { Queryable } from '../core/database-client.js';
+import type { RateLimit } from '../engine/consumer-types.js';
+import { heldBackMs } from '../engine/isolation.js';
+import { RateLimiter } from '../engine/rate-limiter.js';
+import { type DecodedTask, longestWaitForSlotMs, type Work } from '../engine/scheduler.js';
+import type { Slots } from '../engine/slots.js';
+import type { Turns } from '../engine/turns.js';
+import type { Watchdog } from '../engine/watchdog.js';
+import { slotsOf } from '../postgres/rates.js';
+import type { ClaimLoop } from '../queue/claim-loop.js';
+import type { QueueReader } from '../queue/reader.js';
+import { Overflow } from './overflow.js';
+import { PauseSwitch } from './pause-switch.js';
+
+interface FlowOptions extends Pick<Work, 'decode'> {
+  readonly database: Queryable;
+  readonly loop: ClaimLoop;
+  readonly consumer: string;
+  readonly rateLimit: RateLimit | undefined;
+  readonly watchdog: Watchdog;
+  readonly turns: Turns;
+  readonly slots: () => Slots | undefined;
+  /** Whether work that waits too long for a slot is left to other instances. False if the user has set `prefetch`. */
+  readonly sharesWork: boolean;
+  readonly events: () => QueueReader | undefined;
+  /** Whether the messages of its bus wait in the memory of this process. */
+  readonly isInMemory: () => boolean;
+  /** Whether every message of the bus is stored before it is handled. */
+  readonly storesAll: boolean;
+  /** Called when the consumer may take more or fewer messages. */
+  readonly onChange: () => void;
+  readonly onError: (error: unknown) => void;
+}
+
+/** How long a message may wait in an instance. After that, all waiting messages are released together, so that they keep their order. */
+const longestWaitMs = { limited: 15_000, inMemory: 30_000, otherwise: 300_000 };
+
+/** Timers and runs of schedules are not released from the rate limiter, because a backlog of events could then overtake them again and again. */
+const areEvents = (tasks: readonly DecodedTask[]): boolean => tasks[0]?.task.work.isUrgent !== true;
+
+/** Holds back a consumer's work while it is paused, rate-limited or slow. Messages that would wait long are moved to PostgreSQL. */
+export class Flow {
+  readonly pause: PauseSwitch;
+  readonly limiter: RateLimiter<readonly DecodedTask[]> | undefined;
+  readonly overflow: Overflow;
+  /** Whether the process has been running a message suspected of a crash in isolation for so long that other work should go elsewhere. */
+  isHeldBack = false;
+
+  constructor(private readonly options: FlowOptions) {
+    const { database, consumer, rateLimit, watchdog } = options;
+    this.pause = new PauseSwitch({ ...options, onChange: () => this.followPause() });
+    this.overflow = new Overflow({ ...options, isDiverting: () => this.isDiverting });
+    this.limiter =
+      rateLimit &&
+      new RateLimiter({
+        ...rateLimit,
+        slots: slotsOf(database, consumer, randomUUID(), rateLimit),
+        favoursUrgent: () => options.turns.favourTimers,
+        onFull: () => watchdog.progress(),
+        onError: (error) => {
+          watchdog.failed(error);
+          options.onError(error);
+        },
+      });
+  }
+
+  /** Whether the consumer takes no work now. */
+  get isClosed(): boolean {
+    return this.pause.isPaused || this.isHeldBack || this.options.slots()?.isSaturated === true;
+  }
+
+  /** Whether the messages that the bus delivers now are moved to the table. */
+  get isDiverting(): boolean {
+    const { storesAll, isInMemory } = this.options;
+    return storesAll || this.isClosed || this.overflow.isBehind || (this.limiter !== undefined && isInMemory());
+  }
+
+  /** Call it every second. */
+  check(): void {
+    const { limiter, options } = this;
+    this.followIsolation();
+    if ((this.pause.isPaused || this.isHeldBack) && !this.overflow.isStoring) options.watchdog.excuse();
+    // Only a claim clears `isBehind`. If a claim fails and the table is empty, polling would never trigger another one.
+    if (this.overflow.isBehind) options.events()?.expect();
+    if (options.sharesWork) options.slots()?.shed(performance.now() - longestWaitForSlotMs);
+    const time = performance.now() - longestWaitMs[limiter ? 'limited' : options.isInMemory() ? 'inMemory' : 'otherwise'];
+    const isLate = limiter?.waiting.some((tasks) => areEvents(tasks) && tasks.some(({ task }) => task.since < time)) === true;
+    if (isLate || options.slots()?.hasWaitedSince(time)) this.releaseWaiting(areEvents);
+  }
+
+  /** Releases the messages that wait for a slot or for the rate limit. */
+  releaseWaiting(leavesLimiter: (tasks: readonly DecodedTask[]) => boolean = () => true): void {
+    this.limiter?.cancel(leavesLimiter);
+    this.options.slots()?.release();
+  }
+
+  private followIsolation(): void {
+    const wasHeldBack = this.isHeldBack;
+    this.isHeldBack = (heldBackMs() ?? 0) > longestWaitForSlotMs;
+    if (this.isHeldBack === wasHeldBack) return;
+    if (this.isHeldBack) this.releaseWaiting();
+    this.options.onChange();
+  }
+
+  private followPause(): void {
+    this.options.watchdog.excuse();
+    if (this.pause.isPaused) this.releaseWaiting();
+    else this.overflow.fallBehind();
+    this.options.onChange();
+  }
+}

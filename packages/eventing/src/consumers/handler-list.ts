@@ -1,0 +1,177 @@
+import { checkFunction } from '../core/checks.js';
+import { decodeEnvelope, roundedNumbersIn, UnreadableMessage } from '../core/codec.js';
+import { contextOf, type OnError } from '../core/errors.js';
+import type { CloudEvent } from '../core/event.js';
+import type { Message } from '../core/ports.js';
+import { checkText, InvalidValue, reservedFor } from '../core/validation.js';
+import type { Attempt } from '../engine/attempt.js';
+import { Calls, type CallService, type Handler } from '../engine/calls.js';
+import type { ConsumerOptions, HandlerContext } from '../engine/consumer-types.js';
+import type { KeyGuard } from '../engine/handler-scope.js';
+import type { Middleware } from '../engine/middleware.js';
+import type { Work } from '../engine/scheduler.js';
+import type { TransactionInbox } from '../postgres/inbox.js';
+import { decodeWith } from './decode.js';
+import type { Firing } from './firing.js';
+import { defaults } from './options.js';
+import { findPendingHandlers, handleWithoutTransaction, recordThroughOutage } from './without-transaction.js';
+
+/** What the consumers of a service share. */
+export interface HandlerService<Tx> extends CallService<Tx> {
+  readonly service: string;
+  readonly namespace: string;
+  /** Throws while the service runs. */
+  readonly checkStopped: () => void;
+  readonly onError: OnError;
+}
+
+export const timersWork: Omit<Work, 'run'> = { decode: ({ body }) => decodeEnvelope({}, body), isUrgent: true };
+
+/** The handlers of one consumer, and the work that they do for its events and timers. */
+export class HandlerList<Tx> {
+  private readonly calls: Calls<Tx>;
+  private readonly reported = new WeakSet<Message>();
+
+  constructor(
+    /** `SERVICE` or `SERVICE.NAME`. */
+    readonly name: string,
+    readonly options: ConsumerOptions,
+    private readonly shared: HandlerService<Tx>,
+    /** The types of the timers that are deadlines for events. See `CatchUp`. */
+    readonly deadlineTypes: readonly string[] = [],
+  ) {
+    this.calls = new Calls(name, shared);
+  }
+
+  get patterns(): readonly string[] {
+    return [...new Set(this.calls.handlers.flatMap(({ bindings }) => bindings))];
+  }
+
+  on(type: string, handler: unknown): this {
+    return this.add(type, handler, false);
+  }
+
+  onBatch(type: string, handler: unknown): this {
+    if (this.options.transaction === false) throw new InvalidValue('onBatch: needs a consumer with transaction: true');
+    return this.add(type, handler, true);
+  }
+
+  use(middleware: Middleware<Tx>): this {
+    this.shared.checkStopped();
+    checkFunction('middleware', middleware);
+    this.shared.middleware.push({ middleware, consumer: this.name });
+    return this;
+  }
+
+  /** Adds one handler for all events and timers of a consumer. `bindings` are its patterns, and the caller can add more until the start. */
+  onAll(bindings: readonly string[], handler: (event: CloudEvent, tx: Tx, context: HandlerContext) => unknown): this {
+    this.calls.handlers.push({ pattern: '#', bindings, handle: handler as Handler['handle'] });
+    return this;
+  }
+
+  /** The most events for one call. */
+  get batchSize(): number {
+    return this.calls.takesBatches ? (this.options.batchSize ?? defaults.batchSize) : 1;
+  }
+
+  /** Handles the messages of the queue. */
+  events(inbox: TransactionInbox<Tx>): Work {
+    const isDetached = this.options.transaction === false;
+    const run = (attempt: Attempt): Promise<undefined> =>
+      isDetached
+        ? this.handleDetached(inbox, attempt)
+        : inbox.once(attempt, (fresh, transaction) => transaction.call((tx) => this.calls.call(attempt, fresh, { tx })));
+    return { decode: (message) => this.decode(message), run: inSpans(run) };
+  }
+
+  /** Handles the timers of a table, except those that were replaced or cancelled. */
+  timers(inbox: TransactionInbox<Tx>, firing: Firing<Tx>): Work {
+    const run: Work['run'] = (attempt) =>
+      this.options.transaction === false
+        ? firing.withoutTransaction(attempt, (guard, onTransaction) =>
+            this.handleDetached(inbox, attempt, { guard, onTransaction }),
+          )
+        : firing.withTransaction(inbox, attempt, (events, tx, guard) => this.calls.call(attempt, events, { tx, guard }));
+    return { ...timersWork, run: inSpans(run) };
+  }
+
+  private add(pattern: string, handle: unknown, takesBatches: boolean): this {
+    this.shared.checkStopped();
+    checkText('type', pattern);
+    checkFunction('handler', handle);
+    if (this.calls.handlers.length > 0 && takesBatches !== this.calls.takesBatches)
+      throw new InvalidValue(`onBatch: ${this.name} cannot have both on and onBatch handlers; add another consumer`);
+    const known = this.shared.types.bindingsOf(pattern);
+    // In a custom message format, the routing key can differ from the type.
+    const bindings = (this.options.decode ?? this.options.exchange) ? [pattern] : known;
+    this.calls.takesBatches = takesBatches;
+    this.calls.handlers.push({ pattern, bindings, handle: handle as Handler['handle'] });
+    return this;
+  }
+
+  private decode(message: Message): CloudEvent {
+    const { decode, exchange } = this.options;
+    const { namespace, onError } = this.shared;
+    // A timer or a run of a schedule only arrives here when its dead letter was redriven.
+    if (message.envelope?.kind === 'timer') return timersWork.decode(message);
+    if (message.envelope?.kind === 'schedule') throw new UnreadableMessage('invalid', 'this is no run of a schedule that exists');
+    const event = decode ? decodeWith(decode, message, exchange ?? `${namespace}.events`) : decodeEnvelope({}, message.body);
+    const { type, id, source } = event;
+    const owner = exchange === undefined || exchange === `${namespace}.events` ? reservedFor(type, namespace) : undefined;
+    if (owner && source !== `/${owner}`)
+      throw new UnreadableMessage('invalid', `source: only /${owner} may publish ${type}, not ${source}`);
+    if ((decode ?? exchange) && message.envelope) this.calls.routingKeys.set(event, message.envelope.routingKey);
+    const rounded = decode || message.failedDeliveries > 0 || this.reported.has(message) ? [] : roundedNumbersIn(message.body);
+    if (rounded.length === 0) return event;
+    // A message that waits for a slot may be decoded again, and should be reported only once.
+    this.reported.add(message);
+    onError(
+      new Error(
+        `${type} ${id} is handled with rounded numbers: JavaScript cannot hold ${rounded.join(', ')}. Send them as text.`,
+      ),
+      { part: 'consumer', consumer: this.name, ...contextOf(event) },
+    );
+    return event;
+  }
+
+  private async handleDetached(
+    inbox: TransactionInbox<Tx>,
+    attempt: Attempt,
+    timer?: { readonly guard: KeyGuard<Tx>; readonly onTransaction: (tx: Tx) => void },
+  ): Promise<undefined> {
+    const onError = (error: unknown): void => this.shared.onError(error, { part: 'handler', ...attempt.context });
+    for (const event of attempt.events) {
+      const handlers = this.calls.matching(event);
+      const patterns = handlers.map(({ pattern }) => pattern);
+      // Read the records again before each handler, because another instance may have continued with the event.
+      for (
+        let pending = await findPendingHandlers(inbox, event, patterns);
+        pending;
+        pending = await findPendingHandlers(inbox, event, patterns)
+      ) {
+        const [handler] = pending;
+        const checked = await this.calls.prepare(event, handlers);
+        if (!handler) await recordThroughOutage(inbox, attempt, event, ['']);
+        else {
+          const prepared = [{ event: checked.event, handlers: handlers.slice(handler.index, handler.index + 1) }];
+          await handleWithoutTransaction(
+            { inbox, attempt, event, handler, onError, onTransaction: timer?.onTransaction },
+            (transaction, afterwards) =>
+              this.calls.call(attempt, [event], { transaction, prepared, afterwards, guard: timer?.guard }),
+          );
+        }
+        if (handler?.isLast !== false) break;
+      }
+    }
+    return undefined;
+  }
+}
+
+/** Each event has a span until it is committed. The spans of the library's statements and of a batch belong to the first one. */
+const inSpans =
+  (run: Work['run']): Work['run'] =>
+  (attempt) => {
+    const [first, ...others] = attempt.events;
+    for (const event of others) attempt.inSpan(event, () => undefined);
+    return first ? attempt.inSpan(first, () => run(attempt)) : run(attempt);
+  };

@@ -1,0 +1,135 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { batched } from '../core/collections.js';
+import type { Queryable } from '../core/database-client.js';
+import type { Message, Outcome, Postponement, Processor, Retry } from '../core/ports.js';
+import { done, release } from '../engine/retries.js';
+import type { Work } from '../engine/scheduler.js';
+import type { Watchdog } from '../engine/watchdog.js';
+import { type PostponedMessage, storePostponed } from '../queue/events.js';
+import type { QueueReader } from '../queue/reader.js';
+
+interface OverflowOptions extends Pick<Work, 'decode'> {
+  readonly database: Queryable;
+  readonly consumer: string;
+  /** The reader of eventing.jobs. Undefined for a consumer without handlers, which gets no messages. */
+  readonly events: () => QueueReader | undefined;
+  readonly watchdog: Watchdog;
+  /** Whether messages go to the table at once. */
+  readonly isDiverting: () => boolean;
+  /** Called when `isBehind` has changed. */
+  readonly onChange: () => void;
+}
+
+/**
+ * Moves the postponed messages of a bus to eventing.jobs and then acknowledges them, so that they no longer count towards the bus's
+ * limits. If the acknowledgement is lost, the inbox removes the duplicate.
+ */
+export class Overflow {
+  /** Jobs in the table that are due by this time, in milliseconds since 1970, must run before new messages from the bus. */
+  private behindUntil: number | undefined;
+  private storing = 0;
+  private arrived = 0;
+  private turn: Promise<unknown> | undefined;
+
+  constructor(private readonly options: OverflowOptions) {}
+
+  /** Whether messages that were released still wait in the table. Later ones must not overtake them. */
+  get isBehind(): boolean {
+    return this.behindUntil !== undefined;
+  }
+
+  get isStoring(): boolean {
+    return this.storing > 0;
+  }
+
+  around(process: Processor): Processor {
+    return async (messages, signal) => {
+      const first = this.arrived;
+      this.arrived += messages.length;
+      const outcomes = this.options.isDiverting() ? messages.map(() => diverted) : await process(messages, signal);
+      if (!outcomes.some(postponementOf)) return outcomes;
+      return Promise.all(
+        messages.map(async (message, index) => {
+          const outcome = outcomes[index] ?? release;
+          const postponement = postponementOf(outcome);
+          return postponement ? this.move(message, postponement, first + index, signal) : outcome;
+        }),
+      );
+    };
+  }
+
+  /** Stores the retries that an in-memory bus is holding. */
+  readonly storeRetries = async (retries: readonly Retry[]): Promise<void> => {
+    const { database, consumer, events } = this.options;
+    const all = retries.map(({ message, ms, error }) => {
+      return { message, error, event: this.read(message), postponement: { ms, postponed: undefined } };
+    });
+    await storePostponed(database, consumer, all);
+    for (const { ms } of retries) events()?.expect(Date.now() + ms);
+  };
+
+  /** Records that the table may have older messages than the bus. */
+  fallBehind(): void {
+    const wasBehind = this.isBehind;
+    this.behindUntil = Date.now();
+    if (!wasBehind) this.options.onChange();
+    this.options.events()?.expect();
+  }
+
+  /** Records that all jobs due by `time` have been claimed. */
+  reach(time: number): void {
+    if (this.behindUntil === undefined || time < this.behindUntil || this.isStoring) return;
+    this.behindUntil = undefined;
+    this.options.onChange();
+  }
+
+  private async move(message: Message, postponement: Postponement, position: number, signal: AbortSignal): Promise<Outcome> {
+    const { events, watchdog } = this.options;
+    const { ms } = postponement;
+    watchdog.begin();
+    this.storing += 1;
+    if (ms === 0 && !this.isBehind) this.fallBehind();
+    try {
+      // Messages that are released together keep their order.
+      await (this.turn ??= nextTurn().then(() => (this.turn = undefined)));
+      const postponed = { message, postponement, position, event: this.read(message) };
+      const reader = events();
+      if (!reader) return release;
+      await reader.repeat(() => this.store(postponed), signal);
+      watchdog.progress();
+      return done;
+    } catch {
+      // This instance stops, or cannot use the database.
+      return release;
+    } finally {
+      this.storing -= 1;
+      if (ms === 0) this.fallBehind();
+      else events()?.expect(this.isBehind ? undefined : Date.now() + ms);
+    }
+  }
+
+  /** A message that cannot be read becomes a dead letter when it is claimed. */
+  private read(message: Message): PostponedMessage['event'] {
+    try {
+      const { id, type, subject } = this.options.decode(message);
+      return { id, type, subject };
+    } catch {
+      return { id: '', type: '', subject: '' };
+    }
+  }
+
+  private readonly store = batched(async (all: readonly (PostponedMessage & { readonly position: number })[]) => {
+    const { database, consumer } = this.options;
+    await storePostponed(
+      database,
+      consumer,
+      all.toSorted((a, b) => a.position - b.position),
+    );
+    return [];
+  });
+}
+
+const diverted: Outcome = { type: 'release', postponement: { ms: 0, postponed: undefined } };
+
+const postponementOf = (outcome: Outcome): Postponement | undefined =>
+  outcome.type === 'release' ? outcome.postponement : undefined;

@@ -1,0 +1,54 @@
+import type { Inbox } from '../core/ports.js';
+import type { Attempt } from '../engine/attempt.js';
+import { type ProcessorOptions, workOf } from '../engine/processor.js';
+import type { Work } from '../engine/scheduler.js';
+import { timersWork } from './handler-list.js';
+import type { ConsumerDefinition } from './sources.js';
+
+type Queue = Pick<ConsumerDefinition, 'name' | 'patterns' | 'policy' | 'ordered' | 'exchange'>;
+
+/** Handlers on the shop's event store. They only make decisions, and one statement writes the results of a whole batch. */
+interface WithCatalog extends Queue, Pick<ProcessorOptions, 'catalog' | 'handle' | 'decode' | 'inbox'> {}
+
+/** The form in which the `Runtime` of version 0.1.0 took handlers that need a slot. */
+interface WithScheduling extends Queue, Pick<Work, 'decode'> {
+  readonly inbox: Inbox & { countTryAlone(body: Uint8Array): Promise<number> };
+  readonly scheduling: {
+    readonly concurrency: number;
+    readonly batchSize: number;
+    readonly timeoutMs: number | undefined;
+    readonly throttleAfter: number;
+  };
+  readonly run: ReleasedHandler;
+  readonly fire?: ReleasedHandler;
+}
+
+type ReleasedHandler = (attempt: ReturnType<typeof asReleased>) => Promise<void>;
+
+/** The forms in which `Runtime` takes a consumer. */
+export type ConsumerShape = ConsumerDefinition | WithCatalog | WithScheduling;
+
+export const definitionOf = (shape: ConsumerShape): ConsumerDefinition => {
+  if ('events' in shape) return shape;
+  if ('catalog' in shape) return { ...shape, events: workOf(shape) };
+  const { scheduling, decode, run, fire } = shape;
+  const runOf =
+    (released: ReleasedHandler): Work['run'] =>
+    (attempt) =>
+      released(asReleased(attempt)).then(() => undefined);
+  const timers = fire && { ...timersWork, run: runOf(fire) };
+  return { ...shape, ...scheduling, places: scheduling, events: { decode, run: runOf(run) }, timers };
+};
+
+const asReleased = (attempt: Attempt) =>
+  Object.assign(attempt, {
+    stopping: attempt.deadline.signal,
+    timed: <Result>(handler: () => Promise<Result>): Promise<Result> =>
+      attempt.events[0] ? attempt.call(attempt.events[0], handler) : handler(),
+    unlessAbandoned: <Result>(work: Promise<Result>): Promise<Result> =>
+      new Promise((resolve, reject) => {
+        if (attempt.reason) reject(attempt.reason);
+        attempt.onAbandon(reject);
+        work.then(resolve, reject);
+      }),
+  });

@@ -1,0 +1,152 @@
+import type { Inbox, Message, Processor } from '../core/ports.js';
+import type { ConsumerOptions, RateLimit } from '../engine/consumer-types.js';
+import type { PrefetchOptions } from '../engine/prefetch.js';
+import type { RetryPolicy } from '../engine/retries.js';
+import type { Work } from '../engine/scheduler.js';
+import type { Watchdog } from '../engine/watchdog.js';
+import { eventsTable } from '../queue/events.js';
+import { LaneStore } from '../queue/lanes.js';
+import { orderedTable } from '../queue/ordered.js';
+import type { QueueReaderOptions } from '../queue/reader.js';
+import type { QueueTable } from '../queue/table.js';
+import { defaultTimersTable, namedTimersTable } from '../queue/timers.js';
+import type { CatchUp } from './catch-up.js';
+import type { TimersOptions } from './event-sourced-timers.js';
+import type { Overflow } from './overflow.js';
+
+export interface ConsumerDefinition {
+  /** `SERVICE` or `SERVICE.NAME`. */
+  readonly name: string;
+  /** Empty if the consumer has only schedules. It then needs no queue, and leaves events and timers to other instances. */
+  readonly patterns: readonly string[];
+  readonly policy: RetryPolicy;
+  readonly inbox: Pick<Inbox, 'countTry' | 'forgetTries'>;
+  readonly events: Work;
+  /** Handles a timer and deletes it. Needs `places`. */
+  readonly timers?: Work | undefined;
+  /** Like `timers`, for a named consumer. */
+  readonly namedTimers?: Work | undefined;
+  /** The types of the named timers that are deadlines for events. See `CatchUp`. */
+  readonly deadlineTypes?: readonly string[];
+  /** The consumer's slots, for handlers that can be slow. Without slots, one batch runs after another, as the shop's event store requires. */
+  readonly places?: PrefetchOptions;
+  /** Needs `places`. */
+  readonly batchBy?: readonly string[] | undefined;
+  readonly ordered?: boolean;
+  readonly exchange?: string | undefined;
+  readonly timeoutMs?: number | undefined;
+  readonly throttleAfter?: number;
+  /** Needs `places`. */
+  readonly rateLimit?: RateLimit | undefined;
+  /** If present, all messages wait in eventing.jobs and are claimed from lanes. Needs `places`. */
+  readonly lanes?: Pick<ConsumerOptions, 'group' | 'priorityBy'> | undefined;
+}
+
+/** A table that a consumer reads, and what handles its jobs. */
+export interface WorkSource extends Pick<
+  QueueReaderOptions,
+  'table' | 'process' | 'condition' | 'createStore' | 'aroundClaim' | 'onClaimed' | 'onSettled'
+> {
+  /** The kind of wake-up that triggers a claim. Without one, the source relies on polling. */
+  readonly wakesOn?: 'queue' | 'timers' | undefined;
+}
+
+export type BeforeDeadLetter = NonNullable<QueueReaderOptions['beforeDeadLetter']>;
+
+/** What a source can use of its consumer. */
+export interface ConsumerContext {
+  readonly definition: ConsumerDefinition;
+  /** Handles an event with the consumer's handlers. */
+  readonly process: Processor;
+  /** Passes other work to the consumer's slots. */
+  readonly processorOf: (work: Work) => Processor;
+  /** Makes the reader of a table claim now. */
+  readonly expect: (table: QueueTable) => void;
+  /** Runs `beforeDeadLetter` of all features, for a source that stores a dead letter itself. */
+  readonly beforeDeadLetter: BeforeDeadLetter;
+  readonly watchdog: Watchdog;
+  readonly onError: (error: unknown) => void;
+}
+
+/** What a feature adds to a consumer. */
+export interface ConsumerExtension {
+  readonly sources: readonly WorkSource[];
+  /** Wraps the processor of eventing.jobs, where redriven dead letters of every kind arrive. */
+  readonly aroundEvents?: (process: Processor) => Processor;
+  /** Wraps the processor of a named consumer's timers. */
+  readonly aroundTimers?: (process: Processor) => Processor;
+  /** Called before a dead letter of any kind is stored, and again if it rejects. If it resolves with false, there is no dead letter. */
+  readonly beforeDeadLetter?: BeforeDeadLetter;
+}
+
+interface SourcesOptions {
+  readonly extensions: readonly ConsumerExtension[];
+  /** Whether the consumer may have events in the tables of ordered consumers. */
+  readonly readsOrdered: boolean;
+  readonly overflow: Overflow;
+  readonly catchUp: CatchUp | undefined;
+  readonly onTimerFailure: TimersOptions['onFailure'];
+}
+
+/** The sources of a consumer: those for its handlers, and those that features add. */
+export const sourcesOf = (
+  { definition, process, processorOf, expect }: ConsumerContext,
+  { extensions, readsOrdered, overflow, catchUp, onTimerFailure }: SourcesOptions,
+): readonly WorkSource[] => {
+  const { patterns, ordered, timers, namedTimers, lanes, places } = definition;
+  const storeOf = ({ decode }: Work, isTimers: boolean): WorkSource['createStore'] =>
+    lanes &&
+    ((options) =>
+      new LaneStore(options, {
+        group: lanes.group,
+        priorityBy: lanes.priorityBy,
+        batchSize: places?.batchSize ?? 1,
+        isTimers,
+        decode,
+        onYield: () => expect(namedTimersTable),
+      }));
+  const added = extensions.flatMap(({ sources }) => sources);
+  if (patterns.length === 0) return added;
+  const sources: WorkSource[] = [];
+  if (timers)
+    sources.push({
+      table: defaultTimersTable,
+      process: processorOf({ ...timers, finalReasons: ['crashed', 'rejected'] }),
+      wakesOn: 'timers',
+      onSettled: ({ key, rounds, message }, outcome) => {
+        if (!('failure' in outcome)) return;
+        // Only a timer that could be read has an event in its failure.
+        const event = outcome.failure.event && timers.decode(message as Message);
+        onTimerFailure?.(outcome.failure, { key, failedDeliveries: rounds, ...(event && { event }) });
+      },
+    });
+  if (namedTimers)
+    sources.push({
+      table: namedTimersTable,
+      process: extensions.reduce(
+        (inner, { aroundTimers }) => aroundTimers?.(inner) ?? inner,
+        catchUp?.aroundTimers(processorOf(namedTimers)) ?? processorOf(namedTimers),
+      ),
+      createStore: lanes?.group && storeOf(namedTimers, true),
+      wakesOn: 'timers',
+      // Events of the timer's group may have waited for it.
+      onSettled: lanes?.group && (() => expect(eventsTable)),
+      onClaimed: ({ overdueMs }) => catchUp?.noteOverdue(overdueMs),
+    });
+  sources.push({
+    table: eventsTable,
+    process: extensions.reduce((inner, { aroundEvents }) => aroundEvents?.(inner) ?? inner, process),
+    createStore: storeOf(definition.events, false),
+    wakesOn: ordered ? undefined : 'queue',
+    onClaimed: ({ claimedUpTo }) => overflow.reach(claimedUpTo),
+  });
+  if (readsOrdered)
+    sources.push({
+      table: orderedTable,
+      process,
+      wakesOn: ordered ? 'queue' : undefined,
+      // The next event of the subject is due now.
+      onSettled: ({ message }, outcome) => void ((!message || outcome.type === 'done') && expect(orderedTable)),
+    });
+  return [...sources, ...added];
+};

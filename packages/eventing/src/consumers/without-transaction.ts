@@ -1,0 +1,136 @@
+import { isLocked, isOutage, throwOutage } from '../core/database-client.js';
+import type { CloudEvent } from '../core/event.js';
+import type { Attempt } from '../engine/attempt.js';
+import type { Transaction } from '../engine/middleware.js';
+import { Outage } from '../engine/outage.js';
+import type { TransactionInbox } from '../postgres/inbox.js';
+
+/** A handler without a transaction that has not yet finished an event. Its inbox records consist of the event's id and a suffix. */
+export interface PendingHandler {
+  /** The handler's position among the handlers that match the event. */
+  readonly index: number;
+  /** The records that commit with its transaction. */
+  readonly suffixes: readonly string[];
+  /** Whether this is the last pending handler, whose records include the record of the event itself. */
+  readonly isLast: boolean;
+}
+
+/** Records by position are looked up for this many extra positions, in case an earlier deploy had more handlers. */
+const removedHandlers = 6;
+
+/**
+ * Each handler commits separately, so each has its own inbox record. The record is named after the handler's pattern and its rank among handlers
+ * with the same pattern, so that a deploy can add, remove or reorder other handlers. Records that 0.1.0 wrote by pattern and position count too.
+ */
+export const findPendingHandlers = async <Tx>(
+  inbox: TransactionInbox<Tx>,
+  event: CloudEvent,
+  patterns: readonly string[],
+): Promise<readonly PendingHandler[] | undefined> => {
+  const positionsOf = (pattern: string): readonly string[] =>
+    Array.from({ length: patterns.length + removedHandlers }, (_, index) => ` ${pattern} ${index}`);
+  const handlers = patterns.map((pattern, index) => {
+    const rank = patterns.slice(0, index).filter((earlier) => earlier === pattern).length;
+    return { index, rank, own: ` ${pattern} rank ${rank}`, positions: positionsOf(pattern) };
+  });
+  const wanted = ['', ...handlers.flatMap(({ own, rank, positions }) => (rank === 0 ? [own, ...positions] : own))];
+  const found = await inbox.findRecords({ event, suffixes: wanted });
+  if (found.includes('')) return undefined;
+  const open = handlers.filter(
+    ({ own, rank, positions }) => !found.includes(own) && positions.filter((suffix) => found.includes(suffix)).length <= rank,
+  );
+  return open.map(({ index, own }, place) => {
+    const isLast = place === open.length - 1;
+    return { index, isLast, suffixes: isLast ? [own, ''] : [own] };
+  });
+};
+
+interface Call<Tx> {
+  readonly inbox: TransactionInbox<Tx>;
+  readonly attempt: Attempt;
+  readonly event: CloudEvent;
+  readonly handler: PendingHandler;
+  readonly onError: (error: unknown) => void;
+  /** Called with the transaction of `transaction(work)`, before `work`. */
+  readonly onTransaction?: ((tx: Tx) => void) | undefined;
+}
+
+/**
+ * Runs a handler that holds no connection. If it calls `transaction`, the result of that call decides whether the event is handled, even when the
+ * handler does not await it, catches its error, or throws later. An outage repeats the transaction, not the handler.
+ */
+export const handleWithoutTransaction = async <Tx>(
+  { inbox, attempt, event, handler, onError, onTransaction }: Call<Tx>,
+  call: (transaction: Transaction<Tx>, afterwards: (hasThrown: boolean) => Promise<unknown> | undefined) => Promise<unknown>,
+): Promise<void> => {
+  const state: { committing?: Promise<unknown>; hasReturned?: true; isCommitted?: true } = {};
+  const commit = async <Result>(work: (tx: Tx) => Result | PromiseLike<Result>): Promise<Result | undefined> => {
+    const begin = (tx: Tx): Result | PromiseLike<Result> => {
+      onTransaction?.(tx);
+      return work(tx);
+    };
+    const result = await throughOutage(attempt, () => inbox.onceWithSuffixes(attempt, event, handler.suffixes, begin));
+    state.isCommitted = true;
+    attempt.isCommitted = handler.isLast;
+    return result;
+  };
+  const transaction: Transaction<Tx> = (work) => {
+    if (state.committing ?? state.hasReturned) {
+      const error = new Error(
+        `A handler can call transaction() at most once, and only before it returns: ${event.type} ${event.id}`,
+      );
+      // The event may count as handled without this work, and nothing may await the rejection.
+      if (!state.committing) onError(error);
+      return Promise.reject(error);
+    }
+    const committing = (state.committing = commit(work));
+    committing.catch(() => undefined); // awaited after the handler
+    return committing;
+  };
+  try {
+    await call(transaction, (hasThrown) => {
+      state.hasReturned = true;
+      if (state.isCommitted) return undefined;
+      // The handler's own error counts, unless an outage has caused it.
+      return hasThrown ? state.committing?.catch((error: unknown) => isOutage(error) && throwOutage(error)) : state.committing;
+    });
+  } catch (error) {
+    if (!state.isCommitted) throw error;
+    const message = `The handler of ${event.type} ${event.id} failed after its transaction had committed, and does not run again`;
+    onError(new Error(`${message}: ${String(error)}`, { cause: error }));
+  }
+  // Without an effect in the database, the record of the event is enough.
+  if (!state.committing) await recordThroughOutage(inbox, attempt, event, handler.isLast ? [''] : handler.suffixes);
+};
+
+export const recordThroughOutage = <Tx>(
+  inbox: TransactionInbox<Tx>,
+  attempt: Attempt,
+  event: CloudEvent,
+  suffixes: readonly string[],
+): Promise<unknown> => throughOutage(attempt, () => inbox.record(attempt, event, suffixes));
+
+/** A record that another transaction has locked is retried a few times here, because giving up the slot would make the handler run again. */
+const mostLockedTries = 4;
+
+/** Repeats a step during an outage, until the attempt is abandoned or its delivery takes too long. The handler's timeout is paused meanwhile. */
+export const throughOutage = async <Result>(attempt: Attempt, step: () => Promise<Result>): Promise<Result> => {
+  let locks = 0;
+  attempt.pause();
+  try {
+    for (let outage: Outage | undefined; ; attempt.check()) {
+      try {
+        return await step();
+      } catch (error) {
+        if (attempt.reason ?? (attempt.isLate || !isOutage(error))) throw error;
+        if (isLocked(error) && (locks += 1) >= mostLockedTries) throw error;
+        outage ??= new Outage(attempt.options.watchdog);
+        if (!(await outage.explains(error))) throw new Error(String(error), { cause: error });
+        attempt.options.watchdog?.failed(error);
+        await outage.pause(attempt.signal);
+      }
+    }
+  } finally {
+    attempt.resume();
+  }
+};

@@ -1,0 +1,84 @@
+import { InvalidValue } from './validation.js';
+
+/** Checks an option. It throws to reject the value, or returns an error that is only reported. */
+export type Check = (option: string, value: unknown) => Error | void;
+export type Checks<Options = Record<string, unknown>> = Readonly<Record<keyof Options, Check>>;
+
+export const mustBe =
+  (what: string, isValid: (value: unknown) => boolean): Check =>
+  (option, value) => {
+    if (!isValid(value)) throw new InvalidValue(`${option || 'options'}: must be ${what}`);
+  };
+
+export const wholeNumber = (least: number, most: number): Check =>
+  mustBe(
+    `a whole number from ${least} to ${most}`,
+    (value) => Number.isInteger(value) && Number(value) >= least && Number(value) <= most,
+  );
+
+export const listOf =
+  (most: number, check: Check): Check =>
+  (option, value) => {
+    if (!Array.isArray(value) || value.length > most)
+      throw new InvalidValue(`${option}: must be a list of at most ${most} values`);
+    for (const [index, item] of value.entries()) check(`${option}[${index}]`, item);
+  };
+
+export const anything: Check = () => undefined;
+export const aFlag = mustBe('true or false', (value) => typeof value === 'boolean');
+export const anObject = mustBe('an object', (value) => typeof value === 'object' && value !== null && !Array.isArray(value));
+export const checkFunction = mustBe('a function', (value) => typeof value === 'function');
+export const aName = mustBe(
+  'a name of up to 63 letters, digits, "-" and "_"',
+  (value) => typeof value === 'string' && /^[a-z\d][\w-]{0,62}$/i.test(value),
+);
+
+export const consumerName: Check = (option, value) => {
+  aName(option, value);
+  if (value === 'dlq' || value === 'retry')
+    throw new InvalidValue(`${option}: "${value}" is reserved for the retry and dead-letter queues; choose another name`);
+};
+
+/** Reports an invalid value instead of throwing. This is for options that earlier releases did not check, so that their programs still start. */
+export const tolerated =
+  (check: Check): Check =>
+  (option, value) => {
+    try {
+      return check(option, value);
+    } catch (error) {
+      return error as InvalidValue;
+    }
+  };
+
+export const aSchema = mustBe(
+  'a Standard Schema, such as z.object({ … })',
+  (value) => value === undefined || '~standard' in Object(value),
+);
+
+/** Returns an error for each unknown field, and those that the checks return. */
+export const checkFields = (option: string, value: unknown, checks: Checks): readonly Error[] => {
+  anObject(option, value);
+  return Object.entries(value as object).flatMap(([name, field]) => {
+    const path = option ? `${option}.${name}` : name;
+    if (!Object.hasOwn(checks, name))
+      return new InvalidValue(`${path}: is not an option. Options: ${Object.keys(checks).join(', ')}`);
+    return field === undefined ? [] : (checks[name]?.(path, field) ?? []);
+  });
+};
+
+export const onlyFields =
+  (checks: Checks): Check =>
+  (option, value) => {
+    const [unknown] = checkFields(option, value, checks);
+    if (unknown) throw unknown;
+  };
+
+/** As `onlyFields`, and no field may be missing. */
+export const allFields =
+  (checks: Checks): Check =>
+  (option, value) => {
+    onlyFields(checks)(option, value);
+    for (const [name, check] of Object.entries(checks)) check(`${option}.${name}`, (value as Record<string, unknown>)[name]);
+  };
+
+export const dayMs = 86_400_000;

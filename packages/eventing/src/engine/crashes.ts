@@ -1,0 +1,48 @@
+import type { Inbox } from '../core/ports.js';
+
+/**
+ * Finds the message that crashes a process among the many that are in flight:
+ *
+ * 1. A redelivered message is counted before its handler runs. The count is deleted when the process has survived.
+ * 2. A message that has a count already was running during a crash. It is a suspect, and is isolated from other handlers (see isolation.ts).
+ * 3. A crash counts against a suspect only while no other handler runs in the process. Only such crashes make it a dead letter.
+ */
+export class Crashes {
+  /** Counts that could not be deleted during an outage. */
+  private readonly unforgotten: Uint8Array[] = [];
+
+  constructor(private readonly counts: Pick<Inbox, 'countTry' | 'forgetTries'>) {}
+
+  count(eventId: string, body: Uint8Array): Promise<number> {
+    return this.counts.countTry(crashKeyOf(eventId, body));
+  }
+
+  countAlone(eventId: string, body: Uint8Array): Promise<number> {
+    return this.counts.countTry(crashKeysOf(eventId, body)[1]);
+  }
+
+  /** Ends a suspect's isolation. Also raises its count, so that other suspects run first after the next crash. Never rejects. */
+  async endAlone(eventId: string, body: Uint8Array): Promise<void> {
+    await Promise.allSettled([this.counts.forgetTries(crashKeysOf(eventId, body)[1]), this.count(eventId, body)]);
+  }
+
+  /** Never rejects. */
+  async forget(eventId: string, body: Uint8Array, wasAlone: boolean): Promise<void> {
+    const keys = [...crashKeysOf(eventId, body).slice(0, wasAlone ? 2 : 1), ...this.unforgotten.splice(0)];
+    const keep = (key: Uint8Array): void => void (this.unforgotten.length < mostUnforgotten && this.unforgotten.push(key));
+    await Promise.all(keys.map((key) => this.counts.forgetTries(key).catch(() => keep(key))));
+  }
+}
+
+const mostUnforgotten = 100;
+
+/**
+ * The keys of an event's two counts: while it runs among others, and while it runs alone. They include the id, because in a custom
+ * format different events can have the same body.
+ */
+export const crashKeysOf = (eventId: string, body: Uint8Array): readonly [Uint8Array, Uint8Array] => {
+  const alone = Buffer.concat([Buffer.from(eventId), body, Buffer.from('\0')]);
+  return [alone.subarray(0, -1), alone];
+};
+
+export const crashKeyOf = (eventId: string, body: Uint8Array): Uint8Array => crashKeysOf(eventId, body)[0];

@@ -1,0 +1,91 @@
+import type { CloudEvent } from '../core/event.js';
+import type { WithExtensions } from '../core/extensions.js';
+
+/**
+ * A function that wraps one attempt. It must call `next` exactly once, or the attempt fails. `next` runs the remaining middleware
+ * and the handlers, and rejects if they throw. The attempt also fails if the middleware throws, or if `next` rejects, even when the
+ * middleware catches that error.
+ */
+export type Middleware<Tx> = (call: MiddlewareCall<Tx>, next: () => Promise<void>) => unknown;
+
+/** Describes one attempt to handle an event, a batch, a timer or a run of a schedule. */
+export interface MiddlewareCall<Tx> {
+  /** `SERVICE` or `SERVICE.NAME`. */
+  readonly consumer: string;
+  /** The event, or all events of a batch. They have already been validated against their schemas. */
+  readonly events: readonly [WithExtensions<CloudEvent>, ...WithExtensions<CloudEvent>[]];
+  /** The number of this attempt, counted from 1 across all deliveries of the event. For a batch, it is the highest number among its events. */
+  readonly attempt: number;
+  /** The `signal` of the handler. */
+  readonly signal: AbortSignal;
+  /** The transaction of the handler. Absent in a consumer with `transaction: false`. */
+  readonly tx?: Tx;
+  /**
+   * Registers `setUp` to run in the transaction before the handler. With `transaction: false`, it runs before the `work` of
+   * `transaction(work)`. Call this before `next`.
+   */
+  readonly onTransaction: (setUp: (tx: Tx) => unknown) => void;
+}
+
+/** The function `context.transaction` of a handler with `transaction: false`. */
+export type Transaction<Tx> = <Result>(work: (tx: Tx) => Result | PromiseLike<Result>) => Promise<Result | undefined>;
+
+/** The functions that the middleware of an attempt has passed to `onTransaction`. */
+export class SetUps<Tx> {
+  private readonly list: ((tx: Tx) => unknown)[] = [];
+  private isClosed = false;
+
+  readonly add = (setUp: (tx: Tx) => unknown): void => {
+    if (this.isClosed) throw new Error('Call onTransaction() before next()');
+    this.list.push(setUp);
+  };
+
+  close(): void {
+    this.isClosed = true;
+  }
+
+  async run(tx: Tx): Promise<void> {
+    for (const setUp of this.list) await setUp(tx);
+  }
+
+  /** Wraps `transaction` so that the registered functions run before its work. */
+  before(transaction: Transaction<Tx>): Transaction<Tx> {
+    return (work) =>
+      transaction(async (tx) => {
+        await this.run(tx);
+        return work(tx);
+      });
+  }
+}
+
+/** Runs `handle` inside the middleware, with the first one outermost. It never settles before `handle` does, so the transaction stays open. */
+export const throughMiddleware = async <Tx>(
+  [middleware, ...inner]: readonly Middleware<Tx>[],
+  call: MiddlewareCall<Tx>,
+  handle: () => Promise<void>,
+): Promise<void> => {
+  if (!middleware) return handle();
+  const misuse = (what: string): Error =>
+    new Error(`${middleware.name ? `The middleware ${middleware.name}` : 'A middleware'} of ${call.consumer} ${what}`);
+  const state: { running?: Promise<void>; refused?: Promise<never>; hasEnded?: true } = {};
+  const next = (): Promise<void> => {
+    if (state.hasEnded) return owned(Promise.reject(misuse('has called next() after it had ended')));
+    if (state.running) return (state.refused = owned(Promise.reject(misuse('has called next() twice'))));
+    return (state.running = owned(throughMiddleware(inner, call, handle)));
+  };
+  try {
+    await middleware(call, next);
+  } finally {
+    state.hasEnded = true;
+    await state.running?.catch(() => undefined); // the error of the middleware comes first
+  }
+  if (!state.running) throw misuse('has ended without calling next()');
+  await state.running;
+  await state.refused;
+};
+
+/** A middleware may drop the promise of `next`. Its rejection must not end the process. */
+const owned = <Result>(promise: Promise<Result>): Promise<Result> => {
+  promise.catch(() => undefined);
+  return promise;
+};

@@ -1,0 +1,105 @@
+import { smallBytes } from './byte-budget.js';
+
+export interface PrefetchOptions {
+  readonly concurrency: number;
+  readonly batchSize: number;
+  /** Set by the user. It never changes. */
+  readonly prefetch?: number | undefined;
+}
+
+/** The current load of a consumer. */
+export interface Load {
+  readonly held: number;
+  /** Messages that wait for an earlier one of their subject. */
+  readonly following: number;
+  readonly hasFreeSlot: boolean;
+  /** The size of the messages that wait in the other consumers of the process. */
+  readonly bytesOfOthers?: number;
+}
+
+const aheadMs = 2_000;
+const limits = { usual: 200, highest: 20_000, bytes: 64 * 1024 * 1024 };
+
+/**
+ * Decides how many messages an instance prefetches. It starts with twice what its slots can run, so that instances share a backlog
+ * of slow events. It grows to cover 2 seconds of measured work, or when slots are free because messages wait behind others of their
+ * subject, and it shrinks for large messages. A change costs round trips to the broker, so the number only changes in large steps.
+ */
+export class Prefetch {
+  value: number;
+  private readonly least: number;
+  private readonly most: number;
+  private finished = 0;
+  /** When the first of `finished` was counted. */
+  private since = 0;
+  private averageBytes: number | undefined;
+  private bytesOfOthers = 0;
+
+  constructor(
+    private readonly options: PrefetchOptions,
+    private readonly onChange: () => void,
+  ) {
+    const { concurrency, batchSize, prefetch } = options;
+    this.value = this.least = prefetch ?? Math.min(2 * concurrency * batchSize, limits.highest);
+    this.most = prefetch ?? Math.max(this.least, limits.usual);
+  }
+
+  /** Like `value`, but only enough to fill the slots until the handlers have proved to be fast. */
+  valueForFastOnly({ following }: Load): number {
+    const { concurrency, batchSize, prefetch } = this.options;
+    return prefetch ?? (this.value > this.least ? this.value : Math.min(concurrency * batchSize + following, this.most));
+  }
+
+  /** Call it when a message has arrived, and has taken a slot if it can. */
+  arrived(bytes: number, load: Load): void {
+    this.averageBytes = ((this.averageBytes ?? bytes) * 15 + bytes) / 16;
+    this.bytesOfOthers = load.bytesOfOthers ?? 0;
+    if (this.value >= 2 * this.fitting) this.change(this.value);
+    else this.fillEmptySlots(load);
+  }
+
+  /** Call it when a slot has finished messages, and has taken the next ones if it can. */
+  count(messages: number, load: Load): void {
+    if (this.finished === 0) this.since = performance.now();
+    this.finished += messages;
+    if (this.value < this.most && this.finished >= 2 * this.value) this.grow(this.measured);
+    else this.fillEmptySlots(load);
+  }
+
+  /** Call it every second. */
+  review(load: Load): void {
+    this.fillEmptySlots(load);
+    if (performance.now() - this.since < aheadMs) return;
+    const needed = this.measured + 2 * load.following;
+    if (needed <= this.value / 2) this.change(needed);
+    this.finished = 0;
+  }
+
+  private get measured(): number {
+    return (this.finished * aheadMs) / Math.max(1, performance.now() - this.since);
+  }
+
+  private get fitting(): number {
+    const { concurrency, prefetch } = this.options;
+    return (
+      prefetch ??
+      Math.max(2 * concurrency, Math.floor(Math.max(smallBytes, limits.bytes - this.bytesOfOthers) / (this.averageBytes ?? 1)))
+    );
+  }
+
+  /** Up to a quarter of the prefetch can be taken up by acknowledgements that have not reached the broker yet. */
+  private fillEmptySlots({ held, following, hasFreeSlot }: Load): void {
+    if (hasFreeSlot && following > 0 && held >= 0.75 * this.value && held < this.most) this.grow(2 * this.value);
+  }
+
+  private grow(wanted: number): void {
+    if (Math.min(wanted, this.fitting) >= Math.min(2 * this.value, this.most)) this.change(wanted);
+  }
+
+  private change(wanted: number): void {
+    const value = Math.min(Math.max(Math.round(wanted), this.least), this.most, this.fitting);
+    if (value === this.value) return;
+    this.value = value;
+    this.onChange();
+  }
+}

@@ -1,0 +1,212 @@
+import { pauseBefore, Signal } from '../core/background.js';
+import type { RateLimit } from './consumer-types.js';
+
+/** Reports the rate-limit slots that an instance has used, and requests more. */
+export interface SlotsRequest {
+  /** Calls that have begun since the last request, the last of them `agoMs` ago. */
+  readonly begun: number;
+  readonly agoMs: number;
+  /** The number of slots that the instance keeps. It returns all others. */
+  readonly held: number;
+  /** The number of additional slots that it wants. It gets none unless at least `least` are free. */
+  readonly wanted: number;
+  readonly least: number;
+  /** How long the instance may use its slots. */
+  readonly leaseMs: number;
+}
+
+/** `nextMs`: until another slot is free. `isShared`: another instance holds slots, and may return them sooner. */
+export type RequestSlots = (
+  request: SlotsRequest,
+) => Promise<{ readonly granted: number; readonly nextMs: number; readonly isShared: boolean }>;
+
+interface RateLimiterOptions extends RateLimit {
+  readonly slots: RequestSlots;
+  /** Whether urgent work goes next while other work is waiting too. Default: always. */
+  readonly favoursUrgent?: () => boolean;
+  /** Called when calls must wait for the limit. */
+  readonly onFull: () => void;
+  readonly onError: (error: unknown) => void;
+}
+
+/** The slots of one attempt. */
+export interface Permit {
+  /** Whether the permit has enough slots for this many calls. If `calls` exceeds the limit, holding all `max` slots is enough. */
+  covers(calls: number): boolean;
+  /** Uses a slot for a call that starts now. Returns false if the slots have expired, in which case the call must not start. */
+  use(): boolean;
+  /** Returns the slots that are left. */
+  close(): void;
+}
+
+interface Waiter<Work> {
+  readonly work: Work;
+  readonly calls: number;
+  readonly isUrgent: boolean;
+  readonly resolve: (permit: Permit | undefined) => void;
+}
+
+const milliseconds = { lease: 3_000, longestWait: 4_000, shared: 250, report: 100 };
+
+/**
+ * Lets at most `max` calls begin in any `perMs`, over all instances.
+ *
+ * - There are `max` slots. A slot is taken from before its call begins until `perMs` after that, however late the call begins.
+ * - An instance holds a slot by a lease, and reports when it has used it. Without a report, the slot counts as used at the end of the lease.
+ * - Only durations pass between the clock of an instance and that of the database. A delay on the way makes a slot count for longer.
+ */
+export class RateLimiter<Work> {
+  private readonly waiters: Waiter<Work>[] = [];
+  /** The slots that each permit has left. Permits whose lease has expired are missing. */
+  private readonly permits = new Map<Permit, number>();
+  private readonly signal = new Signal();
+  /** Calls of `askNow` that wait for the next request. */
+  private readonly asking: ((ms: number) => void)[] = [];
+  private begun = 0;
+  /** All times are by the clock of `performance.now()`. */
+  private begunAt = 0;
+  private leaseEndsAt = 0;
+  private freeAt = 0;
+  private requestAt = Infinity;
+  private failures = 0;
+  private isDraining = false;
+  private running: Promise<void> | undefined;
+
+  constructor(private readonly options: RateLimiterOptions) {}
+
+  /** The work that waits, in its order. */
+  get waiting(): readonly Work[] {
+    return this.waiters.map(({ work }) => work);
+  }
+
+  /** Waits for the slots of `calls` calls. Resolves with undefined when it is cancelled. */
+  take(work: Work, calls: number, isUrgent = false): Promise<Permit | undefined> {
+    return new Promise((resolve) => {
+      this.waiters.push({ work, calls: Math.min(calls, this.options.max), isUrgent, resolve });
+      this.plan(this.freeAt - performance.now());
+    });
+  }
+
+  cancel(matches: (work: Work) => boolean): void {
+    for (const waiter of this.waiters.splice(0))
+      if (matches(waiter.work)) waiter.resolve(undefined);
+      else this.waiters.push(waiter);
+  }
+
+  /** Sends a request at once. Resolves with how many milliseconds the limit now blocks all work of this instance. */
+  askNow(): Promise<number> {
+    if (!this.running) return Promise.resolve(0);
+    return new Promise((resolve) => {
+      this.asking.push(resolve);
+      this.plan(0);
+    });
+  }
+
+  /** Reports what is left to report. Never rejects. */
+  async drain(): Promise<void> {
+    this.isDraining = true;
+    this.signal.notify();
+    await this.running;
+  }
+
+  private get next(): Waiter<Work> | undefined {
+    const isUrgent = this.options.favoursUrgent?.() ?? true;
+    return this.waiters.find((waiter) => waiter.isUrgent === isUrgent) ?? this.waiters[0];
+  }
+
+  private plan(ms: number): void {
+    const at = performance.now() + ms;
+    if (at >= this.requestAt) return;
+    this.requestAt = at;
+    this.signal.notify();
+    this.running ??= this.run();
+  }
+
+  private async run(): Promise<void> {
+    for (await Promise.resolve(); this.requestAt < Infinity;) {
+      const ms = this.requestAt - performance.now();
+      if (ms > 0 && !this.isDraining) await this.signal.wait(Math.ceil(ms));
+      else await this.request();
+    }
+    this.running = undefined;
+  }
+
+  private async request(): Promise<void> {
+    const { slots, max, perMs, onFull, onError } = this.options;
+    const { begun, waiters } = this;
+    const asking = this.asking.splice(0);
+    let fullMs = 0;
+    const sentAt = performance.now();
+    const wanted = Math.min(max, sum(waiters.map(({ calls }) => calls)));
+    const asked = { begun, agoMs: sentAt - this.begunAt, wanted, least: this.next?.calls ?? 0, leaseMs: milliseconds.lease };
+    this.dropExpired();
+    [this.requestAt, this.begun, this.freeAt] = [Infinity, 0, 0];
+    try {
+      const { granted, nextMs, isShared } = await slots({ ...asked, held: sum(this.permits.values()) });
+      this.dropExpired();
+      [this.leaseEndsAt, this.failures] = [sentAt + milliseconds.lease, 0];
+      this.grant(granted);
+      if (granted < wanted) {
+        const sharedMs = isShared ? Math.min(Math.max(perMs / 4, 5), milliseconds.shared) : Infinity;
+        this.freeAt = performance.now() + Math.min(nextMs, sharedMs, milliseconds.longestWait);
+        if (this.permits.size === 0 && this.begun === 0) fullMs = nextMs;
+        onFull();
+      }
+    } catch (error) {
+      this.begun += begun;
+      this.freeAt = performance.now() + pauseBefore((this.failures += 1), 1);
+      onError(error);
+    }
+    for (const resolve of asking) resolve(fullMs);
+    if (this.isDraining) return;
+    if (this.waiters.length > 0) this.plan(this.freeAt - performance.now());
+    if (this.permits.size > 0) this.plan(milliseconds.lease / 3);
+  }
+
+  private grant(slots: number): void {
+    let left = slots;
+    for (let { next } = this; next && next.calls <= left; { next } = this) {
+      this.waiters.splice(this.waiters.indexOf(next), 1);
+      left -= next.calls;
+      next.resolve(this.permitOf(next.calls));
+    }
+    if (left > 0) this.report();
+  }
+
+  private permitOf(calls: number): Permit {
+    const { permits } = this;
+    let left = calls;
+    const permit: Permit = {
+      covers: (needed) => left >= Math.min(needed, this.options.max),
+      use: () => {
+        this.dropExpired();
+        if (left > 0 && !permits.has(permit)) return false;
+        left -= 1;
+        if (left > 0) permits.set(permit, left);
+        else permits.delete(permit);
+        this.begun += 1;
+        // By the next microtask the call has certainly started, even if the process was suspended in between.
+        queueMicrotask(() => (this.begunAt = performance.now()));
+        this.begunAt = performance.now();
+        this.report();
+        return true;
+      },
+      close: () => {
+        if (permits.delete(permit)) this.report();
+      },
+    };
+    permits.set(permit, calls);
+    return permit;
+  }
+
+  /** Schedules a report. Calls that are reported together all count from the time of the last one. */
+  private report(): void {
+    this.plan(Math.min(this.options.perMs / 100, milliseconds.report));
+  }
+
+  private dropExpired(): void {
+    if (performance.now() >= this.leaseEndsAt) this.permits.clear();
+  }
+}
+
+const sum = (numbers: Iterable<number>): number => [...numbers].reduce((total, number) => total + number, 0);

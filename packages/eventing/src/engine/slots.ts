@@ -1,0 +1,274 @@
+import { groupOf } from '../core/extensions.js';
+import type { Processor } from '../core/ports.js';
+import { ByteBudget, smallBytes } from './byte-budget.js';
+import type { Load, Prefetch } from './prefetch.js';
+import { isLate, release } from './retries.js';
+import { type DecodedTask, mostBatchBytes, type Scheduler, type Task, type Work } from './scheduler.js';
+import type { Turns } from './turns.js';
+
+interface SlotsOptions {
+  readonly scheduler: Scheduler;
+  readonly prefetch: Prefetch;
+  readonly turns: Turns;
+  /** The number of slots. */
+  readonly concurrency: number;
+  /** The most events in one slot. */
+  readonly batchSize: number;
+  /** The events in a slot have equal values for these extensions. */
+  readonly batchBy?: readonly string[] | undefined;
+  /** Called when `isSaturated` has changed. */
+  readonly onSaturation: () => void;
+  readonly onError: (error: unknown) => void;
+}
+
+interface Waiting {
+  readonly task: Task;
+  /** Undefined when it was dropped to save memory. The message is then decoded again. */
+  readonly decoded: DecodedTask | undefined;
+  /** The event's values for the extensions in `batchBy`. */
+  readonly group: string | undefined;
+  /** Since when the message has been waiting only for a slot, on the clock of `performance.now()`. */
+  readyAt?: number;
+}
+
+/** The messages of a slot. */
+interface Taken {
+  readonly tasks: DecodedTask[];
+  readonly subjects: string[];
+  bytes: number;
+  group: string | undefined;
+}
+
+/** A message or batch above this size counts as several slots. */
+const bytesPerSlot = 1024 * 1024;
+/**
+ * Bodies are stored outside the heap, but a parsed event can take 20 times their size on it. Beyond this budget, waiting messages
+ * are kept unparsed.
+ */
+const waitingBytes = new ByteBudget(2 * bytesPerSlot);
+/** Its limit is set by the consumer with the most slots. */
+const runningBytes = new ByteBudget(0);
+/** After saturation, a free slot waits this long, so that both timers and events have arrived before it chooses between them. */
+const refillMs = 100;
+
+/**
+ * Assigns the messages of a consumer to its slots.
+ *
+ * - A free slot takes the next message at once, or a batch of those that are waiting.
+ * - A subject is in one slot at a time, and its messages begin in the order of their arrival.
+ */
+export class Slots implements Load {
+  /** Whether messages were released because all slots were busy for too long. Reset when a slot becomes free. */
+  isSaturated = false;
+  /** The waiting messages by subject. A subject has an entry while it has waiting messages or occupies a slot. */
+  private readonly subjects = new Map<string, Waiting[]>();
+  /** Subjects that wait for a slot. */
+  private readonly ready = { timers: [] as string[], events: [] as string[] };
+  private readonly watched = new WeakSet<AbortSignal>();
+  private readonly bytes = { waiting: waitingBytes.share(), running: runningBytes.share() };
+  private waiting = 0;
+  private occupied = 0;
+  /** Whether a call of `fill` is scheduled, in which case slots must stay free until then. */
+  private isFillPending = false;
+  private lacksMemory = false;
+
+  constructor(private readonly options: SlotsOptions) {
+    runningBytes.limit = Math.max(runningBytes.limit, options.concurrency * bytesPerSlot);
+  }
+
+  /** The returned processor can be called again before it has resolved. */
+  processorOf(work: Work): Processor {
+    return (messages, signal) => {
+      if (!this.watched.has(signal)) {
+        signal.addEventListener('abort', () => this.release((task) => task.deadline.signal === signal), { once: true });
+        this.watched.add(signal);
+      }
+      return this.options.scheduler.accept(
+        work,
+        messages,
+        ({ releaseAt = Infinity }) => ({ signal, endsAt: releaseAt }),
+        this.add,
+      );
+    };
+  }
+
+  get isIdle(): boolean {
+    return this.subjects.size === 0;
+  }
+
+  get held(): number {
+    return this.options.scheduler.held;
+  }
+
+  get following(): number {
+    return Math.max(0, this.waiting - this.ready.timers.length - this.ready.events.length);
+  }
+
+  get bytesOfOthers(): number {
+    return waitingBytes.used - this.bytes.waiting.bytes;
+  }
+
+  get hasFreeSlot(): boolean {
+    const { concurrency } = this.options;
+    return (
+      this.occupied < concurrency &&
+      this.bytes.running.bytes < concurrency * bytesPerSlot &&
+      !this.isFillPending &&
+      !this.lacksMemory
+    );
+  }
+
+  /** Whether a message has waited since before this time, for a slot or for its subject. */
+  hasWaitedSince(time: number): boolean {
+    for (const list of this.subjects.values()) if (list.some(({ task }) => task.since < time)) return true;
+    return false;
+  }
+
+  /** If any subject has waited for a slot since before `time`, releases all subjects that are waiting for a slot, so that they keep their order. */
+  shed(time: number): void {
+    const { timers, events } = this.ready;
+    const hasWaited = (subject: string): boolean => (this.subjects.get(subject)?.[0]?.readyAt ?? Infinity) < time;
+    // A message that waits for memory may get it at any time, without a slot of this consumer becoming free.
+    if (this.occupied < this.options.concurrency || !(timers.some(hasWaited) || events.some(hasWaited))) return;
+    for (const subject of [...timers.splice(0), ...events.splice(0)]) {
+      this.release(() => true, [this.subjects.get(subject) ?? []]);
+      this.subjects.delete(subject);
+    }
+    this.isSaturated = true;
+    this.options.onSaturation();
+  }
+
+  /** Releases waiting messages, by default all. */
+  release(matches: (task: Task) => boolean = () => true, lists: Iterable<Waiting[]> = this.subjects.values()): void {
+    const { scheduler } = this.options;
+    for (const list of lists)
+      for (const waiting of list.splice(0))
+        if (matches(waiting.task)) scheduler.settle(this.leave(waiting), scheduler.returned(waiting.task));
+        else list.push(waiting);
+  }
+
+  private readonly add = (tasks: readonly Task[]): void => {
+    const { scheduler, prefetch, batchBy } = this.options;
+    for (const task of tasks) {
+      const decoded = scheduler.read(task);
+      if (!decoded) continue;
+      const { subject } = decoded.event;
+      const { length } = task.message.body;
+      const waiting: Waiting = {
+        task,
+        decoded: this.bytes.waiting.admits(length) ? decoded : undefined,
+        group: batchBy && groupOf(decoded.event, batchBy),
+      };
+      const earlier = this.subjects.get(subject);
+      this.waiting += 1;
+      this.bytes.waiting.add(length);
+      if (earlier?.push(waiting) === 1) waiting.readyAt = performance.now();
+      if (!earlier) {
+        this.subjects.set(subject, [waiting]);
+        this.lineUp(subject);
+        this.gather();
+      }
+      prefetch.arrived(length, this);
+    }
+  };
+
+  private leave({ task }: Waiting): Task {
+    this.waiting -= 1;
+    this.bytes.waiting.remove(task.message.body.length);
+    return task;
+  }
+
+  private lineUp(subject: string): void {
+    const next = this.subjects.get(subject)?.[0];
+    if (!next) return void this.subjects.delete(subject);
+    next.readyAt = performance.now();
+    this.ready[next.task.work.isUrgent ? 'timers' : 'events'].push(subject);
+  }
+
+  /** Messages that arrive in one turn of the event loop share a batch. */
+  private gather(): void {
+    if (this.options.batchSize === 1) return this.fill();
+    if (!this.isFillPending) setImmediate(this.fillNow);
+    this.isFillPending = true;
+  }
+
+  private readonly fillNow = (): void => {
+    this.isFillPending = this.lacksMemory = false;
+    this.fill();
+  };
+
+  private fill(): void {
+    const { scheduler, turns } = this.options;
+    const { timers, events } = this.ready;
+    while (this.hasFreeSlot && timers.length + events.length > 0) {
+      const ready = timers.length > 0 && (events.length === 0 || turns.favourTimers) ? timers : events;
+      this.lacksMemory = !this.bytes.running.admits(this.subjects.get(ready[0] ?? '')?.[0]?.task.message.body.length ?? 0);
+      if (this.lacksMemory) return runningBytes.whenFree(this.fillNow);
+      const taken = this.take(ready);
+      this.occupied += 1;
+      this.bytes.running.add(taken.bytes);
+      scheduler.run(taken.tasks).then(
+        () => this.free(taken),
+        (error: unknown) => this.fail(taken, error),
+      );
+    }
+  }
+
+  /** Takes the messages for one slot. All slots of the process share the memory budget of one batch, but each can always take one message. */
+  private take(ready: string[]): Taken {
+    const { batchSize, scheduler } = this.options;
+    const taken: Taken = { tasks: [], subjects: [], bytes: 0, group: undefined };
+    const isOfGroup = ({ group }: Waiting): boolean => taken.tasks.length === 0 || group === taken.group;
+    const fits = ({ task }: Waiting): boolean => {
+      if (taken.tasks.length === 0) return true;
+      const bytes = taken.bytes + task.message.body.length;
+      const hasMemory = runningBytes.used + bytes <= mostBatchBytes || this.bytes.running.bytes + bytes <= smallBytes;
+      return taken.tasks.length < batchSize && task.work === taken.tasks[0]?.task.work && hasMemory;
+    };
+    // Subjects of other groups are passed over, and keep their turn.
+    for (let passed = 0; ;) {
+      const subject = ready[passed];
+      const list = subject === undefined ? undefined : this.subjects.get(subject);
+      if (subject === undefined || !list || (list[0] && !fits(list[0]))) return taken;
+      if (list[0] && !isOfGroup(list[0])) {
+        passed += 1;
+        continue;
+      }
+      if (passed === 0) ready.shift();
+      else ready.splice(passed, 1);
+      taken.subjects.push(subject);
+      for (let next = list[0]; next && fits(next) && isOfGroup(next); next = list[0]) {
+        taken.group = next.group;
+        list.shift();
+        const task = this.leave(next);
+        const decoded = next.decoded ?? scheduler.read(task);
+        if (decoded) taken.tasks.push(decoded);
+        taken.bytes += task.message.body.length;
+      }
+    }
+  }
+
+  private free({ tasks, subjects, bytes }: Taken): void {
+    const { prefetch, onSaturation } = this.options;
+    this.occupied -= 1;
+    for (const { task, event } of tasks)
+      // Later messages of the subject must not overtake one that has waited for too long.
+      if (isLate(task.deadline)) this.release(() => true, [this.subjects.get(event.subject) ?? []]);
+    for (const subject of subjects) this.lineUp(subject);
+    if (this.isSaturated) {
+      [this.isSaturated, this.isFillPending] = [false, true];
+      setTimeout(this.fillNow, refillMs).unref();
+      onSaturation();
+    }
+    this.bytes.running.remove(bytes);
+    this.lacksMemory = false;
+    this.fill();
+    if (tasks.length > 0) prefetch.count(tasks.length, this);
+  }
+
+  private fail(taken: Taken, error: unknown): void {
+    this.options.onError(error);
+    for (const { task } of taken.tasks) this.options.scheduler.settle(task, release);
+    this.free(taken);
+  }
+}

@@ -1,0 +1,55 @@
+import type { ConsumerShape } from './consumers/shapes.js';
+import type { DatabaseClient } from './core/database-client.js';
+import type { OnError } from './core/errors.js';
+import { repeatingTimersFeature } from './cron/repeating-timers.js';
+import { type DeclaredSchedule, Schedules } from './cron/schedules.js';
+import { jobsFeatures, type JobsOfConsumer, removeJobs } from './jobs/feature.js';
+import { cancelReplaysTo } from './replays/replay-rows.js';
+import { Replayer } from './replays/replayer.js';
+import { Runtime, type RuntimeOptions } from './runtime/runtime.js';
+import { removeSubscription } from './runtime/subscriptions.js';
+import { sagasFeature } from './sagas/feature.js';
+import { removeSagas } from './sagas/stored-sagas.js';
+import type { PostgresBus } from './transports/postgres/bus.js';
+
+// The one place that registers the features with the runtime.
+
+export interface ServiceRuntimeOptions extends Omit<RuntimeOptions, 'consumers'> {
+  /** `schedules` need `places`. */
+  readonly consumers: readonly (ConsumerShape & JobsOfConsumer & { readonly schedules?: readonly DeclaredSchedule[] })[];
+  /** The function with which the bus encodes events. Replays use it too. */
+  readonly encode?: PostgresBus['options']['encode'];
+  /** Receives the errors of sagas and tracked jobs. If it is absent, the service supports neither. */
+  readonly onSagaError?: OnError;
+}
+
+/** A runtime with the features of the library. */
+export class ServiceRuntime extends Runtime {
+  readonly replays: Replayer;
+
+  constructor(options: ServiceRuntimeOptions) {
+    const { consumers, encode, inboxMs, onSagaError } = options;
+    super(options, [
+      (context) => new Schedules(context, consumers),
+      ({ log, ...context }) => new Replayer({ ...log, ...context, encode, onError: (error) => options.onError(error, 'relay') }),
+      repeatingTimersFeature,
+      ...(onSagaError ? [sagasFeature(inboxMs, onSagaError), ...jobsFeatures(consumers, inboxMs, onSagaError)] : []),
+    ]);
+    this.replays = this.parts.find((part) => part instanceof Replayer) as Replayer;
+  }
+}
+
+/** Like `removeSubscription`. With the whole queue, it also removes the consumer's sagas and job results, and cancels the replays to it. */
+export const removeConsumer = <Tx>(
+  client: DatabaseClient<Tx>,
+  consumer: string,
+  options: { readonly pattern?: string | undefined; readonly force?: boolean | undefined },
+): Promise<number> =>
+  removeSubscription(client, consumer, {
+    ...options,
+    also: async (database) => {
+      await cancelReplaysTo(database, consumer);
+      await removeJobs(database, consumer);
+      return removeSagas(database, consumer, options.force);
+    },
+  });

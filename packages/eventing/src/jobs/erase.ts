@@ -1,0 +1,209 @@
+import { anything, onlyFields } from '../core/checks.js';
+import type { Queryable } from '../core/database-client.js';
+import { addExtensions, type NewExtensions } from '../core/extensions.js';
+import { checkText, InvalidValue } from '../core/validation.js';
+import { publishedEvents } from '../outbox/retention.js';
+import { firstRows, isUnclaimed, literalOf, type Parameter, statementOf } from '../postgres/sql.js';
+import { afresh } from '../queue/ordered.js';
+
+/** Which events `erase` is about. If you give both fields, an event must match both. */
+export interface EraseFilter {
+  readonly subject?: string | undefined;
+  /** An event matches if it has all of these extensions with these values, such as `{ tenant: 'acme' }`. */
+  readonly extensions?: NewExtensions | undefined;
+}
+
+/** What `erase` resolves with. Both numbers count stored rows, so one event can count several times. */
+export interface EraseResult {
+  readonly deleted: number;
+  /** Rows that were skipped because they are still in use. Call `erase` again until this is 0. */
+  readonly remaining: number;
+}
+
+/** A table that stores something about events. All fields are SQL. */
+interface Target {
+  readonly table: string;
+  /** The columns of the primary key, with their types. */
+  readonly key: Readonly<Record<string, string>>;
+  /** The column that begins with the name of the service. */
+  readonly owner: string;
+  /** A condition for the rows that may be erased at all. */
+  readonly scope?: string;
+  /** Whether an index finds the rows of a subject. */
+  readonly hasSubjectIndex?: true;
+  /** Whether a row has the extensions of a jsonb value. Absent if the table has no extensions. */
+  readonly hasExtensions?: (extensions: string) => string;
+  readonly isInUse?: string;
+}
+
+interface Filter {
+  readonly service: string;
+  readonly subject: string | undefined;
+  /** JSON. */
+  readonly extensions: string | undefined;
+}
+
+const rowsPerStep = 2_000;
+const inBody = (extensions: string): string => `eventing.has_attributes(body, ${extensions})`;
+const isSagaRunning = 'started_at is not null and ended_at is null';
+const hasRunningSaga = (row: string): string =>
+  `exists (select from eventing.sagas where consumer = ${row}.consumer and subject = ${row}.subject and ${isSagaRunning} offset 0)`;
+
+/** In the order in which work moves, so that a job which moves on during the erasure is found in a later table. */
+const targetsOf = (service: string): readonly (Target | 'ordered')[] => [
+  {
+    table: 'event_log',
+    key: { position: 'bigint' },
+    owner: 'service',
+    scope: 'stream is null',
+    hasSubjectIndex: true,
+    hasExtensions: (extensions) => `metadata -> 'extensions' @> ${extensions}`,
+    isInUse: `not (${publishedEvents(service, 0).condition})`,
+  },
+  {
+    table: 'timers',
+    key: { key: 'text', service: 'text' },
+    owner: 'service',
+    // The timers of event-sourced services belong to their streams.
+    scope: 'data is not null',
+    hasSubjectIndex: true,
+    hasExtensions: (extensions) => `metadata @> ${extensions}`,
+    isInUse: `not ${isUnclaimed}`,
+  },
+  {
+    table: 'jobs',
+    key: { id: 'uuid' },
+    owner: 'consumer',
+    hasExtensions: inBody,
+    isInUse: `not ${isUnclaimed} or ${hasRunningSaga('jobs')}`,
+  },
+  'ordered',
+  { table: 'dead_letters', key: { id: 'bigint' }, owner: 'service', hasExtensions: inBody },
+  {
+    table: 'job_results',
+    key: { event_id: 'text', source: 'text', consumer: 'text' },
+    owner: 'consumer',
+    hasExtensions: (extensions) => `extensions @> ${extensions}`,
+  },
+  { table: 'fired_timers', key: { subject: 'text', id: 'uuid' }, owner: 'consumer', hasSubjectIndex: true },
+  {
+    table: 'saga_events',
+    key: { consumer: 'text', subject: 'text', id: 'uuid' },
+    owner: 'consumer',
+    hasExtensions: (extensions) => `eventing.has_attributes(convert_to(body, 'UTF8'), ${extensions})`,
+    isInUse: hasRunningSaga('saga_events'),
+  },
+  {
+    table: 'sagas',
+    key: { consumer: 'text', subject: 'text' },
+    owner: 'consumer',
+    hasExtensions: (extensions) => `metadata @> ${extensions}`,
+    isInUse: isSagaRunning,
+  },
+];
+
+/** Deletes what a service has stored about the matching events, in steps that each read a bounded number of rows. */
+export const eraseEvents = async (database: Queryable, service: string, given: EraseFilter): Promise<EraseResult> => {
+  onlyFields({ subject: checkText, extensions: anything })('', given);
+  const extensions = addExtensions('extensions', given.extensions);
+  // A variable that is undefined by mistake must not widen the filter.
+  const missing = Object.keys(given.extensions ?? {}).find((name) => extensions?.[name] === undefined);
+  if (missing) throw new InvalidValue(`extensions.${missing}: must have a value`);
+  if (given.subject === undefined && !extensions)
+    throw new InvalidValue('subject: give a subject or extensions, so that not everything is erased');
+  const filter = { service, subject: given.subject, extensions: extensions && JSON.stringify(extensions) };
+  let [deleted, matching] = [0, 0];
+  for (const target of targetsOf(service))
+    for await (const step of target === 'ordered' ? eraseOrdered(database, filter) : eraseRows(database, target, filter)) {
+      deleted += Number(step.deleted);
+      matching += Number(step.matching);
+    }
+  return { deleted, remaining: matching - deleted };
+};
+
+type Step = Readonly<Record<'deleted' | 'matching', number | string>>;
+
+/** SQL: the name of a consumer is that of its service, followed by a dot or a space if there is more. */
+const isOwn = (owner: string, { service }: Filter): string => `substring(${owner} from '^[^. ]*') = ${literalOf(service)}`;
+
+const hasSubject = ({ subject }: Filter, parameter: Parameter): string =>
+  subject === undefined ? 'true' : `subject = ${parameter(subject)}::text`;
+
+async function* eraseRows(database: Queryable, target: Target, filter: Filter): AsyncGenerator<Step> {
+  const { key, owner, scope = 'true', hasSubjectIndex, hasExtensions, isInUse = 'false' } = target;
+  const { extensions } = filter;
+  if (extensions !== undefined && !hasExtensions) return;
+  const [table, columns] = [`eventing.${target.table}`, Object.keys(key)];
+  for (let last: readonly string[] | undefined; ;) {
+    const after = last;
+    const statement = statementOf((parameter) => {
+      const values = after && Object.values(key).map((type, index) => `${parameter(after[index] ?? '')}::text::${type}`);
+      const narrowed = hasSubjectIndex && filter.subject !== undefined ? `${scope} and ${hasSubject(filter, parameter)}` : 'true';
+      const rows = `select ctid as place, ${columns.join()} from ${table}
+                    where ${narrowed} and ${values ? `(${columns.join()}) > (${values.join()})` : 'true'} order by ${columns.join()}`;
+      const matches = `${scope} and ${isOwn(owner, filter)} and ${hasSubject(filter, parameter)}
+                       and ${extensions === undefined ? 'true' : hasExtensions?.(`${parameter(extensions)}::text::jsonb`)}`;
+      return `with passed as (${firstRows(rows, rowsPerStep)}),
+              matching as (select ctid as place from ${table} where ctid = any (array(select place from passed)) and coalesce(${matches}, false)),
+              deleted as (
+                delete from ${table} where ctid = any (array(
+                  select ctid from ${table} where ctid = any (array(select place from matching)) and not (${isInUse}) for update skip locked))
+                returning 1)
+              select (select count(*)::integer from matching) as matching, (select count(*)::integer from deleted) as deleted, (
+                select json_build_array(${columns.map((column) => `${column}::text`).join()})::text
+                from passed order by ${columns.map((column) => `passed.${column}`).join()} offset ${rowsPerStep - 1}) as last`;
+    });
+    const [step] = await database.query<Step & { last: string | null }>(statement);
+    if (step) yield step;
+    if (!step?.last) return;
+    last = JSON.parse(step.last) as readonly string[];
+  }
+}
+
+/** The events of ordered consumers. The others of a subject get new positions, because its positions must have no gaps. */
+async function* eraseOrdered(database: Queryable, filter: Filter): AsyncGenerator<Step> {
+  const { extensions } = filter;
+  const matches = (parameter: Parameter): string =>
+    extensions === undefined ? 'true' : inBody(`${parameter(extensions)}::text::jsonb`);
+  for (let last: string | null | undefined = '00000000-0000-0000-0000-000000000000'; last;) {
+    const after: string = last;
+    const statement = statementOf((parameter) => {
+      const rows = `select * from eventing.held_subjects where id > ${parameter(after)}::text::uuid order by id`;
+      // A subject is skipped if it has changed since this statement began, because the statement does not see its newest events.
+      return `with passed as (${firstRows(rows, rowsPerStep / 10)}),
+              event as (
+                select id, position, is_match from passed, lateral (
+                  select position, ${matches(parameter)} as is_match from eventing.held_events where subject_id = passed.id offset 0) own
+                where ${isOwn('consumer', filter)} and ${hasSubject(filter, parameter)}),
+              locked as (
+                select id, head, tail from eventing.held_subjects
+                where id = any (array(select id from event where is_match)) and (claim is null or due <= now())
+                  and coalesce((id, head, tail) in (select id, head, tail from passed), false) and not ${hasRunningSaga('held_subjects')}
+                for update skip locked),
+              change as (
+                select id, position, is_match, position = head as is_first,
+                  tail + count(*) filter (where not is_match) over (partition by id order by position) as new_position
+                from event join locked using (id)),
+              subject as (
+                select id as key, count(*) filter (where not is_match) as kept, bool_or(is_first and is_match) as loses_first from change group by id),
+              deleted as (
+                delete from eventing.held_events using change
+                where subject_id = any (array(select id from locked)) and subject_id = id and held_events.position = change.position and is_match
+                returning 1),
+              moved as (
+                update eventing.held_events set position = new_position from change
+                where subject_id = any (array(select id from locked)) and subject_id = id and held_events.position = change.position and not is_match),
+              emptied as (delete from eventing.held_subjects where id = any (array(select key from subject where kept = 0))),
+              restarted as (
+                update eventing.held_subjects set head = tail + 1, tail = tail + kept, ${afresh} from subject
+                where id = key and kept > 0 and loses_first),
+              shortened as (
+                update eventing.held_subjects set head = tail + 1, tail = tail + kept from subject where id = key and kept > 0 and not loses_first)
+              select (select count(*)::integer from event where is_match) as matching, (select count(*)::integer from deleted) as deleted,
+                (select id::text from passed order by passed.id offset ${rowsPerStep / 10 - 1}) as last`;
+    });
+    const [step] = await database.query<Step & { last: string | null }>(statement);
+    if (step) yield step;
+    last = step?.last;
+  }
+}

@@ -1,0 +1,179 @@
+import { throughOutage } from '../consumers/without-transaction.js';
+import { batched } from '../core/collections.js';
+import { type Queryable, type Statement, throwOutage } from '../core/database-client.js';
+import { contextOf, type OnError } from '../core/errors.js';
+import { type CloudEvent, scheduleSource, timerSource } from '../core/event.js';
+import { extensionsOf } from '../core/extensions.js';
+import type { Failure, Message } from '../core/ports.js';
+import type { Attempt } from '../engine/attempt.js';
+import type { Work } from '../engine/scheduler.js';
+import { isUnclaimed, storable, unflushed } from '../postgres/sql.js';
+import { errorTextOf } from '../queue/stored-messages.js';
+
+/** The reason of a handler's `signal`, and the error that rolls its transaction back. */
+class JobCancelled extends Error {
+  override readonly name = 'JobCancelled';
+
+  constructor() {
+    super('the job was cancelled');
+  }
+}
+
+interface TrackerOptions {
+  readonly database: Queryable;
+  /** `SERVICE.NAME`. */
+  readonly consumer: string;
+  readonly hasTransaction: boolean;
+  readonly onError: OnError;
+}
+
+interface Ending {
+  readonly event: CloudEvent;
+  readonly attempt: number;
+  readonly error?: string;
+  readonly result?: string | undefined;
+}
+
+const mostResultBytes = 64 * 1024;
+
+/** Redriven timers and runs of schedules arrive among the events. */
+const isJob = ({ source }: CloudEvent): boolean => source !== timerSource && source !== scheduleSource;
+
+/** Records how the jobs of a consumer with `trackJobs` end, and stops those that were cancelled. See results.ts. */
+export class Tracker {
+  private readonly running = new Set<Attempt>();
+
+  constructor(private readonly options: TrackerOptions) {}
+
+  around(work: Work): Work {
+    return { ...work, run: (attempt) => (attempt.events.some(isJob) ? this.run(work, attempt) : work.run(attempt)) };
+  }
+
+  /** The last step in the transaction of a handler. It fails if a cancellation has won. */
+  readonly lastStepOf = (attempt: Attempt, events: readonly CloudEvent[]): ((tx: Queryable) => Promise<void>) | undefined => {
+    if (!this.running.has(attempt)) return undefined;
+    const { hasTransaction } = this.options;
+    const result = hasTransaction ? this.resultOf(attempt) : undefined;
+    const endings = events.filter(isJob).map((event) => ({ event, attempt: attempt.numberOf(event), result }));
+    return async (tx) => {
+      const recorded = await tx.query(this.record(hasTransaction ? 'done' : 'committed', endings));
+      if (recorded.length < endings.length) throw new JobCancelled();
+    };
+  };
+
+  /** Resolves with false if the job was cancelled, because it must not become a dead letter then. */
+  async recordFailure(decode: Work['decode'], message: Message, { event: name, tries, error }: Failure): Promise<boolean> {
+    if (!name || message.envelope?.kind) return true;
+    const ending = { event: decode(message), attempt: tries, error: errorTextOf(error) };
+    return (await this.options.database.query(this.record('failed', [ending]))).length > 0;
+  }
+
+  /** Aborts the running handlers of cancelled jobs, and removes cancelled jobs that would otherwise wait for a retry or for their group. */
+  async followCancellations(): Promise<void> {
+    const { database, consumer } = this.options;
+    const abort = async (attempt: Attempt): Promise<void> => {
+      if ((await this.findCancelled(attempt)).length > 0 && this.running.has(attempt)) attempt.abandon(new JobCancelled());
+    };
+    await Promise.all([...this.running].map(abort));
+    // A job that is being settled is passed over, so a cancellation is applied several times.
+    await database.query({
+      text: `with fresh as (
+               update eventing.job_results set is_new_cancellation = ended_at > now() - interval '5 seconds' where ctid = any (array(
+                 select ctid from eventing.job_results where consumer = $1::text and is_new_cancellation limit 1000 for update skip locked))
+               returning source, event_id),
+             removed as (
+               delete from eventing.jobs where id = any (array(
+                 select job.id from fresh, lateral (
+                   select id from eventing.jobs where event_id = fresh.event_id and source is not null
+                     and coalesce(source = fresh.source and consumer = $1::text, false) and ${isUnclaimed} for update skip locked) job)))
+             update eventing.held_subjects set due = now() where id = any (array(
+               select id from eventing.held_subjects
+               where exists (select from fresh) and consumer = $1::text and due > now() and due < 'infinity' and claim is null
+                 and (source, (select event_id from eventing.held_events where subject_id = id and position = head)) in (table fresh)
+               for update skip locked))`,
+      values: [consumer],
+    });
+  }
+
+  private async run(work: Work, attempt: Attempt): Promise<readonly CloudEvent[] | undefined> {
+    const { events } = attempt;
+    const cancelled = await this.findCancelled(attempt);
+    if (cancelled.length > 0) return events.filter((event) => !cancelled.includes(event));
+    this.running.add(attempt);
+    try {
+      await work.run(attempt);
+    } catch (error) {
+      // A batch is split, and its cancelled jobs are then skipped.
+      if (events.length === 1 && (await this.findCancelled(attempt).catch(() => [])).length > 0) return undefined;
+      throw error;
+    } finally {
+      this.running.delete(attempt);
+    }
+    if (this.options.hasTransaction) return undefined;
+    const result = this.resultOf(attempt);
+    const endings = events.map((event) => ({ event, attempt: attempt.numberOf(event), result }));
+    // A repeat of an event that was handled must not replace its result.
+    const statement = this.record('done', endings, `known.state in ('committed', 'failed')`, unflushed);
+    await throughOutage(attempt, () => this.options.database.query(statement).catch(throwOutage));
+    return undefined;
+  }
+
+  private async findCancelled({ events }: Attempt): Promise<readonly CloudEvent[]> {
+    const found = await Promise.all(events.map(this.isCancelled));
+    return events.filter((_, index) => found[index]);
+  }
+
+  private readonly isCancelled = batched(async (events: readonly CloudEvent[]): Promise<readonly boolean[]> => {
+    const { database, consumer } = this.options;
+    const rows = await database
+      .query<{ place: number | string }>({
+        // `offset 0` makes PostgreSQL look up each job, also without statistics.
+        text: `select place from json_to_recordset($2::text::json) as job (place integer, source text, id text) where exists (
+                 select from eventing.job_results
+                 where event_id = job.id and source = job.source and consumer = $1::text and state = 'cancelled' offset 0)`,
+        values: [
+          consumer,
+          JSON.stringify(events.map(({ source, id }, place) => ({ place, source: storable(source), id: storable(id) }))),
+        ],
+      })
+      .catch(throwOutage);
+    const places = new Set(rows.map(({ place }) => Number(place)));
+    return events.map((_, place) => places.has(place));
+  });
+
+  /** The statement returns a row for each job that it has recorded. */
+  private record(state: string, endings: readonly Ending[], mayReplace = `known.state <> 'cancelled'`, setting = '1'): Statement {
+    const rows = endings.map(({ event, ...ending }) => ({
+      ...ending,
+      source: storable(event.source),
+      id: storable(event.id),
+      subject: storable(event.subject),
+      extensions: extensionsOf(event),
+    }));
+    return {
+      text: `insert into eventing.job_results as known (consumer, state, ended_at, source, event_id, attempt, error, result, subject, extensions)
+             select $1::text, '${state}', clock_timestamp(), job.* from json_to_recordset($2::text::json)
+               as job (source text, id text, attempt integer, error text, result text, subject text, extensions jsonb) order by id, source
+             on conflict (event_id, source, consumer) do update set state = excluded.state, ended_at = excluded.ended_at,
+               attempt = excluded.attempt, error = excluded.error, result = excluded.result
+             where ${mayReplace} returning ${setting} as recorded`,
+      values: [this.options.consumer, JSON.stringify(rows)],
+    };
+  }
+
+  /** What the handler returned, as JSON. A value that cannot be stored is reported, and does not fail the job. */
+  private resultOf({ result, events: [event] }: Attempt): string | undefined {
+    if (result === undefined || !event) return undefined;
+    try {
+      const json = JSON.stringify(result) as string | undefined;
+      if (json === undefined) throw new TypeError(`a ${typeof result} is not JSON`);
+      if (Buffer.byteLength(json) > mostResultBytes) throw new RangeError('it is larger than 64 KiB as JSON');
+      return json;
+    } catch (cause) {
+      const { consumer, onError } = this.options;
+      const message = `The result of ${event.type} ${event.id} is stored as null: ${String(cause)}`;
+      onError(new Error(message, { cause }), { part: 'consumer', consumer, ...contextOf(event) });
+      return undefined;
+    }
+  }
+}

@@ -1,0 +1,20 @@
+import type { CloudEvent } from '../core/event.js';
+import type { EventBus, RefusedEvent } from '../core/ports.js';
+import type { Parameter } from '../postgres/sql.js';
+
+/** SQL: an update that must change a row, or else nothing is stored. */
+export type Fence = (parameter: Parameter) => string;
+
+/** For each event: why it cannot be published, or the ids of the queues that received it. */
+export type Copied = RefusedEvent | readonly string[];
+
+/** What the relay needs of a bus whose queues are tables of the same database. */
+export interface TableBus extends EventBus {
+  /** SQL: a text that changes whenever a subscription does. */
+  readonly revision: (parameter: Parameter) => string;
+  copy(
+    events: readonly CloudEvent[],
+    revision?: string,
+    fenceOf?: (isWhole: boolean) => Fence,
+  ): Promise<readonly Copied[] | undefined>;
+}

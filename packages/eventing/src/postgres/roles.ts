@@ -1,0 +1,25 @@
+import type { HandlerTransaction } from './transactions.js';
+
+/**
+ * Runs a step of the library after a handler, with the role that the transaction began with. The handler may have taken a role without rights in
+ * the schema `eventing`, and its deferred triggers need that role again.
+ */
+export const withRole = async <Tx>(
+  transaction: HandlerTransaction<Tx>,
+  role: string,
+  step: (transaction: HandlerTransaction<Tx>) => Promise<unknown>,
+): Promise<void> => {
+  const ofHandler = await switchRole(transaction, role);
+  await step(transaction);
+  if (ofHandler !== role) await switchRole(transaction, ofHandler);
+};
+
+/** Takes a role until the transaction ends. Resolves with the earlier one. */
+const switchRole = async <Tx>(transaction: HandlerTransaction<Tx>, role: string): Promise<string> => {
+  const [row] = await transaction.query<{ earlier: string }>({
+    text: `select earlier, case when earlier <> $1::text then set_config('role', $1::text, true) end as role
+           from (select current_setting('role') as earlier offset 0) setting`,
+    values: [role],
+  });
+  return row?.earlier ?? role;
+};

@@ -1,0 +1,183 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { Signal } from '../core/background.js';
+import { nameOf, type Queryable } from '../core/database-client.js';
+import { endSilentStatements } from '../postgres/silent-statements.js';
+import { type Parameter, statementOf } from '../postgres/sql.js';
+
+/** Work that waits in a table. A claim commits before the work begins, and any process can claim it again when it has expired. */
+export interface Source {
+  /** How long a claim lasts, in milliseconds. */
+  readonly claimMs: number;
+  /** While it is false, `claim` is not called. Call `wake` of the loop when it turns true. */
+  readonly hasRoom: boolean;
+  /** Whether it is storing the outcome of work. */
+  readonly isSettling?: boolean;
+  /** SQL: a query for the time when the first unclaimed work is due. Unless `isThorough`, it may leave out work that is long overdue. */
+  firstDue(parameter: Parameter, isThorough: boolean): string;
+  /** Called with the result of `firstDue`, in milliseconds since 1970, and with how long that is from now. */
+  found?(due: number, inMs: number): void;
+  /** Claims due work and begins it. Resolves with the milliseconds until more is due, or Infinity. Calls do not overlap. */
+  claim(): Promise<number>;
+  /** Extends the claims that it has in hand. */
+  renew(): Promise<unknown>;
+  readonly onError: (error: unknown) => void;
+}
+
+interface State {
+  /** By the clock of `performance.now()`. */
+  dueAt: number;
+  claiming?: Promise<void> | undefined;
+  readonly renewal: NodeJS.Timeout;
+}
+
+/** Every statement that claims has this comment, so that it shows in `pg_stat_activity`. */
+export const claimMark = '/* eventing claims */';
+
+const pollMs = 1_000;
+/** A thorough poll passes over finished rows that an old transaction keeps. It gets one part in this many of the time. */
+const thoroughShare = 20;
+/** Only a thorough poll finds expired claims. One that has waited for a connection must not put off the next for minutes. */
+const longestThoroughPauseMs = 3_000;
+/** A claim whose result has not arrived after this many times its duration is ended. By default, its process has given it up by then. */
+const silentAfterClaims = 6;
+
+/** Tells all sources of a service when to claim, and renews their claims. One statement a second finds the due work of all. */
+export class ClaimLoop {
+  private readonly sources = new Map<Source, State>();
+  private readonly signal = new Signal();
+  private isRunning = false;
+  private holds = 0;
+  private polling: Promise<void> | undefined;
+  private pollAt = 0;
+  private thoroughAt = 0;
+  private checkedClaimsAt = performance.now();
+
+  constructor(
+    private readonly database: Queryable,
+    /** Called when a poll fails. It is tried again. */
+    private readonly onError: (error: unknown) => void,
+  ) {}
+
+  /** The source claims at once. */
+  add(source: Source): void {
+    let renewing: Promise<unknown> | undefined;
+    const renew = (): void =>
+      void (renewing ??= source
+        .renew()
+        .catch(source.onError)
+        .then(() => (renewing = undefined)));
+    this.sources.set(source, { dueAt: 0, renewal: setInterval(renew, source.claimMs / 3) });
+    this.wake();
+    if (!this.isRunning) void this.run();
+  }
+
+  /** The source claims no more. Its claims are renewed until `finish` has resolved. */
+  async remove(source: Source, finish: () => Promise<unknown>): Promise<void> {
+    const state = this.sources.get(source);
+    this.sources.delete(source);
+    this.wake();
+    await state?.claiming;
+    await finish().finally(() => clearInterval(state?.renewal));
+    if (this.sources.size === 0) await this.polling;
+  }
+
+  /** Work of a source is due in `ms` milliseconds. */
+  expect(source: Source, ms: number): void {
+    const state = this.sources.get(source);
+    const at = performance.now() + ms;
+    if (!state || at >= state.dueAt) return;
+    state.dueAt = at;
+    this.wake();
+  }
+
+  wake(): void {
+    this.signal.notify();
+  }
+
+  get isSettling(): boolean {
+    return [...this.sources.keys()].some(({ isSettling }) => isSettling);
+  }
+
+  /** Neither claims nor polls until `goOn`. Resolves when those that run have ended. */
+  async hold(): Promise<void> {
+    this.holds += 1;
+    await Promise.all([this.polling, ...[...this.sources.values()].map(async ({ claiming }) => claiming)]);
+  }
+
+  /** Due times may have changed in any way since `hold`. */
+  goOn(): void {
+    this.holds -= 1;
+    this.pollAt = this.thoroughAt = 0;
+    this.wake();
+  }
+
+  private async run(): Promise<void> {
+    this.isRunning = true;
+    this.pollAt = performance.now() + pollMs;
+    // Sources that are added together, and places that become free together, share a turn.
+    for (await nextTurn(); this.sources.size > 0; await nextTurn()) {
+      if (this.holds > 0) {
+        await this.signal.wait(pollMs);
+        continue;
+      }
+      const now = performance.now();
+      if (now >= this.pollAt) {
+        this.pollAt = now + pollMs;
+        this.polling ??= this.poll()
+          .catch(this.onError)
+          .then(() => (this.polling = undefined));
+      }
+      let next = this.pollAt;
+      for (const [source, state] of this.sources) {
+        if (state.claiming || !source.hasRoom) continue;
+        if (state.dueAt <= now) state.claiming = this.claim(source, state);
+        else next = Math.min(next, state.dueAt);
+      }
+      await this.signal.wait(next - now);
+    }
+    this.isRunning = false;
+  }
+
+  /** After a failure, the next poll finds the work again. */
+  private async claim(source: Source, state: State): Promise<void> {
+    state.dueAt = Infinity;
+    await source.claim().then((ms) => this.expect(source, ms), source.onError);
+    state.claiming = undefined;
+    this.wake();
+  }
+
+  private async poll(): Promise<void> {
+    const sources = [...this.sources.keys()];
+    const began = performance.now();
+    const isThorough = began >= this.thoroughAt;
+    const { text, values } = statementOf((parameter) => {
+      const times = sources.map((source) => `(${source.firstDue(parameter, isThorough)})`);
+      return `select place::integer as place, (extract(epoch from due) * 1000)::float8 as due,
+                (extract(epoch from due - now()) * 1000)::float8 as ms
+              from unnest(array[${times.join(', ')}]::timestamptz[]) with ordinality first (due, place) where isfinite(due)`;
+    });
+    const rows = await this.database.query<Record<'place' | 'due' | 'ms', number | string>>({
+      name: nameOf('poll', text),
+      text,
+      values,
+    });
+    const ended = performance.now();
+    if (isThorough) this.thoroughAt = Math.min(began + thoroughShare * (ended - began), ended + longestThoroughPauseMs);
+    for (const { place, due, ms } of rows) {
+      const source = sources[Number(place) - 1];
+      source?.found?.(Number(due), Number(ms));
+      if (source) this.expect(source, Math.ceil(Number(ms)));
+    }
+    await this.endSilentClaims(silentAfterClaims * Math.min(...sources.map(({ claimMs }) => claimMs)));
+  }
+
+  /** A claim that waits for its process locks its rows, and all other claims skip them. */
+  private async endSilentClaims(ms: number): Promise<void> {
+    if (performance.now() - this.checkedClaimsAt < ms) return;
+    this.checkedClaimsAt = performance.now();
+    await endSilentStatements(this.database, {
+      text: `strpos(query, $1::text) > 0 and query_start < now() - $2::text::float8 * interval '1 millisecond'`,
+      values: [claimMark, `${ms}`],
+    });
+  }
+}

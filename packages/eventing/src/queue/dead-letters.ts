@@ -1,0 +1,95 @@
+import { randomUUID } from 'node:crypto';
+import { identityOf } from '../core/codec.js';
+import type { Queryable } from '../core/database-client.js';
+import { DeadLetterStore, type Envelope, type Failure, type Message } from '../core/ports.js';
+import { storable } from '../postgres/sql.js';
+import { base64Of, envelopeOf } from './stored-messages.js';
+
+/** What the table eventing.dead_letters keeps of a failure. `insertLetters` reads a list of these as JSON. */
+export const letterOf = (message: Pick<Message, 'body' | 'envelope' | 'earlier' | 'firstFailedAt'>, failure: Failure) => {
+  const { body, envelope, earlier, firstFailedAt = new Date() } = message;
+  const { reason, error, stack, tries, event, letterId = randomUUID() } = failure;
+  const { type, subject, eventId } = event ? { ...event, eventId: event.id } : identityOf(body);
+  const textOf = (text: string | null): string | null => text && storable(text);
+  return {
+    letter_id: letterId,
+    type: textOf(type),
+    subject: textOf(subject),
+    event_id: textOf(eventId),
+    reason,
+    error: textOf(error),
+    stack: textOf(stack),
+    tries: (earlier?.tries ?? 0) + tries,
+    failed: (earlier?.firstFailedAt ?? firstFailedAt).getTime(),
+    envelope: envelopeOf({ envelope }),
+  };
+};
+
+/** SQL: the fields of `letterOf`. */
+export const letterFields =
+  'letter_id uuid, type text, subject text, event_id text, reason text, error text, stack text, tries integer, failed float8, envelope text';
+
+/** SQL: stores the rows of a query that has `consumer`, `body` in base64, and `letterFields`. */
+export const insertLetters = (rows: string): string => `
+  insert into eventing.dead_letters (service, body, tries, first_failed_at, type, subject, event_id, reason, error, stack, letter_id, envelope)
+  select consumer, decode(body, 'base64'), tries, to_timestamp(failed / 1000), type, subject, event_id, reason, error, stack, letter_id, envelope
+  from (${rows}) letter on conflict (letter_id) do nothing`;
+
+export const storeDeadLetter = async (
+  database: Queryable,
+  consumer: string,
+  message: Parameters<typeof letterOf>[0],
+  failure: Failure,
+): Promise<void> => {
+  await database.query({
+    text: insertLetters(
+      `select $1::text as consumer, $2::text as body, * from json_to_record($3::text::json) as known (${letterFields})`,
+    ),
+    values: [consumer, base64Of(message.body), JSON.stringify(letterOf(message, failure))],
+  });
+};
+
+/**
+ * Moves dead letters of a consumer into eventing.jobs, in their order and in one statement. Resolves with their number. A letter that another
+ * caller has moved or deleted is left out. `edited` replaces the body.
+ */
+export const moveLettersToJobs = async (
+  database: Queryable,
+  consumer: string,
+  letterIds: readonly string[],
+  edited?: Uint8Array,
+): Promise<number> => {
+  const { eventId = null, type = null, subject = null } = edited ? identityOf(edited) : {};
+  // Earlier releases stored no envelope. JSON functions would refuse one that has a NUL, so it is extended as text.
+  const envelope = `coalesce(envelope, case when type is not null then json_build_object('envelope', json_build_object(
+    'exchange', '', 'routingKey', type, 'properties', json_strip_nulls(json_build_object('messageId', event_id, 'type', type))))::text end)`;
+  const earlier = `json_build_object('tries', tries, 'firstFailedAt', floor(extract(epoch from first_failed_at) * 1000), 'letterId', letter_id)`;
+  const rows = await database.query({
+    text: `with moved as (
+             delete from eventing.dead_letters where service = $1::text and letter_id = any ($2::text::uuid[]) returning *)
+           insert into eventing.jobs (consumer, due, event_id, type, subject, body, envelope)
+           select service, now() + row_number() over (order by id) * interval '1 microsecond',
+             coalesce($4::text, event_id, ''), coalesce($5::text, type, ''), coalesce($6::text, subject, ''),
+             coalesce(decode($3::text, 'base64'), body),
+             coalesce(left(nullif(${envelope}, '{}'), -1) || ',', '{') || '"earlier":' || ${earlier}::text || '}'
+           from moved returning 1 as moved`,
+    values: [
+      consumer,
+      `{${letterIds.join()}}`,
+      edited ? base64Of(edited) : null,
+      ...[eventId, type, subject].map((text) => text && storable(text)),
+    ],
+  });
+  return rows.length;
+};
+
+/** Stores dead letters of the in-process bus in the database of the service that could not handle them. */
+export class PostgresDeadLetterStore extends DeadLetterStore {
+  constructor(private readonly databaseOf: (service: string) => Queryable) {
+    super();
+  }
+
+  override park(service: string, body: Uint8Array, failure: Failure, firstFailedAt: Date, envelope?: Envelope): Promise<void> {
+    return storeDeadLetter(this.databaseOf(service), service, { body, firstFailedAt, envelope }, failure);
+  }
+}

@@ -1,0 +1,78 @@
+import { inChunks } from '../core/collections.js';
+import type { Queryable } from '../core/database-client.js';
+import type { CloudEvent } from '../core/event.js';
+import type { Message, Postponement } from '../core/ports.js';
+import { after, storable } from '../postgres/sql.js';
+import { base64Of, envelopeOf, errorTextOf, readMessage, stateOf } from './stored-messages.js';
+import { failedColumn, type QueueTable, runsElsewhere, stateInColumns, usualClaimMs } from './table.js';
+
+/** What events and the timers of named consumers have in common: both are rows of eventing.jobs. */
+export const jobsColumns = {
+  name: 'eventing.jobs',
+  jobId: 'id::text',
+  due: 'due',
+  retryAt: 'due',
+  lease: 'claimed_until',
+  claimMs: usualClaimMs,
+  hasIdInIndex: true,
+  bytes: 'octet_length(body)',
+  columns: `encode(body, 'base64') as body, envelope, ${failedColumn}`,
+  toMessage: readMessage,
+  state: stateInColumns.state,
+  setState: (state) => `${stateInColumns.setState(state)}, turn = case when ${runsElsewhere} or keeps_claim then turn end`,
+  notBefore: '(select due from eventing.lanes where consumer = jobs.consumer and group_key = jobs.group_key and priority = -1)',
+  afterLastFailure: 'dead-letter',
+} as const satisfies Partial<QueueTable>;
+
+/** The events of a consumer without `ordered`. Events and timers have an index each, so that a search for one kind passes no backlog of the other. */
+export const eventsTable: QueueTable = {
+  ...jobsColumns,
+  kind: 'events',
+  of: (consumer) => `consumer = ${consumer} and key is null`,
+  key: 'id',
+  keyType: 'uuid',
+  finish: (condition) => `finished as (delete from eventing.jobs where ${condition} returning id as key)`,
+  moveTimes: (earlier) => `update eventing.jobs set ${earlier('due', 'first_failed_at')} where key is null`,
+};
+
+export interface PostponedMessage {
+  readonly message: Message;
+  readonly event: Pick<CloudEvent, 'id' | 'type' | 'subject'>;
+  readonly postponement: Postponement;
+  /** Present when it waits for a retry. */
+  readonly error?: string;
+}
+
+/** Adds messages of a bus to eventing.jobs, in their order and with their failures so far. After a rejection, some may be stored. */
+export const storePostponed = async (database: Queryable, consumer: string, all: readonly PostponedMessage[]): Promise<void> => {
+  for (const chunk of inChunks(all, ({ message }) => message.body.length)) {
+    // A microsecond for each row keeps their order.
+    await database.query({
+      text: `insert into eventing.jobs (consumer, due, rounds, first_failed_at, postponed, error, event_id, type, subject, body, envelope)
+             select $1::text, ${after('ms')} + place * interval '1 microsecond', rounds, to_timestamp(failed / 1000), postponed, error,
+               id, type, subject, decode(body, 'base64'), envelope
+             from rows from (json_to_recordset($2::text::json)
+                 as (ms float8, rounds integer, failed float8, postponed text, error text, id text, type text, subject text, body text, envelope text))
+               with ordinality job (ms, rounds, failed, postponed, error, id, type, subject, body, envelope, place)`,
+      values: [consumer, JSON.stringify(chunk.map(rowOf))],
+    });
+  }
+};
+
+const rowOf = ({ message, event, postponement, error }: PostponedMessage): object => {
+  const { failedDeliveries, firstFailedAt, envelope } = message;
+  // RabbitMQ's receiver gives every message a `firstFailedAt`.
+  const hasFailed = failedDeliveries > 0 || envelope?.properties.headers?.['x-ordermill-first-failed-at'] !== undefined;
+  return {
+    ms: postponement.ms,
+    rounds: failedDeliveries,
+    failed: hasFailed || error !== undefined ? firstFailedAt?.getTime() : undefined,
+    postponed: stateOf({ postponed: postponement.postponed, attempts: message.attempts }),
+    error: error && errorTextOf(error),
+    id: storable(event.id),
+    type: storable(event.type),
+    subject: storable(event.subject),
+    body: base64Of(message.body),
+    envelope: envelopeOf(message),
+  };
+};

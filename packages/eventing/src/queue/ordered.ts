@@ -1,0 +1,146 @@
+import type { Queryable } from '../core/database-client.js';
+import type { CloudEvent } from '../core/event.js';
+import type { Message } from '../core/ports.js';
+import { indexKeyOf, storable } from '../postgres/sql.js';
+import { base64Of, envelopeOf, readMessage } from './stored-messages.js';
+import { failedColumn, type QueueTable, runsElsewhere, stateInColumns, usualClaimMs } from './table.js';
+
+// The tables of ordered consumers. Only the first event of a subject can be claimed, and every change locks the row of the subject.
+// `due` is the time of the next attempt, the end of a claim, or infinity while a dead letter holds the subject.
+// Statements on several subjects lock them in one order.
+
+export interface Arrival {
+  readonly message: Pick<Message, 'body' | 'envelope' | 'earlier'>;
+  readonly event: Pick<CloudEvent, 'id' | 'type' | 'source' | 'subject'>;
+}
+
+/** SQL: the assignments for a subject whose first event has changed. */
+export const afresh =
+  'due = now(), claim = null, rounds = 0, error = null, first_failed_at = null, letter_id = null, postponed = null';
+
+/** The JSON for `holdRows`. It has each message once, however many consumers get it. */
+export const heldRowsOf = (arrivals: readonly (Arrival & { readonly consumers: readonly string[] })[]): string => {
+  const counts = new Map<string, number>();
+  const countFollowers = (key: string): number => {
+    const count = counts.get(key) ?? 0;
+    counts.set(key, count + 1);
+    return count;
+  };
+  const rows = arrivals.toReversed().map(({ consumers, event, message }) => {
+    const [source, subject] = [indexKeyOf(event.source), indexKeyOf(event.subject)];
+    return {
+      consumers,
+      followers: consumers.map((consumer) => countFollowers(`${consumer}\0${source}\0${subject}`)),
+      source,
+      subject,
+      id: storable(event.id),
+      type: storable(event.type),
+      body: base64Of(message.body),
+      envelope: envelopeOf(message),
+    };
+  });
+  return JSON.stringify(rows.toReversed());
+};
+
+/** SQL: `with` queries that add the events of `heldRowsOf` behind those of their subjects, if they meet a condition. */
+export const holdRows = (json: string, condition = 'true'): string => `
+  event as (
+    select copy.*, source, subject, id, type, body, envelope from json_to_recordset(${json}::text::json)
+        as event (consumers text[], followers integer[], source text, subject text, id text, type text, body text, envelope text),
+      unnest(event.consumers, event.followers) copy (consumer, followers) where ${condition}),
+  held as (
+    insert into eventing.held_subjects as held (consumer, source, subject, tail)
+    select consumer, source, subject, count(*) from event group by consumer, source, subject order by consumer, source, subject
+    on conflict (consumer, source, subject) do update set tail = held.tail + excluded.tail
+    returning id, consumer, source, subject, tail),
+  appended as (
+    insert into eventing.held_events (subject_id, position, event_id, type, body, envelope)
+    select held.id, tail - followers, event.id, type, decode(body, 'base64'), envelope from event join held using (consumer, source, subject))`;
+
+export const holdEvents = async (database: Queryable, consumer: string, arrivals: readonly Arrival[]): Promise<void> => {
+  const rows = heldRowsOf(arrivals.map((arrival) => ({ consumers: [consumer], ...arrival })));
+  await database.query({ text: `with ${holdRows('$1')} select 1 as one`, values: [rows] });
+};
+
+/** SQL: `with` queries that delete the first event of the subjects that match, and subjects without another. */
+const removeFirst = (condition: string): string => `
+  finished as (select id as key, id, head, tail from eventing.held_subjects where ${condition} order by source, subject for update),
+  removed as (
+    delete from eventing.held_events where ctid = any (array(
+      select (select ctid from eventing.held_events where subject_id = finished.id and position = finished.head) from finished))),
+  emptied as (delete from eventing.held_subjects where id = any (array(select id from finished where head = tail))),
+  advanced as (
+    update eventing.held_subjects set head = head + 1, ${afresh} where id = any (array(select id from finished where head < tail)))`;
+
+/** SQL: a value of the first event of a subject. It is null if that event was added after the statement had begun. */
+const ofFirstEvent = (value: string): string =>
+  `(select ${value} from eventing.held_events where subject_id = held_subjects.id and position = held_subjects.head)`;
+
+/**
+ * The events of ordered consumers. A row stands for a subject, and its job is the subject's first event. That event is removed only after it was
+ * handled, so the next one cannot begin before. A repeated event comes after its first copy and the inbox removes it, so an instance that has
+ * lost its claim cannot commit an event after a later one.
+ */
+export const orderedTable: QueueTable = {
+  kind: 'ordered',
+  name: 'eventing.held_subjects',
+  of: (consumer) => `consumer = ${consumer}`,
+  key: 'id',
+  keyType: 'uuid',
+  jobId: `concat(id, ' ', head)`,
+  due: 'due',
+  retryAt: 'due',
+  lease: 'due',
+  claimMs: usualClaimMs,
+  lockOrder: 'source, subject',
+  size: 'tail - head + 1',
+  bytes: ofFirstEvent('octet_length(body)'),
+  columns: `${ofFirstEvent(`encode(body, 'base64')`)} as body, ${ofFirstEvent('envelope')} as envelope, ${failedColumn}`,
+  toMessage: readMessage,
+  state: stateInColumns.state,
+  setState: (state) =>
+    `${stateInColumns.setState(state)}, letter_id = case when ${runsElsewhere} then letter_id else new_letter end`,
+  finish: removeFirst,
+  afterLastFailure: 'dead-letter and hold',
+  // The `due` of a claimed subject is the end of its claim, which keeps real time.
+  moveTimes: (earlier, interval) =>
+    `update eventing.held_subjects set due = case when claim is null then due - ${interval} else due end, ${earlier('first_failed_at')}
+     where id = any (array(select id from eventing.held_subjects order by consumer, source, subject for update))`,
+};
+
+const isHeldByLetter = 'consumer = $1::text and letter_id = $2::text::uuid and error is not null';
+const isUuid = (text: string): boolean => /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(text);
+
+/** Runs the event of a dead letter again, before later events of its subject. Resolves with false when the letter holds no subject. */
+export const retryHeldEvent = async (
+  database: Queryable,
+  consumer: string,
+  letterId: string,
+  body?: Uint8Array,
+  redriven?: Message,
+): Promise<boolean> => {
+  if (!isUuid(letterId)) return false;
+  const rows = await database.query({
+    text: `with freed as (update eventing.held_subjects set ${afresh} where ${isHeldByLetter} returning id, head),
+           replaced as (
+             update eventing.held_events set body = coalesce(decode($3::text, 'base64'), body), envelope = coalesce($4::text, envelope)
+             from freed where subject_id = freed.id and position = freed.head)
+           select 1 as freed from freed`,
+    values: [consumer, letterId, body ? base64Of(body) : null, redriven?.envelope ? envelopeOf(redriven) : null],
+  });
+  return rows.length > 0;
+};
+
+/**
+ * Deletes the event of a dead letter, so that later events of its subject go on. Resolves with false when the letter holds no subject.
+ * An inbox record without tries keeps a repeat of the event from taking effect after them.
+ */
+export const discardHeldEvent = async (database: Queryable, consumer: string, letterId: string): Promise<boolean> => {
+  const text = `with ${removeFirst(isHeldByLetter)},
+    recorded as (
+      insert into eventing.inbox (service, source, id, tries)
+      select consumer, source, event_id, 0 from finished join eventing.held_subjects using (id)
+      join eventing.held_events on subject_id = finished.id and position = finished.head on conflict do nothing)
+    select 1 as freed from finished`;
+  return isUuid(letterId) && (await database.query({ text, values: [consumer, letterId] })).length > 0;
+};

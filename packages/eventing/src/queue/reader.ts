@@ -1,0 +1,305 @@
+import { randomUUID } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
+import { pauseBefore, pausedFor } from '../core/background.js';
+import type { Failure, Message, Outcome, Problem, Processor, Receiver } from '../core/ports.js';
+import { ByteBudget, smallBytes } from '../engine/byte-budget.js';
+import { RefusedCopies } from '../engine/refused-copies.js';
+import { attemptsAfter, type Failed, release } from '../engine/retries.js';
+import type { Watchdog } from '../engine/watchdog.js';
+import type { Parameter } from '../postgres/sql.js';
+import type { ClaimLoop, Source } from './claim-loop.js';
+import { storeDeadLetter } from './dead-letters.js';
+import { type ClaimResult, type Deferral, JobStore, type JobStoreOptions } from './store.js';
+import { stateOf } from './stored-messages.js';
+import type { Job } from './table.js';
+
+export interface QueueReaderOptions extends JobStoreOptions {
+  readonly loop: ClaimLoop;
+  readonly process: Processor;
+  /** The most jobs that this instance may have in flight now. */
+  readonly capacity: () => number;
+  /** With it, `process` gets each job by itself. Without it, one batch follows the other. */
+  readonly hasFreeSlot?: (() => boolean) | undefined;
+  /** The broker that keeps the dead letters of events. Undefined when they are stored in the database. */
+  readonly broker?: (() => Pick<Receiver, 'park'> | undefined) | undefined;
+  /** Runs a claim, for a table that needs more steps around it. It resolves with the milliseconds until more work is due. */
+  readonly aroundClaim?: ((claim: () => Promise<number>, limit: number) => Promise<number>) | undefined;
+  /** Default: a `JobStore`, which claims jobs in the order in which they became due. */
+  readonly createStore?: ((options: JobStoreOptions) => JobStore) | undefined;
+  /** Called once it is certain that a job has failed for good. If it resolves with false, the job ends without a dead letter. */
+  readonly beforeDeadLetter?: ((message: Message, failure: Failure) => Promise<boolean>) | undefined;
+  readonly onClaimed?: ((result: ClaimResult) => void) | undefined;
+  readonly onSettled?: ((job: Job, outcome: Outcome) => void) | undefined;
+  readonly watchdog?: Watchdog | undefined;
+  readonly onError: (error: unknown) => void;
+}
+
+/** More work usually follows after some. The pause between these extra claims doubles until the poll of the loop takes over. */
+const followUpMs = { first: 50, longest: 1_000 };
+const lockedPauseMs = { first: 20, longest: 1_000 };
+const afterFailureMs = 1_000;
+/** The most jobs that do not count towards the capacity while they wait to be settled. */
+const mostExcluded = 1_000;
+
+const mebibyte = 1024 * 1024;
+const claimedBytes = new ByteBudget(64 * mebibyte);
+/** The claims of the whole process that wait for their result. Each may return half as many bytes as the one before. */
+let runningClaims = 0;
+
+/** Claims the jobs of one consumer in one table, passes them to a processor, and stores their outcomes. Any number of instances can do so at once. */
+export class QueueReader implements Source {
+  readonly claimMs: number;
+  readonly store: JobStore;
+  private readonly stopping = new AbortController();
+  private readonly jobs = new Set<Job>();
+  private readonly working = new Set<Promise<void>>();
+  private readonly refused = new RefusedCopies();
+  private readonly bytes = claimedBytes.share();
+  private excluded = 0;
+  private unsettled = 0;
+  private emptyClaims = Infinity;
+  private isStarted = false;
+  private drained: Promise<void> | undefined;
+
+  constructor(readonly options: QueueReaderOptions) {
+    this.claimMs = options.table.claimMs;
+    this.store = options.createStore?.(options) ?? new JobStore(options);
+    setMaxListeners(0, this.stopping.signal);
+  }
+
+  get attached(): boolean {
+    return !this.stopping.signal.aborted;
+  }
+
+  get isSettling(): boolean {
+    return this.unsettled > 0;
+  }
+
+  start(): void {
+    if (this.attached && !this.isStarted) this.options.loop.add(this);
+    this.isStarted = true;
+  }
+
+  /** Finishes the jobs that have begun, and releases the others. */
+  drain(): Promise<void> {
+    this.stopping.abort();
+    return (this.drained ??= this.options.loop.remove(this, () => Promise.all(this.working).then(() => this.store.drain?.())));
+  }
+
+  /** A job was written that is due at this time, in milliseconds since 1970. By default it is due now. */
+  expect(due = Date.now()): void {
+    this.store.rewindTo(due);
+    this.options.loop.expect(this, due - Date.now());
+  }
+
+  /** Like `expect`, for a timer whose transaction may not have committed yet. */
+  expectSet(due: number): void {
+    if (due < Date.now() + followUpMs.longest) this.emptyClaims = -1;
+    this.expect(due);
+  }
+
+  problems(): readonly Problem[] {
+    return this.refused.problems();
+  }
+
+  /** While all slots are busy, the reader waits until one statement can claim many jobs. */
+  get hasRoom(): boolean {
+    const { capacity, hasFreeSlot } = this.options;
+    const { room } = this;
+    if (room <= 0 || !this.bytes.admits(0)) return false;
+    return hasFreeSlot ? room >= capacity() / 2 || hasFreeSlot() : this.jobs.size === 0;
+  }
+
+  firstDue(parameter: Parameter, isThorough: boolean): string {
+    return this.store.firstDue(parameter, isThorough);
+  }
+
+  found(due: number, _inMs: number): void {
+    this.store.rewindTo(due);
+  }
+
+  claim(): Promise<number> {
+    return this.options.aroundClaim?.(this.claimJobs, this.room) ?? this.claimJobs();
+  }
+
+  async renew(): Promise<void> {
+    if (this.jobs.size > 0) await this.store.renew([...this.jobs]);
+  }
+
+  readonly onError = (error: unknown): void => {
+    this.options.watchdog?.note(error);
+    this.options.onError(error);
+  };
+
+  /** Repeats a statement until it succeeds. Rejects with its error once `signal` is aborted, or when this instance cannot use the database. */
+  async repeat<Result>(work: () => Promise<Result>, signal: AbortSignal = this.stopping.signal): Promise<Result> {
+    for (let attempt = 0; ; attempt += 1) {
+      try {
+        return await work();
+      } catch (error) {
+        if (signal.aborted || this.options.watchdog?.isSuspended) throw error;
+        this.onError(error);
+        await pausedFor(pauseBefore(attempt, Math.random()), signal);
+      }
+    }
+  }
+
+  private get room(): number {
+    const capacity = this.options.capacity();
+    return capacity > 0 ? capacity - this.jobs.size + Math.min(this.excluded, mostExcluded) : 0;
+  }
+
+  private readonly claimJobs = async (): Promise<number> => {
+    const { hasFreeSlot, onClaimed } = this.options;
+    const mostBytes = claimedBytes.isSpent ? smallBytes : Math.max(smallBytes, (8 * mebibyte) / 2 ** runningClaims);
+    runningClaims += 1;
+    const result = await this.store.claim(Math.max(0, this.room), mostBytes).finally(() => (runningClaims -= 1));
+    const { jobs, nextMs } = result;
+    onClaimed?.(result);
+    for (const job of jobs) {
+      this.jobs.add(job);
+      this.bytes.add(job.message?.body.length ?? 0);
+    }
+    if (hasFreeSlot) for (const job of jobs) this.begin([job]);
+    else if (jobs.length > 0) this.begin(jobs);
+    this.emptyClaims = jobs.length > 0 ? 0 : this.emptyClaims + 1;
+    const pause = pauseBefore(this.emptyClaims, 1, followUpMs);
+    return Math.min(nextMs, pause < followUpMs.longest ? pause : Infinity);
+  };
+
+  private begin(jobs: readonly Job[]): void {
+    const working = this.handle(jobs).then(() => {
+      this.working.delete(working);
+      for (const job of jobs) {
+        this.jobs.delete(job);
+        this.bytes.remove(job.message?.body.length ?? 0);
+      }
+      this.options.loop.wake();
+    });
+    this.working.add(working);
+  }
+
+  private async handle(jobs: readonly Job[]): Promise<void> {
+    const { process, onError } = this.options;
+    const { signal } = this.stopping;
+    const outcomes: Outcome[] = [];
+    try {
+      outcomes.push(
+        ...(await process(
+          jobs.flatMap(({ message }) => message ?? []),
+          signal,
+        )),
+      );
+    } catch (error) {
+      onError(error);
+      // Without a pause, the jobs would be claimed again at once.
+      await pausedFor(afterFailureMs, signal);
+    }
+    await Promise.all(jobs.map((job) => this.settle(job, (job.message && outcomes.shift()) ?? release)));
+  }
+
+  private async settle(job: Job, outcome: Outcome): Promise<void> {
+    const { loop, onSettled, onError } = this.options;
+    this.unsettled += 1;
+    await this.settleWhenUnlocked(job, outcome).catch(onError);
+    this.unsettled -= 1;
+    if (outcome.type === 'retry') loop.expect(this, outcome.delay.ms);
+    else if (outcome.type === 'release' && outcome.postponement?.ms) loop.expect(this, outcome.postponement.ms);
+    else if (outcome.type === 'release') {
+      this.store.rewindTo(job.due / 1_000);
+      loop.expect(this, followUpMs.first);
+    }
+    if (this.store.settled?.(job, outcome)) loop.expect(this, 0);
+    onSettled?.(job, outcome);
+  }
+
+  /** During a stop, the claim of a row that a user's transaction has locked is left to expire. */
+  private async settleWhenUnlocked(job: Job, outcome: Outcome): Promise<void> {
+    const { isSetByUsers, finish } = this.options.table;
+    const { signal } = this.stopping;
+    if (outcome.type === 'done' && !finish) return;
+    for (let tries = 0; ; tries += 1) {
+      await this.apply(job, outcome);
+      if (!isSetByUsers) return;
+      const { isLocked, dueAt } = await this.repeat(() => this.store.releaseSuccessor(job));
+      this.expect(dueAt);
+      if (!isLocked || signal.aborted) return;
+      await this.excluding(pausedFor(pauseBefore(tries, 1, lockedPauseMs), signal));
+    }
+  }
+
+  private apply(job: Job, outcome: Outcome): Promise<unknown> {
+    const { store } = this;
+    const { message } = job;
+    if (outcome.type === 'done') return this.repeat(() => store.complete(job));
+    if (outcome.type === 'release' || !message) {
+      const postponement = outcome.type === 'release' ? outcome.postponement : undefined;
+      const state = stateOf({ attempts: message?.attempts, postponed: (postponement ?? message)?.postponed });
+      // A postponed job no longer waits for a retry.
+      return this.repeat(() => store.defer({ job, state, ...(postponement?.ms && { ms: postponement.ms, error: null }) }));
+    }
+    if (outcome.type === 'park') return this.giveUp(job, message, outcome);
+    const { delay, failure, uncounted } = outcome;
+    const state = stateOf({ attempts: attemptsAfter(message, outcome), postponed: uncounted ? message.postponed : undefined });
+    const deferral: Deferral = { job, state, ms: delay.ms, error: failure.error, isFailure: !uncounted };
+    return this.storeFailure('the database', () => store.defer(deferral));
+  }
+
+  /**
+   * If another worker has claimed the job meanwhile, that worker may still succeed, so the failure is only counted. A job that loses every claim
+   * must end too, so this does not apply once the job has run beyond its last retry.
+   */
+  private async giveUp(job: Job, message: Message, outcome: Failed & { readonly type: 'park' }): Promise<unknown> {
+    const { store, options } = this;
+    const { failure, isBeyondRetries: endsAnyClaim } = outcome;
+    const { afterLastFailure, claimMs } = options.table;
+    // Timers and runs of schedules never came through a broker, so their dead letters stay in the database.
+    const broker = message.envelope?.kind ? undefined : options.broker?.();
+    const write = <Result>(work: () => Promise<Result>): Promise<Result> => this.storeFailure('the dead letters', work);
+    const kept = { job, state: stateOf({ attempts: attemptsAfter(message, outcome) }), error: failure.error };
+    const failed = { ...kept, isFailure: true, endsAnyClaim };
+    if (afterLastFailure === 'hold') return write(() => store.defer({ ...failed, ms: Infinity }));
+    const { beforeDeadLetter } = options;
+    const isOneStatement = afterLastFailure === 'dead-letter' && !broker?.park;
+    // The row names its dead letter first, so that a redrive finds it. It keeps its claim, so that a crash leaves no held row without a letter.
+    const letterId = afterLastFailure === 'dead-letter' ? undefined : randomUUID();
+    const reserve = (): Promise<boolean> => store.defer({ ...failed, ms: claimMs, keepsClaim: true, letterId });
+    if ((!isOneStatement || beforeDeadLetter) && !(await write(reserve))) return undefined;
+    if (beforeDeadLetter && !(await write(() => beforeDeadLetter(message, failure))))
+      return this.repeat(() => store.complete(job));
+    if (isOneStatement) {
+      const stays = await this.excluding(write(() => store.deadLetter({ job, message, failure, endsAnyClaim })));
+      return stays && write(() => store.defer(failed));
+    }
+    const letter = { ...failure, ...(letterId && { letterId }) };
+    await this.excluding(
+      write(
+        () =>
+          broker?.park?.(message, letter, this.stopping.signal) ??
+          storeDeadLetter(options.database, options.consumer, message, letter),
+      ),
+    );
+    return letterId ? write(() => store.defer({ ...kept, ms: Infinity, letterId })) : this.repeat(() => store.complete(job));
+  }
+
+  /** Like `repeat`, and `problems` shows it while the failure cannot be stored. */
+  private storeFailure<Result>(target: string, work: () => Promise<Result>): Promise<Result> {
+    return this.repeat(async () => {
+      try {
+        const result = await work();
+        this.refused.accepted(target);
+        return result;
+      } catch (error) {
+        this.refused.add(target, error);
+        throw error;
+      }
+    });
+  }
+
+  /** Excludes a job from the capacity until `waiting` settles, so that a stuck write does not block new work. */
+  private excluding<Result>(waiting: Promise<Result>): Promise<Result> {
+    this.excluded += 1;
+    this.options.loop.wake();
+    return waiting.finally(() => (this.excluded -= 1));
+  }
+}

@@ -1,0 +1,104 @@
+import type { Queryable } from '../core/database-client.js';
+import type { CloudEvent } from '../core/event.js';
+import type { EventBus } from '../core/ports.js';
+import { matchesTopic } from '../core/topics.js';
+import { InvalidValue } from '../core/validation.js';
+import { countWaiting } from '../queue/counts.js';
+import type { PostgresBus } from '../transports/postgres/bus.js';
+import type { RoutedMessage } from '../transports/routed-message.js';
+
+// Finds the route by which a replay reaches one consumer. New events take the same route, so an ordered consumer gets both in one sequence.
+
+/** What a database knows of a consumer. */
+export interface Recipient {
+  /** `SERVICE` or `SERVICE.NAME`. */
+  readonly consumer: string;
+  readonly namespace: string;
+  readonly patterns: readonly string[];
+  readonly exchange: string | null;
+  readonly inboxMs: number | null;
+  /** Its queue in this database. */
+  readonly queue: { readonly ordered: boolean; readonly hasBroker: boolean } | null;
+}
+
+/** The consumers that have run with this database, or have a queue in it. By default all. */
+export const listRecipients = async (database: Queryable, only?: string): Promise<readonly Recipient[]> => {
+  const rows = await database.query<{ recipient: string }>({
+    text: `select json_build_object('consumer', consumer, 'namespace', coalesce(consumers.namespace, queues.namespace),
+               'patterns', coalesce(nullif(consumers.patterns, '[]'), to_jsonb(queues.patterns), '[]'), 'exchange', exchange, 'inboxMs', inbox_ms,
+               'queue', case when queues.id is not null then json_build_object('ordered', queues.ordered, 'hasBroker', has_broker) end
+             )::text as recipient
+           from eventing.consumers full join eventing.queues using (consumer)
+           where consumer = coalesce($1::text, consumer) order by consumer limit 5000`,
+    values: [only ?? null],
+  });
+  return rows.map(({ recipient }) => JSON.parse(recipient) as Recipient);
+};
+
+export const unknownConsumer = (name: string, known: readonly Recipient[]): InvalidValue => {
+  const names = known.slice(0, 50).map(({ consumer }) => consumer);
+  return new InvalidValue(
+    `to: there is no consumer "${name}" that gets events of this service. Start it first. Consumers of this database: ${names.join(', ') || 'none'}`,
+  );
+};
+
+/** Throws InvalidValue unless a pattern matches the type or the routing key. */
+export const checkHandlers = (consumer: string, patterns: readonly string[], type: string, routingKey = type): void => {
+  if (patterns.some((pattern) => matchesTopic(pattern, type) || matchesTopic(pattern, routingKey))) return;
+  throw new InvalidValue(`types: ${consumer} has no handler for "${type}". It receives: ${patterns.join(', ') || 'no events'}`);
+};
+
+export interface Addressed {
+  readonly event: CloudEvent;
+  readonly message: RoutedMessage;
+}
+
+export interface Route {
+  /** The messages that are waiting for a free slot, as far as this process can see. */
+  readonly waiting: number;
+  /** Undefined when they are not known here. */
+  readonly patterns: readonly string[] | undefined;
+  /** Each promise resolves when its message is stored, or in process when it is handled. `again`: they may have been sent before. */
+  send(messages: readonly Addressed[], again: boolean): readonly Promise<void>[];
+}
+
+/** What a service can send messages through. */
+export interface Sender {
+  readonly database: Queryable;
+  readonly namespace: string;
+  readonly bus: EventBus;
+  /** Fills the queues in the database. It can be `bus` itself. */
+  readonly tables?: PostgresBus | undefined;
+}
+
+/**
+ * Finds the route to a consumer's queue. If there is no queue, it resolves with `absent` if the database knows the consumer, and otherwise with
+ * `unknown`. `unconfirmed` counts the caller's own messages, because without a broker, prefetched messages are not in any queue.
+ */
+export const findRoute = async (
+  { database, namespace, bus, tables }: Sender,
+  consumer: string,
+  unconfirmed: number,
+): Promise<Route | 'absent' | 'unknown'> => {
+  const recipient = (await listRecipients(database, consumer)).find((one) => one.namespace === namespace);
+  const queue = recipient?.queue;
+  if (tables && queue && (bus === tables || !queue.hasBroker)) {
+    const send: Route['send'] = (messages) => {
+      const storing = tables.store(messages.map((one) => ({ ...one, queues: [{ consumer, ordered: queue.ordered }] })));
+      return messages.map(() => storing);
+    };
+    return { waiting: await countStored(database, consumer), patterns: recipient.patterns, send };
+  }
+  const direct = await bus.findQueue?.(consumer);
+  if (!direct) return recipient && bus !== tables ? 'absent' : 'unknown';
+  const stored = recipient ? await countStored(database, consumer) : 0;
+  return {
+    waiting: stored + Math.max(direct.waiting, unconfirmed - (direct.delayed ?? 0)),
+    patterns: recipient?.patterns ?? direct.patterns,
+    send: (messages, again) => messages.map(({ event, message }) => direct.send(message, event.subject, again)),
+  };
+};
+
+/** Counts the first few thousand messages of the tables that wait for a slot. */
+const countStored = async (database: Queryable, consumer: string): Promise<number> =>
+  (await countWaiting(database, [consumer], 2_000))[0] ?? 0;

@@ -1,0 +1,209 @@
+import { once } from 'node:events';
+import { expect } from 'chai';
+import type pg from 'pg';
+import { type CloudEvent, type ConsumerOptions, type JobContext, PermanentError, RetryAfter } from '../../src/index.js';
+import { moveLettersToJobs } from '../../src/queue/dead-letters.js';
+import { countOf, gate, Services, transports, writeEffect } from '../support/services.js';
+import { until } from '../support/test-log.js';
+import { publish, type Shop, withServices } from './support.js';
+
+type Commit = () => Promise<unknown>;
+type Handler = (commit: Commit, context: JobContext) => unknown;
+
+const hour = 3_600_000;
+
+describe('A tracked job', () => {
+  const consumers: Record<string, ConsumerOptions> = { plain: {}, detached: { transaction: false }, ordered: { ordered: true } };
+
+  for (const [consumer, options] of Object.entries(consumers))
+    describe(`of a consumer that is ${consumer}`, () => {
+      let services: Services;
+      let worker: Shop;
+      /** Only publishes, and never starts. */
+      let web: Shop;
+      const handlers = new Map<string, Handler>();
+
+      before(async function () {
+        services = await Services.create(this, 'on PostgreSQL');
+        [worker, web] = [services.open(), services.open()];
+        const all = { ...options, trackJobs: true, retry: { attempts: 1, delays: [hour] } };
+        const handle = (event: CloudEvent, commit: Commit, context: JobContext) => handlers.get(event.id)?.(commit, context);
+        if (options.transaction === false)
+          worker
+            .consumer(consumer, { ...all, transaction: false })
+            .on('thing.made', (event, context) =>
+              handle(event, () => context.transaction((tx) => writeEffect(event, tx)), context),
+            );
+        else
+          worker
+            .consumer(consumer, { ...all, transaction: true })
+            .on('thing.made', (event, tx, context) => handle(event, () => writeEffect(event, tx), context));
+        await worker.start();
+      });
+      after(() => services.close());
+
+      const add = (eventId: string, handler: Handler) => publish(services, web, [eventId], void handlers.set(eventId, handler));
+      const job = (eventId: string, waitMs?: number) => web.getJob({ consumer, eventId, waitMs });
+      const cancel = (eventId: string) => services.database.transaction((tx) => web.cancelJob(tx, { consumer, eventId }));
+      const hasEffect = async (eventId: string) => (await services.effects()).includes(eventId);
+
+      it('is unknown, waits, runs and is done with its result', async () => {
+        const end = gate();
+        expect(await job('a', 20)).to.equal(undefined);
+        const ending = job('a', hour);
+        await worker.pause(consumer);
+        await add('a', (commit) => end.opened.then(commit).then(() => ({ pages: 12, name: 'a\0' })));
+        await until(async () => (await job('a')) !== undefined);
+        expect(await job('a')).to.deep.equal({ state: 'waiting', attempt: 0, error: null, result: null });
+        await worker.resume(consumer);
+        await until(async () => (await job('a'))?.state === 'running');
+        end.open();
+        const done = { state: 'done', attempt: 1, error: null, result: { pages: 12, name: 'a\0' } };
+        expect(await ending).to.deep.equal(done);
+        await add('a', () => 'again');
+        await worker.idle();
+        expect([await cancel('a'), await job('a'), await hasEffect('a')]).to.deep.equal([false, done, true]);
+        expect(await web.getJob({ consumer, eventId: 'a', source: '/other' })).to.equal(undefined);
+      });
+
+      it('is done without a result that cannot be stored', async () => {
+        for (const [eventId, result] of Object.entries({ big: 'x'.repeat(65_536), bigint: 1n, function: () => 1 })) {
+          await add(eventId, () => result);
+          expect(await job(eventId, hour)).to.include({ state: 'done', result: null });
+          await until(() => services.errors.all.some((error) => error.includes(`thing.made ${eventId} is stored as null`)));
+        }
+      });
+
+      it('has failed once it is a dead letter', async () => {
+        await add('failing', () => Promise.reject(new PermanentError('corrupt file')));
+        expect(await job('failing', hour)).to.deep.equal({ state: 'failed', attempt: 1, error: 'corrupt file', result: null });
+        expect(await cancel('failing')).to.equal(false);
+      });
+
+      it('never runs if it was cancelled before it arrived', async () => {
+        let calls = 0;
+        expect([await cancel('early'), await cancel('early')]).to.deep.equal([true, true]);
+        await add('early', () => (calls += 1));
+        await worker.idle();
+        expect([calls, (await job('early'))?.state]).to.deep.equal([0, 'cancelled']);
+      });
+
+      it('leaves the queue if it is cancelled while it waits for a retry', async () => {
+        await add('retry', () => Promise.reject(new TypeError('not yet')));
+        await until(async () => (await job('retry'))?.error === 'not yet');
+        expect(await job('retry')).to.include({ state: 'waiting', attempt: 1 });
+        expect(await cancel('retry')).to.equal(true);
+        await worker.idle();
+        expect(await countOf(services, `${options.ordered ? 'held_events' : 'jobs'} where event_id = 'retry'`)).to.equal(0);
+      });
+
+      it('is aborted if it is cancelled while it runs, and is neither retried nor a dead letter', async () => {
+        const [started, aborted] = [gate(), gate()];
+        await add('slow', async (commit, { signal }) => {
+          started.open();
+          await once(signal, 'abort');
+          aborted.open();
+          await commit();
+        });
+        await started.opened;
+        expect(await cancel('slow')).to.equal(true);
+        await aborted.opened;
+        await worker.idle();
+        expect([await hasEffect('slow'), (await job('slow'))?.state]).to.deep.equal([false, 'cancelled']);
+        expect(await countOf(services, `dead_letters where subject = 'slow'`)).to.equal(0);
+      });
+
+      it('takes effect unless a cancellation at the same time wins', async () => {
+        for (let round = 0; round < 10; round += 1) {
+          const [eventId, started] = [`race${round}`, gate()];
+          await add(eventId, async (commit) => {
+            started.open();
+            await services.pool.query('select pg_sleep($1)', [(round * round) / 5_000]);
+            await commit();
+          });
+          await started.opened;
+          const hasWon = await cancel(eventId);
+          expect((await job(eventId, hour))?.state).to.equal(hasWon ? 'cancelled' : 'done');
+          await worker.idle();
+          expect(await hasEffect(eventId)).to.equal(!hasWon);
+        }
+      });
+
+      it('still runs if its cancellation rolls back', async () => {
+        const cancelAndFail = async (tx: pg.PoolClient) => {
+          await web.cancelJob(tx, { consumer, eventId: 'kept' });
+          throw new Error('rolled back');
+        };
+        expect(await services.database.transaction(cancelAndFail).catch(String)).to.include('rolled back');
+        await add('kept', (commit) => commit().then(() => 1));
+        expect(await job('kept', hour)).to.include({ state: 'done', result: 1 });
+      });
+    });
+
+  it(
+    'waits again after a redrive, is recorded although the handler took another role, and expires',
+    withServices(async (services) => {
+      const shop = services.open();
+      const role = services.namespace;
+      await services.pool.query(`create role ${role}`);
+      let calls = 0;
+      shop.consumer('work', { trackJobs: { keepMs: hour } }).on('thing.made', async (_, tx) => {
+        if ((calls += 1) === 1) throw new PermanentError('no');
+        await tx.query(`set local role ${role}`);
+        return 'ok';
+      });
+      const job = (waitMs?: number) => shop.getJob({ consumer: 'work', eventId: 'a', waitMs });
+      await shop.start();
+      await publish(services, shop, ['a']);
+      await services.deadLetters('shop.work', 1);
+      await shop.pause('work');
+      const { rows } = await services.pool.query<{ id: string }>('select letter_id as id from eventing.dead_letters');
+      await moveLettersToJobs(services.database, 'shop.work', [rows[0]?.id ?? '']);
+      expect(await job()).to.include({ state: 'waiting' });
+      await shop.resume('work');
+      expect(await job(hour)).to.include({ state: 'done', result: 'ok' });
+      await shop.idle();
+      await services.pool.query(`update eventing.job_results set ended_at = now() - interval '61 minutes'`);
+      expect(await job()).to.equal(undefined);
+      await shop.stop();
+      await shop.start();
+      await until(async () => (await countOf(services, 'job_results')) === 0);
+      expect(await services.database.transaction((tx) => shop.cancelJob(tx, { consumer: 'work', eventId: 'a' }))).to.equal(false);
+    }),
+  );
+
+  it(
+    'cannot be read or cancelled for a consumer that does not track its jobs',
+    withServices(async (services) => {
+      const [worker, web] = [services.open(), services.open()];
+      worker.consumer('work').on('thing.made', () => undefined);
+      await worker.start();
+      const job = { consumer: 'work', eventId: 'a' };
+      for (const shop of [worker, web])
+        for (const call of [() => shop.getJob(job), () => services.database.transaction((tx) => shop.cancelJob(tx, job))])
+          expect(await call().catch(String)).to.include('InvalidValue: consumer: shop.work does not track its jobs');
+      expect(await web.getJob({ ...job, waitMs: -1 }).catch(String)).to.include('InvalidValue: waitMs');
+    }),
+  );
+});
+
+describe('A handler', () => {
+  for (const transport of transports)
+    it(
+      `is told about postponements and its last attempt, and onError gets the extensions, ${transport}`,
+      withServices(async (services) => {
+        const calls: string[] = [];
+        const tenants: unknown[] = [];
+        const shop = services.open({ onError: (_, { extensions }) => tenants.push(extensions?.['tenant']) });
+        shop.consumer('work', { retry: { attempts: 2, delays: [10] } }).on('thing.made', (_, _tx, context) => {
+          calls.push(`${context.attempt} ${context.postponements} ${context.isLastAttempt}`);
+          throw calls.length <= 2 ? new RetryAfter(1) : new Error('no');
+        });
+        await shop.start();
+        await publish(services, shop, ['a1']);
+        await until(() => tenants.length === 2);
+        expect(calls).to.deep.equal(['1 0 false', '1 1 false', '1 2 false', '2 0 false', '3 0 false', '4 0 true']);
+        expect(tenants).to.deep.equal(['a', 'a']);
+      }, transport),
+    );
+});

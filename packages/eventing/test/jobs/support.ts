@@ -1,0 +1,36 @@
+import type pg from 'pg';
+import type { Eventing, NewExtensions } from '../../src/index.js';
+import { Services, type transports } from '../support/services.js';
+
+export type Shop = Eventing<pg.PoolClient>;
+
+/** A test with a database of its own. */
+export const withServices = (
+  test: (services: Services) => Promise<void>,
+  transport: (typeof transports)[number] = 'on PostgreSQL',
+) =>
+  async function (this: Mocha.Context) {
+    const services = await Services.create(this, transport);
+    try {
+      await test(services);
+    } finally {
+      await services.close();
+    }
+  };
+
+/** Publishes jobs whose id, subject and text are their name. By default, the tenant of `a1` is `a`. */
+export const publish = (services: Services, shop: Shop, names: readonly string[], extensions?: NewExtensions) =>
+  services.database.transaction((tx) =>
+    shop.publish(
+      tx,
+      names.map((name) => ({
+        type: 'thing.made',
+        eventId: name,
+        subject: name,
+        data: { text: name },
+        extensions: { tenant: name.replace(/\d+$/, ''), ...extensions },
+      })),
+    ),
+  );
+
+export const numbered = (prefix: string, count: number): string[] => Array.from({ length: count }, (_, n) => `${prefix}${n}`);
