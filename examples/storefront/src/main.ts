@@ -36,12 +36,14 @@ const hash = (text: string): string => createHash('sha256').update(text).digest(
 
 /** The price comes from the catalogue, never from the browser. The same form, sent twice, places one order. */
 const placeOrder = (customerId: string, form: string): Promise<Order> => {
-  const { sku, name, email, line1, postalCode, city, country, voucherCode } = Object.fromEntries(new URLSearchParams(form));
+  const { sku, quantity, name, email, line1, postalCode, city, country, voucherCode } = Object.fromEntries(
+    new URLSearchParams(form),
+  );
   const product = products.find((each) => each.sku === sku);
   if (!product) throw new Problem(400, 'Choose a product.');
   const order = {
     customer: { id: customerId, name, email },
-    items: [product],
+    items: [{ ...product, quantity: Number(quantity ?? 1) }], // give a line for postage `kind: 'shipping'`
     shippingAddress: { name, line1, postalCode, city, country },
     paymentMode: 'manual', // wait for the customer's payment, whatever PAYMENT_POLICY says
     ...(voucherCode && { voucherCode }),
@@ -76,6 +78,16 @@ const submitOrder = async (customerId: string, form: string): Promise<string> =>
   const used = code ? await vouchersOf(customerId, 'redeemed') : [];
   const [unpaid] = await unpaidOrders(used.filter((voucher) => voucher.code === code));
   return unpaid ? `/orders/${unpaid.id}` : checkout(await placeOrder(customerId, form));
+};
+
+/** Ordermill checks that the pieces were sent. How long after a delivery you accept returns is your own rule. */
+const openReturn = async ({ id, items }: Order, form: string): Promise<void> => {
+  const fields = new URLSearchParams(form);
+  const lines = items
+    .map((_, line) => ({ line, quantity: Number(fields.get(`line-${line}`)) }))
+    .filter(({ quantity }) => quantity !== 0);
+  if (lines.length === 0) throw new Problem(400, 'Choose at least one piece to return.');
+  await ordermill('POST', `/api/orders/${id}/returns`, { lines, reason: fields.get('reason') }, hash(id + form));
 };
 
 const webhook = new Webhook(WEBHOOK_SECRET);
@@ -123,8 +135,9 @@ const serve = async (request: IncomingMessage, response: ServerResponse): Promis
   // The key reads every order, so the storefront must check whose it is.
   if (order?.userId !== customerId) throw new Problem(404, 'There is no such page.');
   if (route === `POST /orders/${id}/pay`) return redirect(await checkout(order));
-  if (route !== `POST /orders/${id}/cancel`) return response.end(orderPage(order));
-  await ordermill('DELETE', `/api/orders/${id}`);
+  if (route === `POST /orders/${id}/returns`) await openReturn(order, await bodyOf(request));
+  else if (route === `POST /orders/${id}/cancel`) await ordermill('DELETE', `/api/orders/${id}`);
+  else return response.end(orderPage(order));
   return redirect(`/orders/${id}`);
 };
 

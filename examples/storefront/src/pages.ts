@@ -4,8 +4,18 @@ export const products = [
 ];
 
 export type Voucher = Record<'code' | 'amount', string> & { locked: boolean; usedBy: string | null };
-export type Order = Record<'id' | 'userId' | 'status' | 'amount' | 'discount', string> & {
-  shipment: Record<'carrier' | 'trackingNumber' | 'trackingUrl', string | null> | null;
+type Lines = { line: number; quantity: number }[];
+type Item = Record<'name' | 'kind', string> & Record<'quantity' | 'sent' | 'cancelled' | 'returned', number>;
+type Parcel = { number: number; status: string; lines: Lines } & Record<
+  'carrier' | 'trackingNumber' | 'trackingUrl',
+  string | null
+>;
+type Return = { number: number; status: string; lines: Lines; received: Lines; refund: string | null };
+export type Order = Record<'id' | 'userId' | 'status' | 'fulfilment' | 'amount' | 'discount', string> & {
+  version: number;
+  items: Item[];
+  parcels: Parcel[];
+  returns: Return[];
 };
 
 const text = (value: string): string => value.replaceAll(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
@@ -30,7 +40,8 @@ export const homePage = (vouchers: readonly Voucher[], unpaid: readonly Order[],
   const codes = vouchers.map(({ code, amount }) => `<option value="${text(code)}">${amount} EUR off`);
   const inputs = Object.entries(fields).map(([label, attributes]) => `<label>${label}<input ${attributes}></label>`);
   const form = `<form method="post" action="/orders"><input type="hidden" name="cart" value="${cartId}">
-    <label>Product<select name="sku">${offers.join('')}</select></label>${inputs.join('')}
+    <label>Product<select name="sku">${offers.join('')}</select></label>
+    <label>Quantity<input name="quantity" type="number" value="1" min="1" required></label>${inputs.join('')}
     <label>Voucher<select name="voucherCode">${codes.join('')}<option value="">None</select></label>
     <button>Order and pay</button></form>`;
   const reminders = unpaid.map(
@@ -41,11 +52,39 @@ export const homePage = (vouchers: readonly Voucher[], unpaid: readonly Order[],
   return page('Choose a product', reminders.join('') + form);
 };
 
-export const orderPage = ({ id, status, amount, discount, shipment }: Order): string => {
+const piecesOf = (lines: Lines, { items }: Order): string =>
+  lines.map(({ line, quantity }) => `${quantity} × ${text(items[line]?.name ?? '')}`).join(', ');
+
+/** `quantity` never changes, so the page says how much of it was cancelled. */
+const itemRow = ({ name, quantity, cancelled }: Item): string =>
+  `<li>${quantity} × ${text(name)}${cancelled > 0 ? `, ${cancelled} cancelled` : ''}`;
+
+const parcelRow = ({ number, status, lines, carrier, trackingNumber, trackingUrl }: Parcel, order: Order): string =>
+  `<p>Parcel ${number} is ${status}: ${piecesOf(lines, order)}. ${text(carrier ?? '')} ${text(trackingNumber ?? '')}
+    ${trackingUrl ? `<a href="${text(trackingUrl)}">Track the parcel</a>` : ''}</p>`;
+
+const returnRow = ({ number, status, lines, received, refund }: Return, order: Order): string =>
+  `<p>Return ${number} is ${status}: ${piecesOf(refund ? received : lines, order)}.${refund ? ` You get ${refund} EUR back.` : ''}</p>`;
+
+/** Offers the sent pieces that are in no other return. The version makes each new form differ from the one before. */
+const returnForm = ({ id, status, version, items, returns }: Order): string => {
+  const announced = returns.flatMap((each) => (each.status === 'open' ? each.lines : []));
+  const inputs = items.flatMap(({ name, sent, returned }, index) => {
+    const free = announced.reduce((rest, { line, quantity }) => rest - (line === index ? quantity : 0), sent - returned);
+    const input = `<input name="line-${index}" type="number" value="0" min="0" max="${free}">`;
+    return free > 0 ? `<label>Pieces of ${text(name)} to return${input}</label>` : [];
+  });
+  if (status === 'cancelled' || inputs.length === 0) return '';
+  return `<form method="post" action="/orders/${id}/returns"><input type="hidden" name="version" value="${version}">
+    ${inputs.join('')}<label>Reason<input name="reason" maxlength="500"></label><button>Start a return</button></form>`;
+};
+
+export const orderPage = (order: Order): string => {
+  const { id, status, fulfilment, amount, discount, items, parcels, returns } = order;
   const content = `<p>Order #${id.slice(-8).toUpperCase()}: ${amount} EUR${Number(discount) > 0 ? `, less a voucher of ${discount} EUR` : ''}.
-    <a href="/orders/${id}">Refresh</a></p><form method="post">
-    ${shipment ? `<p>${text(shipment.carrier ?? '')} ${text(shipment.trackingNumber ?? '')}</p>` : ''}
-    ${shipment?.trackingUrl ? `<a href="${text(shipment.trackingUrl)}">Track the parcel</a>` : ''}
+    <a href="/orders/${id}">Refresh</a></p><ul>${items.map(itemRow).join('')}</ul>
+    ${parcels.map((parcel) => parcelRow(parcel, order)).join('')}
+    ${returns.map((each) => returnRow(each, order)).join('')}${returnForm(order)}<form method="post">
     ${status === 'created' ? `<button formaction="/orders/${id}/pay">Pay</button>` : ''}
     ${['created', 'confirmed'].includes(status) ? `<button formaction="/orders/${id}/cancel">Cancel order</button>` : ''}</form>`;
   const waiting = '<meta http-equiv="refresh" content="2"><p>If you have just paid, this page changes in a moment.</p>';
@@ -53,7 +92,7 @@ export const orderPage = ({ id, status, amount, discount, shipment }: Order): st
     Number(discount) > 0 ? '<p>This order has your voucher. Pay it, or cancel it to use the voucher for another.</p>' : '';
   return status === 'created'
     ? page('Waiting for your payment', waiting + voucher + content)
-    : page(`Your order is ${status}`, content);
+    : page(`Your order is ${fulfilment === 'partial' ? 'partly sent' : status}`, content);
 };
 
 export const errorPage = (message: string): string => page('That did not work', `<p>${text(message)}</p>`);

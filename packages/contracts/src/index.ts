@@ -2,14 +2,18 @@ export * from './api/back-office.js';
 export * from './api/checkout.js';
 export * from './api/consumers.js';
 export * from './api/controls.js';
+export { dayIn } from './api/dates.js';
 export * from './api/dead-letters.js';
 export * from './api/events.js';
+export { type ExportFormat, exportTypes } from './api/exports.js';
 export * from './api/fields.js';
 export * from './api/health.js';
 export * from './api/index.js';
 export * from './api/journeys.js';
 export * from './api/operation.js';
+export * from './api/order-progress.js';
 export * from './api/orders.js';
+export * from './api/parcels.js';
 export * from './api/payment-reports.js';
 export * from './api/payments.js';
 export * from './api/problems.js';
@@ -23,5 +27,13 @@ export * from './api/vouchers.js';
 export * from './events/catalog.js';
 export * from './events/definition.js';
 export type { RejectionReason } from './events/voucher.js';
-export type { HoldReason, OrderDetails, OrderItem, PaymentMode, Shipment, ShippingAddress } from './events/order.js';
+export type {
+  HoldReason,
+  LineQuantity,
+  OrderDetails,
+  OrderItem,
+  PaymentMode,
+  Shipment,
+  ShippingAddress,
+} from './events/order.js';
 export * from './deprecated.js';

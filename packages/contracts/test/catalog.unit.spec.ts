@@ -15,6 +15,8 @@ describe('catalog', () => {
       'order.sent': true,
       'order.delivered': true,
       'order.cancelled': true,
+      'order.items-cancelled': true,
+      'order.return-received': true,
       'payment.reversed': true,
     };
     const declared = Object.values(catalog).filter(({ consumers }) => (consumers as readonly string[]).includes('voucher'));

@@ -1,4 +1,4 @@
-// Names of the release c1d40ef. docs/upgrading.md says what replaces the others.
+// Names of the first release. docs/changes-from-c1d40ef.md says what replaces those that were removed.
 
 export {
   /** @deprecated Use `createAccessControl`. */

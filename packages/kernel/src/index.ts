@@ -5,6 +5,7 @@ export {
   compareMoney,
   currencyDecimals,
   decimalsOf,
+  defaultRefundOf,
   formatMoney,
   type Money,
   multiplyMoney,

@@ -59,6 +59,19 @@ export const compareMoney = (a: Money, b: Money): number => {
   return a.minor - b.minor;
 };
 
+/**
+ * The default refund for `pieces` more pieces of a line, in minor units. Each piece is worth an equal part of the line's net amount, rounded
+ * down. The piece that empties the line also gets the rest of that division, so no cent is lost.
+ */
+export const defaultRefundOf = (
+  line: { readonly netMinor: number; readonly quantity: number; readonly cancelled: number; readonly returned: number },
+  pieces: number,
+): number => {
+  const rest = line.netMinor % line.quantity;
+  const emptiesLine = pieces > 0 && line.cancelled + line.returned + pieces === line.quantity;
+  return ((line.netMinor - rest) / line.quantity) * pieces + (emptiesLine ? rest : 0);
+};
+
 const checkCurrency = (a: Money, b: Money): void => {
   if (a.currency !== b.currency) throw new TypeError(`${a.currency} and ${b.currency} cannot be combined`);
 };

@@ -11,6 +11,7 @@ import { OrdersOfEveryone1764000100001 } from './adapters/migrations/17640001000
 import { OrderDetails1764000100002 } from './adapters/migrations/1764000100002-order-details.js';
 import { KeysOfStoredOrders1764000100004, OrderKeys1764000100003 } from './adapters/migrations/1764000100003-order-keys.js';
 import { LostDisputes1764000100005 } from './adapters/migrations/1764000100005-lost-disputes.js';
+import { Parcels1764000100006 } from './adapters/migrations/1764000100006-parcels.js';
 import { otherStreams } from './adapters/operations.js';
 import { orderStreams } from './adapters/order-view.js';
 import { noteEvents, PostgresNotes } from './adapters/postgres-notes.js';
@@ -23,7 +24,7 @@ import { ManageOrder } from './application/manage-order.js';
 import { PlaceOrder } from './application/place-order.js';
 import { Notes, OrderQueries, OrderRepository, PaymentSummaries } from './application/ports.js';
 import { ReadOrders } from './application/read-orders.js';
-import { FulfilmentDelays, ShopRules } from './domain/order.js';
+import { FulfilmentDelays, ShopRules } from './domain/rules.js';
 
 interface OrderSettings {
   DISPATCH_DELAY_MS: number;
@@ -49,6 +50,7 @@ export const orderModule = defineService<OrderSettings>({
     OrderKeys1764000100003,
     KeysOfStoredOrders1764000100004,
     LostDisputes1764000100005,
+    Parcels1764000100006,
   ],
   otherStreams,
 
@@ -63,8 +65,8 @@ export const orderModule = defineService<OrderSettings>({
     use(PostgresTimeline, PostgresUnitOfWork);
     use(LiveUpdates, PostgresUnitOfWork);
     use(PlaceOrder, OrderRepository, IdGenerator, Clock);
-    use(AdvanceOrder, OrderRepository, Clock, PaymentSummaries);
-    use(ManageOrder, OrderRepository, Notes, Clock);
+    use(AdvanceOrder, OrderRepository, Clock, PaymentSummaries, ShopRules);
+    use(ManageOrder, OrderRepository, Notes, Clock, PaymentSummaries);
     use(CancelOrder, OrderRepository, Clock, ShopRules);
     use(ReadOrders, OrderQueries, PostgresTimeline, Notes);
   },

@@ -10,6 +10,7 @@ import { Payments1764000200000 } from './adapters/migrations/1764000200000-payme
 import { SimulatedGateway1764000200001 } from './adapters/migrations/1764000200001-simulated-gateway.js';
 import { CheckoutsAndDisputes1764000200002 } from './adapters/migrations/1764000200002-checkouts-and-disputes.js';
 import { BackOffice1764000200003 } from './adapters/migrations/1764000200003-back-office.js';
+import { Ledger1764000200004 } from './adapters/migrations/1764000200004-ledger.js';
 import {
   internalEvents,
   paymentStreams,
@@ -26,11 +27,13 @@ import { StripeSweep } from './adapters/stripe/sweep.js';
 import { eventHandler, stripeWebhook, StripeWebhookSettings } from './adapters/stripe/webhook.js';
 import { paymentSubscriptions, paymentTimers } from './adapters/subscriptions.js';
 import { CarryOutRefunds } from './application/carry-out-refunds.js';
+import { CloseCase } from './application/close-case.js';
 import { EndPayment } from './application/end-payment.js';
 import { ConfirmPayment, PayByCard, ResolveAttempt } from './application/pay-by-card.js';
 import { PayOnPage } from './application/pay-on-page.js';
 import { CreditRepository, PaymentGateway, PaymentQueries, PaymentRepository } from './application/ports.js';
 import { ReadPayments } from './application/read-payments.js';
+import { RefundItems } from './application/refund-items.js';
 import { RefundPayment, ResolveStoppedRefund } from './application/refund-payment.js';
 import { FreeCredit, PaymentSettings, RequestPayment } from './application/request-payment.js';
 
@@ -39,7 +42,13 @@ export const paymentModule = defineService({
   catalog: { ...catalog, ...internalEvents },
   settings: paymentSettings,
   projections: [projectionOf(paymentStreams)],
-  migrations: [Payments1764000200000, SimulatedGateway1764000200001, CheckoutsAndDisputes1764000200002, BackOffice1764000200003],
+  migrations: [
+    Payments1764000200000,
+    SimulatedGateway1764000200001,
+    CheckoutsAndDisputes1764000200002,
+    BackOffice1764000200003,
+    Ledger1764000200004,
+  ],
 
   wire: ({ use, provide, value }, { payment, http, simulation, stripe }) => {
     value(PaymentSettings, payment);
@@ -63,6 +72,8 @@ export const paymentModule = defineService({
     use(ConfirmPayment, PaymentRepository, CreditRepository, PayOnPage, Clock);
     use(ResolveAttempt, PaymentRepository, PaymentGateway, Clock);
     use(RefundPayment, PaymentRepository, PaymentGateway, PostgresBackOffice, IdGenerator, Clock);
+    use(RefundItems, PaymentRepository, PaymentGateway, IdGenerator, Clock);
+    use(CloseCase, PaymentRepository, Clock);
     use(CarryOutRefunds, PaymentRepository, PaymentGateway, Clock);
     use(ResolveStoppedRefund, PaymentRepository, CarryOutRefunds, Clock);
     use(GatewayPolls, PostgresUnitOfWork, Clock);

@@ -52,6 +52,36 @@ describe('The example storefront and its guide @long', function () {
       expect(await moneyAtGateway(merchant)).to.deep.equal({ charges: [14_900, 1_350], refunds: [1_350] });
       await expectEachWebhook(merchant);
     });
+
+  it('shows a cancelled item and a parcel, and takes a return', async () => {
+    const merchant = await startMerchant('development', ends);
+    const { storefront, warehouse } = merchant;
+    const page = (await browser?.newPage({ baseURL: merchant.storefrontUrl })) ?? expect.fail('no browser');
+    ends.push(() => page.close());
+    await page.goto('/');
+    await page.getByLabel('Product').selectOption('BEANS');
+    for (const [label, value] of Object.entries({ ...address, Quantity: '3' })) await page.getByLabel(label).fill(value);
+    await page.getByRole('button', { name: 'Order and pay' }).click();
+    await page.getByRole('button', { name: 'Pay 55.50 EUR' }).click();
+    const id = await storefront.says(/order\.confirmed (\S+)/);
+    await page.getByRole('heading', { name: 'Your order is confirmed' }).waitFor();
+    for (const step of ['cancellations', 'parcels'] as const) await warehouse(step, id);
+    await page.reload();
+    await page.getByLabel('Pieces of Espresso beans to return').fill('1');
+    await page.getByRole('button', { name: 'Start a return' }).click();
+    await page.getByText('Return 1 is open').waitFor();
+    await warehouse('receive', id);
+    await page.reload();
+    expect(await page.locator('main').innerText())
+      .to.include('Your order is partly sent')
+      .and.include('3 × Espresso beans, 1 cancelled')
+      .and.include('Parcel 1 is sent: 1 × Espresso beans')
+      .and.include('You get 14.50 EUR back');
+    await until(async () => (await moneyAtGateway(merchant)).refunds.length === 2);
+    expect(await moneyAtGateway(merchant)).to.deep.equal({ charges: [5_550], refunds: [1_850, 1_450] });
+    for (const type of ['items-cancelled', 'parcel-sent', 'return-opened', 'return-received'])
+      await storefront.says(new RegExp(`order\\.${type} ${id}`));
+  });
 });
 
 const goShopping = async (

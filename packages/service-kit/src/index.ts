@@ -43,10 +43,12 @@ export { apiRoutes, type AppMiddleware, createApp, hostedRoutes } from './http/a
 export { discardRest, readBody, readBytes } from './http/body.js';
 export { preventDnsRebinding, preventDnsRebindingBehindGateway } from './http/dns-rebinding.js';
 export { HttpProblem, methodNotAllowed, sendProblem } from './http/errors.js';
+export { sendTable } from './http/export.js';
 export { idempotentId } from './http/idempotency.js';
 export { parseInput, parseRequestBody } from './http/input.js';
 export { mount, type OperationRequest } from './http/mount.js';
 export { HttpServer } from './http/server.js';
+export type { Cell, Table } from './http/spreadsheets.js';
 export { readStaticFiles, sendFile, staticFile } from './http/static-files.js';
 export { createLogger, type Logger } from './log.js';
 export { inProcessBus, rabbitMqBus, topologyOf } from './service/bus.js';

@@ -29,6 +29,7 @@ describe('A shop with a storefront and a warehouse', () => {
   let warehouse: Client;
   let customer: Client;
   let admin: Client;
+  let packer: Client;
 
   before(async () => {
     const [shopKey, depotKey] = await Promise.all([newKey('shop', 'storefront'), newKey('depot', 'Warehouse')]);
@@ -37,11 +38,13 @@ describe('A shop with a storefront and a warehouse', () => {
     ({ url, client: customer } = await startStandalone({
       ...rules,
       DATABASE_URL: databaseUrl,
+      AUTH_STATIC_TOKENS: `${tokens.user}=demo,${tokens.admin}=admin:admin,packerstoken=pat:warehouse`,
       API_KEYS: `${shopKey.entry},${depotKey.entry}`,
     }));
     storefront = clientOf(url, shopKey.key);
     warehouse = clientOf(url, depotKey.key);
     admin = clientOf(url, tokens.admin);
+    packer = clientOf(url, 'packerstoken');
   });
   after(cleanUp);
 
@@ -73,11 +76,12 @@ describe('A shop with a storefront and a warehouse', () => {
       reference: 'R-1',
       metadata: { gift: 'yes' },
     });
+    const untouched = { kind: 'goods', sent: 0, cancelled: 0, returned: 0 };
     expect(placed).to.deep.include({
       userId: 'demo',
       items: [
-        { name: 'tea', sku: 'T-1', price: '3.00', quantity: 1 },
-        { name: 'sample', sku: null, price: '0.00', quantity: 1 },
+        { name: 'tea', sku: 'T-1', price: '3.00', quantity: 1, ...untouched, netAmount: '3.00' },
+        { name: 'sample', sku: null, price: '0.00', quantity: 1, ...untouched, netAmount: '0.00' },
       ],
       customer: { id: 'demo', email: 'ada@example.org', name: null },
       shippingAddress: { ...address, line2: null, region: null, postalCode: null, country: 'GB', company: null, phone: null },
@@ -183,6 +187,8 @@ describe('A shop with a storefront and a warehouse', () => {
     for (const text of [
       `# ${id.slice(-8).toUpperCase()}`,
       id,
+      `Order #${id.slice(-8).toUpperCase()}`,
+      'Someone <og@example.org>',
       'WEB–77',
       ' og@EXAMPLE.org',
       'öz',
@@ -251,7 +257,15 @@ describe('A shop with a storefront and a warehouse', () => {
     const history = await bodyOf<OrderHistory>(admin.call(`/api/orders/${id}/history`));
     const notes = history.data.filter(({ type }) => type.endsWith('noted')).map(({ actor, data }) => [actor, data['text']]);
     expect(notes).to.deep.equal([1, 2, 3].map((number) => ['admin', `secret ${number}`]));
-    const others = [customer, storefront, warehouse].map((client) => client.call(`/api/orders/${id}/history`));
+    const readers = [admin, packer, warehouse, storefront, customer];
+    expect(await Promise.all(readers.map(async (reader) => (await reader.order(id)).hasNote))).to.deep.equal([
+      true,
+      true,
+      null,
+      null,
+      null,
+    ]);
+    const others = [customer, storefront, warehouse, packer].map((client) => client.call(`/api/orders/${id}/history`));
     for (const answer of [...others, admin.call(`/api/events?subject=${id}`)])
       expect(await (await answer).text())
         .to.include('order.created')
@@ -305,6 +319,82 @@ describe('A shop with a storefront and a warehouse', () => {
     await post(admin, `/api/payments/${earning}/refunds`);
     await voucherOf(earning, 'revoked');
     expect(await admin.order(earning)).to.include({ status: 'delivered' });
+  });
+
+  const mugs = [
+    { name: 'mug', price: 50, quantity: 3 },
+    { name: 'postage', price: 4, kind: ' Shipping' },
+  ];
+  const lines = [{ line: 0, quantity: 1 }];
+
+  it('gives each step on a part of an order to its roles, once, and at the version that the caller has seen', async () => {
+    const id = await paidOrder({ amount: 154, items: mugs });
+    const steps = [
+      ['cancellations', { lines, note: 'Sold out.' }, admin, [storefront, warehouse], 201],
+      ['parcels', { lines, trackingNumber: 'PX1' }, warehouse, [storefront], 201],
+      ['parcels/1/deliver', {}, warehouse, [storefront], 200],
+      ['returns', { lines }, storefront, [warehouse], 201],
+      ['returns/1/cancel', {}, admin, [storefront, warehouse], 200],
+      ['returns', { lines, reason: 'Chipped' }, admin, [], 201],
+      ['returns/2/receive', { refund: ' 46.00 ' }, admin, [storefront, warehouse], 200],
+    ] as const;
+    for (const [index, [action, body, allowed, others, status]] of steps.entries()) {
+      const path = `/api/orders/${id}/${action}`;
+      const send = (version: number) =>
+        allowed.call(path, {
+          method: 'POST',
+          body: JSON.stringify(body),
+          headers: { 'If-Match': `"${version}"`, 'Idempotency-Key': `${id} ${index}` },
+        });
+      for (const other of [customer, ...others]) expect(await codeOf(post(other, path, body)), action).to.equal('forbidden');
+      const { version } = await admin.order(id);
+      expect(await codeOf(send(version - 1)), action).to.equal('version_mismatch');
+      const [first, repeat] = [await send(version), await send(version)];
+      expect([first.status, repeat.status], action).to.deep.equal([status, status]);
+      const answer = await allowed.order(id);
+      for (const each of [first, repeat])
+        expect(await each.json(), action).to.deep.include({ version: answer.version, hasNote: answer.hasNote });
+    }
+    const refused = [step(id, 'send'), step(id, 'deliver'), ...[admin, storefront, customer].map((client) => cancel(client, id))];
+    expect(await Promise.all(refused.map(codeOf))).to.deep.equal(refused.map(() => 'partly_sent'));
+    expect(await bodyOf(post(admin, `/api/orders/${id}/parcels`, { lines: [...lines, ...lines] }))).to.have.nested.property(
+      'errors[0].path',
+      'lines',
+    );
+    const { data } = await bodyOf<Page<OrderResponse>>(packer.call('/api/orders?all=true&fulfilment=partial'));
+    expect(data.map(({ items, hasNote }) => [items.map(({ kind }) => kind), hasNote])).to.deep.equal([
+      [['goods', 'shipping'], true],
+    ]);
+    expect(data[0]?.items[0]).to.include({ sent: 1, cancelled: 1, returned: 1, netAmount: '150.00' });
+  });
+
+  it('does not send an order that has changed since its slip was printed', async () => {
+    const id = await paidOrder({ amount: 154, items: mugs });
+    const { version } = await warehouse.order(id);
+    expect(await bodyOf(post(admin, `/api/orders/${id}/cancellations`, { lines }))).to.include({
+      itemsVersion: version + 1,
+      addressVersion: 1,
+    });
+    expect(
+      await codeOf(warehouse.call(`/api/orders/${id}/send`, { method: 'POST', headers: { 'If-Match': `"${version}"` } })),
+    ).to.equal('version_mismatch');
+  });
+
+  it('gives back the voucher of an order whose goods have all come back, and revokes one that a return undercuts', async () => {
+    const takeBack = async (id: string, quantity: number): Promise<void> => {
+      await post(storefront, `/api/orders/${id}/returns`, { lines: [{ line: 0, quantity }] });
+      await post(admin, `/api/orders/${id}/returns/1/receive`);
+    };
+    const earning = await paidOrder({ amount: 154, items: mugs });
+    await step(earning, 'send');
+    await step(earning, 'deliver');
+    const redeeming = await paidOrder({ amount: 154, items: mugs, voucherCode: await voucherOf(earning, 'issued') });
+    await step(redeeming, 'send');
+    await takeBack(redeeming, 3);
+    expect(await admin.order(redeeming)).to.have.nested.property('returns[0].refund', '145.00');
+    await voucherOf(earning, 'issued');
+    await takeBack(earning, 2);
+    await voucherOf(earning, 'revoked');
   });
 
   it('takes an order of 1,000 items', async () => {

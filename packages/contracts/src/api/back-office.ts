@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import { orderId, textLike, timestamp } from '../events/fields.js';
-import { orderIdParam, text } from './fields.js';
+import { timeZoneName } from './dates.js';
+import { aboutExports, exportFormat, exportResponse } from './exports.js';
+import { orderIdParam } from './fields.js';
 import { defineOperation, exampleIds } from './operation.js';
-import { addressInput } from './order-details.js';
+import { addressInput, ifMatch, noteInput, noteText } from './order-details.js';
 import { type HistoryEntry, longestHistory, orderListQuery, orderResponse } from './orders.js';
-
-const noteText = text(2_000).trim();
 
 export const orderNote = z.object({
   orderId,
@@ -14,7 +14,13 @@ export const orderNote = z.object({
   createdAt: timestamp,
 });
 
-export const orderExportQuery = orderListQuery.omit({ limit: true, cursor: true });
+export const orderExportQuery = orderListQuery.omit({ limit: true, cursor: true }).extend({
+  format: exportFormat,
+  timeZone: timeZoneName.optional().meta({
+    description:
+      'Adds the column `day`: the day of `createdAt` in this time zone, such as `Europe/Berlin`. It does not change the filters.',
+  }),
+});
 
 export type OrderNote = z.infer<typeof orderNote>;
 export type OrderExportQuery = z.infer<typeof orderExportQuery>;
@@ -32,7 +38,7 @@ const onOrder = { method: 'post', tag: 'Orders', access: 'admin', params: z.obje
 const order = { body: orderResponse, headers: ['ETag'] } as const;
 
 const withNote = {
-  body: z.strictObject({ note: noteText.nullish().meta({ description: 'Only admins see it, in the history.' }) }),
+  body: z.strictObject({ note: noteInput }),
   bodyOptional: true,
 } as const;
 
@@ -44,14 +50,9 @@ export const backOfficeOperations = {
     ...onOrder,
     path: '/api/orders/{id}/address',
     summary: 'Replace the shipping address',
-    description: 'Possible until the order is sent or cancelled. The same address again changes nothing.',
+    description: 'Possible until the last piece is sent or the order is cancelled. The same address again changes nothing.',
     alsoFor: ['storefront'],
-    headers: z.object({
-      'If-Match': z
-        .string()
-        .optional()
-        .meta({ description: 'Replace the address only if the order has one of these ETags, quotes included; `*` for any.' }),
-    }),
+    headers: ifMatch('Replace the address'),
     body: addressInput,
     responses: { 200: { description: 'The order.', ...order } },
     problems: ['order_not_found', 'order_not_changeable', 'order_erased', 'version_mismatch'],
@@ -105,19 +106,11 @@ export const backOfficeOperations = {
     method: 'get',
     path: '/api/orders/export',
     tag: 'Orders',
-    summary: 'Export orders as CSV',
-    description:
-      'One row for each order of any customer that the filters find, in UTF-8 with a byte-order mark. Text that a spreadsheet would run as a formula begins with an apostrophe. If the export fails midway, the connection is aborted.',
+    summary: 'Export orders as CSV or xlsx',
+    description: `One row for each order of any customer that the filters find. \`createdTo\` is exclusive: for the orders of one day, give the next day. ${aboutExports}`,
     access: 'admin',
     query: orderExportQuery,
-    responses: {
-      200: {
-        description: 'The file.',
-        body: textLike('number,id,createdAt,status,…'),
-        contentType: 'text/csv',
-        headers: ['Content-Disposition'],
-      },
-    },
+    responses: { 200: exportResponse('number,id,createdAt,status,…') },
     examples: { day: { summary: 'One day', query: { createdFrom: '2026-11-21', createdTo: '2026-11-22' }, leadsTo: 200 } },
   }),
 } as const;

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { textLike, timestamp } from '../events/fields.js';
+import { asTypedDate } from './dates.js';
 import {
   listQuery,
   pageLimit,
@@ -13,7 +14,7 @@ import {
 } from './fields.js';
 import { defineOperation, exampleIds } from './operation.js';
 
-const time = z.iso.datetime({ offset: true });
+const time = asTypedDate(z.iso.datetime({ offset: true }));
 
 /** Why a message became a dead letter: first the reasons of Ordermill's services, then those of RabbitMQ. */
 const reasons = [

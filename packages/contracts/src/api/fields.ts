@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { textLike } from '../events/fields.js';
+import { asTypedDate } from './dates.js';
 
 /** Text of at most `max` characters, counted as Unicode code points. */
 export const text = (max: number) =>
@@ -65,12 +66,14 @@ export const withAtMost = <Schema extends z.ZodType>(entries: number, schema: Sc
 export const maximumAmount = '99999999.99';
 
 /** A limit of a period in a query: a day or a point in time. */
-export const dateOrTime = z.union([z.iso.datetime({ offset: true }), z.iso.date()], {
-  error: ({ input }) =>
-    typeof input === 'string' && /T[\d:.]+ \d\d:\d\d$/.test(input)
-      ? 'has a space before its offset. In a URL, write + as %2B'
-      : 'must be a date or a time with its offset, such as 2026-11-21 or 2026-11-21T05:53:17Z',
-});
+export const dateOrTime = asTypedDate(
+  z.union([z.iso.datetime({ offset: true }), z.iso.date()], {
+    error: ({ input }) =>
+      typeof input === 'string' && /T[\d:.]+ \d\d:\d\d$/.test(input)
+        ? 'has a space before its offset. In a URL, write + as %2B'
+        : 'must be a date or a time with its offset, such as 2026-11-21 or 2026-11-21T05:53:17Z',
+  }),
+);
 
 const aCursor = 'must be the nextCursor of a page of this list';
 
@@ -86,8 +89,10 @@ export const pageLimit = (maximum: number) =>
 export const listQuery = z.strictObject({
   limit: pageLimit(100),
   cursor: z.string().min(1, aCursor).max(200, aCursor).optional().meta({ description: 'The `nextCursor` of the previous page.' }),
-  createdFrom: dateOrTime.optional().meta({ description: 'Inclusive.' }),
-  createdTo: dateOrTime.optional().meta({ description: 'Exclusive.' }),
+  createdFrom: dateOrTime.optional().meta({ description: 'Inclusive. A date without a time means midnight UTC.' }),
+  createdTo: dateOrTime
+    .optional()
+    .meta({ description: 'Exclusive, so the same value as `createdFrom` finds nothing. For one whole day, give the next day.' }),
 });
 
 /** A cursor that contains a subject or the key of a timer. */

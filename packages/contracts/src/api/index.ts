@@ -8,7 +8,9 @@ import { healthOperations, liveResponse, readyResponse } from './health.js';
 import * as journeys from './journeys.js';
 import type { Operation } from './operation.js';
 import { addressInput } from './order-details.js';
+import * as progress from './order-progress.js';
 import * as orders from './orders.js';
+import { parcelOperations } from './parcels.js';
 import * as reports from './payment-reports.js';
 import * as payments from './payments.js';
 import { problem } from './problems.js';
@@ -24,6 +26,7 @@ export const operations: Readonly<Record<string, Operation>> = {
   ...orders.orderOperations,
   ...reports.paymentReportOperations,
   ...backOffice.backOfficeOperations,
+  ...parcelOperations,
   ...payments.paymentOperations,
   ...payments.stoppedRefundOperations,
   ...checkout.checkoutOperations,
@@ -68,6 +71,9 @@ export const schemas = {
     OrderHistory: orders.orderHistory,
     HistoryEntry: orders.historyEntry,
     OrderStatus: orders.orderStatusResponse,
+    Parcel: progress.parcelResponse,
+    Cancellation: progress.cancellationResponse,
+    Return: progress.returnResponse,
     OrderNote: backOffice.orderNote,
     OrderUpdate: orders.orderUpdate,
     Payment: payments.paymentResponse,
@@ -76,6 +82,7 @@ export const schemas = {
     Refund: payments.refund,
     Dispute: payments.dispute,
     PaymentTotal: reports.paymentTotal,
+    LedgerEntry: reports.ledgerEntry,
     PaymentCase: reports.paymentCase,
     Checkout: checkout.checkoutResponse,
     Voucher: vouchers.voucherResponse,

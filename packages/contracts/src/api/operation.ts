@@ -23,6 +23,8 @@ export interface OperationResponse {
   /** Instead of a body: the data of each server-sent event. */
   readonly events?: z.ZodType;
   readonly contentType?: string;
+  /** The content type of a binary file that the request can ask for instead. */
+  readonly binaryType?: string;
   readonly headers?: readonly ('ETag' | 'Location' | 'Set-Cookie' | 'Content-Disposition')[];
 }
 
@@ -73,6 +75,10 @@ export const exampleIds = {
   /** Paid, and neither sent nor cancelled. */
   confirmedOrder: '01a1fcab-1f0e-7c52-9d3a-6a1d8d2f4b10',
   deliveredOrder: '01a1fcab-7b61-7e0c-8f43-0c6e5b1f9a77',
+  /** Confirmed, with several pieces of goods in its first line. */
+  orderWithItems: '01a1fcab-3c52-7d19-a7e4-2b9c5f0e8d31',
+  /** Two pieces of its first line have left in parcel 1, and one of them is in the open return 1. */
+  partlySentOrder: '01a1fcab-5e07-7a84-b1c6-9f3d7a2e4c58',
   /** Its refund `stoppedRefund` has failed. */
   orderWithStoppedRefund: '01a1fcab-8a70-7f1d-9054-1d7f6c2a0b88',
   stoppedRefund: '01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e',

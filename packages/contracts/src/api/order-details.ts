@@ -2,6 +2,21 @@ import { z } from 'zod';
 import { text, withAtMost } from './fields.js';
 import { userIdPrefixes } from './shop.js';
 
+export const mostItems = 1_000;
+
+export const noteText = text(2_000).trim();
+
+export const noteInput = noteText.nullish().meta({ description: 'Only admins see it, in the history.' });
+
+/** The header with which a caller makes sure that the order has not changed since they read it. */
+export const ifMatch = (action: string) =>
+  z.object({
+    'If-Match': z
+      .string()
+      .optional()
+      .meta({ description: `${action} only if the order has one of these ETags, quotes included; \`*\` for any.` }),
+  });
+
 const required = (max: number): z.ZodString => text(max).trim().min(1, 'must not be empty');
 
 /** Forms send an empty text for a field that was left out. */

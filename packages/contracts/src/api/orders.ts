@@ -15,17 +15,19 @@ import {
   withAtMost,
 } from './fields.js';
 import { defineOperation, exampleIds } from './operation.js';
-import { addressInput, customerInput, metadataInput, shipmentInput } from './order-details.js';
+import { addressInput, customerInput, ifMatch, metadataInput, mostItems, shipmentInput } from './order-details.js';
+import { fulfilmentState, type ItemProgress, itemProgress, orderProgress } from './order-progress.js';
 import { paymentStatus } from './payments.js';
 import { cleanVoucherCode } from './vouchers.js';
-
-const mostItems = 1_000;
 
 const itemInput = z.strictObject({
   name: text(200).trim().min(1, 'must not be empty'),
   price: signedPriceInput.meta({ description: 'From the storefront and admins it may be negative: a discount.' }),
   quantity: z.int().min(1).max(1_000_000).default(1),
   sku: text(200).trim().nullish(),
+  kind: inAnyCase(z.enum(['goods', 'shipping', 'fee']))
+    .nullish()
+    .meta({ description: 'The default is `goods`. Only goods are packed, sent and returned.' }),
 });
 
 export const placeOrderBody = z
@@ -45,12 +47,14 @@ export const placeOrderBody = z
 
 export const orderStatus = z.enum(['created', 'confirmed', 'sent', 'delivered', 'cancelled']);
 
-const itemResponse = orderItem.omit({ isDiscount: true }).extend({
+// The progress of items and orders is optional, because replicas of 0.2.0, and the responses that they stored, lack it.
+const itemResponse = orderItem.omit({ isDiscount: true, kind: true }).extend({
   price: z
     .string()
     .regex(/^-?\d{1,15}(\.\d{1,4})?$/)
     .meta({ description: 'Negative for a discount.', examples: ['207.00'] }),
   sku: textLike('TEA-100').nullable().default(null),
+  ...itemProgress.partial().shape,
 });
 
 const optionalText = z.string().nullable().default(null);
@@ -62,6 +66,7 @@ const orderPayment = z.object({
     .boolean()
     .exactOptional()
     .meta({ description: 'Only for an order on credit whose invoice is not paid: no money has moved.' }),
+  disputed: z.boolean().exactOptional().meta({ description: 'Only while a dispute over the payment is open.' }),
 });
 
 /** The short number of an order that customers see after a `#`. */
@@ -96,6 +101,7 @@ export const orderResponse = z.object({
     .default(null)
     .meta({ description: '`dispute` ends with the dispute. `dispute_lost` and `admin` end when an admin releases the order.' }),
   payment: orderPayment.nullable().default(null).meta({ description: 'Null until the payment exists.' }),
+  ...orderProgress.partial().shape,
   createdAt: timestamp,
   updatedAt: timestamp,
   version: z.int(),
@@ -103,9 +109,15 @@ export const orderResponse = z.object({
 
 export const orderStatusResponse = orderResponse.pick({ id: true, status: true });
 
-/** The last eight digits of an order's id, from a short number such as `#CBF8 37C7`. Undefined for other text. */
+/** What stands before a number in `Order #CBF837C7`, as the payment gateway shows it, or in `Re: your order no. CBF837C7`. */
+const orderLabel = /^(?:.*\s)?order(?:\s*(?:(?:number|no|nr|id)\b\.?|№))?(?:[\s:]+|(?=#)|(?<=[.№]))(?=\S)/isu;
+
+/** The text after a label such as `Order`, or all of it. */
+export const withoutOrderLabel = (typed: string): string => typed.replaceAll(/\p{Cf}/gu, '').replace(orderLabel, '');
+
+/** The last eight digits of an order's id, from a short number such as `#CBF8 37C7` or `Order #CBF837C7`. Undefined for other text. */
 export const orderNumberIn = (typed: string): string | undefined =>
-  /^#?([\dA-F]{8})$/.exec(compactCode(typed))?.[1]?.toLowerCase();
+  /^#?([\dA-F]{8})$/.exec(compactCode(withoutOrderLabel(typed)))?.[1]?.toLowerCase();
 
 /** `all`, `userId`, `number` and `search` show other customers' orders, so they need a role. */
 export const orderListQuery = listQuery.extend({
@@ -120,10 +132,13 @@ export const orderListQuery = listQuery.extend({
     .meta({ description: 'With a role: orders with this short number, such as `#CBF837C7`.' }),
   search: text(255).trim().optional().meta({
     description:
-      'With a role: finds by number, reference, email, tracking number, the id of order, customer or payment, or the start of any word in the name of customer or recipient, in any letter case.',
+      'With a role: finds by number (also as `Order #CBF837C7`), reference, email (also in angle brackets), the tracking number of any parcel, the id of order, customer or payment, or the start of any word in the name of customer or recipient, in any letter case.',
   }),
   paymentStatus: inAnyCase(paymentStatus).optional(),
   onHold: flag,
+  fulfilment: inAnyCase(fulfilmentState)
+    .optional()
+    .meta({ description: '`partial` finds the sent orders that still have goods to send.' }),
   sort: inAnyCase(z.enum(['newest', 'oldest']))
     .optional()
     .meta({ description: 'By the time of creation. The default is `newest`.' }),
@@ -187,7 +202,7 @@ type ShopField = 'customer' | 'reference' | 'metadata' | 'shipment' | 'onHold' |
 /** The fields of a shop are optional here: an older replica answers without them, and so does a response that it stored. */
 export type OrderResponse = Omit<FullOrder, ShopField | 'items' | 'shippingAddress'> &
   Partial<Pick<FullOrder, ShopField>> & {
-    items: Omit<z.infer<typeof orderItem>, 'isDiscount'>[];
+    items: (Omit<z.infer<typeof orderItem>, 'isDiscount' | 'kind'> & Pick<FullOrder['items'][number], keyof ItemProgress>)[];
     shippingAddress?: z.infer<typeof shippingAddress> | null;
   };
 export type OrderPayment = z.infer<typeof orderPayment>;
@@ -280,6 +295,7 @@ export const orderOperations = {
         role: 'admin',
         leadsTo: 200,
       },
+      partlySent: { summary: 'Partly sent orders', query: { all: true, fulfilment: 'partial' }, role: 'admin', leadsTo: 200 },
       customer: { summary: 'One customer', query: { userId: 'demo' }, role: 'admin', leadsTo: 200 },
       number: { summary: 'By short number', query: { number: '#150FB667' }, role: 'admin', leadsTo: 200 },
       search: { summary: 'By email', query: { all: true, search: 'ada@example.org' }, role: 'admin', leadsTo: 200 },
@@ -382,17 +398,12 @@ export const orderOperations = {
     tag: 'Orders',
     summary: 'Cancel an order',
     description:
-      'You can cancel an order until it is delivered; with `FULFILMENT=manual`, until it is sent. The storefront can cancel what its customer could. Cancelling again changes nothing. A captured payment is refunded, and an unused voucher is revoked. Admins can cancel any order; `cancelReason` is then `cancelled_by_admin`.',
+      'You can cancel an order until it is delivered; with `FULFILMENT=manual`, until it is sent. The storefront can cancel what its customer could. Of a partly sent order, admins cancel the remaining items instead. Cancelling again changes nothing. A captured payment is refunded, and an unused voucher is revoked. Admins can cancel any order; `cancelReason` is then `cancelled_by_admin`.',
     access: 'user',
     params,
-    headers: z.object({
-      'If-Match': z
-        .string()
-        .optional()
-        .meta({ description: 'Cancel only if the order has one of these ETags, quotes included; `*` for any.' }),
-    }),
+    headers: ifMatch('Cancel'),
     responses: { 200: { description: 'The order, cancelled.', ...order } },
-    problems: ['order_not_found', 'order_not_cancellable', 'version_mismatch', 'concurrent_update', 'forbidden'],
+    problems: ['order_not_found', 'order_not_cancellable', 'partly_sent', 'version_mismatch', 'concurrent_update', 'forbidden'],
     examples: {
       stale: {
         summary: 'An outdated version',
@@ -411,10 +422,11 @@ export const orderOperations = {
     tag: 'Orders',
     summary: 'Mark a confirmed order as sent',
     description:
-      'Does not wait for the dispatch delay. Sending again changes nothing, but a given shipment replaces the old one.',
+      'Sends all goods that were not cancelled, without waiting for the dispatch delay. Sending again changes nothing, but a given shipment replaces the old one.',
     ...fulfilmentStep,
+    headers: ifMatch('Send'),
     responses: { 200: { description: 'The order, sent.', ...order } },
-    problems: ['order_not_found', 'order_not_sendable', 'order_erased'],
+    problems: ['order_not_found', 'order_not_sendable', 'partly_sent', 'order_erased', 'version_mismatch'],
     examples: {
       confirmed: {
         summary: 'A confirmed order',
@@ -431,10 +443,10 @@ export const orderOperations = {
     path: '/api/orders/{id}/deliver',
     tag: 'Orders',
     summary: 'Mark a sent order as delivered',
-    description: 'Delivering again changes nothing, but a given shipment replaces the old one.',
+    description: 'Delivers all its parcels. Delivering again changes nothing, but a given shipment replaces the old one.',
     ...fulfilmentStep,
     responses: { 200: { description: 'The order, delivered.', ...order } },
-    problems: ['order_not_found', 'order_not_deliverable', 'order_erased'],
+    problems: ['order_not_found', 'order_not_deliverable', 'partly_sent', 'order_erased'],
     examples: {
       again: { summary: 'A delivered order', params: { id: exampleIds.deliveredOrder }, body: {}, leadsTo: 200 },
       open: { summary: 'An unpaid order', params: { id: exampleIds.openOrder }, leadsTo: 'order_not_deliverable' },

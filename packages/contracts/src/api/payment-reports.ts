@@ -1,29 +1,21 @@
 import { z } from 'zod';
 import { currency, decimal, orderId, textLike, timestamp } from '../events/fields.js';
-import { pageLimit } from './fields.js';
-import { defineOperation } from './operation.js';
+import { calendarDay, timeZoneName } from './dates.js';
+import { aboutExports, exportFormat, exportResponse } from './exports.js';
+import { listQuery, orderIdParam, pageLimit, pageOf } from './fields.js';
+import { defineOperation, exampleIds } from './operation.js';
+import { paymentResponse } from './payments.js';
 
-const aDay = z.iso.date('must be a day, such as 2026-11-21');
 const mostDays = 3_660;
-
-const isTimeZone = (timeZone: string): boolean => {
-  try {
-    return Boolean(new Intl.DateTimeFormat('en', { timeZone }));
-  } catch {
-    return false;
-  }
-};
 
 export const paymentTotalsQuery = z
   .strictObject({
-    from: aDay.meta({ description: 'The first day.' }),
-    to: aDay.meta({ description: 'The last day.' }),
-    timeZone: z
-      .string()
-      .trim()
-      .refine(isTimeZone, 'must be the name of a time zone, such as Europe/Berlin')
-      .default('UTC')
-      .meta({ description: 'The time zone in which days begin, such as `Europe/Berlin`.' }),
+    from: calendarDay.meta({ description: 'The first day.' }),
+    to: calendarDay.meta({ description: 'The last day, which is included.' }),
+    timeZone: timeZoneName.default('UTC').meta({
+      description:
+        'The time zone in which days begin, such as `Europe/Berlin`. Abbreviations with several meanings, such as `BST`, are refused.',
+    }),
   })
   .superRefine(({ from, to }, context) => {
     const days = (Date.parse(to) - Date.parse(from)) / 86_400_000 + 1;
@@ -32,25 +24,58 @@ export const paymentTotalsQuery = z
       context.addIssue({ code: 'custom', path: ['to'], message: `must end a period of at most ${mostDays} days` });
   });
 
+const ledgerQuery = paymentTotalsQuery.safeExtend({ limit: pageLimit(500), cursor: listQuery.shape.cursor });
+
+const signedDecimal = z.string().regex(/^-?\d+(\.\d{1,4})?$/, 'must be a decimal string, such as "-7.00"');
+
+/** One movement of money. It never changes: a correction is a new entry. */
+export const ledgerEntry = z.object({
+  id: textLike('01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e'),
+  time: timestamp,
+  day: textLike('2026-11-21').meta({ description: 'The day of `time` in the time zone of the request.' }),
+  orderId,
+  kind: z.enum(['payment', 'refund', 'refund_reversal', 'chargeback', 'chargeback_reversal']),
+  amount: signedDecimal.meta({ description: 'Negative for money that left.', examples: ['207.00'] }),
+  currency,
+  gatewayId: textLike('pi_3MtwBwLkdIwHu7ix').nullable().meta({
+    description:
+      'The payment at the payment gateway on which the money moved. Null if it moved in another way, such as by bank transfer.',
+  }),
+});
+export const ledgerPage = pageOf(ledgerEntry);
+
 export const paymentTotal = z.object({
   day: textLike('2026-11-21'),
   currency,
   count: z.int().meta({ description: 'The number of payments that were received.' }),
   received: decimal,
   refunded: decimal.meta({ description: 'Refunds that have succeeded, and lost disputes.', examples: ['7.00'] }),
+  net: signedDecimal.meta({
+    description: 'The sum of the ledger entries of this day. It can be negative.',
+    examples: ['200.00'],
+  }),
 });
 export const paymentTotalList = z.object({ data: z.array(paymentTotal) });
 
-/** A stopped refund or an open dispute. Both wait for an admin. */
+/** The `reason` of the cases that a dispute can leave after its end. */
+export const endedDisputeCases = {
+  /** A chargeback returned money that had been refunded already. */
+  paidTwice: 'paid_twice',
+  /** The merchant has the money of a lost dispute again, and the customer may have neither goods nor money. */
+  wonAfterLoss: 'won_after_loss',
+} as const;
+
+/** What waits for an admin: a stopped refund, an open dispute, or what a dispute has left after its end. */
 export const paymentCase = z.object({
   kind: z.enum(['refund', 'dispute']),
   id: textLike('du_1MtJUT2eZvKYlo2C').meta({ description: 'The id of the refund or dispute.' }),
   orderId,
   amount: decimal,
   currency,
-  reason: textLike('fraudulent')
-    .nullable()
-    .meta({ description: 'The `failureReason` of a refund, or the `reason` of a dispute.' }),
+  reason: textLike('fraudulent').nullable().meta({
+    description:
+      'The `failureReason` of a refund, or the `reason` of an open dispute. After a dispute has ended: `paid_twice` if the customer got `amount` both as a refund and as a chargeback, or `won_after_loss` if a late win has left the customer without goods and money.',
+  }),
   dueBy: timestamp.nullable().meta({ description: 'The deadline for the answer to a dispute.' }),
   refundable: z.boolean().meta({ description: 'True for a dispute during which refunds are sent, such as an inquiry.' }),
   createdAt: timestamp,
@@ -61,9 +86,13 @@ export const paymentCaseList = z.object({
 });
 
 export type PaymentTotalsQuery = z.infer<typeof paymentTotalsQuery>;
+export type LedgerQuery = z.infer<typeof ledgerQuery>;
+export type LedgerEntry = z.infer<typeof ledgerEntry>;
 export type PaymentTotal = z.infer<typeof paymentTotal>;
 export type PaymentCase = z.infer<typeof paymentCase>;
 export type PaymentCaseList = z.infer<typeof paymentCaseList>;
+
+const oneDay = { from: '2026-11-21', to: '2026-11-21', timeZone: 'Europe/Berlin' };
 
 /** Mount these before `/api/payments/{orderId}`. */
 export const paymentReportOperations = {
@@ -73,7 +102,7 @@ export const paymentReportOperations = {
     tag: 'Payments',
     summary: 'Get the money received and refunded, by day',
     description:
-      'One entry for each day and currency in which money moved, oldest first. An order on credit counts when its invoice is paid. A refund counts on the day on which it succeeded, unless it has failed since. Surplus payments and their refunds are left out.',
+      'One entry for each day and currency in which money moved, oldest first. An order on credit counts when its invoice is paid. A refund counts on the day on which it succeeded, unless it has failed since. `received` and `refunded` leave out surplus payments and their refunds. `net` is the sum of the ledger, which has them.',
     access: 'admin',
     query: paymentTotalsQuery,
     responses: { 200: { description: 'The totals.', body: paymentTotalList } },
@@ -87,15 +116,66 @@ export const paymentReportOperations = {
     },
   }),
 
+  listLedger: defineOperation({
+    method: 'get',
+    path: '/api/payments/ledger',
+    tag: 'Payments',
+    summary: 'List the movements of money, oldest first',
+    description:
+      'One entry for each payment, refund and chargeback, and for each reversal of a refund or chargeback. An entry never changes. Surplus payments count. Credit, waived amounts and the fees of the payment gateway do not.',
+    access: 'admin',
+    query: ledgerQuery,
+    responses: { 200: { description: 'A page.', body: ledgerPage } },
+    examples: {
+      day: { summary: 'A day', query: oneDay, leadsTo: 200 },
+      ambiguous: { summary: 'An ambiguous time zone', query: { ...oneDay, timeZone: 'BST' }, leadsTo: 'invalid_request' },
+    },
+  }),
+
+  exportLedger: defineOperation({
+    method: 'get',
+    path: '/api/payments/ledger/export',
+    tag: 'Payments',
+    summary: 'Export the ledger as CSV or xlsx',
+    description: `One row for each entry of the ledger, with the number of its order. ${aboutExports}`,
+    access: 'admin',
+    query: paymentTotalsQuery.safeExtend({ format: exportFormat }),
+    responses: { 200: exportResponse('id,time,day,orderId,kind,amount,…') },
+    examples: { day: { summary: 'A day', query: oneDay, leadsTo: 200 } },
+  }),
+
   listPaymentCases: defineOperation({
     method: 'get',
     path: '/api/payments/cases',
     tag: 'Payments',
-    summary: 'List stopped refunds and open disputes',
+    summary: 'List stopped refunds and the disputes that need an admin',
     description: 'The nearest deadline first, then the oldest.',
     access: 'admin',
     query: z.strictObject({ limit: pageLimit(500) }),
     responses: { 200: { description: 'What waits for an admin.', body: paymentCaseList } },
     examples: { first: { summary: 'The most urgent', leadsTo: 200 } },
+  }),
+
+  closePaymentCase: defineOperation({
+    method: 'post',
+    path: '/api/payments/{orderId}/disputes/{disputeId}/close-case',
+    tag: 'Payments',
+    summary: 'Close the case that a dispute has left',
+    description:
+      'For the cases `paid_twice` and `won_after_loss`. Moves no money, and changes nothing at the payment gateway. Repeating it changes nothing.',
+    access: 'admin',
+    params: z.object({
+      orderId: orderIdParam,
+      disputeId: z.string().trim().max(255).meta({ description: 'The id of the dispute, which is also the id of its case.' }),
+    }),
+    responses: { 200: { description: 'The payment.', body: paymentResponse } },
+    problems: ['payment_not_found', 'dispute_not_found', 'payment_disputed'],
+    examples: {
+      unknown: {
+        summary: 'An unknown dispute',
+        params: { orderId: exampleIds.openOrder, disputeId: 'du_0' },
+        leadsTo: 'dispute_not_found',
+      },
+    },
   }),
 } as const;

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { currency, decimal, orderId, textLike, timestamp, userId } from '../events/fields.js';
-import { amountInput, inAnyCase, listQuery, orderIdParam, pageOf, text } from './fields.js';
+import { amountInput, inAnyCase, listQuery, orderIdParam, pageOf, priceInput, text } from './fields.js';
 import { defineOperation, exampleIds } from './operation.js';
 
 export const paymentStatus = z.enum(['pending', 'confirmed', 'declined', 'refunded', 'voided']);
@@ -69,9 +69,10 @@ export const paymentResponse = z.object({
   attempts: z.array(paymentAttempt),
   refunds: z.array(refund),
   disputes: z.array(dispute).exactOptional(),
-  waived: decimal
-    .exactOptional()
-    .meta({ description: 'The part of the amount that was too small to charge.', examples: ['0.00'] }),
+  waived: decimal.exactOptional().meta({
+    description: 'The part of the amount that was too small to charge, or that was taken off an invoice.',
+    examples: ['0.00'],
+  }),
   gatewayId: textLike('pi_3MtwBwLkdIwHu7ix')
     .nullable()
     .exactOptional()
@@ -95,6 +96,14 @@ export const confirmBody = z.strictObject({
     .trim()
     .min(1, 'must not be empty')
     .meta({ description: 'Identifies the money that you received, for example the id of a bank transfer.' }),
+  amount: priceInput.optional().meta({
+    description:
+      'How much has arrived, by default all that is due. Only an order on credit with cancelled or returned items takes less, and the rest of its invoice is then waived.',
+  }),
+  late: z
+    .boolean()
+    .optional()
+    .meta({ description: 'Records the money even if the order is cancelled, and then opens its refund.' }),
 });
 
 export const refundBody = z.strictObject({
@@ -243,7 +252,7 @@ export const paymentOperations = {
     tag: 'Payments',
     summary: 'Record money received elsewhere',
     description:
-      'For manual orders that were paid, for example, by bank transfer or in cash, and for orders on credit whose invoice was paid. Repeating the reference changes nothing. You return such money yourself: your own refund counts at once, and a cancellation opens a refund that you record as paid.',
+      'For manual orders that were paid, for example, by bank transfer or in cash, and for orders on credit whose invoice was paid. Repeating the reference changes nothing. You return such money yourself: your own refund counts at once, and a cancellation or a return opens a refund that you record as paid. Money for a cancelled order needs `late`.',
     access: 'admin',
     params,
     body: confirmBody,

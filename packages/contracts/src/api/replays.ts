@@ -17,7 +17,7 @@ export const consumerReplayBody = z.strictObject({
   force: z
     .boolean()
     .optional()
-    .meta({ description: 'Allows a `since` that is older than the retention of the consumer’s inbox.' }),
+    .meta({ description: 'Allows a `since` from which on retention has deleted inbox records of the consumer.' }),
 });
 
 export const consumerReplay = z.object({

@@ -3,7 +3,7 @@ import { textLike } from '../events/fields.js';
 import { defineOperation } from './operation.js';
 import { shopResponse } from './shop.js';
 
-const role = z.enum(['admin']).nullable();
+const role = z.enum(['admin', 'warehouse']).nullable();
 
 /** The current user and the way to sign in. */
 export const sessionResponse = z.object({

@@ -26,6 +26,10 @@ export const shopResponse = z.object({
   warnings: z
     .array(z.object({ setting: textLike('FULFILMENT'), message: textLike('FULFILMENT is not set, so …') }))
     .meta({ description: 'For admins: each of these settings that is unset in production.' }),
+  name: textLike('Mill Lane Tea').optional().meta({ description: 'For staff: `SHOP_NAME`, if it is set.' }),
+  address: textLike('1 Mill Lane, Leeds')
+    .optional()
+    .meta({ description: 'For staff: `SHOP_ADDRESS`, if it is set. It can have several lines.' }),
 });
 
 export type ShopSettings = z.infer<typeof shopResponse>;

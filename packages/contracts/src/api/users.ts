@@ -35,6 +35,8 @@ export const personalFields = {
   objects: 'customer|shippingAddress|metadata|shipment',
   /** In other events, `reference` matches a payment with the bank or the payment gateway. */
   referenceByType: { 'order.created': 'null', 'payment.refund-paid-elsewhere': '"erased"' },
+  /** In other events, `reason` is a code and not a person's words. */
+  reasonByType: { 'order.return-opened': '"erased"' },
 } as const;
 
 export type UserExport = z.infer<typeof userExport>;

@@ -11,6 +11,7 @@ export const orderItem = z.object({
     .boolean()
     .optional()
     .meta({ description: 'True if the price is subtracted from the total.', examples: [false] }),
+  kind: z.enum(['shipping', 'fee']).optional().meta({ description: 'Without it: goods, or a discount.' }),
 });
 
 export const customer = z.object({
@@ -77,6 +78,52 @@ const holdStep = order.extend({ disputeId: textLike('du_1'), paymentVersion: z.i
 const held = holdStep.extend({ reason: holdReason.optional().meta({ description: 'Without it: an open dispute.' }) });
 const released = holdStep.extend({ onHold: z.boolean().optional().meta({ description: 'True if another hold remains.' }) });
 
+export const lineQuantity = z.object({
+  line: z
+    .int()
+    .min(0)
+    .meta({ description: 'The index in the items of the order, from 0.', examples: [0] }),
+  quantity: z
+    .int()
+    .positive()
+    .meta({ examples: [1] }),
+});
+
+const part = order.extend({
+  number: z
+    .int()
+    .positive()
+    .meta({ description: 'Parcels, returns and cancellations each count from 1 within their order.', examples: [1] }),
+  lines: z.array(lineQuantity),
+});
+
+/** Pieces that the customer no longer gets or has, and the money for them. */
+const refundedPart = part.extend({
+  refund: decimal.meta({
+    description: 'What the customer gets back. The payment service reduces it to what remains of the payment.',
+    examples: ['12.00'],
+  }),
+  covered: decimal.exactOptional().meta({
+    description:
+      'What these pieces are worth beyond `refund`, if a lost dispute or a full refund has returned money already. The customer is owed it if that dispute is won later.',
+    examples: ['8.00'],
+  }),
+  kept: decimal.meta({
+    description: 'The charge less the refunds of all cancellations and returns so far, and at least 0.',
+    examples: ['195.00'],
+  }),
+  noGoodsLeft: z.boolean().meta({ description: 'True if all goods have been cancelled or returned.', examples: [false] }),
+});
+
+const sent = order.extend({
+  discount,
+  shipment: shipment.nullish(),
+  inParcels: z
+    .boolean()
+    .optional()
+    .meta({ description: 'True if `order.parcel-sent` follows and names the pieces. Otherwise all goods have left.' }),
+});
+
 export const orderEvents = {
   'order.created': defineEvent('order.created', placed.extend({ items: z.array(orderItem), voucherCode, ...details.shape }), {
     description: 'A customer placed an order.',
@@ -103,10 +150,10 @@ export const orderEvents = {
     description: 'This hold has ended: the dispute was won, or an admin released the order.',
   }),
   'order.address-changed': defineEvent('order.address-changed', order.extend({ shippingAddress: shippingAddress.nullish() }), {
-    description: 'The shipping address was replaced before the order was sent.',
+    description: 'The shipping address was replaced before the last piece was sent.',
   }),
-  'order.sent': defineEvent('order.sent', order.extend({ discount, shipment: shipment.nullish() }), {
-    description: 'The order was sent.',
+  'order.sent': defineEvent('order.sent', sent, {
+    description: 'The order, or its first parcel, was sent.',
     consumers: ['voucher'],
   }),
   'order.shipment-changed': defineEvent('order.shipment-changed', order.extend({ shipment: shipment.nullish() }), {
@@ -122,8 +169,27 @@ export const orderEvents = {
     upcasters: { 1: (data) => ({ ...withoutVoucher(data), detail: null }) },
     consumers: ['payment', 'voucher'],
   }),
+  'order.items-cancelled': defineEvent('order.items-cancelled', refundedPart, {
+    description: 'These pieces will not be sent. The rest of the order stays.',
+    consumers: ['payment', 'voucher'],
+  }),
+  'order.parcel-sent': defineEvent('order.parcel-sent', part.extend({ shipment: shipment.nullish() }), {
+    description: 'A parcel with these pieces was sent.',
+  }),
+  'order.parcel-delivered': defineEvent('order.parcel-delivered', part, { description: 'A parcel was delivered.' }),
+  'order.return-opened': defineEvent('order.return-opened', part.extend({ reason: textLike('Too small').nullable() }), {
+    description: 'The customer is sending these pieces back.',
+  }),
+  'order.return-received': defineEvent('order.return-received', refundedPart, {
+    description: 'These pieces of a return have arrived, and the return is closed.',
+    consumers: ['payment', 'voucher'],
+  }),
+  'order.return-cancelled': defineEvent('order.return-cancelled', part, {
+    description: 'A return was closed, and none of its pieces arrived.',
+  }),
 } as const;
 
+export type LineQuantity = z.infer<typeof lineQuantity>;
 export type OrderItem = z.infer<typeof orderItem>;
 export type PaymentMode = z.infer<typeof paymentMode>;
 export type OrderDetails = z.infer<typeof details>;

@@ -14,9 +14,9 @@ const decision = z.object({
 
 // Optional fields have no version of their own, so that instances of earlier releases can read the events.
 const discount = decimal.exactOptional().meta({ description: 'What a voucher paid, if the rest waits for a card.' });
-const waived = decimal
-  .exactOptional()
-  .meta({ description: 'The part of the amount that was too small to charge. It is never refunded.' });
+const waived = decimal.exactOptional().meta({
+  description: 'The part of the amount that was too small to charge, or that was taken off an invoice. It is never refunded.',
+});
 const surplus = z.boolean().exactOptional().meta({
   description: 'True for money that never paid the order, such as a second payment. No `payment.confirmed` announced it.',
 });
@@ -91,19 +91,24 @@ export const paymentEvents = {
     description: 'A full refund has begun, other than that of a cancellation. The money may not have left yet.',
     consumers: ['order', 'voucher'],
   }),
-  /** Comes again with the same `disputeId` when `refundable` or `dueBy` changes, as when an inquiry becomes a chargeback. */
+  /** Comes again with the same `disputeId` when its terms change, as when an inquiry becomes a chargeback, and when a lost dispute is appealed. */
   'payment.disputed': defineEvent(
     'payment.disputed',
     dispute.extend({
       reason: textLike('fraudulent'),
       refundable: z.boolean().exactOptional().meta({ description: 'True if refunds are still sent, as during an inquiry.' }),
+      withdrawn: z
+        .boolean()
+        .exactOptional()
+        .meta({ description: 'True if the payment gateway has taken the money from the merchant.' }),
       dueBy: timestamp.exactOptional().meta({ description: 'The deadline for the answer at the payment gateway.' }),
     }),
     { description: 'The customer disputes the payment at their bank. The order is not sent.', consumers: ['order'] },
   ),
   /**
    * `reversed`: refunds cover all received money, so the order must not be sent. A lost dispute without it leaves a part of the money, and an admin
-   * decides. One with `surplus` took none of the order's money.
+   * decides. One with `surplus` took none of the order's money. It comes again with `won` if a lost dispute is won later: the `payment.refunded` with the id of
+   * the dispute then no longer counts.
    */
   'payment.dispute-closed': defineEvent(
     'payment.dispute-closed',

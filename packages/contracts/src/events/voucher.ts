@@ -50,11 +50,13 @@ export const voucherEvents = {
     },
   ),
   'voucher.released': defineEvent('voucher.released', voucher.extend({ reason: textLike('order_cancelled') }), {
-    description: 'An order that used a voucher was cancelled or fully refunded. The voucher can be used again.',
+    description:
+      'An order that used a voucher was cancelled, was fully refunded, or has no goods left. The voucher can be used again.',
     consumers: ['order'],
   }),
   'voucher.revoked': defineEvent('voucher.revoked', voucher.extend({ reason: textLike('order_cancelled') }), {
-    description: 'The order that earned the voucher was cancelled or fully refunded. The voucher is no longer valid.',
+    description:
+      'The order that earned the voucher was cancelled, or too much of it was refunded. The voucher is no longer valid.',
     consumers: ['order'],
   }),
   'voucher.expired': defineEvent('voucher.expired', voucher, {

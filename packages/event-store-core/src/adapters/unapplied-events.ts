@@ -10,7 +10,7 @@ interface Unapplied {
 }
 
 /**
- * The release c1d40ef accepted Ordermill's own types from other producers. Services now refuse them, so each start reports those that had no effect:
+ * The first 0.1.0 accepted Ordermill's own types from other producers. Services now refuse them, so each start reports those that had no effect:
  * a payment until the payment service has recorded it, other events for 30 days.
  */
 export class UnappliedEvents implements Background {

@@ -31,7 +31,7 @@ export const responsesOf = (options: ResponseOptions): Record<string, object> =>
 };
 
 const resultResponse = (status: number, response: OperationResponse, { operation, schemaOf, sampleOf }: ResponseOptions) => {
-  const { description, contentType = 'application/json' } = response;
+  const { description, contentType = 'application/json', binaryType } = response;
   const described = { description, headers: headersOf(status, operation, response.headers) };
   if (response.events) return { ...described, content: { [contentType]: eventStream(schemaOf(response), sampleOf) } };
   if (!response.body) return described;
@@ -39,7 +39,8 @@ const resultResponse = (status: number, response: OperationResponse, { operation
   const leading = Object.entries(operation.examples).filter(([, { leadsTo }]) => leadsTo === status);
   const value = sampleOf(schema);
   const examples = Object.fromEntries(leading.map(([name, { summary }]) => [name, { summary, value }]));
-  return { ...described, content: { [contentType]: { schema, examples } } };
+  const file = binaryType && { [binaryType]: { schema: { type: 'string', contentMediaType: binaryType } } };
+  return { ...described, content: { [contentType]: { schema, examples }, ...file } };
 };
 
 /** OpenAPI 3.1 can describe a stream only as a text with embedded JSON. */

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DomainError } from '@ordermill/kernel';
 import type { Authenticator } from '@ordermill/service-kit';
-import type { Session, Sessions, SignedInUser } from '../sessions/sessions.js';
+import { type Session, type Sessions, type SignedInUser, staffRoleOf } from '../sessions/sessions.js';
 import { ProviderRefusal, type TokenResponse } from './provider.js';
 
 const maxNameLength = 200;
@@ -19,7 +19,7 @@ export const readUser =
     return {
       userId,
       name: nameIn(response.claims()) ?? previous?.name ?? userId,
-      role: roles.includes('admin') ? 'admin' : null,
+      role: staffRoleOf(roles),
       tokens: {
         passed: token,
         refresh: response.refresh_token ?? previous?.tokens?.refresh ?? null,

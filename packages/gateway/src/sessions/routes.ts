@@ -2,7 +2,7 @@ import Router from '@koa/router';
 import type { SessionResponse, ShopSettings } from '@ordermill/contracts';
 import type { PrincipalState } from '@ordermill/service-kit';
 import type { SecretCookie } from './secrets.js';
-import type { Sessions } from './sessions.js';
+import type { Sessions, StaffRole } from './sessions.js';
 import type { SignInMethod } from './sign-in.js';
 import { type IdentifyUser, requireSameOrigin } from './user.js';
 
@@ -31,7 +31,7 @@ export const authRoutes = ({ sessions, cookie, signIn, identify, publicUrl, shop
       mode,
       user: user ? { id: user.id, name: user.name, role: user.role } : null,
       accounts,
-      shop: user?.role === 'admin' ? shop : { ...shop, warnings: [] },
+      shop: shopFor(user?.role ?? null, shop),
     } satisfies SessionResponse;
   });
 
@@ -47,4 +47,11 @@ export const authRoutes = ({ sessions, cookie, signIn, identify, publicUrl, shop
   });
 
   return router.routes();
+};
+
+/** Only admins get the warnings, and only staff get the sender of packing slips, which may be a private address. */
+const shopFor = (role: StaffRole | null, shop: ShopSettings): ShopSettings => {
+  if (role === 'admin') return shop;
+  const { orderPlacement, fulfilment, cardEntry } = shop;
+  return role === 'warehouse' ? { ...shop, warnings: [] } : { orderPlacement, fulfilment, cardEntry, warnings: [] };
 };

@@ -9,10 +9,17 @@ export interface Tokens {
   readonly id: string | null;
 }
 
+/** The roles that the portal has pages for. */
+export type StaffRole = 'admin' | 'warehouse';
+
+/** Null for a customer. */
+export const staffRoleOf = (roles: readonly string[]): StaffRole | null =>
+  (['admin', 'warehouse'] as const).find((role) => roles.includes(role)) ?? null;
+
 export interface SignedInUser {
   readonly userId: string;
   readonly name: string;
-  readonly role: 'admin' | null;
+  readonly role: StaffRole | null;
   /** Null with static tokens. */
   readonly tokens: Tokens | null;
   /** When `tokens.passed` expires. */
@@ -27,7 +34,7 @@ export interface Session extends SignedInUser {
 interface Row {
   readonly user_id: string;
   readonly name: string;
-  readonly role: 'admin' | null;
+  readonly role: StaffRole | null;
   readonly tokens: Buffer | null;
   readonly tokens_version: number;
   readonly tokens_expire_at: Date | null;

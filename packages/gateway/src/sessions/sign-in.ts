@@ -3,7 +3,7 @@ import { type SessionResponse, signInBody } from '@ordermill/contracts';
 import { invalidField } from '@ordermill/kernel';
 import { type PrincipalState, readBody, parseRequestBody, type StaticAuth } from '@ordermill/service-kit';
 import type { SecretCookie } from './secrets.js';
-import type { Session, Sessions, SignedInUser, Tokens } from './sessions.js';
+import { type Session, type Sessions, type SignedInUser, staffRoleOf, type Tokens } from './sessions.js';
 
 /** One way to sign in: by name in development, or at an OpenID provider. */
 export interface SignInMethod {
@@ -33,7 +33,7 @@ export const beginSession =
 export const staticSignIn = ({ tokens }: StaticAuth, begin: BeginSession): SignInMethod => {
   const accounts = tokens.map(({ principal: { userId, roles } }) => ({
     name: userId,
-    role: roles.includes('admin') ? ('admin' as const) : null,
+    role: staffRoleOf(roles),
   }));
   return {
     mode: 'static',

@@ -2,14 +2,14 @@ import type { RouterContext } from '@koa/router';
 import { DomainError } from '@ordermill/kernel';
 import { type Authenticator, credentialOf, HttpProblem } from '@ordermill/service-kit';
 import type { SecretCookie } from './secrets.js';
-import type { Sessions } from './sessions.js';
+import { type Sessions, type StaffRole, staffRoleOf } from './sessions.js';
 import type { SignInMethod } from './sign-in.js';
 
 /** The user who makes a request. Only the gateway relies on it: services authenticate the token again. */
 export interface RequestUser {
   readonly id: string;
   readonly name: string;
-  readonly role: 'admin' | null;
+  readonly role: StaffRole | null;
   /** Set if the request has a session cookie. Services get the token in place of the cookie. */
   readonly session?: { readonly id: string; readonly token: string };
 }
@@ -48,7 +48,7 @@ const userOfToken = async (authenticator: Authenticator, authorization: string):
     const principal = token === undefined ? undefined : await authenticator.authenticate(token);
     if (!principal) return undefined;
     const { userId, roles } = principal;
-    return { id: userId, name: userId, role: roles.includes('admin') ? 'admin' : null };
+    return { id: userId, name: userId, role: staffRoleOf(roles) };
   } catch (error) {
     if (error instanceof DomainError && error.kind === 'unavailable') return undefined; // the service reports the error
     throw error;

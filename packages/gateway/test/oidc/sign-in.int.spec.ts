@@ -48,9 +48,11 @@ describe('Sign-in at an OpenID provider', () => {
   });
 
   it('gives users the role of the token', async () => {
-    const started = await start();
+    const started = await start(1, { OIDC_WAREHOUSE_ROLE: 'depot' });
     await signIn(started, 'root');
     expect(await started.browser.user()).to.deep.include({ id: 'root', role: 'admin' });
+    await signIn(started, 'packer');
+    expect(await started.browser.user()).to.deep.include({ id: 'packer', role: 'warehouse' });
   });
 
   it('names an issuer that differs by a final slash, before the user is sent to the provider', async () => {

@@ -47,6 +47,16 @@ describe('Sign-in with static tokens', () => {
     expect(headers).to.include({ authorization: 'Bearer admin-token' }).and.to.not.have.any.keys('cookie');
   });
 
+  it('knows the role warehouse, and gives only staff the sender of packing slips', async () => {
+    const env = { AUTH_STATIC_TOKENS: 'a=demo,b=packer:warehouse', SHOP_NAME: 'Mill Lane Tea', SHOP_ADDRESS: 'Leeds' };
+    const { browser } = await signedIn('packer', env);
+    const shop = async () => ((await (await browser.fetch('/auth/session')).json()) as { shop: object }).shop;
+    expect(await browser.user()).to.deep.equal({ id: 'packer', name: 'packer', role: 'warehouse' });
+    expect(await shop()).to.include({ name: 'Mill Lane Tea', address: 'Leeds' });
+    await browser.post('/auth/sign-in', { name: 'demo' });
+    expect(await shop()).to.not.have.any.keys('name', 'address');
+  });
+
   it('sets a cookie that scripts and other sites cannot use', async () => {
     const { browser } = await signedIn();
     expect(browser.setCookies[0]).to.match(/^ordermill=[\w-]{43}; Path=\/; HttpOnly; SameSite=Lax; Max-Age=43200$/);

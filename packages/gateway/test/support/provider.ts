@@ -16,6 +16,7 @@ export const startProvider = async (publicUrl: string) => {
   };
   endAfterTest(close);
   const issuer = urlOf(server);
+  const roles: Record<string, string[]> = { root: ['admin'], packer: ['depot'] };
   const provider = new Provider(issuer, {
     clients: [
       {
@@ -30,7 +31,7 @@ export const startProvider = async (publicUrl: string) => {
     claims: { openid: ['sub', 'name'] },
     rotateRefreshToken: true,
     findAccount: (_ctx, id) => ({ accountId: id, claims: () => ({ sub: id, name: `Name of ${id}` }) }),
-    extraTokenClaims: (_ctx, token) => ('accountId' in token && token.accountId === 'root' ? { roles: ['admin'] } : {}),
+    extraTokenClaims: (_ctx, token) => ({ roles: 'accountId' in token ? roles[token.accountId] : undefined }),
     conformIdTokenClaims: false,
     issueRefreshToken: () => Promise.resolve(true),
     features: {

@@ -5,7 +5,9 @@ import {
   type OrderDetails,
   orderOperations,
   type OrderResponse,
+  parcelOperations,
   type Shipment,
+  userIdPrefixes,
 } from '@ordermill/contracts';
 import { invalidField } from '@ordermill/kernel';
 import {
@@ -16,21 +18,23 @@ import {
   type Principal,
   requireAnyRole,
   type Resolve,
+  sendTable,
 } from '@ordermill/service-kit';
 import { AdvanceOrder } from '../application/advance-order.js';
 import { CancelOrder } from '../application/cancel-order.js';
-import { ManageOrder } from '../application/manage-order.js';
+import { type ChangeRequest, ManageOrder } from '../application/manage-order.js';
 import { PlaceOrder } from '../application/place-order.js';
-import { PaymentSummaries } from '../application/ports.js';
+import { Notes, PaymentSummaries } from '../application/ports.js';
 import { ReadOrders } from '../application/read-orders.js';
-import { type Order, ShopRules } from '../domain/order.js';
+import type { Order } from '../domain/order.js';
 import type { PaymentSummary } from '../domain/payment.js';
-import { csvOf, sendCsv } from './export.js';
+import { ShopRules } from '../domain/rules.js';
+import { orderTable } from './export.js';
 import { LargeOrderPace } from './large-orders.js';
 import { LiveUpdates } from './live/live-updates.js';
 import { toResponse } from './response.js';
 
-const operations = { ...orderOperations, ...backOfficeOperations };
+const operations = { ...orderOperations, ...backOfficeOperations, ...parcelOperations };
 
 export const orderRoutes = (get: Resolve) => {
   const shopRules = get(ShopRules);
@@ -42,8 +46,14 @@ export const orderRoutes = (get: Resolve) => {
   const manageOrder = get(ManageOrder);
   const payments = get(PaymentSummaries);
   const pace = new LargeOrderPace();
-  const answer = async (ctx: Context, order: Order): Promise<OrderResponse> =>
-    withETag(ctx, order, (await payments.of([order])).get(order.id));
+  const notes = get(Notes);
+  const notedAmong = async (ctx: Context, orders: readonly Order[]): Promise<ReadonlySet<string> | undefined> =>
+    seesNotes(ctx) ? notes.notedAmong(orders.map(({ id }) => id)) : undefined;
+  /** With an Idempotency-Key, the `newNote` of this request is stored only after the answer has been made. */
+  const answer = async (ctx: Context, order: Order, newNote?: string | null): Promise<OrderResponse> => {
+    const [summaries, noted] = await Promise.all([payments.of([order]), notedAmong(ctx, [order])]);
+    return withETag(ctx, order, summaries.get(order.id), noted ? Boolean(newNote) || noted.has(order.id) : null);
+  };
   return mount(operations, {
     placeOrder: async ({ body, user, ctx }) => {
       if (body.customer || shopRules.placement === 'storefront' || hasRole(ctx, 'warehouse'))
@@ -55,7 +65,7 @@ export const orderRoutes = (get: Resolve) => {
       // No spread: in Node.js 20, a copy that gets more properties takes 2 µs longer.
       const order = await placeOrder.execute(Object.assign({}, body, { customer, userId: user.userId, mayDiscount }));
       ctx.set('Location', `/api/orders/${order.id}`);
-      return withETag(ctx, order);
+      return withETag(ctx, order, undefined, seesNotes(ctx) ? false : null);
     },
 
     listOrders: async ({ query, user, ctx }) => {
@@ -65,11 +75,12 @@ export const orderRoutes = (get: Resolve) => {
       const owner = asksForOthers || hasRole(ctx, 'storefront', 'warehouse') ? query.userId : user.userId;
       const { data, nextCursor } = await readOrders.list(owner, query);
       await pace.takeTurn(owner ?? user.userId, 'list', data);
-      const summaries = await payments.of(data);
-      return { data: data.map((order) => toResponse(order, summaries.get(order.id))), nextCursor };
+      const [summaries, noted] = await Promise.all([payments.of(data), notedAmong(ctx, data)]);
+      return { data: data.map((order) => toResponse(order, summaries.get(order.id), noted?.has(order.id))), nextCursor };
     },
 
-    exportOrders: ({ query, ctx }) => sendCsv(ctx, csvOf(readOrders.pages(query), payments)),
+    exportOrders: ({ query: { format, timeZone, ...filters }, ctx }) =>
+      sendTable(ctx, orderTable(readOrders.pages(filters), payments, timeZone), format),
 
     streamOrders: async ({ user, ctx }) => {
       const stream = await liveUpdates.open(user, ctx.get('Last-Event-ID'));
@@ -109,7 +120,8 @@ export const orderRoutes = (get: Resolve) => {
       return answer(ctx, await cancelOrder.execute(input));
     },
 
-    sendOrder: async ({ params, body, user, ctx }) => answer(ctx, await advanceOrder.send(params.id, user.userId, ifGiven(body))),
+    sendOrder: async ({ params, body, user, ctx }) =>
+      answer(ctx, await advanceOrder.send(params.id, user.userId, ifGiven(body), versionsIn(ctx.headers['if-match']))),
 
     deliverOrder: async ({ params, body, user, ctx }) =>
       answer(ctx, await advanceOrder.deliver(params.id, user.userId, ifGiven(body))),
@@ -117,22 +129,56 @@ export const orderRoutes = (get: Resolve) => {
     changeOrderAddress: async ({ params, body, user, ctx }) =>
       answer(ctx, await manageOrder.changeAddress(params.id, user.userId, body, versionsIn(ctx.headers['if-match']))),
 
-    holdOrder: async ({ params, body, user, ctx }) => answer(ctx, await manageOrder.hold(params.id, user.userId, body.note)),
+    holdOrder: async ({ params, body, user, ctx }) =>
+      answer(ctx, await manageOrder.hold(params.id, user.userId, body.note), body.note),
 
     releaseOrder: async ({ params, body, user, ctx }) =>
-      answer(ctx, await manageOrder.release(params.id, user.userId, body.note)),
+      answer(ctx, await manageOrder.release(params.id, user.userId, body.note), body.note),
 
     addOrderNote: ({ params, body, user }) => manageOrder.addNote(params.id, user.userId, body.text),
+
+    cancelOrderItems: async ({ body, ...request }) =>
+      answer(request.ctx, await manageOrder.cancelItems(changeRequest(request, body.note), body), body.note),
+
+    sendParcel: async ({ params, body: { lines, ...shipment }, user, ctx }) => {
+      const parcel = { lines, shipment: ifGiven(shipment) };
+      return answer(ctx, await advanceOrder.sendParcel(params.id, user.userId, parcel, versionsIn(ctx.headers['if-match'])));
+    },
+
+    deliverParcel: async ({ params, user, ctx }) =>
+      answer(ctx, await advanceOrder.deliverParcel(params.id, user.userId, params.number, versionsIn(ctx.headers['if-match']))),
+
+    openReturn: async ({ body, ...request }) =>
+      answer(request.ctx, await manageOrder.openReturn(changeRequest(request), body.lines, body.reason)),
+
+    receiveReturn: async ({ body, ...request }) =>
+      answer(
+        request.ctx,
+        await manageOrder.receiveReturn(changeRequest(request, body.note), request.params.number, body),
+        body.note,
+      ),
+
+    cancelReturn: async ({ body, ...request }) =>
+      answer(request.ctx, await manageOrder.cancelReturn(changeRequest(request, body.note), request.params.number), body.note),
   });
 };
 
 type Context = OperationRequest['ctx'];
 
-const requestedOrder = ({
-  params,
-  user,
-  ctx,
-}: Pick<OperationRequest, 'user' | 'ctx'> & { readonly params: { readonly id: string } }) => ({
+type OrderRequest = Pick<OperationRequest, 'user' | 'ctx'> & { readonly params: { readonly id: string } };
+
+const changeRequest = ({ params, user, ctx }: OrderRequest, note?: string | null): ChangeRequest => ({
+  orderId: params.id,
+  actor: user.userId,
+  note,
+  ifVersions: versionsIn(ctx.headers['if-match']),
+});
+
+/** People who pack learn that an order has a note, so that they can ask an admin. The API key of a warehouse does not. */
+const seesNotes = (ctx: Context): boolean =>
+  isAdmin(ctx) || (hasRole(ctx, 'warehouse') && !ctx.state.principal.userId.startsWith(userIdPrefixes.key));
+
+const requestedOrder = ({ params, user, ctx }: OrderRequest) => ({
   orderId: params.id,
   userId: user.userId,
   mayReadAny: hasRole(ctx, ...keyRoles),
@@ -146,11 +192,11 @@ const ifGiven = (shipment: Shipment): Shipment | undefined =>
   Object.values(shipment).some((value) => value !== null) ? shipment : undefined;
 
 /** An erasure changes an order but not its version. With the same tag, clients would keep their copy of the personal data. */
-const withETag = (ctx: Context, order: Order, payment?: PaymentSummary): OrderResponse => {
-  // A refund does not change the version either. The tag stays valid for If-Match, but the client's copy may be outdated.
-  if (payment?.hasOwnChanges) delete ctx.req.headers['if-none-match'];
+const withETag = (ctx: Context, order: Order, payment: PaymentSummary | undefined, hasNote: boolean | null): OrderResponse => {
+  // A refund or a note does not change the version either. The tag stays valid for If-Match, but the client's copy may be outdated.
+  if (hasNote === true || payment?.hasOwnChanges) delete ctx.req.headers['if-none-match'];
   ctx.set('ETag', isPseudonym(order.userId) ? `"${order.version}-${order.userId}"` : `"${order.version}"`);
-  return toResponse(order, payment);
+  return toResponse(order, payment, hasNote);
 };
 
 const entityTags = /(W\/)?"([!#-~\u{80}-\u{ff}]*)"/gu;

@@ -1,5 +1,6 @@
 import type { OrderNote, OrderResponse } from '@ordermill/contracts';
 import type { OperatedDatabase, PersonalData } from '@ordermill/service-kit';
+import { withMilestones } from './milestones.js';
 import { fromRow, type OrderRow } from './order-view.js';
 import { notesCategory } from './postgres-notes.js';
 import { PostgresPaymentSummaries } from './postgres-payments.js';
@@ -11,10 +12,11 @@ export const otherStreams: readonly string[] = [...recordedCategories, notesCate
 
 export const orderData: PersonalData = {
   rows: 'select * from orders where user_id = $1 order by created_at',
-  orders: `select id::text as id, status not in ('delivered', 'cancelled') as open from orders where user_id = $1`,
+  // `to_jsonb` also works before the migration that adds `returns`.
+  orders: `select id::text as id, status not in ('delivered', 'cancelled') or to_jsonb(orders) @> '{"returns": [{"status": "open"}]}' as open
+           from orders where user_id = $1`,
   erase: async ({ userId, pseudonym, orderIds, erased }, database) => {
     const columns = await database.columnsOf('orders');
-    const hasKeys = (await database.columnsOf('order_keys')).length > 0;
     const changes = Object.entries({
       user_id: pseudonym,
       description: `'erased'`,
@@ -24,22 +26,28 @@ export const orderData: PersonalData = {
       shipping_address: 'null',
       metadata: 'null',
       shipment: 'null',
+      parcels: `${erased('parcels')}::jsonb`,
+      returns: `${erased('returns', `'order.return-opened'`)}::jsonb`,
       search_reference: 'null',
       search_email: 'null',
       search_name: 'null',
     }).flatMap(([column, value]) => (columns.includes(column) ? [`${column} = ${value}`] : []));
     return [
       `update orders set ${changes.join(', ')} where user_id = ${userId} and id::text = any(${orderIds})`,
-      // A repeated request still gets its first response, so that it places no second order.
-      `update eventing.answers set body = ${erased('body', `'order.created'`)}
+      // A repeated request still gets its first response, so that it places no second order. An order has the fields of both events.
+      `update eventing.answers set body = ${erased(erased('body', `'order.created'`), `'order.return-opened'`)}
        where substring(body from '"id":"([^"]+)"') = any(${orderIds})`,
       String.raw`update eventing.answers set body = regexp_replace(body, '"text":"(?:[^"\\]|\\.)*"', '"text":"erased"')
        where substring(body from '^\{"orderId":"([^"]+)","text":') = any(${orderIds})`,
       // The service writes the remaining keys again.
-      ...(hasKeys ? [`delete from order_keys where id = any(${orderIds}::text[]::uuid[])`] : []),
+      ...((await hasKeys(database)) ? [`delete from order_keys where id = any(${orderIds}::text[]::uuid[])`] : []),
     ];
   },
+  // A replica may have read an order for its search keys already. It discards those keys when it finds that the turn was taken.
+  beforeErase: async (database) => ((await hasKeys(database)) ? ['update order_keys_turn set turn = turn + 1'] : []),
 };
+
+const hasKeys = async (database: OperatedDatabase): Promise<boolean> => (await database.columnsOf('order_keys')).length > 0;
 
 /** The orders of a user as the API returns them, and the notes about them. Both are oldest first. */
 export const exportOrders = async (
@@ -47,7 +55,10 @@ export const exportOrders = async (
   userId: string,
 ): Promise<{ readonly orders: readonly OrderResponse[]; readonly notes: readonly OrderNote[] }> => {
   const rows = await database.query<Record<string, unknown>>({ text: orderData.rows, values: [userId] });
-  const orders = rows.map((row) => fromRow(inCamelCase(row) as unknown as OrderRow));
+  const orders = await withMilestones(
+    database,
+    rows.map((row) => fromRow(inCamelCase(row) as unknown as OrderRow)),
+  );
   const payments = await new PostgresPaymentSummaries(database).of(orders);
   const notes = await database.query<Omit<OrderNote, 'createdAt'> & { readonly time: Date }>({
     text: `select subject as "orderId", data ->> 'note' as text, metadata ->> 'actor' as author, time
@@ -55,7 +66,13 @@ export const exportOrders = async (
     values: [orders.map(({ id }) => `${notesCategory}-${id}`)],
   });
   return {
-    orders: orders.map((order) => toResponse(order, payments.get(order.id))),
+    orders: orders.map((order) =>
+      toResponse(
+        order,
+        payments.get(order.id),
+        notes.some(({ orderId }) => orderId === order.id),
+      ),
+    ),
     notes: notes.map(({ time, ...note }) => ({ ...note, createdAt: time.toISOString() })),
   };
 };

@@ -1,9 +1,13 @@
+import type { FulfilmentState } from '@ordermill/contracts';
 import { type Projected, toViewRow, type ViewRow, viewTimes } from '@ordermill/eventing/event-sourcing';
 import { EntitySchema } from 'typeorm';
-import { evolve, givenDetails, type Order, type OrderEvent, type OrderState } from '../domain/order.js';
+import { evolve, type Order, type OrderEvent, type OrderState } from '../domain/order.js';
+import { isPartlySent } from '../domain/pieces.js';
+import { givenDetails } from '../domain/placement.js';
 import { type SearchColumns, searchColumnsOf } from './search.js';
 
-export type OrderRow = ViewRow<Order> & SearchColumns;
+/** `partlySent` is true or null, because instances of earlier releases leave it null. */
+export type OrderRow = ViewRow<Order> & SearchColumns & { readonly partlySent?: true | null };
 
 export const orderView = new EntitySchema<OrderRow>({
   name: 'order',
@@ -30,6 +34,10 @@ export const orderView = new EntitySchema<OrderRow>({
     shipment: { type: 'jsonb', nullable: true },
     disputes: { type: 'jsonb', nullable: true },
     lostDisputes: { type: 'jsonb', name: 'lost_disputes', nullable: true },
+    parcels: { type: 'jsonb', nullable: true },
+    cancellations: { type: 'jsonb', nullable: true },
+    returns: { type: 'jsonb', nullable: true },
+    partlySent: { type: 'boolean', name: 'partly_sent', nullable: true },
     searchReference: { type: 'text', name: 'search_reference', nullable: true },
     searchEmail: { type: 'text', name: 'search_email', nullable: true },
     searchName: { type: 'text', name: 'search_name', nullable: true },
@@ -41,9 +49,10 @@ export const orderStreams: Projected<OrderState, OrderEvent, OrderRow> = {
   initial: undefined,
   evolve,
   view: orderView,
-  toRow: (order) => order && Object.assign(searchColumnsOf(order), toViewRow(order)),
+  toRow: (order) => order && Object.assign(searchColumnsOf(order), toViewRow(order), { partlySent: isPartlySent(order) || null }),
 };
 
+/** The order without its milestones, which `withMilestones` adds. */
 export const fromRow = (row: OrderRow): Order => ({
   id: row.id,
   userId: row.userId,
@@ -62,4 +71,18 @@ export const fromRow = (row: OrderRow): Order => ({
   ...(row.shipment && { shipment: row.shipment }),
   ...(row.disputes && { disputes: row.disputes }),
   ...(row.lostDisputes && { lostDisputes: row.lostDisputes }),
+  ...(row.parcels && { parcels: row.parcels }),
+  ...(row.cancellations && { cancellations: row.cancellations }),
+  ...(row.returns && { returns: row.returns }),
 });
+
+// Only the log tells whether a cancelled order had been sent.
+const wasSent = `(status in ('sent', 'delivered') or (status = 'cancelled' and exists (
+  select from eventing.event_log where stream = 'order-' || orders.id and type = 'order.sent' offset 0)))`;
+
+/** SQL conditions on `orders`. `partial` has an index of its own. */
+export const hasFulfilment: Readonly<Record<FulfilmentState, string>> = {
+  none: `not ${wasSent}`,
+  partial: 'partly_sent',
+  complete: `partly_sent is null and ${wasSent}`,
+};

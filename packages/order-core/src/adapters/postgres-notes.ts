@@ -35,6 +35,17 @@ export class PostgresNotes extends Notes {
     });
   }
 
+  override async notedAmong(orderIds: readonly string[]): Promise<ReadonlySet<string>> {
+    const rows = await this.unitOfWork.database.query<{ readonly id: string }>({
+      name: 'read-noted-orders',
+      // `limit 1` makes PostgreSQL look up each stream, whatever its statistics say.
+      text: `select wanted.id from unnest($1::text[]) wanted (id)
+             cross join lateral (select from eventing.event_log where stream = '${notesCategory}-' || wanted.id and version = 1 limit 1) note`,
+      values: [orderIds],
+    });
+    return new Set(rows.map(({ id }) => id));
+  }
+
   override async read(orderId: string): Promise<readonly HistoryEntry[]> {
     const rows = await this.unitOfWork.database.query<Omit<HistoryEntry, 'time'> & { readonly time: Date }>({
       name: 'read-notes',

@@ -9,17 +9,12 @@ import {
   type TimerChange,
 } from '@ordermill/eventing/event-sourcing';
 import { OrderQueries, OrderRepository, Timeline } from '../application/ports.js';
-import {
-  type FulfilmentDelays,
-  type Order,
-  type OrderEvent,
-  orderNotFound,
-  type OrderState,
-  type ShopRules,
-} from '../domain/order.js';
+import { type Order, type OrderEvent, orderNotFound, type OrderState } from '../domain/order.js';
+import type { FulfilmentDelays, ShopRules } from '../domain/rules.js';
 import { candidatesOf, needsKeys } from './keys/candidates.js';
 import type { OrderKeys } from './keys/order-keys.js';
-import { fromRow, type OrderRow, orderStreams, orderView } from './order-view.js';
+import { withMilestones } from './milestones.js';
+import { fromRow, hasFulfilment, type OrderRow, orderStreams, orderView } from './order-view.js';
 import { recordedCategories, recordedStreamOf } from './recorded-streams.js';
 
 export class PostgresOrderRepository extends OrderRepository {
@@ -71,6 +66,12 @@ export const timersAfter = (event: OrderEvent, orderId: string, delays: Fulfilme
     case 'order.held':
     case 'order.address-changed':
     case 'order.shipment-changed':
+    case 'order.items-cancelled':
+    case 'order.parcel-sent':
+    case 'order.parcel-delivered':
+    case 'order.return-opened':
+    case 'order.return-received':
+    case 'order.return-cancelled':
       return [];
   }
 };
@@ -85,21 +86,23 @@ export class PostgresOrderQueries extends OrderQueries {
 
   override async find(orderId: string): Promise<Order | undefined> {
     const row = await this.database.findRow(orderView, { id: orderId });
-    return row ? fromRow(row) : undefined;
+    return row ? (await withMilestones(this.database, [fromRow(row)]))[0] : undefined;
   }
 
   override async list(userId: string | undefined, query: OrderListQuery): Promise<Page<Order>> {
     const usesKeys = needsKeys(query);
     if (usesKeys) await this.keys.catchUp();
+    const { fulfilment } = query;
     const where = [
       ['user_id =', userId],
       ['status =', query.status],
       ['right(id::text, 8) =', query.number],
+      ...(fulfilment ? [(): string => hasFulfilment[fulfilment]] : []),
     ] as const;
     const { rows, nextCursor } = await (usesKeys
       ? readPage(this.database, orderView, 'id', [], query, candidatesOf({ ...query, userId }))
       : readPage(this.database, orderView, 'id', where, query));
-    return { data: rows.map(fromRow), nextCursor };
+    return { data: await withMilestones(this.database, rows.map(fromRow)), nextCursor };
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * The streams with the events of other services about an order. The release dc502a1 fails on a type in `timeline` that it does not know, so newer
+ * The streams with the events of other services about an order. The third 0.1.0 fails on a type in `timeline` that it does not know, so newer
  * types go to `recorded`.
  */
 export const recordedCategories = ['timeline', 'recorded'] as const;

@@ -1,19 +1,32 @@
-import type { OrderResponse } from '@ordermill/contracts';
+import type { OrderProgress, OrderResponse } from '@ordermill/contracts';
+import { formatMoney } from '@ordermill/kernel';
 import { holdReasonOf, isOnHold, type Order } from '../domain/order.js';
 import type { PaymentSummary } from '../domain/payment.js';
+import { fulfilmentOf, parcelsOf } from '../domain/pieces.js';
 import { signedPriceOf } from '../domain/pricing.js';
+import { pricedLinesOf } from '../domain/refunds.js';
 
-export const toResponse = (order: Order, payment: PaymentSummary | undefined): Required<OrderResponse> => ({
+/** `hasNote` is null for callers who may not know. */
+export const toResponse = (
+  order: Order,
+  payment: PaymentSummary | undefined,
+  hasNote: boolean | null = null,
+): Required<OrderResponse> & OrderProgress => ({
   id: order.id,
   userId: order.userId,
   amount: order.amount,
   currency: order.currency,
   description: order.description,
-  items: order.items.map((item) => ({
+  items: pricedLinesOf(order).map(({ item, kind, sent, cancelled, returned, netMinor }) => ({
     name: item.name,
     price: signedPriceOf(item),
     quantity: item.quantity,
     sku: item.sku ?? null,
+    kind,
+    sent,
+    cancelled,
+    returned,
+    netAmount: formatMoney({ minor: netMinor, currency: order.currency }),
   })),
   status: order.status,
   cancelReason: order.cancelReason,
@@ -27,7 +40,30 @@ export const toResponse = (order: Order, payment: PaymentSummary | undefined): R
   shipment: order.shipment ?? null,
   onHold: isOnHold(order),
   holdReason: holdReasonOf(order),
-  payment: payment ? { status: payment.status, refunded: payment.refunded, ...(payment.onCredit && { onCredit: true }) } : null,
+  payment: payment
+    ? {
+        status: payment.status,
+        refunded: payment.refunded,
+        ...(payment.onCredit && { onCredit: true }),
+        ...(payment.disputed && { disputed: true }),
+      }
+    : null,
+  fulfilment: fulfilmentOf(order),
+  parcels: parcelsOf(order).map(({ number, lines, shipment, sentAt, deliveredAt }) => ({
+    number,
+    status: deliveredAt === null ? 'sent' : 'delivered',
+    lines: [...lines],
+    carrier: shipment?.carrier ?? null,
+    trackingNumber: shipment?.trackingNumber ?? null,
+    trackingUrl: shipment?.trackingUrl ?? null,
+    sentAt,
+    deliveredAt,
+  })),
+  cancellations: [...(order.cancellations ?? [])],
+  returns: [...(order.returns ?? [])],
+  addressVersion: order.addressVersion ?? 1,
+  itemsVersion: order.itemsVersion ?? 1,
+  hasNote,
   createdAt: order.createdAt,
   updatedAt: order.updatedAt,
   version: order.version,

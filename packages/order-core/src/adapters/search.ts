@@ -1,4 +1,4 @@
-import { compactCode } from '@ordermill/contracts';
+import { compactCode, withoutOrderLabel } from '@ordermill/contracts';
 import type { Order } from '../domain/order.js';
 
 /** Only instances of earlier releases search these columns. */
@@ -19,12 +19,21 @@ export const searchColumnsOf = ({ reference, customer, shippingAddress }: Order)
 
 /** The keys by which a search finds an order. The first character of a key says what it is. */
 export const searchKeysOf = (
-  { reference, customer, shippingAddress, shipment }: Pick<Order, 'reference' | 'customer' | 'shippingAddress' | 'shipment'>,
+  {
+    reference,
+    customer,
+    shippingAddress,
+    shipment,
+    parcels,
+  }: Pick<Order, 'reference' | 'customer' | 'shippingAddress' | 'shipment' | 'parcels'>,
   paymentReference: string | null | undefined,
 ): readonly string[] => [
   ...new Set([
     ...[reference, customer?.email, paymentReference].flatMap((text) => (text ? [textKey(text)] : [])),
-    ...(shipment?.trackingNumber ? [codeKey(shipment.trackingNumber)] : []),
+    // `shipment` describes the first parcel.
+    ...[{ shipment }, ...(parcels ?? []).slice(1)].flatMap((parcel) =>
+      parcel.shipment?.trackingNumber ? [codeKey(parcel.shipment.trackingNumber)] : [],
+    ),
     ...[customer?.name, shippingAddress?.name, shippingAddress?.company].flatMap((name) => (name ? nameKeys(name) : [])),
   ]),
 ];
@@ -32,7 +41,23 @@ export const searchKeysOf = (
 /** Typed text finds the orders that have one of the `exact` keys, or a key that begins with `prefix`. */
 export const keysFor = (typed: string): { readonly exact: readonly string[]; readonly prefix: string | undefined } => {
   const words = wordsOf(typed);
-  return { exact: [textKey(typed), codeKey(typed)], prefix: words.length > 0 ? wordsKey(words) : undefined };
+  // A reference may itself look like `Order 7`, so the text also counts as it was typed.
+  const exact = [typed, unwrapped(typed)].flatMap((text) => [textKey(text), codeKey(text)]);
+  return { exact: [...new Set(exact)], prefix: words.length > 0 ? wordsKey(words) : undefined };
+};
+
+/** The address in `Ada <ada@example.org>`, `mailto:ada@example.org` or `(ada@example.org),`. */
+const emailAddress = /[^\s"“”„«»‹›<>()[\],:;@]+@[^\s"“”„«»‹›<>()[\],:;?@]+/gu;
+
+/** Quotes, brackets, and the punctuation of the sentence that the text was copied from. */
+const enclosure = /^[\s"'\p{Pi}\p{Pf}\p{Ps}<]+|[\s"'\p{Pi}\p{Pf}\p{Pe}>.,;:!?]+$/gu;
+
+/** The value in pasted text: an email address without its name and brackets, or a number without its label. */
+export const unwrapped = (typed: string): string => {
+  const text = typed.normalize('NFKC').replaceAll(/\p{Cf}/gu, '');
+  // A name in front of an address can have an @ too.
+  const value = text.match(emailAddress)?.at(-1) ?? text;
+  return withoutOrderLabel(value.replaceAll(enclosure, '')).replaceAll(enclosure, '');
 };
 
 const textKey = (text: string): string => `=${fold(text)}`;

@@ -2,7 +2,7 @@ import type { CloudEvent, Handlers } from '@ordermill/eventing/event-sourcing';
 import type { Resolve, Subscriptions } from '@ordermill/service-kit';
 import { AdvanceOrder } from '../application/advance-order.js';
 import { CancelOrder } from '../application/cancel-order.js';
-import { ShopRules } from '../domain/order.js';
+import { ShopRules } from '../domain/rules.js';
 import { PostgresTimeline } from './postgres.js';
 
 /** Handles events of the payment and voucher services, and records each for the history of the order. */

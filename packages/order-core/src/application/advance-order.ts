@@ -1,6 +1,9 @@
-import type { EventData, HoldReason, Shipment } from '@ordermill/contracts';
+import type { EventData, Shipment } from '@ordermill/contracts';
 import { type Clock, DomainError } from '@ordermill/kernel';
-import { awaitsSending, decide, holdReasonOf, type Order, type OrderStep, type Paid } from '../domain/order.js';
+import { decide, expectVersion, type Order, type OrderStep, type Paid } from '../domain/order.js';
+import { awaitsSending } from '../domain/pieces.js';
+import type { ShopRules } from '../domain/rules.js';
+import { expectPossible, type NewParcel } from '../domain/shipping.js';
 import type { OrderRepository, PaymentSummaries } from './ports.js';
 
 /** The steps of an order from payment to delivery. */
@@ -9,6 +12,7 @@ export class AdvanceOrder {
     private readonly orders: OrderRepository,
     private readonly clock: Clock,
     private readonly payments?: PaymentSummaries,
+    private readonly rules?: ShopRules,
   ) {}
 
   /** `amount` is the value of the voucher, but at most the amount of the order. */
@@ -34,51 +38,59 @@ export class AdvanceOrder {
   }
 
   /** `requestedBy` is the warehouse or an admin; absent for a timer, which does nothing when the step is not possible. */
-  async send(orderId: string, requestedBy?: string, shipment?: Shipment): Promise<Order> {
-    const step = { type: 'send', shipment } as const;
-    const order = await this.advance(orderId, step, requestedBy, wasDisputed);
+  send(orderId: string, requestedBy?: string, shipment?: Shipment, ifVersions?: readonly number[]): Promise<Order> {
+    return this.dispatch(orderId, { type: 'send', shipment }, { requestedBy, ifVersions });
+  }
+
+  async sendParcel(orderId: string, requestedBy: string, parcel: NewParcel, ifVersions?: readonly number[]): Promise<Order> {
+    if (this.rules?.fulfilment !== 'manual')
+      throw new DomainError(
+        'conflict',
+        'fulfilment_not_manual',
+        'Timers send the orders of this shop. Parcels need FULFILMENT=manual.',
+      );
+    return this.dispatch(orderId, { type: 'send-parcel', ...parcel }, { requestedBy, ifVersions });
+  }
+
+  deliver(orderId: string, requestedBy?: string, shipment?: Shipment): Promise<Order> {
+    return this.advance(orderId, { type: 'deliver', shipment }, { requestedBy });
+  }
+
+  deliverParcel(orderId: string, requestedBy: string, number: number, ifVersions?: readonly number[]): Promise<Order> {
+    return this.advance(orderId, { type: 'deliver-parcel', number }, { requestedBy, ifVersions });
+  }
+
+  private async dispatch(orderId: string, step: OrderStep, request: Request): Promise<Order> {
+    const order = await this.advance(orderId, step, request, wasDisputed);
     if (!wasDisputed(order)) return order;
     // Earlier releases released an order after a lost dispute. Only its history tells.
     const payment = (await this.payments?.of([order]))?.get(orderId);
     for (const { disputeId, paymentVersion } of payment?.lostDisputes ?? []) await this.lose(orderId, disputeId, paymentVersion);
-    return this.advance(orderId, step, requestedBy);
+    return this.advance(orderId, step, request);
   }
 
-  deliver(orderId: string, requestedBy?: string, shipment?: Shipment): Promise<Order> {
-    return this.advance(orderId, { type: 'deliver', shipment }, requestedBy);
-  }
-
-  private advance(orderId: string, step: OrderStep, requestedBy?: string, unless?: (order: Order) => boolean): Promise<Order> {
+  private advance(
+    orderId: string,
+    step: OrderStep,
+    { requestedBy, ifVersions }: Request = {},
+    unless?: (order: Order) => boolean,
+  ): Promise<Order> {
     const at = this.clock.now().toISOString();
     return this.orders.change(orderId, (order) => {
       if (order && unless?.(order)) return [];
-      if (order && requestedBy !== undefined) expectPossible(step, order);
-      return decide({ actor: requestedBy ?? 'order', at, ...step }, order);
+      if (order && requestedBy !== undefined && (step.type === 'send' || step.type === 'deliver'))
+        expectPossible(step.type, order);
+      const events = decide({ actor: requestedBy ?? 'order', at, ...step }, order);
+      // A repeat changes nothing, so it succeeds at any version.
+      if (events.length > 0) expectVersion(order, ifVersions);
+      return events;
     });
   }
 }
 
-const wasDisputed = (order: Order): boolean => awaitsSending(order) && order.disputes !== undefined;
+interface Request {
+  readonly requestedBy?: string | undefined;
+  readonly ifVersions?: readonly number[] | undefined;
+}
 
-const whyHeld: Readonly<Record<HoldReason, string>> = {
-  dispute: 'The payment is disputed. The order can be sent when the dispute is won.',
-  dispute_lost: 'A lost dispute took a part of the money. An admin must release or cancel the order.',
-  admin: 'The order is on hold. An admin must release it first.',
-};
-
-const expectPossible = ({ type }: OrderStep, order: Order): void => {
-  const { status } = order;
-  if (status === 'sent' || status === 'delivered') return;
-  if (type === 'deliver')
-    throw new DomainError('conflict', 'order_not_deliverable', `The order is ${status}. Only a sent order can be delivered.`);
-  if (status === 'created')
-    throw new DomainError(
-      'conflict',
-      'order_not_sendable',
-      'The order waits for its payment. Only a confirmed order can be sent.',
-    );
-  if (status !== 'confirmed')
-    throw new DomainError('conflict', 'order_not_sendable', `The order is ${status}. Only a confirmed order can be sent.`);
-  const hold = holdReasonOf(order);
-  if (hold) throw new DomainError('conflict', 'order_not_sendable', whyHeld[hold]);
-};
+const wasDisputed = (order: Order): boolean => order.disputes !== undefined && awaitsSending(order);

@@ -1,5 +1,7 @@
 import { type Clock, DomainError } from '@ordermill/kernel';
-import { awaitsSending, decide, expectVersion, type Order, orderNotFound, type ShopRules } from '../domain/order.js';
+import { decide, expectVersion, type Order, orderNotFound } from '../domain/order.js';
+import { isPartlySent } from '../domain/pieces.js';
+import type { ShopRules } from '../domain/rules.js';
 import type { OrderRepository } from './ports.js';
 
 export interface CancelOrderInput {
@@ -41,21 +43,23 @@ export class CancelOrder {
     return this.orders.change(orderId, (order) => {
       const isOwner = isStorefront || order?.userId === requestedBy;
       if (requestedBy !== undefined && !isOwner && !isAdmin) throw orderNotFound();
-      const needsAdmin = order?.status === 'sent' && this.rules?.fulfilment === 'manual';
+      const needsAdmin = order?.status === 'sent' && !isPartlySent(order) && this.rules?.fulfilment === 'manual';
       if (requestedBy !== undefined && needsAdmin && !isAdmin) throw alreadySent();
       const byUser = isOwner ? 'cancelled_by_user' : 'cancelled_by_admin';
-      const events = decide({ type: 'cancel', reason: reason ?? byUser, detail, actor: requestedBy ?? 'order', at }, order);
+      // An event of another service cannot be refused, so it stops the pieces that have not left.
+      const type = requestedBy === undefined && order && isPartlySent(order) ? 'cancel-unsent' : 'cancel';
+      const events = decide({ type, reason: reason ?? byUser, detail, actor: requestedBy ?? 'order', at }, order);
       // After the decision: a precondition counts only where the request would succeed without it (RFC 9110, 13.2.1).
       expectVersion(order, ifVersions);
       return events;
     });
   }
 
-  /** After a full refund. An order that was sent keeps its status, because the goods have left. */
+  /** After a full refund. Goods that have left stay sent, and only the pieces that are left are cancelled. */
   afterRefund(orderId: string): Promise<Order> {
     const at = this.clock.now().toISOString();
     return this.orders.change(orderId, (order) =>
-      order && awaitsSending(order) ? decide({ type: 'cancel', reason: 'payment_refunded', actor: 'order', at }, order) : [],
+      order ? decide({ type: 'cancel-unsent', reason: 'payment_refunded', actor: 'order', at }, order) : [],
     );
   }
 }

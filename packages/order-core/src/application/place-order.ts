@@ -1,6 +1,7 @@
 import { isPseudonym, type PlaceOrderBody } from '@ordermill/contracts';
 import { type Clock, formatMoney, type IdGenerator, invalidField } from '@ordermill/kernel';
-import { decide, givenDetails, type Order } from '../domain/order.js';
+import { decide, type Order } from '../domain/order.js';
+import { givenDetails } from '../domain/placement.js';
 import { priceOrder } from '../domain/pricing.js';
 import type { OrderRepository } from './ports.js';
 

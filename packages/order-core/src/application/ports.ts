@@ -32,6 +32,8 @@ export abstract class PaymentSummaries {
 export abstract class Notes {
   /** Stores the note and the changes of `work` atomically. `work` runs again after a conflict. */
   abstract add<Result>(note: OrderNote, work: () => Promise<Result>): Promise<Result>;
+  /** Those of these orders that have a note. */
+  abstract notedAmong(orderIds: readonly string[]): Promise<ReadonlySet<string>>;
   /** Oldest first. */
   abstract read(orderId: string): Promise<readonly HistoryEntry[]>;
 }

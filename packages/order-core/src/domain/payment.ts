@@ -9,6 +9,7 @@ export const summarizedTypes = [
   'payment.voided',
   'payment.refunded',
   'payment.refund-failed',
+  'payment.disputed',
   'payment.dispute-closed',
 ] as const;
 
@@ -26,6 +27,8 @@ export interface PaymentSummary extends Readonly<OrderPayment> {
   readonly reference: string | null;
   /** Lost disputes that took a part of the order's money, each with the `sequence` of its end. */
   readonly lostDisputes: readonly { readonly disputeId: string; readonly paymentVersion: number }[];
+  /** True while `refunded` includes a lost dispute. */
+  readonly hasLoss?: true;
   /** Whether the payment has changed in a way that does not change the version of the order. */
   readonly hasOwnChanges: boolean;
 }
@@ -40,30 +43,48 @@ export const summarizePayment = (events: readonly PaymentEvent[], currency: stri
   let status: OrderPayment['status'] = 'pending';
   let confirmed: EventData<'payment.confirmed'> | undefined;
   let hasOwnChanges = false;
+  const openDisputes = new Set<string>();
+  const received = (): number => minorOf(confirmed?.amount) - minorOf(confirmed?.waived);
+  // A lost dispute counts only up to the payment, also if a refund succeeds after it.
+  const sumOfRefunds = (): number =>
+    Math.min(
+      [...refunds.values()].reduce((sum, minor) => sum + minor, 0),
+      confirmed ? minorOf(confirmed.amount) : Infinity,
+    );
+  const isAllRefunded = (): boolean => status === 'confirmed' && sumOfRefunds() > 0 && sumOfRefunds() >= received();
   for (const { type, sequence, data } of events.toSorted((a, b) => a.sequence - b.sequence)) {
     // Surplus money never paid the order.
     if (('surplus' in data && data.surplus) || (data.currency ?? currency) !== currency) continue;
     const paysInvoice = type === 'payment.confirmed' && confirmed !== undefined;
-    hasOwnChanges ||= paysInvoice || type === 'payment.voided' || type === 'payment.refunded';
+    hasOwnChanges ||= paysInvoice || type === 'payment.voided' || type === 'payment.refunded' || type === 'payment.disputed';
     if (type === 'payment.confirmed') [status, confirmed] = ['confirmed', data];
     else if (type === 'payment.declined') status = 'declined';
     else if (type === 'payment.voided') status = 'voided';
     else if (type === 'payment.refunded') refunds.set(data.refundId, minorOf(data.amount));
     else if (type === 'payment.refund-failed') refunds.delete(data.refundId);
-    else if (type === 'payment.dispute-closed' && data.outcome === 'lost')
-      lostDisputes.push({ disputeId: data.disputeId, paymentVersion: sequence });
+    else if (type === 'payment.disputed') openDisputes.add(data.disputeId);
+    else if (type === 'payment.dispute-closed') {
+      openDisputes.delete(data.disputeId);
+      if (data.outcome === 'lost') lostDisputes.push({ disputeId: data.disputeId, paymentVersion: sequence });
+      else if (refunds.has(data.disputeId)) {
+        // A win after a loss brings the money back, but the status does not change back.
+        if (isAllRefunded()) status = 'refunded';
+        refunds.delete(data.disputeId);
+      }
+    }
   }
-  const refunded = [...refunds.values()].reduce((sum, minor) => sum + minor, 0);
-  const isAllRefunded = status === 'confirmed' && refunded > 0 && refunded >= minorOf(confirmed?.amount);
+  const refunded = sumOfRefunds();
   const onCredit = confirmed?.decision.policy === 'credit-limit';
   const ifMoved = (minor: number): string => formatMoney({ minor: onCredit ? 0 : minor, currency });
   return {
-    status: isAllRefunded ? 'refunded' : status,
+    status: isAllRefunded() ? 'refunded' : status,
     refunded: formatMoney({ minor: refunded, currency }),
     ...(onCredit && { onCredit }),
-    moved: { received: ifMoved(minorOf(confirmed?.amount) - minorOf(confirmed?.waived)), refunded: ifMoved(refunded) },
+    ...(openDisputes.size > 0 && { disputed: true }),
+    moved: { received: ifMoved(received()), refunded: ifMoved(refunded) },
     reference: confirmed?.reference ?? null,
     lostDisputes,
+    ...(lostDisputes.some(({ disputeId }) => refunds.has(disputeId)) && { hasLoss: true }),
     hasOwnChanges,
   };
 };

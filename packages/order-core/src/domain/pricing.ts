@@ -1,12 +1,17 @@
 import { maximumAmount, type OrderItem } from '@ordermill/contracts';
 import { compareMoney, decimalsOf, DomainError, formatMoney, invalidField, type Money, parseMoney } from '@ordermill/kernel';
 
+type ItemInput = Omit<OrderItem, 'price' | 'kind'> & {
+  readonly price: string | number;
+  readonly kind?: OrderItem['kind'] | 'goods' | null;
+};
+
 export interface PriceInput {
   readonly currency: string;
   /** Allows negative prices and a total of zero. */
   readonly mayDiscount?: boolean;
   readonly amount?: string | number | undefined;
-  readonly items?: readonly (Omit<OrderItem, 'price'> & { readonly price: string | number })[] | undefined;
+  readonly items?: readonly ItemInput[] | undefined;
 }
 
 export interface Price {
@@ -28,13 +33,13 @@ export const priceOrder = ({ currency, amount, items, mayDiscount = false }: Pri
   const priceOf = (value: string | number, path: string): Money => limited(parseMoney(value, currency, path), path);
   const stated = amount === undefined ? undefined : priceOf(amount, 'amount');
   if (stated?.minor === 0 && !mayDiscount) throw invalidField('amount', 'must be more than zero');
-  const lines = (items ?? []).map(({ name, price: signed, quantity, sku }, index) => {
+  const lines = (items ?? []).map(({ name, price: signed, quantity, sku, kind }, index) => {
     const path = `items.${index}.price`;
     const price = priceOf(String(signed).replace(/^-/, ''), path);
     const isDiscount = Number(signed) < 0;
     if (isDiscount && !mayDiscount)
       throw invalidField(path, 'must not be negative: only the storefront and admins give discounts');
-    return { name, price, quantity, sku, isDiscount };
+    return { name, price, quantity, sku, kind, isDiscount };
   });
   // With the limit on the sum before discounts, every sum that passes is exact.
   const sumOf = (ofDiscounts: boolean): number =>
@@ -49,12 +54,13 @@ export const priceOrder = ({ currency, amount, items, mayDiscount = false }: Pri
   if (!stated && minor === 0 && !mayDiscount) throw invalidField('items', 'must add up to more than zero');
   return {
     amount: formatMoney(stated ?? sum),
-    items: lines.map(({ name, price, quantity, sku, isDiscount }) => ({
+    items: lines.map(({ name, price, quantity, sku, kind, isDiscount }) => ({
       name,
       price: formatMoney(price),
       quantity,
       ...(sku && { sku }),
       ...(isDiscount && { isDiscount }),
+      ...(kind && kind !== 'goods' && !isDiscount && { kind }),
     })),
   };
 };

@@ -1,13 +1,15 @@
 import { Readable } from 'node:stream';
-import { text as textOf } from 'node:stream/consumers';
 import type { OrderListQuery } from '@ordermill/contracts';
 import { type CloudEvent, dataSchemaOf, InProcessEventBus, newId } from '@ordermill/eventing/event-sourcing';
 import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/eventing/testing';
 import { type Resolve, wireService } from '@ordermill/service-kit';
 import { expect } from 'chai';
-import { csvOf } from '../../src/adapters/export.js';
+import { orderTable } from '../../src/adapters/export.js';
 import { OrderKeys } from '../../src/adapters/keys/order-keys.js';
+import { orderData } from '../../src/adapters/operations.js';
+import { toResponse } from '../../src/adapters/response.js';
 import { AdvanceOrder } from '../../src/application/advance-order.js';
+import { CancelOrder } from '../../src/application/cancel-order.js';
 import { ManageOrder } from '../../src/application/manage-order.js';
 import { PlaceOrder, type PlaceOrderInput } from '../../src/application/place-order.js';
 import { OrderQueries, OrderRepository, PaymentSummaries } from '../../src/application/ports.js';
@@ -31,10 +33,13 @@ const ordersOf = <Item>(items: readonly Item[]): readonly (readonly Item[])[] =>
 describe('The back office of orders', () => {
   let server: Awaited<ReturnType<typeof openTestDatabase>>;
   let get: Resolve;
+  let warehouse: AdvanceOrder;
   before(async () => {
     server = await openTestDatabase(orderModule);
     const settings = { DISPATCH_DELAY_MS: 1_000, DELIVERY_DELAY_MS: 2_000 };
-    get = wireService(orderModule, settings, server.unitOfWork, new InProcessEventBus(new InMemoryDeadLetterStore()));
+    const bus = new InProcessEventBus(new InMemoryDeadLetterStore());
+    get = wireService(orderModule, settings, server.unitOfWork, bus);
+    warehouse = wireService(orderModule, { ...settings, FULFILMENT: 'manual' }, server.unitOfWork, bus)(AdvanceOrder);
   });
   after(() => server.database.close());
 
@@ -163,12 +168,14 @@ describe('The back office of orders', () => {
       settled,
       await stored(await place([])),
     ];
-    const file = await textOf(csvOf(Readable.from([orders]), get(PaymentSummaries)));
-    const [head = [], ...rows] = file
-      .trim()
-      .split('\r\n')
-      .map((line) => line.split(','));
-    expect(rows.map((row) => row[head.indexOf('unpaidInvoice')])).to.deep.equal(['100.00', '95.00', '0.00', '0.00', '0.00']);
+    const { columns, pages } = orderTable(Readable.from([orders]), get(PaymentSummaries), 'Pacific/Kiritimati');
+    const rows = [];
+    for await (const page of pages) rows.push(...page);
+    expect(rows.map((row) => columns['unpaidInvoice']?.(row))).to.deep.equal(
+      ['100.00', '95.00', '0.00', '0.00', '0.00'].map((amount) => ({ amount })),
+    );
+    expect(Object.keys(columns).at(-1)).to.equal('day');
+    expect(columns['day']?.([{ ...open, createdAt: '2026-11-21T10:00:00.000Z' }, undefined])).to.equal('2026-11-22');
   });
 
   it('knows that a paid invoice changes an order without changing its version', async () => {
@@ -197,6 +204,17 @@ describe('The back office of orders', () => {
       const all = [...data.map(({ id }) => id), ...(await found({ ...listed, cursor: nextCursor ?? '' }))];
       expect(all.filter((id) => ids.includes(id))).to.deep.equal('paymentStatus' in filters ? [first, held, last] : ids);
     }
+  });
+
+  it('knows of an open dispute, and counts a loss that was won later as no refund, without changing the status back', async () => {
+    const id = await place([paid, disputed]);
+    const summary = async () => (await get(PaymentSummaries).of([{ id, currency: 'EUR' }])).get(id);
+    expect(await summary()).to.include({ status: 'confirmed', disputed: true, hasOwnChanges: true });
+    const won: Step = ['dispute-closed', 6, { disputeId: 'du_1', outcome: 'won', reversed: true }];
+    await deliver(id, won, ['refunded', 4, { refundId: 'du_1', amount: '100.00' }], closed({ reversed: true }));
+    expect(await summary())
+      .to.include({ status: 'refunded', refunded: '0.00' })
+      .and.not.have.property('disputed');
   });
 
   it('finds an order by any word of a name, by tracking number and by payment id, but not by a replaced address', async () => {
@@ -260,6 +278,23 @@ describe('The back office of orders', () => {
     }
   });
 
+  it('discards the keys that a replica read before an erasure', async () => {
+    const id = await place([], { shippingAddress: { ...address, name: 'Zoe' } });
+    const operated = { query: server.database.query.bind(server.database), columnsOf: () => Promise.resolve(['id']) };
+    const erase = async () => {
+      for (const statement of (await orderData.beforeErase?.(operated)) ?? []) await query(statement);
+      await query('update orders set shipping_address = null where id = $1', id);
+    };
+    let erasing: Promise<void> | undefined;
+    const payments = get(PaymentSummaries);
+    // The replica asks for the payments between reading the orders and writing their keys.
+    const replica = new OrderKeys(server.database, {
+      of: (orders) => (erasing ??= erase()).then(() => payments.of(orders)),
+    });
+    await replica.catchUp();
+    expect(await query('select key from order_keys where id = $1', id)).to.deep.equal([{ key: '' }]);
+  });
+
   it('takes no personal data for an erased order, but repeats its steps', async () => {
     const userId = `erased-${newId()}`;
     const id = await place([paid], { userId });
@@ -278,5 +313,113 @@ describe('The back office of orders', () => {
     expect(await get(OrderRepository).change(id, () => [])).to.include({ status: 'sent', version: 3 });
     const again = place([], { customer: { id: userId, name: 'Zoe', email: null } });
     expect(await failure(again)).to.have.nested.property('errors[0].path', 'customer.id');
+  });
+
+  describe('with parcels', () => {
+    const items = [{ name: 'mug', price: '25.00', quantity: 4 }];
+    const lines = [{ line: 0, quantity: 1 }];
+    const sendOne = (id: string, trackingNumber: string | null = null) =>
+      warehouse.sendParcel(id, 'depot', { lines, shipment: { carrier: null, trackingNumber, trackingUrl: null } });
+
+    it('reads from the view what the stream says', async () => {
+      const orderId = await place([paid], { items });
+      const request = { orderId, actor: 'admin' };
+      await get(ManageOrder).changeAddress(orderId, 'admin', address);
+      await get(ManageOrder).cancelItems(request, { lines });
+      await sendOne(orderId);
+      await get(ManageOrder).openReturn(request, lines, 'Chipped');
+      await get(ManageOrder).receiveReturn(request, 1, {});
+      await warehouse.sendParcel(orderId, 'depot', {});
+      const order = await warehouse.deliver(orderId, 'depot');
+      expect(order).to.include({ addressVersion: 3, itemsVersion: 9 });
+      expect(await stored(orderId)).to.deep.equal(order);
+    });
+
+    it('lists by fulfilment, also with holds and by the tracking number of any parcel', async () => {
+      const userId = 'parcels';
+      const next = () => place([paid], { items, userId });
+      const [unsent, dropped, partly, held, whole, recalled] = [
+        await next(),
+        await next(),
+        await next(),
+        await next(),
+        await next(),
+        await next(),
+      ];
+      for (const id of [partly, held]) await sendOne(id);
+      await get(ManageOrder).changeAddress(partly, 'admin', { ...address, name: 'Una Partridge' });
+      await sendOne(partly, 'SECOND-2');
+      await deliver(held, disputed);
+      for (const id of [whole, recalled]) await warehouse.send(id, 'depot');
+      for (const orderId of [dropped, recalled]) await get(CancelOrder).execute({ orderId });
+      const own = (filters: Partial<OrderListQuery>) => found({ sort: 'oldest', ...filters }, userId);
+      expect(await own({ fulfilment: 'none' })).to.deep.equal([unsent, dropped]);
+      expect(await own({ fulfilment: 'partial' })).to.deep.equal([partly, held]);
+      expect(await own({ fulfilment: 'complete', onHold: false })).to.deep.equal([whole, recalled]);
+      expect(await own({ fulfilment: 'partial', onHold: false })).to.deep.equal([partly]);
+      expect(await own({ onHold: true })).to.deep.equal([held]);
+      for (const search of ['second 2', 'partri', `Order #${partly.slice(-8)}`])
+        expect(await found({ search, fulfilment: 'partial' }), search).to.deep.equal([partly]);
+      expect(toResponse(await stored(recalled), undefined).parcels).to.have.length(1);
+    });
+
+    it('holds the rest after a lost dispute, and cancels it when no money remains', async () => {
+      const [lost, allLost, refunded] = [
+        await place([paid], { items }),
+        await place([paid], { items }),
+        await place([paid], { items }),
+      ];
+      for (const id of [lost, allLost, refunded]) await sendOne(id);
+      await deliver(lost, disputed, taken, closed({}));
+      expect(await failure(sendOne(lost))).to.include({ code: 'order_not_sendable' });
+      await deliver(allLost, closed({ reversed: true }), disputed);
+      await deliver(refunded, ['reversed', 3, { reason: 'requested' }], ['reversed', 3, { reason: 'requested' }]);
+      for (const id of [allLost, refunded])
+        expect(toResponse(await stored(id), undefined)).to.nested.include({
+          status: 'sent',
+          fulfilment: 'complete',
+          onHold: false,
+          'items[0].cancelled': 3,
+        });
+    });
+
+    it('says what a small refund leaves out only while a lost dispute has returned money', async () => {
+      const orderId = await place([paid], { items });
+      const cancelOne = () => get(ManageOrder).cancelItems({ orderId, actor: 'admin' }, { lines, refund: '5.00' });
+      await deliver(orderId, disputed, taken, closed({}));
+      await cancelOne();
+      await deliver(orderId, ['dispute-closed', 9, { ...closed({})[2], outcome: 'won' }]);
+      await cancelOne();
+      const text = `select data ->> 'covered' as covered from eventing.event_log where subject = $1 and type = 'order.items-cancelled' order by version`;
+      expect(await query(text, orderId)).to.deep.equal([{ covered: '20.00' }, { covered: null }]);
+    });
+
+    it('refunds items on credit only when the invoice is paid', async () => {
+      const orderId = await place([['confirmed', 2, { decision: { policy: 'credit-limit' } }]], { items });
+      const cancelOne = () => get(ManageOrder).cancelItems({ orderId, actor: 'admin' }, { lines });
+      expect(await failure(cancelOne())).to.include({ code: 'payment_not_captured' });
+      await deliver(orderId, ['confirmed', 3, { decision: { policy: 'external' }, reference: 'transfer 1' }]);
+      expect(await cancelOne()).to.have.nested.property('cancellations[0].refund', '25.00');
+    });
+
+    it('refuses parcels while timers send the orders, and a reason for an erased order', async () => {
+      const orderId = await place([paid], { items, userId: `erased-${newId()}` });
+      expect(await failure(get(AdvanceOrder).sendParcel(orderId, 'depot', {}))).to.include({ code: 'fulfilment_not_manual' });
+      expect(await failure(sendOne(orderId, 'PX1'))).to.include({ code: 'order_erased' });
+      await warehouse.send(orderId, 'depot');
+      const open = (reason: string) => get(ManageOrder).openReturn({ orderId, actor: 'admin' }, lines, reason);
+      expect(await failure(open('Zoe has two.'))).to.include({ code: 'order_erased' });
+      expect(await open('')).to.have.nested.property('returns[0].reason', null);
+    });
+
+    it('gives the last piece to only one of a parcel and a cancellation', async () => {
+      const orderId = await place([paid], { items });
+      await warehouse.sendParcel(orderId, 'depot', { lines: [{ line: 0, quantity: 3 }] });
+      const results = await Promise.allSettled([
+        sendOne(orderId),
+        get(ManageOrder).cancelItems({ orderId, actor: 'admin' }, { lines }),
+      ]);
+      expect(results.map(({ status }) => status)).to.have.members(['fulfilled', 'rejected']);
+    });
   });
 });

@@ -1,5 +1,6 @@
+import { orderNumberIn } from '@ordermill/contracts';
 import { expect } from 'chai';
-import { keysFor, searchKeysOf } from '../../src/adapters/search.js';
+import { keysFor, searchKeysOf, unwrapped } from '../../src/adapters/search.js';
 
 /** The text that is compared with the reference of an order. */
 const keyOf = (typed: string): unknown => keysFor(typed).exact[0]?.slice(1);
@@ -18,6 +19,47 @@ describe('The text of a search', () => {
     it(`is ${key} however it is typed`, () => {
       for (const typed of spellings) expect(keyOf(typed), typed).to.equal(key);
     });
+});
+
+describe('Pasted text', () => {
+  it('gives the number of an order without its label', () => {
+    for (const typed of [
+      'Order #D5BB4943',
+      'order#d5bb4943',
+      'ORDER D5BB 4943',
+      'Order\u00A0#\u200BD5BB–4943',
+      '\uFEFFOrder: D5BB4943.',
+      'Order no. D5BB4943',
+      'Order number: #D5BB4943',
+      'Re: Your order #D5BB4943',
+      '“Order #D5BB4943”,',
+      '(#D5BB4943)',
+      'Ｏｒｄｅｒ ＃D5BB4943',
+    ])
+      expect(orderNumberIn(unwrapped(typed)), typed).to.equal('d5bb4943');
+    for (const typed of ['Order', 'Border #D5BB4943', 'Order #D5BB494'])
+      expect(orderNumberIn(unwrapped(typed)), typed).to.equal(undefined);
+  });
+
+  it('gives an email address without its name, brackets and punctuation', () => {
+    for (const typed of [
+      "<o'dea@example.org>",
+      "Anne O'Dea <O'Dea@Example.org>",
+      `"O'Dea, Anne @home" <o'dea@example.org>;`,
+      "anne@work.example < o'dea@example.org >",
+      "mailto:o'dea@example.org?subject=Hello",
+      "Anne [mailto:o'dea@example.org]",
+      '‹o’dea@example.org›',
+      "＜o'dea@example.org＞",
+      "'o'dea@example.org'",
+      "o'dea@example.org.",
+    ])
+      expect(keysFor(typed).exact, typed).to.include("=O'DEA@EXAMPLE.ORG");
+  });
+
+  it('finds a reference with or without a label', () => {
+    expect(keysFor('Order #WEB-7').exact).to.include.members(['=WEB-7', '=ORDER #WEB-7']);
+  });
 });
 
 describe('A search by name', () => {

@@ -1,8 +1,10 @@
-import type { PaymentCaseList, PaymentTotal, PaymentTotalsQuery } from '@ordermill/contracts';
+import type { LedgerEntry, LedgerQuery, Page, PaymentCaseList, PaymentTotal, PaymentTotalsQuery } from '@ordermill/contracts';
 import type { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
+import type { Table } from '@ordermill/service-kit';
 import { type RefundNote, RefundNotes } from '../application/ports.js';
+import { ledgerTable, readLedger } from './books/ledger.js';
+import { readTotals } from './books/totals.js';
 import { gatewayIdSql, readOpenCases } from './operations.js';
-import { readTotals } from './payment-totals.js';
 
 /** What only admins see of a payment. */
 export interface AdminDetails {
@@ -37,6 +39,14 @@ export class PostgresBackOffice extends RefundNotes {
 
   totals(query: PaymentTotalsQuery): Promise<readonly PaymentTotal[]> {
     return readTotals(this.unitOfWork.database, query);
+  }
+
+  ledger(query: LedgerQuery): Promise<Page<LedgerEntry>> {
+    return readLedger(this.unitOfWork.database, query);
+  }
+
+  ledgerTable(period: PaymentTotalsQuery): Table<LedgerEntry> {
+    return ledgerTable(this.unitOfWork.database, period);
   }
 
   async cases(limit: number): Promise<PaymentCaseList> {

@@ -1,5 +1,6 @@
 import {
   checkoutOperations,
+  type Dispute,
   paymentOperations,
   paymentReportOperations,
   type PaymentResponse,
@@ -9,7 +10,8 @@ import {
 } from '@ordermill/contracts';
 import { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { DomainError, formatMoney, invalidField } from '@ordermill/kernel';
-import { hasRole, mount, idempotentId, requireAnyRole, type Resolve } from '@ordermill/service-kit';
+import { hasRole, mount, idempotentId, requireAnyRole, type Resolve, sendTable } from '@ordermill/service-kit';
+import { CloseCase } from '../application/close-case.js';
 import { ConfirmPayment, PayByCard } from '../application/pay-by-card.js';
 import { PayOnPage } from '../application/pay-on-page.js';
 import { ReadPayments } from '../application/read-payments.js';
@@ -36,6 +38,7 @@ export const paymentRoutes = (get: Resolve) => {
   const confirmPayment = get(ConfirmPayment);
   const refundPayment = get(RefundPayment);
   const resolveStoppedRefund = get(ResolveStoppedRefund);
+  const closeCase = get(CloseCase);
   const backOffice = get(PostgresBackOffice);
   const unitOfWork = get(PostgresUnitOfWork);
   const paymentForAdmin = async (payment: Payment): Promise<PaymentResponse> =>
@@ -45,7 +48,13 @@ export const paymentRoutes = (get: Resolve) => {
   return mount(operations, {
     getPaymentTotals: async ({ query }) => ({ data: await backOffice.totals(query) }),
 
+    listLedger: ({ query }) => backOffice.ledger(query),
+
+    exportLedger: ({ query, ctx }) => sendTable(ctx, backOffice.ledgerTable(query), query.format),
+
     listPaymentCases: ({ query }) => backOffice.cases(query.limit),
+
+    closePaymentCase: async ({ params, user }) => paymentForAdmin(await closeCase.execute({ ...params, admin: user.userId })),
 
     listPayments: async ({ query, user, ctx }) => {
       const { userId = user.userId } = query;
@@ -83,8 +92,8 @@ export const paymentRoutes = (get: Resolve) => {
       return toResponse(await payByCard.execute({ orderId, userId, card, attemptId: idempotentId(ctx) }));
     },
 
-    confirmPayment: async ({ params: { orderId }, body: { reference }, user }) =>
-      paymentForAdmin(await confirmPayment.execute({ orderId, reference, confirmedBy: user.userId })),
+    confirmPayment: async ({ params: { orderId }, body: { reference, amount, late }, user }) =>
+      paymentForAdmin(await confirmPayment.execute({ orderId, reference, amount, late, confirmedBy: user.userId })),
 
     refundPayment: async ({ params: { orderId }, body: { amount, note }, user: { userId } }) => {
       const { payment, refund } = await unitOfWork.run(() =>
@@ -114,6 +123,16 @@ const toRefund = (
   return { ...refund, failureReason, surplus, waitsForDispute, ...(notes && { note, notedBy }) };
 };
 
+const toDispute = ({ id, amount, status, reason, refundable = false, dueBy = null, createdAt }: Dispute): Dispute => ({
+  id,
+  amount,
+  status,
+  reason,
+  refundable,
+  dueBy,
+  createdAt,
+});
+
 /** Copies only these properties, because a stored payment has more. */
 const toResponse = (payment: Payment, forAdmin?: AdminDetails): PaymentResponse => {
   const { orderId, amount, currency, status, reason, policy, attempts, refunds, createdAt, updatedAt } = payment;
@@ -126,11 +145,7 @@ const toResponse = (payment: Payment, forAdmin?: AdminDetails): PaymentResponse 
     policy,
     attempts: [...attempts],
     refunds: refunds.map((refund) => toRefund(refund, payment, forAdmin?.notes)),
-    disputes: (payment.disputes ?? []).map(({ refundable = false, dueBy = null, ...dispute }) => ({
-      ...dispute,
-      refundable,
-      dueBy,
-    })),
+    disputes: (payment.disputes ?? []).map(toDispute),
     waived: payment.waived ?? formatMoney({ minor: 0, currency }),
     ...(forAdmin && { gatewayId: forAdmin.gatewayId }),
     createdAt,

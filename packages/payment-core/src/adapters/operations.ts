@@ -1,4 +1,4 @@
-import type { PaymentCase, Refund } from '@ordermill/contracts';
+import { endedDisputeCases, type PaymentCase, type Refund } from '@ordermill/contracts';
 import type { OperatedDatabase, PersonalData } from '@ordermill/service-kit';
 
 /** SQL: the gateway's id of the charge that paid a row of `payments`. The log has it, whichever release stored the payment. */
@@ -11,7 +11,7 @@ export const paymentData: PersonalData = {
   // An order on credit is confirmed before it is paid.
   orders: `select order_id::text as id, status = 'pending' or (status = 'confirmed' and policy = 'credit-limit')
              or jsonb_path_exists(refunds, '$[*] ? (@.status == "pending" || @.status == "failed")')
-             or to_jsonb(payments) @> '{"disputes":[{"status":"open"}]}' as open
+             or jsonb_path_exists(to_jsonb(payments), '$.disputes[*] ? (@.status == "open" || exists(@.owed))') as open
            from payments where user_id = $1`,
   erase: async ({ userId, pseudonym, orderIds, erased }, database) => {
     const hasNotes = await hasTable(database, 'refund_notes');
@@ -62,24 +62,46 @@ export const withRefundNotes = async (
 /** @deprecated Use `PaymentCase` of `@ordermill/contracts`, which has more properties. */
 export type OpenCase = Readonly<Pick<PaymentCase, 'kind' | 'orderId' | 'amount' | 'currency' | 'reason'>>;
 
-/** Stopped refunds and open disputes, which wait for an admin: the nearest deadline first, then the oldest. */
+/** What waits for an admin, such as stopped refunds and open disputes: the nearest deadline first, then the oldest. */
 export const listOpenCases = async (database: OperatedDatabase): Promise<readonly PaymentCase[]> =>
   (await database.columnsOf('payments')).includes('disputes') ? readOpenCases(database) : [];
+
+/**
+ * SQL: the amount and reason of the case that the dispute `item` is, if any. A lost dispute counts as a refund only up to the money that remained, so
+ * the customer got the rest of it twice. That is computed here, so that it also finds the disputes that earlier releases recorded.
+ */
+const casesOfDispute = `
+  select item ->> 'amount', item ->> 'reason' where item ->> 'status' = 'open'
+  union all
+  select item ->> 'owed', '${endedDisputeCases.wonAfterLoss}' where item ->> 'status' = 'won' and item ? 'owed'
+  union all
+  select twice::text, '${endedDisputeCases.paidTwice}' from (
+    select least(
+      (item ->> 'amount')::numeric - coalesce(sum((refund ->> 'amount')::numeric) filter (where refund -> 'id' = item -> 'id'), 0),
+      coalesce(sum((refund ->> 'amount')::numeric) filter (where refund -> 'id' <> item -> 'id'), 0)) as twice
+    from jsonb_array_elements(refunds) refund where refund ->> 'status' <> 'failed'
+  ) lost where item ->> 'status' = 'lost' and not item @> '{"caseClosedAs":"lost"}' and twice > 0`;
 
 /** As `listOpenCases`, for a database with all migrations. */
 export const readOpenCases = (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
   database.query<PaymentCase>({
-    // The last condition is that of a partial index.
-    text: `select kind, item ->> 'id' as id, order_id::text as "orderId", item ->> 'amount' as amount,
-             coalesce(item #>> '{surplus,currency}', currency) as currency, why as reason, item ->> 'dueBy' as "dueBy",
-             item @> '{"refundable":true}' as refundable, item ->> 'createdAt' as "createdAt"
-           from payments, lateral (
-             select 'refund', item, item ->> 'failureReason' from jsonb_array_elements(refunds) item where item ->> 'status' = 'failed'
+    // The two conditions on `payments` are those of partial indexes.
+    text: `select kind, item ->> 'id' as id, order_id::text as "orderId", found.amount,
+             coalesce(item #>> '{surplus,currency}', currency) as currency, why as reason, open ->> 'dueBy' as "dueBy",
+             coalesce(open @> '{"refundable":true}', false) as refundable, item ->> 'createdAt' as "createdAt"
+           from (
+             select order_id, currency, refunds, disputes from payments
+             where refunds @> '[{"status":"failed"}]' or disputes @> '[{"status":"open"}]'
+             union
+             select order_id, currency, refunds, disputes from payments where disputes <> '[]'
+           ) payments, lateral (
+             select 'refund', item, null::jsonb, item ->> 'amount', item ->> 'failureReason'
+             from jsonb_array_elements(refunds) item where item ->> 'status' = 'failed'
              union all
-             select 'dispute', item, item ->> 'reason' from jsonb_array_elements(disputes) item where item ->> 'status' = 'open'
-           ) as found (kind, item, why)
-           where refunds @> '[{"status":"failed"}]' or disputes @> '[{"status":"open"}]'
-           order by item ->> 'dueBy', item ->> 'createdAt', order_id`,
+             select 'dispute', item, case when item ->> 'status' = 'open' then item end, amount, why
+             from jsonb_array_elements(disputes) item, lateral (${casesOfDispute}) as own (amount, why)
+           ) as found (kind, item, open, amount, why)
+           order by open ->> 'dueBy', item ->> 'createdAt', order_id`,
   });
 
 /** A kind of request that Stripe refuses because of the key. */

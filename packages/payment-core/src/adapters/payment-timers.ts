@@ -50,8 +50,10 @@ export const timersAfter = (event: PaymentEvent, orderId: string, payment: Payme
     case 'payment.disputed':
     case 'payment.dispute-closed':
       return [refundDue(`refund-${orderId}-${event.time}`, new Date(event.time))];
+    case 'payment.case-closed':
     case 'payment.checkout-opened':
     case 'payment.declined':
+    case 'payment.refund-claimed':
     case 'payment.refund-failed':
     case 'payment.refund-paid-elsewhere':
     case 'payment.refunded':

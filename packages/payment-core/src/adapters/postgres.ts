@@ -111,6 +111,13 @@ export const internalEvents = defineInternalEvents('/payment', {
   'payment.refund-pending': z.object({ refundId: z.string(), refusals: z.int().exactOptional() }),
   'payment.refund-resized': z.object({ refundId: z.string(), amount: z.string() }),
   'payment.refund-paid-elsewhere': z.object({ refundId: z.string(), reference: z.string() }),
+  'payment.refund-claimed': z.object({
+    reason: z.string(),
+    number: z.int(),
+    amount: z.string(),
+    covered: z.string().exactOptional(),
+  }),
+  'payment.case-closed': z.object({ disputeId: z.string() }),
   'credit.used': credit,
   'credit.freed': credit.extend({ refundId: z.string().exactOptional() }),
 });

@@ -4,6 +4,7 @@ import { EndPayment } from '../application/end-payment.js';
 import { ResolveAttempt } from '../application/pay-by-card.js';
 import { CarryOutRefunds } from '../application/carry-out-refunds.js';
 import { PayOnPage } from '../application/pay-on-page.js';
+import { RefundItems } from '../application/refund-items.js';
 import { FreeCredit, RequestPayment } from '../application/request-payment.js';
 import { GatewayPolls, nextPageRead, nextReportRead } from './gateway-polls.js';
 import { attemptOf } from './payment-timers.js';
@@ -11,6 +12,7 @@ import { attemptOf } from './payment-timers.js';
 export const paymentSubscriptions = (get: Resolve): Subscriptions<'payment'> => {
   const requestPayment = get(RequestPayment);
   const endPayment = get(EndPayment);
+  const refundItems = get(RefundItems);
   const freeCredit = get(FreeCredit);
   return {
     // An order with a voucher is charged when `order.discounted` states its discount.
@@ -19,6 +21,10 @@ export const paymentSubscriptions = (get: Resolve): Subscriptions<'payment'> => 
     },
     'order.discounted': ({ subject, data }) => requestPayment.execute({ orderId: subject, order: data }),
     'order.cancelled': ({ subject, data }) => endPayment.cancel(subject, data),
+    'order.items-cancelled': ({ subject, data: { number, refund, covered } }) =>
+      refundItems.execute(subject, { reason: 'items_cancelled', number, amount: refund, covered }),
+    'order.return-received': ({ subject, data: { number, refund, covered } }) =>
+      refundItems.execute(subject, { reason: 'items_returned', number, amount: refund, covered }),
     'payment.refunded': ({ subject, data }) => freeCredit.execute({ orderId: subject, refunded: data }),
   };
 };

@@ -18,7 +18,10 @@ export class EndPayment {
     const at = this.clock.now().toISOString();
     const refundId = this.ids.next();
     const ended = await this.payments.change(orderId, (payment) =>
-      decide({ type: 'cancel', charge: chargeFor(order), refundId, at }, payment),
+      decide(
+        { type: 'cancel', charge: chargeFor(order), refundId, followsRefund: order.reason === 'payment_refunded', at },
+        payment,
+      ),
     );
     if (ended?.status === 'voided' && ended.policy === 'credit-limit') {
       const { userId, currency } = ended;

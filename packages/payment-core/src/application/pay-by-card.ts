@@ -1,6 +1,6 @@
 import { type Clock, DomainError, formatMoney } from '@ordermill/kernel';
 import { decideCredit } from '../domain/credit.js';
-import { canTryAgain } from '../domain/attempts.js';
+import { canTryAgain, type Receipt } from '../domain/attempts.js';
 import { decide } from '../domain/decide.js';
 import { leftOf, openAttempt, type Payment, paymentNotFound, type PaymentState, type StoredPayment } from '../domain/payment.js';
 import type { Card } from '../domain/card.js';
@@ -94,10 +94,8 @@ const messages: Readonly<Record<string, string>> = {
   processing_error: 'The card could not be charged. Try again in a moment.',
 };
 
-export interface ConfirmPaymentInput {
+export interface ConfirmPaymentInput extends Receipt {
   readonly orderId: string;
-  /** Identifies the money where it was received, such as a bank transfer. Repeating a reference changes nothing. */
-  readonly reference: string;
   /** The admin who confirms it. */
   readonly confirmedBy: string;
 }
@@ -111,7 +109,7 @@ export class ConfirmPayment {
     private readonly clock: Clock,
   ) {}
 
-  async execute({ orderId, reference, confirmedBy }: ConfirmPaymentInput): Promise<Payment> {
+  async execute({ orderId, reference, amount, late, confirmedBy }: ConfirmPaymentInput): Promise<Payment> {
     // The page may be paid although its webhook has not come. That payment is committed even if this request is then refused.
     await this.payments.commit(
       orderId,
@@ -121,12 +119,13 @@ export class ConfirmPayment {
     const freeCredit = async (payment: PaymentState): Promise<void> => {
       if (!payment) return;
       const { userId, currency } = payment;
-      const received = { refundId: reference, amount: formatMoney(leftOf(payment)), currency };
+      // What was taken off the invoice is no longer owed either.
+      const received = { refundId: reference, amount: formatMoney(leftOf({ ...payment, waived: null })), currency };
       const at = this.clock.now().toISOString();
       await this.credits.change(userId, (credit) => decideCredit({ type: 'free', orderId, ...received, at }, credit));
     };
     const receive = (payment: StoredPayment, at: string) =>
-      decide({ type: 'receive', reference, actor: confirmedBy, at }, payment);
+      decide({ type: 'receive', reference, amount, late, actor: confirmedBy, at }, payment);
     return commitWhenPayable(this.payments, this.clock, orderId, receive, { also: freeCredit });
   }
 }

@@ -1,7 +1,18 @@
-import { parseMoney } from '@ordermill/kernel';
+import { isPseudonym } from '@ordermill/contracts';
+import { formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
 import type { CardSummary } from './card.js';
 import type { EventMetadata, PaymentEvent } from './events.js';
-import { type Capture, capturesOf, conflict, isOnCredit, labelOf, openAttempt, type StoredPayment } from './payment.js';
+import {
+  type Capture,
+  capturesOf,
+  conflict,
+  isFree,
+  isOnCredit,
+  labelOf,
+  leftOf,
+  openAttempt,
+  type StoredPayment,
+} from './payment.js';
 import { refundRest } from './refunds.js';
 
 /** The gateway's final answer to an attempt. */
@@ -31,17 +42,64 @@ export const startAttempt = (
   return [{ type: 'payment.attempted', ...metadata, data: { attemptId, card, label: labelOf(payment) } }];
 };
 
+/** Money that was received outside the gateway. */
+export interface Receipt {
+  /** Identifies the money where it was received, such as a bank transfer. Repeating a reference changes nothing. */
+  readonly reference: string;
+  /** How much has arrived, by default all that is due. It can be less for an invoice whose order has lost items, and the rest is then waived. */
+  readonly amount?: string | number | undefined;
+  /** Whether to record the money even if the order is cancelled. Its refund then opens. */
+  readonly late?: boolean | undefined;
+}
+
 /**
- * Records money that was received outside the gateway, once per receipt. An order on credit is confirmed before it is paid. Throws DomainError
- * if the order cannot be paid or a card is being charged.
+ * Records money that was received outside the gateway, once per receipt. An order on credit is confirmed before it is paid. With `late`, money for a
+ * cancelled order is recorded too, and its refund opens. Throws DomainError if the order cannot be paid or a card is being charged.
  */
-export const receiveMoney = (payment: StoredPayment, receipt: string, metadata: EventMetadata): readonly PaymentEvent[] => {
-  if (payment.receipt === receipt) return [];
-  if (!isOnCredit(payment)) expectPayable(payment);
-  const { userId, amount, currency } = payment;
+export const receiveMoney = (
+  payment: StoredPayment,
+  { reference, amount: arrived, late = false }: Receipt,
+  metadata: EventMetadata,
+): readonly PaymentEvent[] => {
+  const { orderId, userId, amount, currency, status } = payment;
+  // The step cannot go without a reference, and an erased order takes none.
+  const receipt = isPseudonym(userId) && late ? 'erased' : reference;
+  if (payment.receipt === receipt || payment.receipt === reference) return [];
   const decision = { policy: 'elsewhere', reason: `received elsewhere: ${receipt}`, seed: null };
   const data = { userId, amount, currency, decision, attemptId: null, reference: receipt };
-  return [{ type: 'payment.confirmed', ...metadata, data }];
+  const confirmed = (): PaymentEvent => ({
+    type: 'payment.confirmed',
+    ...metadata,
+    data: { ...data, ...waivedRest(payment, arrived) },
+  });
+  const wasLeftUnpaid = (status === 'voided' || status === 'declined') && !isFree(payment) && !payment.waived;
+  if (!wasLeftUnpaid) {
+    if (!isOnCredit(payment)) expectPayable(payment);
+    return [confirmed()];
+  }
+  if (!late)
+    throw conflict(
+      status === 'declined' ? 'payment_not_manual' : 'payment_not_payable',
+      `The payment was ${status}, and its order is cancelled. If the money has arrived anyway, send "late": true to record it and open its refund.`,
+    );
+  // A payment has at most one receipt, so the id of the order can name its refund.
+  return [confirmed(), ...refundRest({ ...payment, receipt }, { refundId: orderId, reason: 'order_cancelled' }, metadata)];
+};
+
+/** Throws DomainError for any other difference from the amount due, so that an instalment is not mistaken for the whole payment. */
+const waivedRest = (payment: StoredPayment, arrived: Receipt['amount']): { readonly waived?: string } => {
+  if (arrived === undefined) return {};
+  const { currency, claims } = payment;
+  const due = leftOf(payment);
+  const minor = due.minor - parseMoney(arrived, currency).minor;
+  if (minor === 0) return {};
+  if (minor < 0) throw invalidField('amount', `must be at most the ${formatMoney(due)} ${currency} that are due`);
+  if (!isOnCredit(payment) || !claims)
+    throw invalidField(
+      'amount',
+      `must be ${formatMoney(due)} ${currency}: only an open invoice with cancelled or returned items can be settled with less`,
+    );
+  return { waived: formatMoney({ minor, currency }) };
 };
 
 export const expectPayable = (payment: StoredPayment): void => {

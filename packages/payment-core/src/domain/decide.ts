@@ -1,9 +1,17 @@
 import type { PaymentMode } from '@ordermill/contracts';
-import { type ChargeOutcome, receiveMoney, settleAttempt, startAttempt } from './attempts.js';
+import { type ChargeOutcome, type Receipt, receiveMoney, settleAttempt, startAttempt } from './attempts.js';
 import type { CardSummary } from './card.js';
 import type { EventMetadata, PaymentEvent } from './events.js';
-import { type Charge, isFree, isOnCredit, openAttempt, paymentNotFound, type PaymentState } from './payment.js';
-import { refunded, refundPart, type RefundRequest, refundRest, stopped, unfinishedRefund } from './refunds.js';
+import { type Charge, isAllWaived, isFree, isOnCredit, openAttempt, paymentNotFound, type PaymentState } from './payment.js';
+import {
+  type Cancellation,
+  refundCancelled,
+  refunded,
+  refundPart,
+  type RefundRequest,
+  stopped,
+  unfinishedRefund,
+} from './refunds.js';
 import type { Verdict } from './policy.js';
 
 export type { ChargeOutcome };
@@ -11,9 +19,9 @@ export type { ChargeOutcome };
 export type PaymentCommand = { readonly at: string } & (
   | { readonly type: 'request'; readonly charge: Charge; readonly terms: PaymentTerms }
   | { readonly type: 'attempt'; readonly attemptId: string; readonly card: CardSummary; readonly actor: string }
-  | { readonly type: 'receive'; readonly reference: string; readonly actor: string }
+  | ({ readonly type: 'receive'; readonly actor: string } & Receipt)
   | { readonly type: 'settle'; readonly attemptId: string; readonly outcome: ChargeOutcome }
-  | { readonly type: 'cancel'; readonly charge: Charge; readonly refundId: string }
+  | ({ readonly type: 'cancel'; readonly charge: Charge } & Cancellation)
   | { readonly type: 'expire' }
   | { readonly type: 'refund'; readonly request: RefundRequest; readonly actor: string }
   | { readonly type: 'refund-succeeded'; readonly refundId: string }
@@ -46,7 +54,7 @@ export const decide = (command: PaymentCommand, payment: PaymentState): readonly
     case 'attempt':
       return startAttempt(payment, command, metadata);
     case 'receive':
-      return receiveMoney(payment, command.reference, metadata);
+      return receiveMoney(payment, command, metadata);
     case 'settle':
       return settleAttempt(payment, command, metadata);
     case 'refund':
@@ -84,16 +92,15 @@ const requestPayment = (charge: Charge, terms: PaymentTerms, metadata: EventMeta
 
 /** Refunds captured money. If there is none, as for an unpaid order on credit, voids the payment, even if the order is not known yet. */
 const cancel = (
-  { charge, refundId }: PaymentCommand & { readonly type: 'cancel' },
+  { charge, ...cancellation }: PaymentCommand & { readonly type: 'cancel' },
   payment: PaymentState,
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
   const reason = 'order_cancelled';
   if (!payment || payment.status === 'pending') return [voided(payment ?? charge, reason, metadata)];
-  if (payment.status !== 'confirmed') return [];
-  return isFree(payment) || payment.waived || isOnCredit(payment)
-    ? [voided(payment, reason, metadata)]
-    : refundRest(payment, { refundId, reason }, metadata);
+  if (payment.status === 'voided' || payment.status === 'declined') return [];
+  const hasNoMoney = payment.status === 'confirmed' && (isFree(payment) || isAllWaived(payment) || isOnCredit(payment));
+  return hasNoMoney ? [voided(payment, reason, metadata)] : refundCancelled(payment, cancellation, metadata);
 };
 
 const voided = ({ userId, amount, currency }: Charge, reason: string, metadata: EventMetadata): PaymentEvent => ({

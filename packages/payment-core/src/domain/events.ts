@@ -35,6 +35,9 @@ interface InternalData {
   /** An amount of zero removes the refund: its money went back in another way, or an admin discarded it. */
   'payment.refund-resized': { refundId: string; amount: string };
   'payment.refund-paid-elsewhere': { refundId: string; reference: string };
+  /** The order asks for `amount`, for its cancellation or return with this `number`. The refund that follows may be smaller, or missing. `covered` is copied from the order's event. */
+  'payment.refund-claimed': { reason: string; number: number; amount: string; covered?: string };
+  'payment.case-closed': { disputeId: string };
 }
 
 export type PaymentEvent =

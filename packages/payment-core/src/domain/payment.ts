@@ -1,5 +1,4 @@
 import {
-  type Dispute,
   manualRefund,
   type PaymentAttempt,
   type PaymentMode,
@@ -8,6 +7,15 @@ import {
   orderNumberOf,
 } from '@ordermill/contracts';
 import { addMoney, DomainError, formatMoney, type Money, parseMoney, subtractMoney } from '@ordermill/kernel';
+import {
+  type DisputeHistory,
+  type StoredDispute,
+  withClosedCase,
+  withClosedDispute,
+  withDisplaced,
+  withOpenDispute,
+  withOwedPaid,
+} from './disputes.js';
 import type { OrderLabel, PaymentEvent } from './events.js';
 
 export type { PaymentEvent };
@@ -34,8 +42,8 @@ export interface Payment extends Charge {
   readonly policy: string | null;
   readonly attempts: readonly PaymentAttempt[];
   readonly refunds: readonly Refund[];
-  readonly disputes?: readonly Dispute[];
-  /** The part of the amount that was too small to charge. */
+  readonly disputes?: readonly StoredDispute[];
+  /** The part of the amount that was too small to charge, or that was taken off an invoice. */
   readonly waived?: string | null;
   readonly createdAt: string;
   readonly updatedAt: string;
@@ -43,7 +51,7 @@ export interface Payment extends Charge {
 }
 
 /** A payment with the properties that only decisions need. */
-export interface StoredPayment extends Payment {
+export interface StoredPayment extends Payment, DisputeHistory {
   readonly paymentMode: PaymentMode;
   /** When the payment expires if the customer does not pay; null if a policy decides. */
   readonly expiresAt: string | null;
@@ -67,6 +75,8 @@ export interface StoredPayment extends Payment {
   readonly checkouts?: number;
   /** Money that did not pay the order: a second payment, or a wrong amount. */
   readonly surpluses?: readonly Capture[];
+  /** The cancellations and returns that have asked for their refund. */
+  readonly claims?: readonly { readonly reason: string; readonly number: number; readonly amount: string }[];
 }
 
 /** Money that the gateway has received. */
@@ -139,7 +149,7 @@ const newPayment = (event: PaymentEvent, orderId: string): PaymentState => {
 };
 
 const changeBy = (event: PaymentEvent, before: StoredPayment): Partial<StoredPayment> => {
-  const { attempts, refunds, refusals, disputes = [], surpluses = [], checkout, checkouts = 0 } = before;
+  const { attempts, refunds, refusals, surpluses = [], checkout, checkouts = 0 } = before;
   switch (event.type) {
     case 'payment.requested': {
       const { discount, email } = event.data;
@@ -177,6 +187,7 @@ const changeBy = (event: PaymentEvent, before: StoredPayment): Partial<StoredPay
           policy,
           reason,
           receipt: reference,
+          ...(waived !== undefined && { waived }),
           attempts: [...attempts, decidedAttempt(event, before)],
         };
       const settled = attempts.some(({ id }) => id === attemptId)
@@ -197,9 +208,18 @@ const changeBy = (event: PaymentEvent, before: StoredPayment): Partial<StoredPay
       const state = manual ? ({ status: 'failed', failureReason: manualRefund } as const) : ({ status: 'pending' } as const);
       const refund: Refund = { id, ...request, ...state, createdAt: event.time };
       return {
-        refunds: [...refunds, refund],
+        ...withNewRefund(before, refund),
         refusals: { ...refusals, [id]: 0 },
-        ...(refund.reason === 'order_cancelled' && { owesAll: true }),
+        ...(refund.reason === 'order_cancelled' && { owesAll: true, isCancelled: true }),
+      };
+    }
+    case 'payment.refund-claimed': {
+      const { covered = 0, ...claim } = event.data;
+      const left = leftOf(before);
+      const unpaid = Math.max(0, parseMoney(claim.amount, left.currency).minor - left.minor);
+      return {
+        claims: [...(before.claims ?? []), claim],
+        ...withDisplaced(before, unpaid + parseMoney(covered, left.currency).minor, left),
       };
     }
     case 'payment.refund-pending': {
@@ -216,10 +236,13 @@ const changeBy = (event: PaymentEvent, before: StoredPayment): Partial<StoredPay
     case 'payment.refund-resized': {
       const { refundId, amount } = event.data;
       const resized = refunds.map((refund) => (refund.id === refundId ? { ...refund, amount } : refund));
-      return withRefunds(
-        before,
-        resized.filter((refund) => Number(refund.amount) > 0),
-      );
+      const refund = refunds.find(({ id, surplus }) => id === refundId && !surplus);
+      // An admin who discards a refund no longer wants to pay it.
+      const isDisplaced = refund && refund.reason !== 'dispute_lost' && event.actor === 'payment';
+      const { currency } = before;
+      const rest = resized.filter((each) => Number(each.amount) > 0);
+      const less = isDisplaced ? parseMoney(refund.amount, currency).minor - parseMoney(amount, currency).minor : 0;
+      return { ...withRefunds(before, rest), ...withDisplaced(before, less, leftOf({ ...before, refunds: rest })) };
     }
     case 'payment.refund-paid-elsewhere': {
       const { [event.data.refundId]: _paid, ...others } = refusals;
@@ -234,16 +257,12 @@ const changeBy = (event: PaymentEvent, before: StoredPayment): Partial<StoredPay
     }
     case 'payment.reversed':
       return { owesAll: true };
-    case 'payment.disputed': {
-      const { disputeId: id, amount, reason, refundable = false, dueBy = null } = event.data;
-      const others = disputes.filter((dispute) => dispute.id !== id);
-      const { createdAt = event.time } = disputes.find((dispute) => dispute.id === id && dispute.status === 'open') ?? {};
-      return { disputes: [...others, { id, amount, status: 'open', reason, refundable, dueBy, createdAt }] };
-    }
-    case 'payment.dispute-closed': {
-      const { disputeId, outcome: status } = event.data;
-      return { disputes: disputes.map((dispute) => (dispute.id === disputeId ? { ...dispute, status } : dispute)) };
-    }
+    case 'payment.disputed':
+      return withOpenDispute(before, event.data, event.time);
+    case 'payment.dispute-closed':
+      return withClosedDispute(before, event.data, leftOf(before));
+    case 'payment.case-closed':
+      return withClosedCase(before, event.data.disputeId);
     case 'payment.voided':
       return { status: 'voided', reason: event.data.reason };
   }
@@ -279,12 +298,24 @@ const withStatus = (
     return refund.id === refundId ? { ...rest, ...change } : refund;
   });
 
-/** A payment is `refunded` while refunds of its whole amount have succeeded. */
+/** Whether a refund is for cancelled items or for a return. */
+export const isForItems = ({ reason }: Pick<Refund, 'reason'>): boolean =>
+  reason === 'items_cancelled' || reason === 'items_returned';
+
+/** After a late win, a new refund pays what the customer is owed, unless it is for further items. */
+const withNewRefund = (before: StoredPayment, refund: Refund): Partial<StoredPayment> => {
+  const refunds = [...before.refunds, refund];
+  if (refund.surplus) return { refunds };
+  const paid = isForItems(refund) ? 0 : parseMoney(refund.amount, before.currency).minor;
+  return { refunds, ...withOwedPaid(before, paid, leftOf({ ...before, refunds })) };
+};
+
+/** A payment is `refunded` while refunds of all received money have succeeded. */
 const withRefunds = (before: StoredPayment, refunds: readonly Refund[], reason = before.reason): Partial<StoredPayment> => {
-  const { amount, currency } = before;
+  const { currency } = before;
   const succeeded = refunds.filter(({ status, surplus }) => status === 'succeeded' && !surplus);
-  const isAll = sumOf(succeeded, currency).minor >= parseMoney(amount, currency).minor;
-  if (isAll === (before.status === 'refunded')) return { refunds };
+  const isAll = !isAllWaived(before) && sumOf(succeeded, currency).minor >= receivedOf(before).minor;
+  if (before.staysRefunded || isAll === (before.status === 'refunded')) return { refunds };
   return isAll ? { refunds, status: 'refunded', reason } : { refunds, status: 'confirmed' };
 };
 
@@ -306,11 +337,15 @@ export const capturesOf = ({ reference, amount, currency, surpluses = [] }: Stor
 export const isOnCredit = ({ status, policy }: StoredPayment): boolean => status === 'confirmed' && policy === 'credit-limit';
 
 /** The received money that no refund covers. Failed refunds count, because the customer is still owed them. */
-export const leftOf = ({ amount, waived, currency, refunds }: StoredPayment): Money => {
-  const received = subtractMoney(parseMoney(amount, currency), parseMoney(waived ?? 0, currency));
-  const own = refunds.filter(({ surplus }) => !surplus);
-  return subtractMoney(received, sumOf(own, currency));
+export const leftOf = (payment: StoredPayment): Money => {
+  const own = payment.refunds.filter(({ surplus }) => !surplus);
+  return subtractMoney(receivedOf(payment), sumOf(own, payment.currency));
 };
 
-export const sumOf = (refunds: readonly Refund[], currency: string): Money =>
+const receivedOf = ({ amount, waived, currency }: StoredPayment): Money =>
+  subtractMoney(parseMoney(amount, currency), parseMoney(waived ?? 0, currency));
+
+export const isAllWaived = (payment: StoredPayment): boolean => Boolean(payment.waived) && receivedOf(payment).minor === 0;
+
+export const sumOf = (refunds: readonly Pick<Refund, 'amount'>[], currency: string): Money =>
   refunds.reduce<Money>((sum, { amount }) => addMoney(sum, parseMoney(amount, currency)), { minor: 0, currency });

@@ -1,5 +1,6 @@
-import type { Dispute, EventData, Refund } from '@ordermill/contracts';
+import type { EventData, Refund } from '@ordermill/contracts';
 import { formatMoney, parseMoney } from '@ordermill/kernel';
+import type { StoredDispute } from './disputes.js';
 import type { EventMetadata, PaymentEvent } from './events.js';
 import { after, type Capture, hasChargeback, type StoredPayment, sumOf } from './payment.js';
 import { goesThroughGateway, isOwed, isReversed, refunded, refundOf, reversed, stopped } from './refunds.js';
@@ -39,13 +40,14 @@ class Reconciliation {
 
   run(): readonly PaymentEvent[] {
     const wasReversed = isReversed(this.payment);
-    // A lost dispute stays lost, because its order and vouchers have followed.
-    const current = this.report.disputes.filter(({ id }) => this.known(id)?.status !== 'lost');
-    const changed = current.filter(({ id, status }) => this.known(id)?.status !== status);
-    for (const dispute of current) if (dispute.status === 'open' || changed.includes(dispute)) this.openDispute(dispute);
+    const { disputes } = this.report;
+    for (const dispute of disputes) if (dispute.status === 'won') this.winBack(dispute);
+    const changed = disputes.filter(({ id, status }) => this.known(id)?.status !== status);
+    for (const dispute of disputes) if (dispute.status === 'open' || changed.includes(dispute)) this.openDispute(dispute);
     this.addForeignRefunds();
     for (const refund of this.refunds()) this.followRefund(refund);
-    for (const dispute of this.report.disputes) if (dispute.status === 'lost') this.countAsRefunded(dispute);
+    // A loss still counts during its appeal.
+    for (const dispute of disputes) if (dispute.status === 'lost' || this.lossOf(dispute)) this.countAsRefunded(dispute);
     this.reduceUnpaidRefunds();
     for (const refund of this.refunds()) if (this.waitsForDispute(refund)) this.resume(refund);
     if (!wasReversed && isReversed(this.payment)) {
@@ -56,12 +58,24 @@ class Reconciliation {
     return this.events;
   }
 
-  /** An open dispute is announced again when its terms change, as when an inquiry becomes a chargeback. */
+  /** A win after a loss brings the money back, so the loss no longer counts as a refund. A surplus payment then goes back to the customer. */
+  private winBack(dispute: ReportedDispute): void {
+    const loss = this.lossOf(dispute);
+    if (!loss) return;
+    this.closeDispute(dispute);
+    // Closing has removed the refund. An instance of 0.2.0 needs this event to do the same.
+    this.resize(loss, 0);
+    if (loss.surplus) this.addRefund(`${dispute.id}-won`, loss.amount, 'dispute_won');
+  }
+
+  /** An open dispute is announced again when its terms change, as when an inquiry becomes a chargeback, and so is the appeal of a lost one. */
   private openDispute(dispute: ReportedDispute): void {
-    const { id, status, reason, refundable = false, dueBy = null } = dispute;
+    const { id, status, reason, refundable = false, dueBy = null, withdrawn = false } = dispute;
     const known = this.known(id);
-    if (known?.status === 'open' && (status !== 'open' || (known.refundable === refundable && known.dueBy === dueBy))) return;
-    const data = { ...this.dataOf(dispute), reason, refundable, ...(dueBy !== null && { dueBy }) };
+    const isNewEnd = status !== 'open' && (known?.status === 'open' || known?.status === 'lost');
+    const hasSameTerms = known?.refundable === refundable && known.dueBy === dueBy && (known.withdrawn ?? false) === withdrawn;
+    if (isNewEnd || (known?.status === 'open' && hasSameTerms)) return;
+    const data = { ...this.dataOf(dispute), reason, refundable, withdrawn, ...(dueBy !== null && { dueBy }) };
     this.add({ type: 'payment.disputed', ...this.metadata, data });
   }
 
@@ -101,9 +115,9 @@ class Reconciliation {
     const { currency } = this.capture;
     const others = this.refunds().filter((refund) => refund.id !== dispute.id && this.movesMoney(refund));
     const minor = Math.min(this.minor(dispute), this.minor(this.capture) - sumOf(others, currency).minor);
-    const counted = this.refunds().find(({ id }) => id === dispute.id);
+    const counted = this.lossOf(dispute);
+    if (counted) return this.resize(counted, Math.max(0, minor));
     if (minor <= 0) return;
-    if (counted) return this.resize(counted, minor);
     this.addRefund(dispute.id, formatMoney({ minor, currency }), 'dispute_lost');
     this.succeed(dispute.id);
   }
@@ -177,7 +191,7 @@ class Reconciliation {
     const amount = formatMoney({ minor, currency: this.capture.currency });
     this.add({ type: 'payment.refund-resized', ...this.metadata, data: { refundId: refund.id, amount } });
     // Other services know only the published amount.
-    if (refund.status === 'succeeded') this.succeed(refund.id);
+    if (refund.status === 'succeeded' && minor > 0) this.succeed(refund.id);
   }
 
   private resume(refund: Refund, refusals = this.refusalsOf(refund)): void {
@@ -201,8 +215,13 @@ class Reconciliation {
     return this.payment.refusals[id] ?? 0;
   }
 
-  private known(disputeId: string): Dispute | undefined {
+  private known(disputeId: string): StoredDispute | undefined {
     return this.payment.disputes?.find(({ id }) => id === disputeId);
+  }
+
+  /** The refund that stands for the loss of a dispute. */
+  private lossOf(dispute: ReportedDispute): Refund | undefined {
+    return this.refunds().find(({ id }) => id === dispute.id);
   }
 
   private dataOf({ id: disputeId, amount }: ReportedDispute): Omit<EventData<'payment.dispute-closed'>, 'outcome' | 'reversed'> {

@@ -1,7 +1,19 @@
 import { isPseudonym, manualRefund, type Refund } from '@ordermill/contracts';
 import { compareMoney, DomainError, formatMoney, type Money, parseMoney } from '@ordermill/kernel';
+import { countedLoss } from './disputes.js';
 import type { EventMetadata, PaymentEvent } from './events.js';
-import { after, type Charge, conflict, isDisputed, isOnCredit, leftOf, type StoredPayment } from './payment.js';
+import {
+  after,
+  type Charge,
+  conflict,
+  isAllWaived,
+  isDisputed,
+  isForItems,
+  isOnCredit,
+  leftOf,
+  type StoredPayment,
+  sumOf,
+} from './payment.js';
 
 export interface RefundRequest {
   readonly refundId: string;
@@ -31,6 +43,75 @@ export const refundPart = (payment: StoredPayment, request: RefundRequest, metad
   return request.reason === 'order_cancelled' ? events : withReversal(payment, events, request.reason, metadata);
 };
 
+/** The refund that an order asks for when some of its items are cancelled, or when a return has arrived. */
+export interface ItemRefund {
+  readonly refundId: string;
+  readonly reason: 'items_cancelled' | 'items_returned';
+  /** Which cancellation or return of the order it is. */
+  readonly number: number;
+  readonly amount: string;
+  /** What the pieces are worth beyond `amount`, if other money has gone back for them. */
+  readonly covered?: string | undefined;
+  /** The gateway refunds only multiples of this many minor units. */
+  readonly gatewayStep: number;
+}
+
+/** Refunds each cancellation and return once, with at most the money that remains. It never throws, and never counts as a full refund. */
+export const refundItems = (payment: StoredPayment, request: ItemRefund, metadata: EventMetadata): readonly PaymentEvent[] => {
+  const { status, currency, claims = [] } = payment;
+  const { reason, number, amount, covered } = request;
+  if (claims.some((claim) => claim.reason === reason && claim.number === number)) return [];
+  const data = { reason, number, amount, ...(covered !== undefined && { covered }) };
+  const claimed: PaymentEvent = { type: 'payment.refund-claimed', ...metadata, data };
+  const hasMoney = (status === 'confirmed' || status === 'refunded') && payment.policy !== 'credit-limit';
+  const minor = hasMoney ? Math.min(roundedRefund(payment, request), leftOf(payment).minor) : 0;
+  return minor > 0 ? [claimed, ...startRefund(payment, request, { minor, currency }, metadata)] : [claimed];
+};
+
+/**
+ * Rounds the sum of all refunds for items up to what the gateway can pay, and returns this refund's part of it. So the customer never gets too
+ * little, and the rounding of several refunds does not add up.
+ */
+const roundedRefund = ({ claims = [], currency, reference }: StoredPayment, { amount, gatewayStep }: ItemRefund): number => {
+  const step = reference === null ? 1 : gatewayStep;
+  const roundUp = (minor: number): number => Math.ceil(minor / step) * step;
+  const earlier = sumOf(claims, currency).minor;
+  return roundUp(earlier + parseMoney(amount, currency).minor) - roundUp(earlier);
+};
+
+export interface Cancellation {
+  readonly refundId: string;
+  /** Whether the order was cancelled because all its money had gone back. */
+  readonly followsRefund?: boolean;
+}
+
+/** Refunds a captured payment because its order was cancelled. */
+export const refundCancelled = (
+  payment: StoredPayment,
+  { refundId, followsRefund = false }: Cancellation,
+  metadata: EventMetadata,
+): readonly PaymentEvent[] => {
+  const request = { refundId, reason: 'order_cancelled' };
+  const { status, currency, isCancelled = false, lateWin, mayLackGoods = false, disputes = [] } = payment;
+  // A lost dispute takes the place of the refund. This is recorded, in events that 0.2.0 knows, because the refund is owed after a late win.
+  const displaced = (amount: string): readonly PaymentEvent[] => [
+    { type: 'payment.refund-requested', ...metadata, data: { ...request, amount } },
+    { type: 'payment.refund-resized', ...metadata, data: { refundId, amount: formatMoney({ minor: 0, currency }) } },
+  ];
+  const left = leftOf(payment);
+  if (left.minor === 0) {
+    const loss = countedLoss(payment);
+    return [
+      ...(status === 'confirmed' ? refundRest(payment, request, metadata) : []),
+      ...(loss && !isCancelled ? displaced(loss.amount) : []),
+    ];
+  }
+  // A late win has brought money back. If the order was cancelled before it, an admin decides, even if that event arrives only now.
+  if (lateWin && isCancelled) return [];
+  const mayBeOld = mayLackGoods && disputes.some(({ caseClosedAs }) => caseClosedAs === 'won');
+  return lateWin && (followsRefund || mayBeOld) ? displaced(formatMoney(left)) : refundRest(payment, request, metadata);
+};
+
 /** Refunds what is left of a captured payment, if anything is. */
 export const refundRest = (payment: StoredPayment, request: RefundRequest, metadata: EventMetadata): readonly PaymentEvent[] => {
   const left = leftOf(payment);
@@ -41,7 +122,7 @@ export const refundRest = (payment: StoredPayment, request: RefundRequest, metad
 
 /**
  * Requests a refund from the gateway that captured the money. Money that was received elsewhere goes back by hand: an admin's own refund says that it
- * has, and a cancellation asks for it.
+ * has, and a cancellation or a return asks for it.
  */
 const startRefund = (
   { userId, currency, reference, receipt }: StoredPayment,
@@ -51,7 +132,7 @@ const startRefund = (
 ): readonly PaymentEvent[] => {
   const amount = formatMoney(money);
   if (reference !== null) return [{ type: 'payment.refund-requested', ...metadata, data: { refundId, amount, reason } }];
-  return receipt !== null && reason === 'order_cancelled'
+  return receipt !== null && (reason === 'order_cancelled' || isForItems({ reason }))
     ? [{ type: 'payment.refund-requested', ...metadata, data: { refundId, amount, reason, manual: true } }]
     : [{ type: 'payment.refunded', ...metadata, data: { userId, currency, refundId, amount, reason } }];
 };
@@ -117,10 +198,16 @@ const expectStopped = ({ status }: Refund): void => {
 /** Whether a refund belongs to a charge that must go back completely. */
 export const isOwed = ({ owesAll = false }: StoredPayment, { surplus }: Refund): boolean => owesAll || Boolean(surplus);
 
-/** Whether the order keeps none of its money. A stopped partial refund does not count, because an admin may discard it. */
+/**
+ * Whether a full refund has taken the order's money. A stopped partial refund does not count, because an admin may discard it. A refund for items
+ * counts even then, because its pieces are gone, but it never completes a full refund: the customer may still be waiting for the other pieces.
+ */
 export const isReversed = (payment: StoredPayment): boolean => {
-  const refunds = payment.refunds.filter(({ status }) => status !== 'failed');
-  return payment.owesAll ?? (!payment.waived && leftOf({ ...payment, refunds }).minor === 0);
+  const refunds = payment.refunds.filter((refund) => !refund.surplus && (refund.status !== 'failed' || isForItems(refund)));
+  const newest = refunds.at(-1);
+  return (
+    payment.owesAll ?? (!isAllWaived(payment) && !(newest && isForItems(newest)) && leftOf({ ...payment, refunds }).minor === 0)
+  );
 };
 
 const withReversal = (

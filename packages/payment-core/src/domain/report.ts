@@ -17,14 +17,17 @@ export interface ReportedRefund extends Pick<Refund, 'id' | 'amount' | 'status'>
   readonly code: string;
 }
 
-export type ReportedDispute = Omit<Dispute, 'createdAt'>;
+export interface ReportedDispute extends Omit<Dispute, 'createdAt'> {
+  /** Whether the gateway has taken the money from the merchant. For a dispute that has ended: whether it ever did. */
+  readonly withdrawn?: boolean;
+}
 
 /** How often our refund had been refused when the gateway made this one. */
 export const refusalsBefore = ({ request }: ReportedRefund, refundId: string): number =>
   request?.refundId === refundId ? request.refusals : 0;
 
 /**
- * Release 7b4b303 recorded a refund as succeeded when the gateway answered that the charge was refunded already. This moves its amount from the
+ * The second 0.1.0 recorded a refund as succeeded when the gateway answered that the charge was refunded already. This moves its amount from the
  * refunds that were made at the gateway to an answer of its own, so that the money counts once.
  */
 export const withAssumedRefunds = (payment: StoredPayment, report: GatewayReport): GatewayReport => ({

@@ -1,4 +1,4 @@
-import { type PaymentCaseList, paymentCaseList, type PaymentTotal, paymentTotalList } from '@ordermill/contracts';
+import { type PaymentCaseList, paymentCaseList, paymentTotalList } from '@ordermill/contracts';
 import type { OperatedDatabase } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -84,7 +84,7 @@ describe('The back office of payments', () => {
     const totals = async (query: string): Promise<readonly string[]> =>
       paymentTotalList
         .parse((await read(`/totals?${query}`)).body)
-        .data.map((total: PaymentTotal) => Object.values(total).join(' '));
+        .data.map(({ day, currency, count, received, refunded }) => [day, currency, count, received, refunded].join(' '));
     /** Moves the events of an order that have happened since the last call. */
     const happenedAt = async (id: string, time: string): Promise<void> => {
       await service.settled(id);
@@ -115,10 +115,14 @@ describe('The back office of payments', () => {
       expect(await totals(may)).to.deep.equal(['2024-05-01 EUR 1 20.00 0.00', '2024-05-02 EUR 0 0.00 7.00']);
       stripe.objects.failRefunds(id, { status: 'failed' });
       await stripe.webhooks.deliver();
-      expect(await totals(may)).to.deep.equal(['2024-05-01 EUR 1 20.00 0.00']);
+      expect(await totals(may)).to.deep.equal(['2024-05-01 EUR 1 20.00 0.00', '2024-05-02 EUR 0 0.00 0.00']);
       await service.asAdmin(`/${id}/refunds/${(await service.paymentOf(id)).refunds[0]?.id}/retry`);
       await happenedAt(id, '2024-05-09T12:00:00Z');
-      expect(await totals(may)).to.deep.equal(['2024-05-01 EUR 1 20.00 0.00', '2024-05-09 EUR 0 0.00 7.00']);
+      expect(await totals(may)).to.deep.equal([
+        '2024-05-01 EUR 1 20.00 0.00',
+        '2024-05-02 EUR 0 0.00 0.00',
+        '2024-05-09 EUR 0 0.00 7.00',
+      ]);
     });
 
     it('leave out free orders, waived rests and open refunds', async () => {

@@ -30,7 +30,7 @@ export interface Merchant {
   /** Only in production mode. */
   readonly stripe: FakeStripe | undefined;
   /** Runs a command of the guide. */
-  readonly warehouse: (step: 'send' | 'deliver', orderId: string) => Promise<unknown>;
+  readonly warehouse: (step: 'send' | 'deliver' | 'cancellations' | 'parcels' | 'receive', orderId: string) => Promise<unknown>;
   /** The first column of a query in the database of a service. */
   readonly select: (service: string, text: string) => Promise<readonly string[]>;
 }

@@ -1,6 +1,6 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { CheckoutResponse, OrderDetails, PaymentResponse, Problem } from '@ordermill/contracts';
+import type { CheckoutResponse, OrderDetails, PaymentMode, PaymentResponse, Problem } from '@ordermill/contracts';
 import { testServerUrl } from '@ordermill/eventing/testing';
 import { createService, HttpServer, inProcessBus, type Service } from '@ordermill/service-kit';
 import { pino } from 'pino';
@@ -50,7 +50,7 @@ export const startPaymentService = async (settings?: Readonly<Record<string, str
     answers.push(text);
     return { status: answer.status, body: JSON.parse(text) as PaymentResponse & CheckoutResponse & Omit<Problem, 'status'> };
   };
-  const publish = (type: string, subject: string, data: object): Promise<unknown> =>
+  const publish = (type: string, subject: string, data: object, version = 2): Promise<unknown> =>
     bus.publish({
       specversion: '1.0',
       id: randomUUID(),
@@ -59,7 +59,7 @@ export const startPaymentService = async (settings?: Readonly<Record<string, str
       subject,
       time: new Date().toISOString(),
       datacontenttype: 'application/json',
-      dataschema: `https://ordermill.dev/schemas/${type}/v2`,
+      dataschema: `https://ordermill.dev/schemas/${type}/v${version}`,
       data,
       correlationid: randomUUID(),
       sequence: '1',
@@ -75,13 +75,32 @@ export const startPaymentService = async (settings?: Readonly<Record<string, str
     database: service.database,
     /** Every line of the log and every answer. */
     output: () => [...logged, ...answers],
-    /** Places a manual order and returns its id. */
-    place: async (change: Partial<typeof order> & Pick<OrderDetails, 'customer'> = {}): Promise<string> => {
+    /** Places an order, by default a manual one, and returns its id. */
+    place: async (
+      change: Partial<typeof order & { paymentMode: PaymentMode }> & Pick<OrderDetails, 'customer'> = {},
+    ): Promise<string> => {
       const id = randomUUID();
-      await publish('order.created', id, { ...order, ...change, description: '', paymentMode: 'manual', items: [] });
+      await publish('order.created', id, { ...order, paymentMode: 'manual', ...change, description: '', items: [] });
       return id;
     },
-    cancel: (id: string) => publish('order.cancelled', id, { ...order, reason: 'cancelled_by_user' }),
+    cancel: (id: string, reason = 'cancelled_by_user') => publish('order.cancelled', id, { ...order, reason }),
+    /** Announces the refund for the cancellation or return with this number. */
+    refundItems: (id: string, type: 'items-cancelled' | 'return-received', number: number, refund: string, covered?: string) =>
+      publish(
+        `order.${type}`,
+        id,
+        {
+          ...order,
+          number,
+          lines: [{ line: 0, quantity: 1 }],
+          refund,
+          ...(covered && { covered }),
+          kept: '0.00',
+          noGoodsLeft: false,
+        },
+        1,
+      ),
+    publish,
     checkout: (id: string, body: object = {}, authorization = 'user') =>
       call('POST', `/${id}/checkout`, JSON.stringify(body), { authorization }),
     asAdmin: (path: string, body: object = {}) => call('POST', path, JSON.stringify(body), { authorization: 'admin' }),

@@ -11,7 +11,8 @@ export type Form = Readonly<Record<string, string>>;
 type Shared = 'id' | 'object' | 'amount' | 'currency' | 'status';
 type Intent = Pick<Stripe.PaymentIntent, Shared | 'description' | 'metadata' | 'last_payment_error'>;
 type StripeRefund = Pick<Stripe.Refund, Shared | 'payment_intent' | 'failure_reason'> & { readonly metadata: Stripe.Metadata };
-type Dispute = Pick<Stripe.Dispute, Shared | 'payment_intent' | 'reason' | 'balance_transactions' | 'is_charge_refundable'> & {
+type Dispute = Pick<Stripe.Dispute, Shared | 'payment_intent' | 'reason' | 'is_charge_refundable'> & {
+  readonly balance_transactions: readonly Pick<Stripe.BalanceTransaction, 'amount'>[];
   readonly evidence_details: Pick<Stripe.Dispute.EvidenceDetails, 'due_by'>;
 };
 type Decline = Pick<Stripe.PaymentIntent.LastPaymentError, 'decline_code'> & {
@@ -110,7 +111,7 @@ export class StripeObjects {
     const { payment_intent: of = '', amount } = form;
     const intent = this.intents.get(of);
     if (intent?.status !== 'succeeded') return invalid('resource_missing', 404);
-    if (['needs_response', 'under_review'].includes(this.disputes.get(of)?.status ?? '')) return invalid('charge_disputed');
+    if (/^(appeal_)?(needs_response|under_review)$/.test(this.disputes.get(of)?.status ?? '')) return invalid('charge_disputed');
     const others = [...this.refunds.values()].filter(
       (each) => each.payment_intent === of && !['failed', 'canceled'].includes(each.status ?? ''),
     );
@@ -160,20 +161,32 @@ export class StripeObjects {
   dispute(orderId: string, status: Dispute['status'], amount?: number, charge = this.chargesFor(orderId)[0]): void {
     if (!charge) throw new Error(`Order ${orderId} has no charge`);
     const earlier = this.disputes.get(charge.id);
+    const disputed = amount ?? (earlier ?? charge).amount;
+    // Stripe withdraws the money when a chargeback opens, and reinstates it after a win. An inquiry moves none.
+    const transactions = status.startsWith('warning_') ? [] : [-disputed, ...(status === 'won' ? [disputed] : [])];
     const dispute: Dispute = {
       id: earlier?.id ?? `du_${randomUUID()}`,
       object: 'dispute',
       payment_intent: charge.id,
-      amount: amount ?? (earlier ?? charge).amount,
+      amount: disputed,
       currency: charge.currency,
       status,
       reason: 'fraudulent',
-      balance_transactions: [],
+      balance_transactions: transactions.map((each) => ({ amount: each })),
       is_charge_refundable: status.startsWith('warning_') || status === 'won',
       evidence_details: { due_by: Date.parse(disputeDeadline) / 1_000 },
     };
     this.disputes.set(charge.id, dispute);
-    this.announce(earlier ? 'charge.dispute.closed' : 'charge.dispute.created', dispute);
+    const change = /^(won|lost|warning_closed)$/.test(status) ? 'charge.dispute.closed' : 'charge.dispute.updated';
+    this.announce(earlier ? change : 'charge.dispute.created', dispute);
+  }
+
+  /** What the merchant has of an order's charges, in Stripe's smallest unit and without fees. */
+  balanceFor(orderId: string): number {
+    const charges = this.chargesFor(orderId);
+    const refunds = this.refundsFor(orderId).filter(({ status }) => status === 'succeeded' || status === 'pending');
+    const transactions = charges.flatMap(({ id }) => this.disputes.get(id)?.balance_transactions ?? []);
+    return sumOf(charges) - sumOf(refunds) + sumOf(transactions);
   }
 
   disputesOf(intent: string): Answer {
@@ -191,6 +204,8 @@ export class StripeObjects {
     return { status: 200, body: intent };
   }
 }
+
+const sumOf = (items: readonly { readonly amount: number }[]): number => items.reduce((sum, { amount }) => sum + amount, 0);
 
 export const metadataOf = (form: Form): Record<string, string> =>
   Object.fromEntries(

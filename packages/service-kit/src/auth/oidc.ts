@@ -20,6 +20,8 @@ export interface OidcSettings {
   readonly rolesClaim: string;
   /** The role of the provider that becomes our role `admin`, or several separated by commas. */
   readonly adminRole: string;
+  /** The same for our role `warehouse`. Without it, nobody who signs in gets that role. */
+  readonly warehouseRole?: string;
 }
 
 // Asymmetric algorithms only: with a shared secret, or without a signature, anyone who can check a token could forge one.
@@ -47,11 +49,11 @@ export class OidcAuthenticator extends Authenticator {
   override async authenticate(credential: string): Promise<Principal | undefined> {
     const claims = await this.verify(credential);
     if (!claims || !isUserId(claims.sub) || claims.exp === undefined) return undefined;
-    const { rolesClaim, adminRole } = this.settings;
+    const { rolesClaim, adminRole, warehouseRole } = this.settings;
     const { name, email, email_verified: isVerified } = claims;
     return {
       userId: claims.sub,
-      roles: rolesIn(claims, rolesClaim, adminRole),
+      roles: rolesIn(claims, rolesClaim, adminRole, warehouseRole),
       expiresAt: new Date(claims.exp * 1_000),
       ...(isPlainText(name) && { name }),
       ...(isPlainText(email) && isVerified !== false && { email }),
@@ -72,22 +74,28 @@ export class OidcAuthenticator extends Authenticator {
 
 type Claims = Readonly<Record<string, unknown>>;
 
-/** The roles in a claim, which is a string or a list of strings. Only those in `adminRole` become `admin`; none becomes another role of ours. */
-export const rolesIn = (claims: Claims, path: string, adminRole: string): readonly string[] => {
+/**
+ * The roles in a claim, which is a string or a list of strings. Only those in `adminRole` become `admin`, and only those in `warehouseRole`
+ * become `warehouse`. An admin never gets `warehouse` too, because that role cannot have orders of its own.
+ */
+export const rolesIn = (claims: Claims, path: string, adminRole: string, warehouseRole = ''): readonly string[] => {
   // An address that is not verified may belong to another user.
   if (path === 'email' && claims['email_verified'] !== true) return [];
   const roles = [claimAt(claims, path)].flat().filter((role) => typeof role === 'string');
-  const others = roles.filter((role) => !isAdminRole(role, path, adminRole));
-  const harmless = others.filter((role) => !keyRoles.some((ours) => ours === role));
-  return others.length < roles.length ? ['admin', ...harmless] : harmless;
+  const makesAdmin = (role: string): boolean => isListed(role, path, adminRole);
+  const makesWarehouse = (role: string): boolean => isListed(role, path, warehouseRole);
+  const harmless = roles.filter((role) => !makesAdmin(role) && !makesWarehouse(role) && !keyRoles.some((ours) => ours === role));
+  if (roles.some(makesAdmin)) return ['admin', ...harmless];
+  return roles.some(makesWarehouse) ? ['warehouse', ...harmless] : harmless;
 };
 
-const isAdminRole = (role: string, path: string, adminRole: string): boolean => {
-  if (role === adminRole) return true;
+const isListed = (role: string, path: string, list: string): boolean => {
+  if (role === '') return false;
+  if (role === list) return true;
   // The commas in the name of an LDAP group, such as `cn=admins,dc=example`, separate no roles.
-  if (/^\w+=[^,]*,\s*\w+=/.test(adminRole)) return false;
+  if (/^\w+=[^,]*,\s*\w+=/.test(list)) return false;
   const comparable = path === 'email' ? toLowerAscii : (text: string): string => text;
-  return role !== '' && adminRole.split(/[,\n]/).some((entry) => comparable(entry.trim()) === comparable(role));
+  return list.split(/[,\n]/).some((entry) => comparable(entry.trim()) === comparable(role));
 };
 
 /** `toLowerCase` alone would turn the Kelvin sign into `k`, and so one address into another. */

@@ -33,6 +33,7 @@ const variables = z.object({
   OIDC_AUDIENCE: z.string().default(''),
   OIDC_ROLES_CLAIM: z.string().max(255, 'must have at most 255 characters').default('roles'),
   OIDC_ADMIN_ROLE: z.string().max(10_000, 'must have at most 10,000 characters').default('admin'),
+  OIDC_WAREHOUSE_ROLE: z.string().max(10_000, 'must have at most 10,000 characters').optional(),
 });
 
 type Variables = z.output<typeof variables>;
@@ -64,7 +65,8 @@ const oidcAuth = (values: Variables, refuse: Refuse): OidcAuth => {
       'must be the issuer of an OpenID provider, such as https://accounts.google.com; http is for loopback only',
     );
   if (audience === '') refuse('OIDC_AUDIENCE', 'must be the audience (claim "aud") of your tokens');
-  return { mode: 'oidc', issuer, audience, rolesClaim, adminRole };
+  const { OIDC_WAREHOUSE_ROLE: warehouseRole } = values;
+  return { mode: 'oidc', issuer, audience, rolesClaim, adminRole, ...(warehouseRole !== undefined && { warehouseRole }) };
 };
 
 export const warnAboutStaticTokens = ({ mode }: AuthSettings, log: Logger): void => {

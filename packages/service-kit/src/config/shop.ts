@@ -13,6 +13,8 @@ export const shopSettings = z.object({
   ORDER_PLACEMENT: choice(orderPlacement.options).default('customer'),
   FULFILMENT: choice(fulfilment.options).default('timer'),
   CARD_ENTRY: choice(cardEntry.options).default('direct'),
+  SHOP_NAME: z.string().max(200, 'must have at most 200 characters').optional(),
+  SHOP_ADDRESS: z.string().max(1_000, 'must have at most 1,000 characters').optional(),
 });
 
 const risks = [
@@ -36,8 +38,22 @@ export const readShopSettings = (env: Environment, service?: string): ShopSettin
       setting,
       message: `${setting} is not set, so ${risk}. Set it to ${safe}, or to ${values[setting]} to keep this.`,
     }));
-  return { orderPlacement: values.ORDER_PLACEMENT, fulfilment: values.FULFILMENT, cardEntry: values.CARD_ENTRY, warnings };
+  return {
+    orderPlacement: values.ORDER_PLACEMENT,
+    fulfilment: values.FULFILMENT,
+    cardEntry: values.CARD_ENTRY,
+    warnings,
+    ...(values.SHOP_NAME !== undefined && { name: values.SHOP_NAME }),
+    ...(values.SHOP_ADDRESS !== undefined && { address: linesOf(values.SHOP_ADDRESS).join('\n') }),
+  };
 };
+
+/** Many files of variables cannot hold a line break, so the two characters `\n` count as one too. */
+const linesOf = (text: string): readonly string[] =>
+  text
+    .split(/\\r\\n|\\n|[\n\v\f\r\u0085\u2028\u2029]/)
+    .map((line) => line.trim())
+    .filter(Boolean);
 
 export const warnAboutShopSettings = ({ warnings }: ShopSettings, log: Logger): void => {
   for (const { setting, message } of warnings) log.warn({ setting }, message);

@@ -64,7 +64,7 @@ const fingerprintOf = (ctx: Context, key: string, secret: string): string =>
     .update(JSON.stringify([key, ctx.url, withSortedMembers(ctx.request.body)]))
     .digest('base64url');
 
-/** As the release c1d40ef stored it. It is only compared, never stored. */
+/** As the first 0.1.0 stored it. It is only compared, never stored. */
 const formerFingerprintOf = (ctx: Context, key: string): string =>
   createHmac('sha256', key)
     .update(JSON.stringify([ctx.url, withSortedMembers(ctx.request.body)]))

@@ -25,4 +25,6 @@ export interface PersonalData {
   readonly orders: string;
   /** Updates with the same result as a rebuild from erased events. They run as one statement. */
   readonly erase: (sql: ErasureSql, database: OperatedDatabase) => readonly string[] | Promise<readonly string[]>;
+  /** Statements that run before those updates, in the same transaction, to stop other writers from storing what they read earlier. */
+  readonly beforeErase?: (database: OperatedDatabase) => Promise<readonly string[]>;
 }

@@ -166,6 +166,14 @@ describe('rolesIn', () => {
     expect(rolesIn({ roles: 'dc=shop' }, 'roles', 'cn=admins,dc=shop')).to.deep.equal(['dc=shop']);
   });
 
+  it('gives the role warehouse only to the roles that are named for it, and never to an admin', () => {
+    const rolesOf = (...roles: string[]) => rolesIn({ roles }, 'roles', 'boss', 'packers, drivers');
+    expect(rolesOf('drivers', 'buyer')).to.deep.equal(['warehouse', 'buyer']);
+    expect(rolesOf('packers', 'boss')).to.deep.equal(['admin']);
+    expect(rolesOf('warehouse')).to.deep.equal([]);
+    expect(rolesIn({ roles: [''] }, 'roles', 'boss')).to.not.include('warehouse');
+  });
+
   it('gives no role of an API key', () => {
     expect(rolesIn({ roles: ['warehouse', 'storefront'] }, 'roles', 'admin')).to.deep.equal([]);
   });

@@ -16,6 +16,14 @@ describe('The settings of a shop', () => {
     ]);
   });
 
+  it('take the lines of the address, however a line break is written', () => {
+    for (const lineBreak of ['\n', '\r\n', ' \\n ', '\\r\\n', '\u2028', '\n\n'])
+      expect(readShopSettings({ SHOP_ADDRESS: `Unit 2, Mill Lane${lineBreak}Leeds\n` }).address).to.equal(
+        'Unit 2, Mill Lane\nLeeds',
+      );
+    expect(() => readShopSettings({ SHOP_NAME: 'x'.repeat(201) })).to.throw('SHOP_NAME: must have at most 200 characters');
+  });
+
   it('are read in any letter case, and name a wrong value', () => {
     expect(readShopSettings({ FULFILMENT: ' Manual' }).fulfilment).to.equal('manual');
     expect(() => readShopSettings({ FULFILMENT: 'hand' })).to.throw('FULFILMENT: must be timer or manual');

@@ -21,7 +21,7 @@ describe('The documented API', () => {
   before(async () => {
     const databaseUrl = await ownPostgres();
     const start = async (env: Readonly<Record<string, string>>) =>
-      (await startStandalone({ DATABASE_URL: databaseUrl, DISPATCH_DELAY_MS: '3600000', ...env })).url;
+      (await startStandalone({ DATABASE_URL: databaseUrl, FULFILMENT: 'manual', ...env })).url;
     urls.here = await start({ RATE_LIMIT_PER_MINUTE: '100000' });
     // On a shared database it would fire the refund timers of the simulated gateway.
     urls.elsewhere = await start({ ...(await oidcSettings()), DATABASE_URL: await ownPostgres() });

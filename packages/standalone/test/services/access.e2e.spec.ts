@@ -212,6 +212,7 @@ describe('Access', () => {
       expect(await (await admin.call(path)).json(), path).to.deep.equal({
         ...((await (await system.client.call(path)).json()) as object),
         ...(path.startsWith('/api/payments') && { gatewayId: null }),
+        ...(path === `/api/orders/${open.id}` && { hasNote: false }),
       });
 
     const ids = async (query: string) =>

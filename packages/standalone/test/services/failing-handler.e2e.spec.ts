@@ -57,7 +57,11 @@ describe('A handler that always fails', () => {
     await breakPaymentsOf('122.22');
     const { id } = await place(122.22);
     const waiting = await foreign.take('ordermill.payment.retry.1000');
-    await foreign.sendTo('ordermill.payment', waiting, { ...headersOf(waiting), 'x-ordermill-rounds': 3 });
+    await foreign.sendTo('ordermill.payment', waiting, {
+      ...headersOf(waiting),
+      'x-ordermill-rounds': 3,
+      'x-ordermill-attempts': 9,
+    });
     foreign.ack(waiting);
 
     const dead = await foreign.take('ordermill.payment.dlq');

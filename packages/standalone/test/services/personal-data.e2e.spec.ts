@@ -148,10 +148,11 @@ describe('Personal data @long', () => {
     await setNewestEvent('now()');
     await expectBlocked(new RegExp(`These orders have just changed: ${manual.id}`));
     await setNewestEvent(`now() - interval '3 minutes'`);
-    const etag = (await admin.call(`/api/orders/${manual.id}`)).headers.get('ETag') ?? '';
+    // An order without a note, because one with a note is always sent whole.
+    const etag = (await admin.call(`/api/orders/${delivered.id}`)).headers.get('ETag') ?? '';
     // Without Cache-Control, fetch sends `no-cache`, which never gets a 304.
     const headers = { Authorization: `Bearer ${tokens.admin}`, 'If-None-Match': etag, 'Cache-Control': 'max-age=0' };
-    const revalidate = (): Promise<Response> => fetch(`${system.url}/api/orders/${manual.id}`, { headers });
+    const revalidate = (): Promise<Response> => fetch(`${system.url}/api/orders/${delivered.id}`, { headers });
     expect(await revalidate()).to.have.property('status', 304);
     expect(await erase()).to.include({ code: 0, stdout: 'Erased the personal data in 4 orders.\n' });
     expect(await revalidate()).to.have.property('status', 200);
@@ -264,7 +265,7 @@ describe("Personal data in a merchant's shop @long", () => {
     };
     const userId = 'storefront:zoelie';
     const order = {
-      amount: 207,
+      items: [{ name: 'Mug for Zoelie', price: 69, quantity: 3 }],
       paymentMode: 'manual',
       customer: { id: userId, email: 'zoelie@example.org', name: 'Zoelie {"Müller"}' },
       shippingAddress: { name: 'Zoelie', line1: '1 Zoelie Road \\', city: '} Zoelie', country: 'DE' },
@@ -285,8 +286,14 @@ describe("Personal data in a merchant's shop @long", () => {
       'payments[0].notesOfDiscardedRefunds[0]': 'Not for Zoelie',
     });
     await admin.reaching(id, new Set(['confirmed']));
+    const lines = [{ line: 0, quantity: 1 }];
+    await post(`/api/orders/${id}/cancellations`, { lines, refund: 0, note: 'Zoelie agreed.' });
+    await post(`/api/orders/${id}/parcels`, { trackingNumber: 'Zoelie-0' });
     await post(`/api/orders/${id}/send`, { trackingNumber: 'Zoelie-1', trackingUrl: 'https://example.org/Zoelie-1' });
     await post(`/api/orders/${id}/deliver`);
+    await post(`/api/orders/${id}/returns`, { lines, reason: '"Zoelie" has {two} \\' }, key);
+    expect(await (await admin.call(`/api/ops/users/${userId}`, { method: 'DELETE' })).text()).to.include('close its returns');
+    await post(`/api/orders/${id}/returns/1/receive`, { refund: 0, note: 'From Zoelie.' });
     await post(`/api/orders/${id}/notes`, { text: 'Zoelie called.' });
     // As an instance of dc502a1 does when it restarts during an update.
     await query('order', `delete from eventing.streams where category not in ('order', 'timeline')`);
@@ -295,7 +302,7 @@ describe("Personal data in a merchant's shop @long", () => {
     expect(userExport.parse(await get(`/api/ops/users/${userId}`)).orders).to.deep.equal([await admin.order(id)]);
     await eventually(
       async () => heldSubjectList.parse(await get('/api/ops/held-subjects')).data,
-      (held) => held.length === 3 && held.some(({ source, events }) => source === '/order' && events === 4),
+      (held) => held.length === 3 && held.some(({ source, events }) => source === '/order' && events === 10),
     );
 
     const erase = async (): Promise<string> => {
@@ -348,6 +355,8 @@ describe("Personal data in a merchant's shop @long", () => {
     expect(webhooks.join())
       .to.include('order.created')
       .and.include('order.delivered')
+      .and.include('order.parcel-sent')
+      .and.include('order.return-opened')
       .and.not.match(/zoelie/i);
   });
 });

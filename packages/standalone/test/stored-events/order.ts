@@ -6,6 +6,8 @@ const items = [{ name: 'tea', price: '3.33', quantity: 3 }];
 const voucherCode = '2222-3333-4444';
 const address = { name: 'Ada', line1: '1 Mill Lane', line2: null, city: 'Leeds', region: null, postalCode: null, country: 'GB' };
 const cancelled = { ...order, discount: '0.00', reason: 'cancelled_by_user' };
+const part = { ...order, number: 1, lines: [{ line: 0, quantity: 1 }] };
+const refundedPart = { ...part, refund: '3.33', kept: '6.66', noGoodsLeft: false };
 
 export const orderEvents: StoredEvents = {
   'order.created': [
@@ -19,6 +21,12 @@ export const orderEvents: StoredEvents = {
   'order.released': [{ stored: { ...order, disputeId: 'du_1' } }],
   'order.shipment-changed': [{ stored: { ...order, shipment: { carrier: 'Post', trackingNumber: 'PX1', trackingUrl: null } } }],
   'order.address-changed': [{ stored: { ...order, shippingAddress: address } }],
+  'order.items-cancelled': [{ stored: refundedPart }],
+  'order.parcel-sent': [{ stored: { ...part, shipment: { carrier: 'Post', trackingNumber: 'PX1', trackingUrl: null } } }],
+  'order.parcel-delivered': [{ stored: part }],
+  'order.return-opened': [{ stored: { ...part, reason: 'Too small' } }],
+  'order.return-received': [{ stored: refundedPart }],
+  'order.return-cancelled': [{ stored: part }],
   'order.noted': [{ stored: { note: 'Ring twice.' } }],
   'order.delivered': [{ stored: order }],
   'order.cancelled': [

@@ -24,6 +24,8 @@ export const paymentEvents: StoredEvents = {
   'payment.refund-failed': [{ stored: { refundId: 'r1', code: 'processing_error' } }],
   'payment.refund-resized': [{ stored: { refundId: 'r1', amount: '4.99' } }],
   'payment.refund-paid-elsewhere': [{ stored: { refundId: 'r1', reference: 'transfer 7' } }],
+  'payment.refund-claimed': [{ stored: { reason: 'items_returned', number: 1, amount: '4.99' } }],
+  'payment.case-closed': [{ stored: { disputeId: 'du_1' } }],
   'payment.checkout-requested': [
     { stored: { checkoutId: 'c1', returnUrl: 'https://shop.example/', expiresAt: '2026-01-02T03:04:05.000Z' } },
   ],

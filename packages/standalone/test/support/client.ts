@@ -6,7 +6,14 @@ const settled = new Set(['delivered', 'cancelled']);
 /** A user of the API at `url`. */
 export const clientOf = (url: string, token = 'thisisajwttoken') => {
   const call = (path: string, options: RequestInit = {}) =>
-    fetch(url + path, { ...options, headers: { Authorization: `Bearer ${token}`, 'Content-Type': 'application/json' } });
+    fetch(url + path, {
+      ...options,
+      headers: {
+        authorization: `Bearer ${token}`,
+        'content-type': 'application/json',
+        ...Object.fromEntries(new Headers(options.headers)),
+      },
+    });
   const get = async <Body>(path: string): Promise<Body> => {
     const answer = await call(path);
     if (!answer.ok) throw new Error(`${path} answered ${answer.status}: ${await answer.text()}`);

@@ -1,3 +1,4 @@
+import type { EventData } from '@ordermill/contracts';
 import type { Handlers } from '@ordermill/eventing/event-sourcing';
 import type { Resolve, Subscriptions } from '@ordermill/service-kit';
 import { AdvanceVoucher } from '../application/advance-voucher.js';
@@ -7,6 +8,10 @@ export const voucherSubscriptions = (get: Resolve): Subscriptions<'voucher'> => 
   const redeemVoucher = get(RedeemVoucher);
   const advanceVoucher = get(AdvanceVoucher);
   const releaseVoucher = get(ReleaseVoucher);
+  const reduce = async (orderId: string, order: EventData<'order.items-cancelled'>, reason: string): Promise<void> => {
+    await advanceVoucher.reduce(orderId, order, reason);
+    if (order.noGoodsLeft) await releaseVoucher.execute({ orderId, reason });
+  };
   return {
     'order.created': async ({ subject, data }) => {
       if (data.voucherCode !== null) await redeemVoucher.execute({ orderId: subject, code: data.voucherCode, order: data });
@@ -17,6 +22,8 @@ export const voucherSubscriptions = (get: Resolve): Subscriptions<'voucher'> => 
       await advanceVoucher.revoke(subject);
       if (data.voucherCode !== null) await releaseVoucher.execute({ orderId: subject });
     },
+    'order.items-cancelled': ({ subject, data }) => reduce(subject, data, 'items_cancelled'),
+    'order.return-received': ({ subject, data }) => reduce(subject, data, 'goods_returned'),
     'payment.reversed': async ({ subject }) => {
       await advanceVoucher.revoke(subject, 'payment_refunded');
       await releaseVoucher.execute({ orderId: subject, reason: 'payment_refunded' });

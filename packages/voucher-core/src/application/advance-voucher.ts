@@ -1,5 +1,5 @@
 import type { Clock } from '@ordermill/kernel';
-import { decide, type EarningOrder, type VoucherRule, type VoucherState } from '../domain/voucher.js';
+import { decide, type EarningOrder, type ReducedOrder, type VoucherRule, type VoucherState } from '../domain/voucher.js';
 import type { VoucherCodes, VoucherRepository } from './ports.js';
 
 /** The steps of a voucher, except its redemption. */
@@ -22,6 +22,12 @@ export class AdvanceVoucher {
   unlock(orderId: string, order: Omit<EarningOrder, 'discount'>): Promise<VoucherState> {
     const at = this.now();
     return this.vouchers.change(orderId, (voucher) => decide({ type: 'unlock', order, rule: this.rule, at }, voucher));
+  }
+
+  /** Revokes the voucher if what the customer keeps is too little to earn one. */
+  reduce(orderId: string, order: ReducedOrder, reason: string): Promise<VoucherState> {
+    const at = this.now();
+    return this.vouchers.change(orderId, (voucher) => decide({ type: 'reduce', order, rule: this.rule, reason, at }, voucher));
   }
 
   revoke(orderId: string, reason?: string): Promise<VoucherState> {

@@ -57,7 +57,7 @@ export interface ReleaseVoucherInput {
   readonly reason?: string;
 }
 
-/** Returns a voucher when the order that redeemed it is cancelled or fully refunded. */
+/** Returns a voucher when the order that redeemed it is cancelled, is fully refunded, or has no goods left. */
 export class ReleaseVoucher {
   constructor(
     private readonly vouchers: VoucherRepository,

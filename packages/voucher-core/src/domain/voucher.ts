@@ -70,9 +70,16 @@ export interface EarningOrder {
   readonly discount: string;
 }
 
+/** An order after a cancellation of items or a return. `kept` is what is left of its charge. */
+export interface ReducedOrder {
+  readonly kept: string;
+  readonly currency: string;
+}
+
 export type VoucherCommand = { readonly at: string } & (
   | { readonly type: 'issue'; readonly order: EarningOrder; readonly rule: VoucherRule; readonly code: string }
   | { readonly type: 'unlock'; readonly order: Omit<EarningOrder, 'discount'>; readonly rule: VoucherRule }
+  | { readonly type: 'reduce'; readonly order: ReducedOrder; readonly rule: VoucherRule; readonly reason: string }
   | { readonly type: 'reserve' | 'return'; readonly redeemingOrderId: string }
   | { readonly type: 'revoke' | 'expire'; readonly reason?: string | undefined }
 );
@@ -88,6 +95,12 @@ export const decide = (command: VoucherCommand, voucher: VoucherState): readonly
     const isLocked =
       typeof voucher === 'object' ? voucher.locked : !voucher && earns({ ...command.order, discount: '0' }, command.rule);
     return isLocked ? [{ type: 'voucher.unlocked', ...metadata, data: { reason: 'order_delivered' } }] : [];
+  }
+  if (command.type === 'reduce') {
+    // Nothing undoes a revocation, so the lowest `kept` decides, in whichever order the events arrive.
+    const { order, rule, reason, at } = command;
+    const isTooSmall = order.currency === rule.currency && !earns({ ...order, amount: order.kept, discount: '0' }, rule);
+    return isTooSmall ? decide({ type: 'revoke', reason, at }, voucher) : [];
   }
   const reason = ('reason' in command ? command.reason : undefined) ?? 'order_cancelled';
   // A refund of a delivered order may arrive before the voucher is issued.
@@ -136,7 +149,7 @@ const issue = (
   },
 });
 
-const earns = ({ amount, currency, discount }: EarningOrder, rule: VoucherRule): boolean => {
+const earns = ({ amount, currency, discount }: Omit<EarningOrder, 'userId'>, rule: VoucherRule): boolean => {
   if (currency !== rule.currency) return false;
   const charged = subtractMoney(parseMoney(amount, currency), parseMoney(discount, currency));
   return compareMoney(charged, parseMoney(rule.threshold, currency)) > 0;

@@ -1,4 +1,5 @@
 import { given } from '@ordermill/eventing/testing';
+import { expect } from 'chai';
 import { decide, evolve, type VoucherCommand, type VoucherEvent, type VoucherState } from '../../src/domain/voucher.js';
 
 const at = '2026-01-02T00:00:00.000Z';
@@ -30,6 +31,13 @@ const unlock = (amount: string): VoucherCommand => ({
   at,
 });
 const revoke: VoucherCommand = { type: 'revoke', at };
+const reduce = (kept: string, currency = 'EUR'): VoucherCommand => ({
+  type: 'reduce',
+  order: { kept, currency },
+  rule,
+  reason: 'goods_returned',
+  at,
+});
 const expire: VoucherCommand = { type: 'expire', at };
 
 const aVoucher = (...events: VoucherEvent[]) =>
@@ -80,5 +88,25 @@ describe('Voucher', () => {
     aVoucher(issued(), revoked).when(expire).then();
     aVoucher(issued(), expired).when(revoke).then();
     aVoucher().when(expire).then();
+  });
+
+  it('goes by the lowest amount that the customer keeps, in any order of events and with repeats', () => {
+    const ordersOf = (commands: readonly VoucherCommand[]): readonly (readonly VoucherCommand[])[] =>
+      commands.length === 0
+        ? [[]]
+        : commands.flatMap((first, index) => ordersOf(commands.toSpliced(index, 1)).map((rest) => [first, ...rest]));
+    const isUsable = (commands: readonly VoucherCommand[]): boolean => {
+      let state: VoucherState;
+      for (const command of [...commands, ...commands])
+        for (const event of decide(command, state)) state = evolve(state, event, 'o1');
+      return typeof state === 'object' && state.status === 'issued' && !state.locked;
+    };
+    for (const [lowest, usable] of [
+      ['100.01', true],
+      ['100.00', false],
+    ] as const)
+      for (const commands of ordersOf([issue('150.00'), unlock('150.00'), reduce('120.00'), reduce(lowest)]))
+        expect(isUsable(commands), commands.map(({ type }) => type).join()).to.equal(usable);
+    aVoucher().when(reduce('1', 'JPY')).then();
   });
 });

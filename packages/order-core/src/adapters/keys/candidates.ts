@@ -1,6 +1,7 @@
 import { type OrderListQuery, orderNumberIn, orderStatus, paymentStatus, uuidParam } from '@ordermill/contracts';
 import type { Candidates } from '@ordermill/eventing/event-sourcing';
-import { keysFor } from '../search.js';
+import { hasFulfilment } from '../order-view.js';
+import { keysFor, unwrapped } from '../search.js';
 
 /** Every order has this key. */
 export const keyOfAll = '';
@@ -23,11 +24,12 @@ const mostWords = 8;
 export const candidatesOf =
   (query: OrderListQuery): Candidates =>
   (parameter, page) => {
-    const { userId, number, search } = query;
+    const { userId, number, search, fulfilment } = query;
     const states = `${parameter(statesOf(query))}::text[]`;
     const own = [
       ...(userId === undefined ? [] : [`user_id = ${parameter(userId)}`]),
       ...(number === undefined ? [] : [`right(id::text, 8) = ${parameter(number)}`]),
+      ...(fulfilment === undefined ? [] : [hasFulfilment[fulfilment]]),
     ];
     const ofOrders = (conditions: readonly string[]): string => `
       select created_at, id from orders where ${conditions.join(' and ')}
@@ -40,11 +42,21 @@ export const candidatesOf =
     if (!search) return own.length > 0 ? ofOrders(own) : merged([ofKeys(`select '${keyOfAll}'::text`)]);
 
     const { exact, prefix } = keysFor(search);
+    const bare = unwrapped(search);
     const ids = [
       ['user_id', search],
-      ['right(id::text, 8)', orderNumberIn(search)],
-      ['id', uuidParam.safeParse(search.replaceAll(/\p{Dash}/gu, '-')).data],
+      ['right(id::text, 8)', orderNumberIn(bare)],
+      ['id', uuidParam.safeParse(bare.replaceAll(/\p{Dash}/gu, '-')).data],
     ] as const;
+    if (fulfilment === 'partial') {
+      // Few orders are partly sent, while a common name can be in any number of others. So each of the few is checked.
+      const isKey = `key = any(${parameter(exact)}::text[])${prefix === undefined ? '' : ` or starts_with(key, ${parameter(prefix)})`}`;
+      const matches = [
+        `exists (select from (select key from order_keys where id = orders.id offset 0) own where ${isKey})`,
+        ...ids.flatMap(([column, value]) => (value === undefined ? [] : [`${column} = ${parameter(value)}`])),
+      ];
+      return ofOrders([...own, `(${matches.join(' or ')})`]);
+    }
     const sources = [
       ofKeys(`select unnest(${parameter(exact)}::text[])`),
       ...ids.flatMap(([column, value]) => (value === undefined ? [] : [ofOrders([...own, equals(column, parameter(value))])])),
@@ -71,7 +83,7 @@ const equals = (column: string, value: string): string =>
 
 const statesOf = (query: OrderListQuery): readonly string[] =>
   (query.status ? [query.status] : orderStatus.options).flatMap((status) => {
-    const holds = status === 'created' || status === 'confirmed' ? [false, true] : [false];
+    const holds = status === 'delivered' || status === 'cancelled' ? [false] : [false, true];
     return (query.paymentStatus ? [query.paymentStatus] : [undefined, ...paymentStatus.options]).flatMap((payment) =>
       holds.filter((onHold) => onHold === (query.onHold ?? onHold)).map((onHold) => stateOf(status, payment, onHold)),
     );

@@ -5,6 +5,7 @@ import { DomainError } from '@ordermill/kernel';
 import type { Background } from '@ordermill/service-kit';
 import type { PaymentSummaries } from '../../application/ports.js';
 import { isOnHold, type Order } from '../../domain/order.js';
+import type { Counted } from '../../domain/pieces.js';
 import { searchKeysOf } from '../search.js';
 import { keyOfAll, stateOf } from './candidates.js';
 
@@ -99,17 +100,17 @@ export class OrderKeys implements Background {
   }
 }
 
-type KeyedOrder = Pick<
-  Order,
-  'id' | 'currency' | 'status' | 'disputes' | 'reference' | 'customer' | 'shippingAddress' | 'shipment'
-> & {
-  readonly at: Date;
-};
+type KeyedOrder = Counted &
+  Pick<Order, 'id' | 'currency' | 'disputes' | 'reference' | 'customer' | 'shippingAddress' | 'shipment'> & {
+    readonly at: Date;
+  };
 
-// In both statements, `offset 0` makes PostgreSQL look up each order, whatever its statistics say.
+// In both statements, `offset 0` makes PostgreSQL look up each order, whatever its statistics say. Items can be large, and matter
+// only for an order with parcels.
 const readOrders = `
   select stored.* from unnest($1::uuid[]) wanted (id) cross join lateral (
-    select id, currency, status, disputes, reference, customer, shipping_address as "shippingAddress", shipment, created_at as at
+    select id, currency, status, disputes, reference, customer, shipping_address as "shippingAddress", shipment, created_at as at,
+      parcels, cancellations, case when parcels is null then '[]' else items end as items
     from orders where id = wanted.id offset 0) stored`;
 
 const writeKeys = `

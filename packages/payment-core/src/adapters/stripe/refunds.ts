@@ -95,14 +95,20 @@ const reportedDispute = (dispute: Stripe.Dispute, { amount, currency }: Capture)
   status: disputeStatus(dispute),
   reason: dispute.reason,
   refundable: dispute.is_charge_refundable,
+  withdrawn:
+    disputeStatus(dispute) === 'open' ? balanceOf(dispute) < 0 : dispute.balance_transactions.some((each) => each.amount < 0),
   // Stripe gives 0 if the bank takes no answer.
   dueBy: dispute.evidence_details.due_by ? new Date(dispute.evidence_details.due_by * 1_000).toISOString() : null,
 });
 
+/** What Stripe has withdrawn and reinstated because of a dispute, in the currency of the merchant's account. */
+const balanceOf = (dispute: Stripe.Dispute): number => dispute.balance_transactions.reduce((sum, { amount }) => sum + amount, 0);
+
 /** Inquiries, appeals and statuses that Stripe adds later count as open. */
-const disputeStatus = ({ status, balance_transactions: transactions }: Stripe.Dispute): ReportedDispute['status'] => {
+const disputeStatus = (dispute: Stripe.Dispute): ReportedDispute['status'] => {
+  const { status } = dispute;
   if (status === 'won' || status === 'warning_closed') return 'won';
   // This status does not say who has the money. The balance does.
-  if (status === 'prevented') return transactions.reduce((sum, { amount }) => sum + amount, 0) < 0 ? 'lost' : 'won';
+  if (status === 'prevented') return balanceOf(dispute) < 0 ? 'lost' : 'won';
   return status === 'lost' ? 'lost' : 'open';
 };

@@ -17,6 +17,8 @@ const types: readonly Stripe.Event.Type[] = [
   'charge.dispute.created',
   'charge.dispute.updated',
   'charge.dispute.closed',
+  'charge.dispute.funds_withdrawn',
+  'charge.dispute.funds_reinstated',
 ];
 
 type OnError = (error: unknown) => void;

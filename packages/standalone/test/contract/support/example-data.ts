@@ -12,22 +12,23 @@ interface ExampleDataOptions {
 
 const bodyOf = async <Body>(asked: Promise<Response>): Promise<Body> => (await (await asked).json()) as Body;
 
-/** Creates the orders, vouchers and so on that the examples of requests name. Needs a system that does not send orders by itself. */
+/** Creates the orders, vouchers and so on that the examples of requests name. Needs a system with manual fulfilment. */
 export const exampleDataIn = ({ client, admin, databaseUrl }: ExampleDataOptions) => {
   const paymentOf = (id: string) =>
     eventually(
       () => client.call(`/api/payments/${id}`),
       ({ ok }) => ok,
     );
-  const confirmed = async (): Promise<string> => {
-    const { id } = await client.place({ amount: 207, description: 'test' });
+  const post = (path: string, body: object = {}) => admin.call(path, { method: 'POST', body: JSON.stringify(body) });
+  const confirmed = async (price: object = { amount: 207 }): Promise<string> => {
+    const { id } = await client.place({ ...price, description: 'test' });
     await client.reaching(id, new Set(['confirmed']));
     return id;
   };
   const delivered = async (): Promise<string> => {
     const id = await confirmed();
-    await admin.call(`/api/orders/${id}/send`, { method: 'POST' });
-    await client.reaching(id);
+    await post(`/api/orders/${id}/send`);
+    await post(`/api/orders/${id}/deliver`);
     return id;
   };
   const inPayments = (text: string) => withDatabase(databaseUrl, 'payment', (database) => database.query(text));
@@ -41,6 +42,13 @@ export const exampleDataIn = ({ client, admin, databaseUrl }: ExampleDataOptions
     },
     confirmedOrder: confirmed,
     deliveredOrder: delivered,
+    orderWithItems: () => confirmed({ items: [{ name: 'mug', price: '12.00', quantity: 3 }] }),
+    partlySentOrder: async () => {
+      const id = await make.orderWithItems();
+      await post(`/api/orders/${id}/parcels`, { lines: [{ line: 0, quantity: 2 }] });
+      await post(`/api/orders/${id}/returns`, { lines: [{ line: 0, quantity: 1 }] });
+      return id;
+    },
     orderWithStoppedRefund: async () => {
       const id = await make.openOrder();
       const creditCardDetails = { number: '4000000000005126', cvt: '123', expiry: '12/99' };

@@ -8,6 +8,9 @@ const time = '2026-01-02T03:04:05.678Z';
 const charge = { userId: 'mallory', amount: '207.00', currency: 'EUR' };
 const decision = { policy: 'always', reason: 'because', seed: null };
 
+const part = { ...charge, number: 1, lines: [{ line: 0, quantity: 1 }] };
+const refundedPart = { ...part, refund: '1.00', kept: '0.00', noGoodsLeft: true };
+
 const dataOf: Readonly<Record<EventType, object>> = {
   'order.created': {
     ...charge,
@@ -25,6 +28,12 @@ const dataOf: Readonly<Record<EventType, object>> = {
   'order.delivered': charge,
   'order.address-changed': charge,
   'order.cancelled': { ...charge, discount: '0.00', reason: 'whim' },
+  'order.items-cancelled': refundedPart,
+  'order.parcel-sent': part,
+  'order.parcel-delivered': part,
+  'order.return-opened': { ...part, reason: null },
+  'order.return-received': refundedPart,
+  'order.return-cancelled': part,
   'payment.requested': { ...charge, paymentMode: 'auto', expiresAt: null },
   'payment.confirmed': { ...charge, decision },
   'payment.declined': { ...charge, decision },

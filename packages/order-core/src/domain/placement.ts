@@ -1,0 +1,85 @@
+import type { EventOf, OrderDetails, ShippingAddress } from '@ordermill/contracts';
+import { DomainError, formatMoney, parseMoney, subtractMoney } from '@ordermill/kernel';
+import { basicsOf, type Order, type OrderEvent, type OrderState, type Origin } from './state.js';
+
+// An order from its placement until it is paid.
+
+export type Placement = Pick<
+  Order,
+  'userId' | 'amount' | 'currency' | 'description' | 'items' | 'paymentMode' | 'voucherCode' | 'discount' | keyof OrderDetails
+>;
+
+export type Paid = Pick<Order, 'amount' | 'currency'>;
+
+export const place = (
+  { at: time, actor, placement: { items, ...placement } }: Origin & { readonly placement: Placement },
+  order: OrderState,
+): readonly OrderEvent[] => (order ? [] : [{ type: 'order.created', time, actor, data: { ...placement, items: [...items] } }]);
+
+export interface Discount {
+  readonly voucherCode: string;
+  readonly discount: string;
+}
+
+export const applyDiscount = (command: Origin & Discount, order: Order): readonly OrderEvent[] =>
+  awaitsVoucher(order, command.voucherCode) ? [discounted(command, order)] : [];
+
+export const confirm = ({ at: time, actor, paid }: Origin & { readonly paid: Paid }, order: Order): readonly OrderEvent[] => {
+  expectPaid(paid, order);
+  return order.status === 'created' ? [{ type: 'order.confirmed', time, actor, data: basicsOf(order) }] : [];
+};
+
+/** The payment of an order with a voucher waits until the voucher service has accepted the voucher. */
+const awaitsVoucher = ({ status, voucherCode, discount, currency }: Order, code: string): boolean =>
+  status === 'created' && voucherCode?.toUpperCase() === code.toUpperCase() && parseMoney(discount, currency).minor === 0;
+
+const discounted = (
+  { at: time, actor, voucherCode, discount }: Origin & Discount,
+  { userId, amount, currency, description, paymentMode, customer }: Order,
+): OrderEvent => ({
+  type: 'order.discounted',
+  time,
+  actor,
+  data: { userId, amount, currency, description, paymentMode, voucherCode, discount, ...(customer && { customer }) },
+});
+
+/** The payment must be exactly the amount less the discount. */
+const expectPaid = (paid: Paid, { amount, discount, currency }: Order): void => {
+  const due = subtractMoney(parseMoney(amount, currency), parseMoney(discount, currency));
+  if (paid.currency === currency && parseMoney(paid.amount, currency).minor === due.minor) return;
+  const message = `${paid.amount} ${paid.currency} was paid, but the order costs ${formatMoney(due)} ${currency}`;
+  throw new DomainError('unprocessable', 'payment_mismatch', message);
+};
+
+export const created = ({ data, time }: EventOf<'order.created'>, id: string): Order => ({
+  id,
+  userId: data.userId,
+  amount: data.amount,
+  currency: data.currency,
+  description: data.description,
+  items: data.items,
+  status: 'created',
+  cancelReason: null,
+  paymentMode: data.paymentMode,
+  voucherCode: data.voucherCode,
+  discount: data.discount,
+  createdAt: time,
+  updatedAt: time,
+  version: 1,
+  ...givenDetails(data),
+});
+
+/** Leaves out the details that have no value. */
+export const givenDetails = ({ customer, shippingAddress, reference, metadata }: OrderDetails): OrderDetails => ({
+  ...(customer && { customer }),
+  ...(shippingAddress && { shippingAddress: givenAddress(shippingAddress) }),
+  ...(reference && { reference }),
+  ...(metadata && { metadata }),
+});
+
+/** Leaves out `company` and `phone` without a value, as earlier releases did. */
+export const givenAddress = (address: ShippingAddress): ShippingAddress => {
+  if (address.company !== null && address.phone !== null) return address;
+  const { company, phone, ...rest } = address;
+  return { ...rest, ...(company && { company }), ...(phone && { phone }) };
+};

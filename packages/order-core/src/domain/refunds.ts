@@ -1,0 +1,73 @@
+import { type EventData, maximumAmount } from '@ordermill/contracts';
+import { defaultRefundOf, DomainError, formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
+import { type Line, linesOf, tally } from './pieces.js';
+import { netAmountsOf, sumOf } from './shares.js';
+import type { Lines, Order } from './state.js';
+
+// The money for pieces that are cancelled or returned.
+
+export interface PricedLine extends Line {
+  /** What the customer pays for the whole line. It depends only on the order as it was placed, and on its voucher. */
+  readonly netMinor: number;
+}
+
+export const pricedLinesOf = (order: Order): readonly PricedLine[] => {
+  const lines = linesOf(order);
+  if (lines.length === 0) return [];
+  const gross = lines.map(({ item, kind, quantity }) => ({
+    gross: kind === 'discount' ? 0 : parseMoney(item.price, order.currency).minor * quantity,
+    isGoods: kind === 'goods',
+  }));
+  const net = netAmountsOf(gross, sumOf(gross.map((line) => line.gross)) - chargeOf(order));
+  return lines.map((line, index) => ({ ...line, netMinor: net[index] ?? 0 }));
+};
+
+const chargeOf = ({ amount, discount, currency }: Order): number =>
+  Math.max(0, parseMoney(amount, currency).minor - parseMoney(discount, currency).minor);
+
+export interface Refund {
+  /** The amount that an admin names. Without it, the customer gets back what they paid for the pieces. */
+  readonly refund?: string | number | null | undefined;
+  /** False for an order on credit whose invoice is open: there is no money to give back. */
+  readonly isPaid: boolean;
+  /** True while a lost dispute or a full refund has returned money, so that a small refund does not mean that the customer is due little. */
+  readonly isCovered?: boolean;
+}
+
+type Outcome = Pick<EventData<'order.items-cancelled'>, 'refund' | 'covered' | 'kept' | 'noGoodsLeft'>;
+
+/** What follows when the customer gives up these pieces. */
+export const outcomeOf = (pieces: Lines, { refund = null, isPaid, isCovered = false }: Refund, order: Order): Outcome => {
+  const { currency, cancellations = [], returns = [] } = order;
+  const piecesOf = tally(pieces);
+  const worth = sumOf(pricedLinesOf(order).map((line, index) => defaultRefundOf(line, piecesOf(index))));
+  const minor = refund === null ? worth : namedRefund(refund, currency);
+  if (minor > 0 && !isPaid)
+    throw new DomainError(
+      'conflict',
+      'payment_not_captured',
+      'The invoice of the order is not paid, so nothing can be refunded. Give a refund of 0, and correct your invoice. When it is paid, record the transfer with the smaller amount.',
+    );
+  const earlier = sumOf([...cancellations, ...returns].map((each) => parseMoney(each.refund ?? 0, currency).minor));
+  return {
+    refund: formatMoney({ minor, currency }),
+    ...(isCovered && worth > minor && { covered: formatMoney({ minor: worth - minor, currency }) }),
+    kept: formatMoney({ minor: Math.max(0, chargeOf(order) - earlier - minor), currency }),
+    noGoodsLeft: leavesNoGoods(pieces, order),
+  };
+};
+
+const namedRefund = (refund: string | number, currency: string): number => {
+  if (Number(refund) > Number(maximumAmount)) throw invalidField('refund', `must be at most ${maximumAmount}`);
+  return parseMoney(refund, currency, 'refund').minor;
+};
+
+/** An order that never had goods, such as one for two services, lasts as long as any of its lines does. */
+export const leavesNoGoods = (pieces: Lines, order: Order): boolean => {
+  const [lines, piecesOf] = [linesOf(order), tally(pieces)];
+  const hasGoods = lines.some(({ kind }) => kind === 'goods');
+  return lines.every(
+    ({ kind, quantity, cancelled, returned }, index) =>
+      (hasGoods ? kind !== 'goods' : kind === 'discount') || cancelled + returned + piecesOf(index) === quantity,
+  );
+};

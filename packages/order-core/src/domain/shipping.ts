@@ -1,0 +1,157 @@
+import type { EventOf, HoldReason, Shipment, ShippingAddress } from '@ordermill/contracts';
+import { DomainError } from '@ordermill/kernel';
+import { holdReasonOf, isOnHold } from './holds.js';
+import {
+  expectChangeable,
+  expectItems,
+  expectNotPartlySent,
+  isPartlySent,
+  parcelsOf,
+  type Supply,
+  take,
+  unsentGoodsOf,
+  unsentPieces,
+} from './pieces.js';
+import { basicsOf, type Lines, type Order, type OrderEvent, type Origin, type Parcel } from './state.js';
+
+// Goods leave and arrive, as a whole or in parcels.
+
+const addressFields = ['name', 'company', 'line1', 'line2', 'city', 'region', 'postalCode', 'country', 'phone'] as const;
+
+export const changeAddress = (
+  { at: time, actor, shippingAddress }: Origin & { readonly shippingAddress: ShippingAddress },
+  order: Order,
+): readonly OrderEvent[] => {
+  expectChangeable(order);
+  const isSame = addressFields.every((field) => (shippingAddress[field] ?? null) === (order.shippingAddress?.[field] ?? null));
+  return isSame ? [] : [{ type: 'order.address-changed', time, actor, data: { ...basicsOf(order), shippingAddress } }];
+};
+
+interface WithShipment {
+  readonly shipment?: Shipment | undefined;
+}
+
+/** Sends the whole order. It does nothing where that is not possible, because timers use it too; `expectPossible` tells a person why. */
+export const send = (command: Origin & WithShipment, order: Order): readonly OrderEvent[] => {
+  if (order.status === 'confirmed') return isOnHold(order) ? [] : [sent(command, order)];
+  return isPartlySent(order) ? [] : replaceShipment(command, order);
+};
+
+const sent = ({ at: time, actor, shipment }: Origin & WithShipment, order: Order, inParcels?: true): OrderEvent => {
+  const { userId, amount, currency, discount } = order;
+  return {
+    type: 'order.sent',
+    time,
+    actor,
+    data: { userId, amount, currency, discount, ...(shipment && { shipment }), ...(inParcels && { inParcels }) },
+  };
+};
+
+/** Delivers the whole order, and like `send` does nothing where that is not possible. */
+export const deliver = (command: Origin & WithShipment, order: Order): readonly OrderEvent[] => {
+  if (isPartlySent(order)) return [];
+  const replaced = replaceShipment(command, order);
+  if (order.status !== 'sent') return replaced;
+  // An order that was sent as a whole gets no events of parcels, so that 0.2.0 can still read it.
+  const underWay = (order.parcels ?? []).filter(({ deliveredAt }) => deliveredAt === null);
+  return [...replaced, ...underWay.map((parcel) => parcelDelivered(command, parcel, order)), delivered(command, order)];
+};
+
+export const delivered = ({ at: time, actor }: Origin, order: Order): OrderEvent => ({
+  type: 'order.delivered',
+  time,
+  actor,
+  data: basicsOf(order),
+});
+
+const shipmentFields = ['carrier', 'trackingNumber', 'trackingUrl'] as const;
+
+const replaceShipment = ({ at: time, actor, shipment }: Origin & WithShipment, order: Order): readonly OrderEvent[] => {
+  const isNew = shipment !== undefined && shipmentFields.some((field) => shipment[field] !== order.shipment?.[field]);
+  return isNew && (order.status === 'sent' || order.status === 'delivered')
+    ? [{ type: 'order.shipment-changed', time, actor, data: { ...basicsOf(order), shipment } }]
+    : [];
+};
+
+/** Throws the reason why the whole order cannot be sent or delivered. A step that has happened already is possible. */
+export const expectPossible = (step: 'send' | 'deliver', order: Order): void => {
+  expectNotPartlySent(order, step === 'send' ? 'Send the rest as a parcel.' : 'Deliver each parcel by its number.');
+  if (order.status === 'sent' || order.status === 'delivered') return;
+  if (step === 'deliver') throw notDeliverable(order);
+  expectSendable(order);
+};
+
+const notDeliverable = ({ status }: Order): DomainError =>
+  new DomainError('conflict', 'order_not_deliverable', `The order is ${status}. Only a sent order can be delivered.`);
+
+const whyHeld: Readonly<Record<HoldReason, string>> = {
+  dispute: 'The payment is disputed. The order can be sent when the dispute is won.',
+  dispute_lost: 'A lost dispute took a part of the money. An admin must release or cancel the order.',
+  admin: 'The order is on hold. An admin must release it first.',
+};
+
+const expectSendable = (order: Order): void => {
+  const { status } = order;
+  if (status === 'created') throw notSendable('The order waits for its payment. Only a confirmed order can be sent.');
+  if (status === 'cancelled') throw notSendable('The order is cancelled. Only a confirmed order can be sent.');
+  if (status !== 'confirmed' && !isPartlySent(order)) throw notSendable('Nothing of the order is left to send.');
+  const hold = holdReasonOf(order);
+  if (hold) throw notSendable(whyHeld[hold]);
+};
+
+const notSendable = (message: string): DomainError => new DomainError('conflict', 'order_not_sendable', message);
+
+export interface NewParcel extends WithShipment {
+  /** By default all goods that are left. */
+  readonly lines?: Lines | undefined;
+}
+
+const toSend: Supply = { kinds: ['goods'], countOf: unsentPieces, purpose: 'left to send' };
+
+export const sendParcel = (command: Origin & NewParcel, order: Order): readonly OrderEvent[] => {
+  expectItems(order);
+  expectSendable(order);
+  const { at: time, actor, shipment } = command;
+  const lines = command.lines ? take(command.lines, order, toSend) : unsentGoodsOf(order);
+  if (lines.length === 0)
+    throw new DomainError('unprocessable', 'no_items', 'The order has no goods to put into a parcel. Send it as a whole.');
+  const number = (order.parcels?.length ?? 0) + 1;
+  const parcel: OrderEvent = {
+    type: 'order.parcel-sent',
+    time,
+    actor,
+    data: { ...basicsOf(order), number, lines, ...(shipment && { shipment }) },
+  };
+  // With `order.sent`, a client that knows nothing of parcels does not send the order again.
+  return number === 1 ? [sent(command, order, true), parcel] : [parcel];
+};
+
+export const deliverParcel = (command: Origin & { readonly number: number }, order: Order): readonly OrderEvent[] => {
+  const parcels = parcelsOf(order);
+  const parcel = parcels[command.number - 1];
+  if (!parcel) throw new DomainError('not-found', 'parcel_not_found', `The order has no parcel ${command.number}.`);
+  if (parcel.deliveredAt !== null) return [];
+  if (order.status !== 'sent') throw notDeliverable(order);
+  const isLast = !isPartlySent(order) && parcels.every((other) => other === parcel || other.deliveredAt !== null);
+  return [parcelDelivered(command, parcel, order), ...(isLast ? [delivered(command, order)] : [])];
+};
+
+const parcelDelivered = ({ at: time, actor }: Origin, { number, lines }: Parcel, order: Order): OrderEvent => ({
+  type: 'order.parcel-delivered',
+  time,
+  actor,
+  data: { ...basicsOf(order), number, lines: [...lines] },
+});
+
+export const afterParcelStep = (
+  { type, time, data }: EventOf<'order.parcel-sent' | 'order.parcel-delivered'>,
+  { parcels }: Order,
+): Partial<Order> => {
+  const { number, lines } = data;
+  if (type === 'order.parcel-sent')
+    return { parcels: [...(parcels ?? []), { number, lines, shipment: data.shipment ?? null, sentAt: time, deliveredAt: null }] };
+  // The only parcel of an order that was sent as a whole is delivered by the `order.delivered` that follows.
+  return parcels
+    ? { parcels: parcels.map((parcel) => (parcel.number === number ? { ...parcel, deliveredAt: time } : parcel)) }
+    : {};
+};

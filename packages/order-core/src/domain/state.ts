@@ -1,0 +1,122 @@
+import {
+  type CancellationResponse,
+  type EventOf,
+  isPseudonym,
+  type LineQuantity,
+  type OrderDetails,
+  type OrderItem,
+  type OrderStatus,
+  type PaymentMode,
+  type ReturnResponse,
+  type Shipment,
+} from '@ordermill/contracts';
+import { DomainError } from '@ordermill/kernel';
+
+export type OrderEvent = EventOf<
+  | 'order.created'
+  | 'order.discounted'
+  | 'order.confirmed'
+  | 'order.held'
+  | 'order.released'
+  | 'order.address-changed'
+  | 'order.sent'
+  | 'order.shipment-changed'
+  | 'order.delivered'
+  | 'order.cancelled'
+  | 'order.items-cancelled'
+  | 'order.parcel-sent'
+  | 'order.parcel-delivered'
+  | 'order.return-opened'
+  | 'order.return-received'
+  | 'order.return-cancelled'
+>;
+
+export interface Order extends Readonly<OrderDetails>, Milestones {
+  readonly id: string;
+  readonly userId: string;
+  readonly amount: string;
+  readonly currency: string;
+  readonly description: string;
+  readonly items: readonly OrderItem[];
+  readonly status: OrderStatus;
+  readonly cancelReason: string | null;
+  readonly paymentMode: PaymentMode;
+  readonly voucherCode: string | null;
+  readonly discount: string;
+  readonly shipment?: Shipment;
+  /** Holds before the last piece was sent, by the id of the dispute or `adminHold`. Closed ones stay, because their opening may arrive later. */
+  readonly disputes?: Readonly<Record<string, 'open' | 'closed'>>;
+  /** The version of the payment at the newest known change of each dispute. */
+  readonly disputeVersions?: Readonly<Record<string, number>>;
+  /** A lost dispute stays open in `disputes` until an admin releases the order. */
+  readonly lostDisputes?: readonly string[];
+  /** Absent for an order that was sent as a whole. `parcelsOf` covers both cases. */
+  readonly parcels?: readonly Parcel[];
+  readonly cancellations?: readonly Cancellation[];
+  readonly returns?: readonly Return[];
+  readonly createdAt: string;
+  readonly updatedAt: string;
+  readonly version: number;
+}
+
+/** When things happened to an order. Each is absent until then. */
+export interface Milestones {
+  readonly sentAt?: string;
+  readonly deliveredAt?: string;
+  /** The version of the newest change of the address. */
+  readonly addressVersion?: number;
+  /** The version of the newest parcel or cancellation of items. */
+  readonly itemsVersion?: number;
+}
+
+export type Lines = readonly LineQuantity[];
+
+export interface Parcel {
+  readonly number: number;
+  readonly lines: Lines;
+  readonly shipment: Shipment | null;
+  readonly sentAt: string;
+  readonly deliveredAt: string | null;
+}
+
+export type Cancellation = Readonly<CancellationResponse>;
+
+export type Return = Readonly<ReturnResponse>;
+
+/** Undefined until the order is placed. */
+export type OrderState = Order | undefined;
+
+/** Who gives a command, and when. */
+export interface Origin {
+  readonly at: string;
+  readonly actor: string;
+}
+
+/** The data that every event of an order begins with. */
+export const basicsOf = ({ userId, amount, currency }: Order): Pick<Order, 'userId' | 'amount' | 'currency'> => ({
+  userId,
+  amount,
+  currency,
+});
+
+export const orderNotFound = (): DomainError => new DomainError('not-found', 'order_not_found', 'There is no such order.');
+
+/** Call it before an order gets personal data. */
+export const expectNotErased = ({ userId }: Order): void => {
+  if (isPseudonym(userId))
+    throw new DomainError(
+      'conflict',
+      'order_erased',
+      'The customer was erased. The order takes no tracking data, address, note or reason for a return.',
+    );
+};
+
+/** Throws `version_mismatch` if versions are given and the order has another. */
+export const expectVersion = (order: OrderState, ifVersions: readonly number[] | undefined): void => {
+  if (order && ifVersions?.includes(order.version) === false)
+    throw new DomainError(
+      'precondition-failed',
+      'version_mismatch',
+      `The order has changed: it is at version ${order.version}, which is not in If-Match.`,
+    );
+};

@@ -1,0 +1,33 @@
+import { toResponse } from '../../src/adapters/response.js';
+import { decide, evolve, type Order, type OrderCommand, type OrderEvent, type OrderState } from '../../src/domain/order.js';
+import { type PriceInput, priceOrder } from '../../src/domain/pricing.js';
+
+type WithoutOrigin<Command> = Command extends unknown ? Omit<Command, 'at' | 'actor'> : never;
+
+export type Step = WithoutOrigin<OrderCommand>;
+
+export const at = '2026-01-02T03:04:05.678Z';
+
+/** An order in memory that waits for its payment. */
+export const placedOrder = (price: PriceInput, voucher = '0') => {
+  let state: OrderState;
+  const events: OrderEvent[] = [];
+  const take = (step: Step): readonly OrderEvent[] => {
+    const decided = decide({ ...step, at, actor: 'admin' }, state);
+    for (const event of decided) state = evolve(state, event, 'o1');
+    events.push(...decided);
+    return decided;
+  };
+  const { currency } = price;
+  const terms = { userId: 'ada', currency, description: '', paymentMode: 'auto', voucherCode: 'V', discount: '0' } as const;
+  take({ type: 'place', placement: { ...terms, ...priceOrder({ ...price, mayDiscount: true }) } });
+  take({ type: 'discount', voucherCode: 'V', discount: voucher });
+  return {
+    take,
+    events,
+    pay: (amount: string) => take({ type: 'confirm', paid: { amount, currency } }),
+    answer: () => toResponse(state as Order, undefined),
+  };
+};
+
+export type PlacedOrder = ReturnType<typeof placedOrder>;

@@ -1,0 +1,81 @@
+// The ledger is a reading of the event log, and has no table. So it includes every payment, whichever release stored it. An event moves money at most
+// once, and its movement depends only on the events before it in its stream, so an entry never changes.
+import { decimalsOf } from '@ordermill/kernel';
+
+/**
+ * SQL: whether a row of the log may move money. The condition on `type` matches the partial index `event_log_ledger`. Only the events of this service
+ * have a version; a condition on the name of the stream could make PostgreSQL read the index of all streams.
+ */
+export const mayMoveMoney = `type in ('payment.confirmed', 'payment.surplus-received', 'payment.refunded', 'payment.refund-failed',
+  'payment.disputed', 'payment.dispute-closed') and version is not null`;
+
+/** SQL: the refund or dispute that an event is about. */
+const itemOf = (event: string): string => `coalesce(${event}.data ->> 'refundId', ${event}.data ->> 'disputeId')`;
+
+/**
+ * SQL: how much money is out because of that refund or dispute after the event, or null if the event does not say. The refund that stands for a lost
+ * dispute is left out: it is capped at the payment, and the dispute has the whole amount.
+ */
+const outAfter = (event: string): string => `case
+  when ${event}.type = 'payment.refunded' and ${event}.data ->> 'reason' <> 'dispute_lost'
+    or ${event}.type = 'payment.disputed' and ${event}.data ->> 'withdrawn' = 'true'
+    or ${event}.type = 'payment.dispute-closed' and ${event}.data ->> 'outcome' = 'lost' then (${event}.data ->> 'amount')::numeric
+  when ${event}.type in ('payment.refund-failed', 'payment.dispute-closed') then 0 end`;
+
+/** `offset 0` makes PostgreSQL look up the stream. */
+const earlierEvents = `(
+  select version, type, data from eventing.event_log where stream = event.stream and version < event.version offset 0) earlier`;
+
+const isReceipt = (event: string): string =>
+  `${event}.type = 'payment.confirmed' and ${event}.data #>> '{decision,policy}' <> 'credit-limit'`;
+
+/** Earlier releases recorded a refund of an unpaid order on credit. It moved no money, and made the invoice smaller. */
+const takenOffInvoice = `case when event.data #>> '{decision,policy}' = 'elsewhere' then (
+  select sum((data ->> 'amount')::numeric) from ${earlierEvents} where type = 'payment.refunded' and not data ? 'surplus') end`;
+
+/** SQL to follow `from eventing.event_log event,`: the `kind`, `amount` and `currency` of the event's movement. The amount may be zero. */
+export const movement = `lateral (
+  select 'payment', (event.data ->> 'amount')::numeric - coalesce((event.data ->> 'waived')::numeric, 0) - coalesce(${takenOffInvoice}, 0),
+    event.data ->> 'currency'
+  where ${isReceipt('event')} or event.type = 'payment.surplus-received'
+  union all
+  select case when event.data ? 'disputeId' then 'chargeback' else 'refund' end || case when change > 0 then '_reversal' else '' end,
+    change, coalesce(event.data ->> 'currency', currency)
+  from (
+    select coalesce(before.out, 0) - ${outAfter('event')} as change, before.currency
+    from (select) always left join (
+      select ${outAfter('earlier')} as out, data ->> 'currency' as currency from ${earlierEvents}
+      where ${itemOf('earlier')} = ${itemOf('event')} and ${outAfter('earlier')} is not null order by version desc limit 1
+    ) before on true
+    where ${outAfter('event')} is not null
+      and exists (select from ${earlierEvents} where ${isReceipt('earlier')} or type = 'payment.surplus-received')
+    offset 0
+  ) changed
+) as movement (kind, amount, currency)`;
+
+/**
+ * SQL: the gateway's id of the charge on which the event moved money. Null if the money came or went in another way. The event of a dispute over a
+ * surplus payment does not name its charge, so the surplus with the same amount is taken.
+ */
+export const chargeOfMovement = `case
+  when event.type in ('payment.confirmed', 'payment.surplus-received')
+    then case when event.data ->> 'attemptId' is not null then event.data ->> 'reference' end
+  else (
+    select case type
+      when 'payment.refund-requested' then data #>> '{surplus,reference}'
+      when 'payment.refund-paid-elsewhere' then null
+      else data ->> 'reference' end
+    from ${earlierEvents}
+    where ${itemOf('earlier')} = ${itemOf('event')}
+        and (type = 'payment.refund-paid-elsewhere' or type = 'payment.refund-requested' and data ? 'surplus')
+      or type = 'payment.confirmed' and data ->> 'attemptId' is not null and not event.data ? 'surplus'
+      or type = 'payment.surplus-received' and event.data ? 'surplus'
+    order by ${itemOf('earlier')} is null, type <> 'payment.refund-paid-elsewhere', data ->> 'amount' <> event.data ->> 'amount', version
+    limit 1) end`;
+
+/** Writes a number of PostgreSQL with all decimals of the currency. A sum can be negative, or exceed the largest amount that `Money` takes. */
+export const withDecimals = (sum: string, currency: string): string => {
+  const [whole = '0', fraction = ''] = sum.split('.');
+  const decimals = decimalsOf(currency);
+  return decimals === 0 ? whole : `${whole}.${fraction.padEnd(decimals, '0')}`;
+};

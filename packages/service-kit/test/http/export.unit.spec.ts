@@ -1,0 +1,105 @@
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type ExportFormat, exportTypes } from '@ordermill/contracts';
+import { expect } from 'chai';
+import { readXlsx } from 'hucre/xlsx';
+import { csvCellOf } from '../../src/http/spreadsheets.js';
+import { type Cell, createApp, createLogger, HttpServer, sendTable } from '../../src/index.js';
+
+describe('An export', () => {
+  it('writes no cell that a spreadsheet runs as a formula, and leaves other text as it is', () => {
+    const cells = {
+      '=1+1': "'=1+1",
+      '+44 113': "'+44 113",
+      ' @SUM(A1)': "' @SUM(A1)",
+      '＝1': "'＝1",
+      '\t1': `"'\t1"`,
+      'a;=1': `"a;'=1"`,
+      'a\n-1': `"a\n'-1"`,
+      '"=1': `"'""=1"`,
+      'Ann "A", Müller-Lee': '"Ann ""A"", Müller-Lee"',
+      'ada@example.org': 'ada@example.org',
+    };
+    expect(Object.keys(cells).map(csvCellOf)).to.deep.equal(Object.values(cells));
+    expect(csvCellOf('x'.repeat(40_000)).length).to.be.below(32_767);
+  });
+
+  it('gets through a long run of invisible characters', () => {
+    // U+FEFF is both a space and a format character. A pattern that can match it in two ways never ends.
+    const invisible = '\uFEFF'.repeat(2_000);
+    expect(csvCellOf(`a;${invisible}b`)).to.equal(`"a;${invisible}b"`);
+    expect(csvCellOf(`${invisible}=1`)).to.equal(`'${invisible}=1`);
+  });
+
+  let server: HttpServer | undefined;
+  afterEach(() => server?.drain(0));
+
+  type Pages = AsyncGenerator<readonly Cell[]>;
+
+  const download = async (pages: Pages, format: ExportFormat): Promise<Response> => {
+    const ready = () => Promise.resolve({ ok: true, checks: {} });
+    const table = { name: 'things', columns: { value: (cell: Cell) => cell }, pages };
+    const log = createLogger('silent');
+    server = new HttpServer(createApp({ service: 'order', log, ready, middleware: [(ctx) => sendTable(ctx, table, format)] }));
+    return fetch(`http://127.0.0.1:${await server.listen('127.0.0.1', 0)}/`);
+  };
+
+  async function* pagesOf(pages: readonly (readonly Cell[])[], failAfter?: Promise<unknown>): Pages {
+    yield* pages;
+    if (!failAfter) return;
+    await failAfter;
+    throw new Error('the database is gone');
+  }
+
+  it('as CSV leaves a negative amount a number', async () => {
+    const response = await download(pagesOf([[{ amount: '-7.50' }], [], ['-7.50']]), 'csv');
+    expect(await response.text()).to.equal("value\r\n-7.50\r\n'-7.50\r\n");
+  });
+
+  it('as xlsx has amounts as numbers, and everything else as the text that it is', async () => {
+    const texts = ['01067', '1234E567', '=1+1', ' a\r\nb <&> \u0007 😀', '_x0041_'];
+    const response = await download(pagesOf([texts, [{ amount: '-7.50' }]]), 'xlsx');
+    expect(response.headers.get('Content-Type')).to.equal(exportTypes.xlsx);
+    expect(response.headers.get('Content-Disposition')).to.equal('attachment; filename="things.xlsx"');
+    const { sheets } = await readXlsx(new Uint8Array(await response.arrayBuffer()));
+    expect(sheets[0]?.rows.flat()).to.deep.equal(['value', ...texts, -7.5]);
+  });
+
+  for (const format of ['csv', 'xlsx'] as const) {
+    it(`as ${format} answers a failure before the first row with a problem`, async () => {
+      expect(await download(pagesOf([], Promise.resolve()), format)).to.have.property('status', 500);
+    });
+
+    it(`as ${format} aborts the download after a later failure`, async () => {
+      const begun = new EventTarget();
+      const response = await download(pagesOf([['first']], once(begun, 'begun')), format);
+      begun.dispatchEvent(new Event('begun'));
+      expect(response.status).to.equal(200);
+      expect(await response.text().catch((error: unknown) => error)).to.be.an('error');
+    });
+
+    it(`as ${format} reads no further than the client, and stops when the client leaves`, async () => {
+      const generator = new EventTarget();
+      let made = 0;
+      async function* many(): Pages {
+        try {
+          for (; made < 1_000; made += 1)
+            yield await Promise.resolve(Array.from({ length: 30 }, () => randomBytes(15_000).toString('hex')));
+        } finally {
+          generator.dispatchEvent(new Event('ended'));
+        }
+      }
+      const ended = once(generator, 'ended');
+      const reader = (await download(many(), format)).body?.getReader() ?? expect.fail('no body');
+      for (let bytes = 0; bytes < 1_000_000;) bytes += ((await reader.read()).value as Uint8Array).length;
+      // The client pauses until the server has stopped reading pages.
+      let before = -1;
+      const isReading = (): boolean => before < made && made < 100;
+      for (; isReading(); await sleep(100)) before = made;
+      await reader.cancel();
+      await ended;
+      expect(made).to.be.within(1, 99);
+    });
+  }
+});
