@@ -13,8 +13,8 @@ import { Shell } from './layout/shell.js';
 import { reportConnection } from './live/connection.js';
 import { AdminsOnlyPage, NotFoundPage } from './pages/not-found-page.js';
 import { OrdersPage } from './pages/orders-page.js';
-import { SignInPage } from './pages/sign-in-page.js';
 
+const SignInPage = lazyPart(async () => (await import('./pages/sign-in-page.js')).SignInPage);
 const OrderPage = lazyPart(async () => (await import('./pages/order-page.js')).OrderPage);
 const VouchersPage = lazyPart(async () => (await import('./pages/vouchers-page.js')).VouchersPage);
 const ProfilePage = lazyPart(async () => (await import('./pages/profile-page.js')).ProfilePage);
@@ -30,12 +30,14 @@ const PortalPages = () => (
     <Route element={<SignedIn />}>
       <Route element={<Shell />}>
         <Route index element={<Home />} />
-        <Route path="/orders" element={<OrdersPage />} />
+        <Route element={<ForBuyers />}>
+          <Route path="/orders" element={<OrdersPage />} />
+          <Route path="/vouchers" element={<VouchersPage />} />
+        </Route>
         <Route path="/orders/:id" element={<OrderPage />} />
-        <Route path="/vouchers" element={<VouchersPage />} />
         <Route path="/profile" element={<ProfilePage />} />
+        <Route path="/shop/*" element={<Shop />} />
         <Route element={<ForAdmins />}>
-          <Route path="/shop/*" element={<ShopPages />} />
           <Route path="/ops/orders" element={<MovedToShop />} />
           <Route path="/ops/*" element={<OpsPages />} />
         </Route>
@@ -52,7 +54,11 @@ const SignedIn = () => {
   return <Navigate replace to={`/sign-in?${new URLSearchParams({ returnTo: pathname + search }).toString()}`} />;
 };
 
-const Home = () => <Navigate replace to={useUser().role === 'admin' ? '/shop' : '/orders'} />;
+const Home = () => <Navigate replace to={useUser().role === null ? '/orders' : '/shop'} />;
+
+const ForBuyers = () => (useUser().role === 'warehouse' ? <Home /> : <Outlet />);
+
+const Shop = () => (useUser().role === null ? <AdminsOnlyPage /> : <ShopPages />);
 
 const ForAdmins = () => (useUser().role === 'admin' ? <Outlet /> : <AdminsOnlyPage />);
 

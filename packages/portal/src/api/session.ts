@@ -16,6 +16,8 @@ export const useUser = (): NonNullable<SessionResponse['user']> => {
   return user;
 };
 
+export const useIsAdmin = (): boolean => useUser().role === 'admin';
+
 export const useMayPlaceOrders = (): boolean => {
   const { shop, user } = useSession();
   return shop?.orderPlacement !== 'storefront' || user?.role === 'admin';

@@ -4,40 +4,38 @@ import { type ComponentType, lazy } from 'react';
 import { Message } from './message.js';
 import { toast } from './toasts.js';
 
-const key = 'ordermill-reloaded';
+const keys = { announce: 'ordermill-reloaded', time: 'ordermill-reloaded-at' } as const;
 
-/** Whether this page has reloaded: `just now`, `before` or null. Without storage, as when cookies are blocked, it must not reload. */
-const reloaded = {
-  get: (): string | null => {
-    try {
-      return sessionStorage.getItem(key);
-    } catch {
-      return 'before';
-    }
-  },
-  set: (when: 'just now' | 'before' | null): void => {
-    try {
-      if (when === null) sessionStorage.removeItem(key);
-      else sessionStorage.setItem(key, when);
-    } catch {
-      // There is no storage.
-    }
-  },
+/** A page reloads by itself at most once in this time, so that a file that stays missing causes no loop. */
+const pauseMs = 300_000;
+
+/** Returns `fallback` if there is no storage, as when cookies are blocked. */
+const withStorage = <Result,>(act: (storage: Storage) => Result, fallback: Result): Result => {
+  try {
+    return act(sessionStorage);
+  } catch {
+    return fallback;
+  }
 };
+
+const mayReload = (): boolean => withStorage((storage) => Date.now() - Number(storage.getItem(keys.time)) > pauseMs, false);
 
 /** Reloads the page if the server answers. Resolves only if it does not. */
 const reload = async (): Promise<void> => {
   const answer = await fetch('/', { cache: 'no-store' }).catch(() => undefined);
   if (!answer?.ok) return;
-  reloaded.set('just now');
+  withStorage((storage) => {
+    storage.setItem(keys.announce, 'just now');
+    storage.setItem(keys.time, String(Date.now()));
+  }, undefined);
   window.location.reload();
   await new Promise(() => undefined);
 };
 
-if (reloaded.get() === 'just now') {
-  reloaded.set('before');
-  toast('The page was reloaded to get the latest version. Please try again.');
-}
+withStorage((storage) => {
+  if (storage.getItem(keys.announce) === 'just now') toast('The page was reloaded to get the latest version. Please try again.');
+  storage.removeItem(keys.announce);
+}, undefined);
 
 const PartNotLoaded = () => {
   const { mutate: tryAgain, isPending } = useMutation({ mutationFn: reload });
@@ -64,11 +62,9 @@ const PartNotLoaded = () => {
 export const lazyPart = <Props extends object>(load: () => Promise<ComponentType<Props>>) =>
   lazy(async (): Promise<{ default: ComponentType<Props> }> => {
     try {
-      const part = await load();
-      reloaded.set(null);
-      return { default: part };
+      return { default: await load() };
     } catch {
-      if (reloaded.get() === null) await reload();
+      if (mayReload()) await reload();
       return { default: PartNotLoaded };
     }
   });

@@ -1,5 +1,7 @@
-import type { EventType, HistoryEntry } from '@ordermill/contracts';
-import { showMoney } from './money.js';
+import type { EventType, HistoryEntry, LineQuantity, OrderResponse } from '@ordermill/contracts';
+import { lessVoucher, refundText, showMoney } from './money.js';
+import { piecesText } from './pieces.js';
+import { reasonText } from './payments.js';
 import { eventTitles, sentence } from './words.js';
 
 type Event = Pick<HistoryEntry, 'type' | 'data'>;
@@ -7,14 +9,20 @@ type Event = Pick<HistoryEntry, 'type' | 'data'>;
 /** Only admins get these entries of a history. */
 export const isNote = ({ type }: Pick<Event, 'type'>): boolean => type === 'order.noted' || type === 'payment.refund-noted';
 
+/** Notes have a panel of their own, and the `order.sent` of a first parcel would read as if everything had left. */
+export const isInTimeline = (event: Event): boolean => !isNote(event) && event.data['inParcels'] !== true;
+
 /** `isOnCredit`: no money has come for the order. An event type that this version does not know is shown by its name. */
 export const eventTitle = ({ type, data = {} }: Pick<Event, 'type'> & Partial<Event>, isOnCredit = false): string => {
   const { policy } = (data['decision'] ?? {}) as { readonly policy?: unknown };
   if (type === 'payment.confirmed' && policy === 'credit-limit') return 'Approved on credit';
-  if (type === 'payment.confirmed' && (policy === 'none' || policy === 'waived')) return 'Nothing to pay';
+  const isAllWaived = policy === 'waived' || (data['waived'] !== undefined && data['waived'] === data['amount']);
+  if (type === 'payment.confirmed' && (policy === 'none' || isAllWaived)) return 'Nothing to pay';
   if (type === 'payment.refunded' && isOnCredit) return 'Debt cancelled';
   if (type === 'payment.refunded' && data['reason'] === 'dispute_lost') return 'Payment charged back';
-  return Object.hasOwn(eventTitles, type) ? eventTitles[type as EventType] : sentence(type.replaceAll('.', ' '));
+  if (!Object.hasOwn(eventTitles, type)) return sentence(type.replaceAll('.', ' '));
+  const title = eventTitles[type as EventType];
+  return typeof data['number'] === 'number' ? title.replace(/^Parcel|^Return/, `$& ${data['number']}`) : title;
 };
 
 const moneyTypes = new Set([
@@ -34,14 +42,24 @@ const explanations: ReadonlyMap<string, string> = new Map([
   ['payment_refunded', 'Full refund started'],
 ]);
 
-const explanation = (code: string): string => explanations.get(code) ?? sentence(code);
+const explanation = (code: string): string => explanations.get(code) ?? reasonText(code);
 
-/** The amount, voucher code and reasons in an event. */
-export const eventDetails = ({ type, data }: Event): readonly string[] => {
+/** The pieces, amount, voucher code and reasons in an event. */
+export const eventDetails = ({ type, data }: Event, order: Pick<OrderResponse, 'items'> = { items: [] }): readonly string[] => {
   const text = (name: string): string => (typeof data[name] === 'string' ? data[name] : '');
   const [amount, discount, currency] = [text('amount'), text('discount'), text('currency')];
+  // Other producers may publish events about an order, with data of any shape.
+  if (Object.hasOwn(eventTitles, type) && Array.isArray(data['lines']))
+    return [
+      piecesText(order, data['lines'] as readonly LineQuantity[]),
+      text('reason'),
+      text('refund') && refundText(text('refund'), currency),
+    ].filter(Boolean);
+  // A corrected invoice is paid with less than its amount.
+  const waived = type === 'payment.confirmed' ? text('waived') : '';
+  const moved = waived && waived !== amount ? lessVoucher(amount, waived, currency) : amount;
   return [
-    amount && currency && moneyTypes.has(type) ? showMoney(amount, currency) : '',
+    moved && currency && moneyTypes.has(type) ? showMoney(moved, currency) : '',
     discount && currency && type === 'order.discounted' ? `${showMoney(discount, currency)} off` : '',
     type === 'payment.refund-failed' ? '' : text('code'),
     explanation(text('reason')),

@@ -51,13 +51,25 @@ const combine =
   (a: string, b: string, currency: string): string =>
     formatMoney(operation(parseMoney(a, currency), parseMoney(b, currency)));
 
-export const sum = combine(addMoney);
+const sum = combine(addMoney);
 const difference = combine(subtractMoney);
+
+/** The sum of amounts that may be negative. */
+export const signedSum = (amounts: readonly string[], currency: string): string => {
+  const minorOf = (amount: string): number =>
+    parseMoney(amount.replace('-', ''), currency).minor * (amount.startsWith('-') ? -1 : 1);
+  const minor = amounts.reduce((total, amount) => total + minorOf(amount), 0);
+  return (minor < 0 ? '-' : '') + formatMoney({ minor: Math.abs(minor), currency });
+};
 
 /** The amount to pay after a voucher. The voucher may be worth more than the order. */
 export const lessVoucher = combine((total, voucher) => subtractMoney(total, voucher.minor < total.minor ? voucher : total));
 
 export const isZero = (amount: string): boolean => /^[0.]+$/.test(amount);
+
+/** The refund that an admin chose for cancelled or returned pieces. The payment says whether the money has moved. */
+export const refundText = (amount: string, currency: string): string =>
+  isZero(amount) ? 'No refund' : `Refund of ${showMoney(amount, currency)}`;
 
 export interface Breakdown {
   readonly amount: string;

@@ -25,13 +25,14 @@ export const paymentStatuses: Readonly<Record<PaymentStatus, Badge>> = {
 
 export const onCredit: Badge = { text: 'On credit', tone: 'waiting' };
 export const refundOpen: Badge = { text: 'Refund open', tone: 'waiting' };
+export const disputed: Badge = { text: 'Disputed', tone: 'bad' };
 export const partlyRefunded: Badge = { text: 'Partly refunded', tone: 'neutral' };
 
 export const paymentBadge = (payment: Pick<PaymentResponse, 'status' | 'policy' | 'refunds' | 'disputes'>): Badge => {
   const { status, disputes = [] } = payment;
   const refunds = payment.refunds.filter(({ surplus }) => !surplus);
   if (isOnCredit(payment)) return status === 'confirmed' ? onCredit : paymentStatuses.voided;
-  if (disputes.some((dispute) => dispute.status === 'open')) return { text: 'Disputed', tone: 'bad' };
+  if (disputes.some((dispute) => dispute.status === 'open')) return disputed;
   if (refunds.some((refund) => refund.status !== 'succeeded')) return refundOpen;
   return status === 'confirmed' && refunds.length > 0 ? partlyRefunded : paymentStatuses[status];
 };
@@ -58,8 +59,14 @@ const attemptStatuses: Readonly<Record<PaymentAttempt['status'], Badge>> = {
   declined: { text: 'Declined', tone: 'bad' },
 };
 
-export const attemptBadge = (attempt: PaymentAttempt, policy: string | null | undefined): Badge =>
-  attempt.id === null && isCreditApproval(attempt, policy) ? { ...onCredit, tone: 'neutral' } : attemptStatuses[attempt.status];
+/** `isContested`: a dispute has taken the money, or may take it, so the charge does not read as paid. */
+export const attemptBadge = (attempt: PaymentAttempt, policy: string | null | undefined, isContested = false): Badge => {
+  if (attempt.id === null && isCreditApproval(attempt, policy)) return { ...onCredit, tone: 'neutral' };
+  return isContested && attempt.status === 'succeeded' ? { text: 'Charged', tone: 'neutral' } : attemptStatuses[attempt.status];
+};
+
+/** Why a refund was made. The code `requested` would read like the status of a refund that has not been paid. */
+export const reasonText = (code: string): string => (code === 'requested' ? 'By the shop' : sentence(code));
 
 export const disputeStatuses: Readonly<Record<Dispute['status'], Badge>> = {
   open: { text: 'Open', tone: 'waiting' },

@@ -29,6 +29,14 @@ export const readQuantity = (text: string): Typed<number> => {
   return isValid ? { value } : { problem: 'Enter a whole number from 1 to 1 million' };
 };
 
+/** Reads how many of `most` pieces are meant. An empty field means none. */
+export const readPieces = (text: string, most: number): Typed<number> => {
+  const [first, second] = text.trim() === '' ? ['0'] : readingsOf(text);
+  if (first !== undefined && second !== undefined) return twoMeanings(first, second);
+  const value = Number(first);
+  return Number.isInteger(value) && value <= most ? { value } : { problem: `Enter a whole number from 0 to ${most}` };
+};
+
 /** Removes the code or symbol of this currency before or after the number. That of another currency stays, and so is refused. */
 const withoutCurrency = (text: string, currency: string): string => {
   if (!currencyDecimals.has(currency)) return text;

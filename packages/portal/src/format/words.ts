@@ -1,4 +1,5 @@
 import type { EventType, OrderResponse, OrderStatus, VoucherResponse, VoucherStatus } from '@ordermill/contracts';
+import { oneLine } from './address.js';
 
 export type Tone = 'neutral' | 'waiting' | 'active' | 'good' | 'bad';
 
@@ -15,8 +16,14 @@ export const orderStatuses: Readonly<Record<OrderStatus, Badge>> = {
   cancelled: { text: 'Cancelled', tone: 'bad' },
 };
 
-export const orderBadge = ({ status, onHold }: Pick<OrderResponse, 'status' | 'onHold'>): Badge =>
-  onHold ? { text: 'On hold', tone: 'bad' } : orderStatuses[status];
+export const isPartlySent = ({ fulfilment }: Pick<OrderResponse, 'fulfilment'>): boolean => fulfilment === 'partial';
+
+export const partlySent: Badge = { text: 'Partly sent', tone: 'waiting' };
+
+export const orderBadge = (order: Pick<OrderResponse, 'status' | 'onHold' | 'fulfilment'>): Badge => {
+  if (order.onHold) return { text: 'On hold', tone: 'bad' };
+  return isPartlySent(order) ? partlySent : orderStatuses[order.status];
+};
 
 export const voucherStatuses: Readonly<Record<VoucherStatus, Badge>> = {
   issued: { text: 'Ready', tone: 'good' },
@@ -67,10 +74,19 @@ const itemNames = (items: OrderResponse['items']): string => {
 };
 
 export const customerName = ({ customer, shippingAddress, userId }: OrderResponse): string =>
-  customer?.name ?? shippingAddress?.name ?? customer?.email ?? userId;
+  oneLine(customer?.name ?? shippingAddress?.name ?? customer?.email ?? userId);
+
+const roleNames = { admin: 'Administrator', warehouse: 'Warehouse' } as const;
+
+export const roleName = (role: keyof typeof roleNames | null): string => (role === null ? 'Customer' : roleNames[role]);
 
 /** Why an order cannot be cancelled, or null when it can. */
-export const notCancellable = ({ status }: Pick<OrderResponse, 'status'>, mayCancelSent = true): string | null => {
+export const notCancellable = (
+  { status, fulfilment }: Pick<OrderResponse, 'status' | 'fulfilment'>,
+  mayCancelSent = true,
+): string | null => {
+  if (fulfilment === 'partial')
+    return `A part of this order has left. ${mayCancelSent ? 'Cancel the items that are left instead.' : 'Ask the shop to cancel the rest.'}`;
   if (status === 'sent' && !mayCancelSent) return 'This order is on its way. Ask the shop to cancel it.';
   if (status === 'delivered') return 'A delivered order cannot be cancelled.';
   return status === 'cancelled' ? 'This order is already cancelled.' : null;
@@ -87,6 +103,12 @@ export const eventTitles: Readonly<Record<EventType, string>> = {
   'order.shipment-changed': 'Tracking updated',
   'order.delivered': 'Order delivered',
   'order.cancelled': 'Order cancelled',
+  'order.items-cancelled': 'Items cancelled',
+  'order.parcel-sent': 'Parcel sent',
+  'order.parcel-delivered': 'Parcel delivered',
+  'order.return-opened': 'Return opened',
+  'order.return-received': 'Return received',
+  'order.return-cancelled': 'Return cancelled',
   'payment.requested': 'Payment requested',
   'payment.confirmed': 'Payment received',
   'payment.declined': 'Payment declined',

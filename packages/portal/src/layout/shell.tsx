@@ -3,6 +3,7 @@ import { Suspense, useEffect, useRef, useState } from 'react';
 import { Link, Outlet, useLocation } from 'react-router';
 import { useSession, useSignOut, useUser } from '../api/session.js';
 import { Icon, type IconName, Logo } from '../components/icons.js';
+import { roleName } from '../format/words.js';
 import { type ConnectionMode, useConnectionMode } from '../live/connection.js';
 import { useLiveOrders } from '../live/order-stream.js';
 import classes from './shell.module.css';
@@ -78,13 +79,19 @@ const adminPlaces: readonly Place[] = [
   { to: '/vouchers', text: 'Vouchers', icon: 'voucher' },
 ];
 
+/** The role `warehouse` has no orders or vouchers of its own. */
+const warehousePlaces: readonly Place[] = [
+  { to: '/shop', text: 'Shop', icon: 'shop' },
+  { to: '/profile', text: 'Profile', icon: 'user' },
+];
+
 /** In the header; on a narrow screen at the bottom. */
 const Navigation = () => {
   const { pathname } = useLocation();
   const { role } = useUser();
   return (
     <nav className={classes['navigation']} aria-label="Main">
-      {(role === 'admin' ? adminPlaces : places).map(({ to, text, icon }) => {
+      {{ admin: adminPlaces, warehouse: warehousePlaces, customer: places }[role ?? 'customer'].map(({ to, text, icon }) => {
         const isCurrent = `${pathname}/`.startsWith(`${to}/`);
         return (
           <Button
@@ -137,7 +144,7 @@ const AccountMenu = () => {
       <Menu.Dropdown>
         <Menu.Label>
           Signed in as <strong>{name}</strong>
-          {role === 'admin' && ', administrator'}
+          {role !== null && `, ${roleName(role).toLowerCase()}`}
         </Menu.Label>
         <Menu.Item component={Link} to="/profile" leftSection={<Icon name="user" size={16} />}>
           Profile and colours

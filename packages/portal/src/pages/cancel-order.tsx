@@ -1,4 +1,4 @@
-import { Button, Tooltip } from '@mantine/core';
+import { Alert, Button, Tooltip } from '@mantine/core';
 import { useDisclosure } from '@mantine/hooks';
 import { useCancelOrder } from '../api/orders.js';
 import { useSession } from '../api/session.js';
@@ -46,6 +46,18 @@ export const CancelOrder = ({ order, payment }: PaidOrder) => {
       >
         <strong>{orderTitle(order)}</strong> will be cancelled. This cannot be undone.{' '}
         {cancellationText(order, payment, user?.role === 'admin')}
+        {order.status === 'sent' && (
+          <Alert
+            color="yellow"
+            mt="sm"
+            title={(order.parcels?.length ?? 1) > 1 ? 'The parcels have left' : 'The parcel has left'}
+          >
+            Cancelling does not bring the goods back.{' '}
+            {user?.role === 'admin' &&
+              order.items.length > 0 &&
+              'To refund them only when they come back, open a return instead.'}
+          </Alert>
+        )}
       </ConfirmDialog>
     </>
   );

@@ -1,5 +1,6 @@
 import '@mantine/core/styles/Fieldset.css';
 import '@mantine/core/styles/Radio.css';
+import '@mantine/core/styles/ScrollArea.css';
 import {
   ActionIcon,
   Alert,
@@ -9,7 +10,6 @@ import {
   Fieldset,
   Group,
   Radio,
-  SegmentedControl,
   Select,
   Stack,
   Text,
@@ -25,6 +25,7 @@ import { ApiProblem, isTransient } from '../api/request.js';
 import { useSession } from '../api/session.js';
 import { DialogFooter, useFirstFocus } from '../components/dialog.js';
 import { Icon } from '../components/icons.js';
+import { SegmentedControl } from '../components/segmented-control.js';
 import { Money } from '../components/values.js';
 import { currencyCodes, currencyLabel, matchingCurrencies, readCurrency } from '../format/currencies.js';
 import { dateOnly } from '../format/dates.js';

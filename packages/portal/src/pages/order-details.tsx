@@ -2,7 +2,8 @@ import { Anchor, Stack, Text } from '@mantine/core';
 import type { OrderResponse } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
 import { Panel } from '../components/page.js';
-import { addressText } from '../format/address.js';
+import { addressText, oneLine } from '../format/address.js';
+import { isInParcels } from '../format/pieces.js';
 
 interface DeliveryProps {
   readonly order: OrderResponse;
@@ -10,24 +11,29 @@ interface DeliveryProps {
   readonly action?: ReactNode;
 }
 
-export const DeliveryPanel = ({ order: { shippingAddress, shipment }, action }: DeliveryProps): ReactNode =>
-  (shippingAddress ?? shipment ?? action) && (
-    <Panel title="Delivery" aside={action}>
-      <Facts
-        facts={[
-          ['Address', shippingAddress ? addressText(shippingAddress) : 'None given'],
-          ['Phone', shippingAddress?.phone],
-          ['Carrier', shipment?.carrier],
-          ['Tracking number', shipment?.trackingNumber],
-        ]}
-      />
-      {shipment?.trackingUrl && (
-        <Anchor href={shipment.trackingUrl} target="_blank" rel="noreferrer" display="inline-block" mt="sm">
-          Track the parcel
-        </Anchor>
-      )}
-    </Panel>
+export const DeliveryPanel = ({ order, action }: DeliveryProps): ReactNode => {
+  const { shippingAddress } = order;
+  const shipment = isInParcels(order) ? null : order.shipment;
+  return (
+    (shippingAddress ?? shipment ?? action) && (
+      <Panel title="Delivery" aside={action}>
+        <Facts
+          facts={[
+            ['Address', shippingAddress ? addressText(shippingAddress) : 'None given'],
+            ['Phone', oneLine(shippingAddress?.phone)],
+            ['Carrier', shipment?.carrier],
+            ['Tracking number', shipment?.trackingNumber],
+          ]}
+        />
+        {shipment?.trackingUrl && (
+          <Anchor href={shipment.trackingUrl} target="_blank" rel="noreferrer" display="inline-block" mt="sm">
+            Track the parcel
+          </Anchor>
+        )}
+      </Panel>
+    )
   );
+};
 
 type Fact = readonly [label: string, value: string | null | undefined];
 

@@ -1,8 +1,10 @@
 import { Anchor, Group, Stack, Text } from '@mantine/core';
-import type { ReactNode } from 'react';
+import { type ReactNode, Suspense } from 'react';
 import { Link, Navigate } from 'react-router';
 import { useUser } from '../api/session.js';
+import { lazyPart } from '../components/lazy-part.js';
 import { PageHeader } from '../components/page.js';
+import { hasParts } from '../format/pieces.js';
 import { orderTitle } from '../format/words.js';
 import { CancelOrder } from './cancel-order.js';
 import { DeliveryPanel } from './order-details.js';
@@ -18,7 +20,9 @@ import {
 } from './order-view.js';
 import { PayOrder } from './payment-actions.js';
 
-/** An order, for its customer. Admins see the orders of others in the shop. */
+const OrderParts = lazyPart(async () => (await import('./order-parts.js')).OrderParts);
+
+/** An order, for its customer. Staff see the orders of others in the shop. */
 export const OrderPage = (): ReactNode => <LoadedOrder>{(view) => <Order {...view} />}</LoadedOrder>;
 
 const Order = (view: OrderViewProps): ReactNode => {
@@ -26,7 +30,7 @@ const Order = (view: OrderViewProps): ReactNode => {
   const payment = view.payment.data ?? undefined;
   const { id, role } = useUser();
   const inShop = `/shop/orders/${order.id}`;
-  if (role === 'admin' && order.userId !== id) return <Navigate replace to={inShop} />;
+  if (role === 'warehouse' || (role === 'admin' && order.userId !== id)) return <Navigate replace to={inShop} />;
   return (
     <>
       <PageHeader
@@ -65,6 +69,11 @@ const Order = (view: OrderViewProps): ReactNode => {
       <Group align="flex-start">
         <Stack flex="3 1 400px" miw={0}>
           <DeliveryPanel order={order} />
+          {hasParts(order) && (
+            <Suspense>
+              <OrderParts order={order} />
+            </Suspense>
+          )}
           <ItemsPanel order={order} />
           <HistoryPanel {...view} />
         </Stack>

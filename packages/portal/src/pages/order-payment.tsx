@@ -13,11 +13,12 @@ import {
   disputeStatuses,
   isManual,
   paymentBadge,
+  reasonText,
   refundBadge,
   refundMoney,
   waitingText,
 } from '../format/payments.js';
-import { type Badge, sentence } from '../format/words.js';
+import type { Badge } from '../format/words.js';
 import type { OrderViewProps } from './order-view.js';
 
 interface MoneyPanelProps {
@@ -108,7 +109,11 @@ export const PaymentPanel = (props: PaymentPanelProps): ReactNode => {
             title={attemptTitle(attempt, payment?.policy)}
             reason={attempt.status === 'declined' ? attempt.reason : null}
             time={attempt.createdAt}
-            badge={attemptBadge(attempt, payment?.policy)}
+            badge={attemptBadge(
+              attempt,
+              payment?.policy,
+              disputes.some(({ status }) => status !== 'won'),
+            )}
           />
         ))}
         {disputes.map((dispute) => (
@@ -163,7 +168,7 @@ const PaymentEntry = ({ title, reason, time, badge, children }: PaymentEntryProp
       <div style={{ overflowWrap: 'anywhere' }}>
         {title}
         <Text size="sm" c="dimmed">
-          {reason !== null && `${sentence(reason)} · `}
+          {reason !== null && `${reasonText(reason)} · `}
           <RelativeTime value={time} />
         </Text>
       </div>

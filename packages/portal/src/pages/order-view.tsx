@@ -12,9 +12,10 @@ import { Failure, NotLoaded } from '../components/message.js';
 import { PageHeader, Panel, useIsNarrow } from '../components/page.js';
 import { Money, RelativeTime, StatusBadge } from '../components/values.js';
 import { dateAndTime } from '../format/dates.js';
-import { eventDetails, eventTitle, isNote } from '../format/events.js';
+import { eventDetails, eventTitle, isInTimeline } from '../format/events.js';
 import { isOnCredit, itemTotal } from '../format/money.js';
-import { cancelReason, orderBadge, orderName, orderStatuses } from '../format/words.js';
+import { progressText } from '../format/pieces.js';
+import { cancelReason, isPartlySent, orderBadge, orderName, orderStatuses, partlySent } from '../format/words.js';
 import { pollingInterval, useConnectionMode } from '../live/connection.js';
 import { UnknownOrderPage } from './not-found-page.js';
 
@@ -31,7 +32,8 @@ export const LoadedOrder = ({ children }: { readonly children: (view: OrderViewP
   const { id = '' } = useParams();
   const refetchInterval = usePollingInterval(id);
   const { data: order, error, refetch } = useQuery({ ...orderQuery(id), refetchInterval });
-  const payment = useQuery({ ...paymentQuery(id), enabled: order !== undefined, refetchInterval });
+  const mayReadPayment = useUser().role !== 'warehouse';
+  const payment = useQuery({ ...paymentQuery(id), enabled: mayReadPayment && order !== undefined, refetchInterval });
   const isUnknown = error instanceof ApiProblem && (error.status === 404 || error.status === 400);
   if (isUnknown) return <UnknownOrderPage />;
   if (order) return <Fragment key={id}>{children({ order, payment })}</Fragment>;
@@ -79,14 +81,14 @@ export const OrderLabels = ({ order }: OrderProps): ReactNode => (
 /** How far the order has come, or why it was cancelled. */
 export const OrderProgress = ({ order }: OrderProps): ReactNode => {
   const isOwn = order.userId === useUser().id;
-  if (order.status !== 'cancelled') return <Progress status={order.status} />;
+  if (order.status !== 'cancelled') return <Progress status={order.status} isPartial={isPartlySent(order)} />;
   return <Cancelled reason={order.cancelReason === null ? '' : cancelReason(order.cancelReason, isOwn)} />;
 };
 
 const steps = ['created', 'confirmed', 'sent', 'delivered'] as const;
 
 /** A bar of four steps, filled up to the current one. */
-const Progress = ({ status }: { readonly status: Exclude<OrderStatus, 'cancelled'> }) => {
+const Progress = ({ status, isPartial }: { readonly status: Exclude<OrderStatus, 'cancelled'>; readonly isPartial: boolean }) => {
   const current = steps.indexOf(status);
   return (
     <Group component="ol" aria-label="Progress" grow gap="xs" mb="lg">
@@ -94,7 +96,7 @@ const Progress = ({ status }: { readonly status: Exclude<OrderStatus, 'cancelled
         <li key={step} aria-current={index === current ? 'step' : undefined}>
           <Box h={6} bdrs="xl" bg={index <= current ? 'indigo' : 'var(--mantine-color-default-border)'} />
           <Text size="xs" mt={6} {...(index <= current ? { fw: 600 } : { c: 'dimmed' })}>
-            {orderStatuses[step].text}
+            {(isPartial && step === 'sent' ? partlySent : orderStatuses[step]).text}
           </Text>
         </li>
       ))}
@@ -108,7 +110,8 @@ const Cancelled = ({ reason }: { readonly reason: string }) => (
   </Text>
 );
 
-export const ItemsPanel = ({ order: { items, currency } }: OrderProps): ReactNode => {
+export const ItemsPanel = ({ order }: OrderProps): ReactNode => {
+  const { items, currency } = order;
   const isNarrow = useIsNarrow();
   if (items.length === 0) return null;
   return (
@@ -131,6 +134,9 @@ export const ItemsPanel = ({ order: { items, currency } }: OrderProps): ReactNod
                     </Text>
                   )}
                   {isNarrow && price}
+                  <Text size="sm" fw={600}>
+                    {progressText(order, item)}
+                  </Text>
                 </Table.Td>
                 {!isNarrow && <Table.Td ta="right">{price}</Table.Td>}
                 <Table.Td ta="right" fw={600} pl="md">
@@ -157,26 +163,24 @@ export const HistoryPanel = ({ order, payment }: OrderViewProps): ReactNode => {
       {error && !data && <NotLoaded error={error} onRetry={() => void refetch()} />}
       {data && (
         <Timeline bulletSize={14} lineWidth={2} active={data.data.length} role="list" mt="md">
-          {data.data
-            .filter((event) => !isNote(event))
-            .map((event) => (
-              <Timeline.Item
-                key={event.id}
-                role="listitem"
-                title={
-                  <Group justify="space-between" wrap="nowrap">
-                    {eventTitle(event, isOnCredit(payment.data))}
-                    <Text component="time" size="xs" c="dimmed" dateTime={event.time} style={{ whiteSpace: 'nowrap' }}>
-                      {dateAndTime(event.time)}
-                    </Text>
-                  </Group>
-                }
-              >
-                <Text size="sm" c="dimmed" style={{ overflowWrap: 'anywhere' }}>
-                  {eventDetails(event).join(' · ')}
-                </Text>
-              </Timeline.Item>
-            ))}
+          {data.data.filter(isInTimeline).map((event) => (
+            <Timeline.Item
+              key={event.id}
+              role="listitem"
+              title={
+                <Group justify="space-between" wrap="nowrap">
+                  {eventTitle(event, isOnCredit(payment.data))}
+                  <Text component="time" size="xs" c="dimmed" dateTime={event.time} style={{ whiteSpace: 'nowrap' }}>
+                    {dateAndTime(event.time)}
+                  </Text>
+                </Group>
+              }
+            >
+              <Text size="sm" c="dimmed" style={{ overflowWrap: 'anywhere' }}>
+                {eventDetails(event, order).join(' · ')}
+              </Text>
+            </Timeline.Item>
+          ))}
         </Timeline>
       )}
     </Panel>

@@ -1,8 +1,10 @@
 import '@mantine/core/styles/DataList.css';
-import { Button, DataList, Group, SegmentedControl, Text, useMantineColorScheme } from '@mantine/core';
+import { Button, DataList, Group, Text, useMantineColorScheme } from '@mantine/core';
 import { useSession, useSignOut, useUser } from '../api/session.js';
 import { Icon } from '../components/icons.js';
 import { PageHeader, Panel } from '../components/page.js';
+import { SegmentedControl } from '../components/segmented-control.js';
+import { roleName } from '../format/words.js';
 
 export const ProfilePage = () => (
   <>
@@ -21,7 +23,7 @@ const Account = () => {
   const facts = {
     Name: name,
     User: id,
-    Role: role === 'admin' ? 'Administrator' : 'Customer',
+    Role: roleName(role),
     'Signed in': mode === 'static' ? 'For development, without a password' : 'With your account',
   };
   return (

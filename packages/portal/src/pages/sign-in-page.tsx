@@ -4,6 +4,7 @@ import { useEffect } from 'react';
 import { Navigate, useSearchParams } from 'react-router';
 import { providerSignIn, returnPath, useSession, useSignIn } from '../api/session.js';
 import { Icon, Logo } from '../components/icons.js';
+import { roleName } from '../format/words.js';
 
 export const SignInPage = () => {
   const { mode, user } = useSession();
@@ -83,7 +84,7 @@ const Accounts = () => {
         >
           Continue as {name}
           <Text size="sm" c="dimmed">
-            {role === 'admin' ? 'Administrator' : 'Customer'}
+            {roleName(role)}
           </Text>
         </Button>
       ))}

@@ -1,4 +1,4 @@
-import { Anchor, Box, Group, Paper, SegmentedControl, Skeleton, Text } from '@mantine/core';
+import { Anchor, Box, Group, Paper, Skeleton, Text } from '@mantine/core';
 import type { VoucherResponse, VoucherStatus } from '@ordermill/contracts';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
@@ -8,6 +8,7 @@ import { CopyButton } from '../components/copy-button.js';
 import { Failure, Message } from '../components/message.js';
 import { PageHeader } from '../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../components/pager.js';
+import { SegmentedControl } from '../components/segmented-control.js';
 import { Money, RelativeTime, StatusBadge } from '../components/values.js';
 import { choicesOf, orderName, voucherBadge, voucherStatuses } from '../format/words.js';
 import { pollingInterval, useConnectionMode } from '../live/connection.js';

@@ -7,16 +7,13 @@ import { type Look, signIn, skipWithoutBrowser, visit } from '../support/browser
 import { apiOf } from '../support/customer.js';
 import { judge, screenshots } from '../support/judge.js';
 import { openShop } from '../support/shop.js';
+import { confirm, openTab, panel, press, timeZoneAtNoon as timeZone } from '../support/staff.js';
 import { startStripe, type Stripe } from '../support/stripe.js';
 
 const days = [
   { look: { screen: 'desktop', scheme: 'light' }, lastName: 'Müller', withLabels: true },
   { look: { screen: 'phone', scheme: 'dark' }, lastName: 'Okafor', withLabels: false },
 ] as const;
-
-// It is about noon there, so the day does not end during the test. The sign in these names is reversed.
-const offset = new Date().getUTCHours() - 12;
-const timeZone = `Etc/GMT${offset < 0 ? '' : '+'}${offset}`;
 
 const markup = '<img src=x onerror=alert(1)> & Sons';
 
@@ -94,20 +91,6 @@ const takeOrders = async ({ url, stripe }: Day, lastName: string) => {
   return { parcels, transfer, disputed };
 };
 
-const panel = (page: Page, name: string) => page.getByRole('region', { name, exact: true });
-
-const press = (page: Page, name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
-
-const openTab = (page: Page, name: string): Promise<void> =>
-  page.getByRole('navigation', { name: 'Shop' }).getByRole('link', { name }).click();
-
-/** Presses the button of the open dialog, and dismisses the message that follows: it would cover a part of the page. */
-const confirm = async (page: Page, name: string): Promise<void> => {
-  await page.getByRole('dialog').getByRole('button', { name, exact: true }).click();
-  await page.getByRole('dialog').waitFor({ state: 'hidden' });
-  await page.getByLabel('Dismiss').evaluateAll((buttons: HTMLElement[]) => buttons.forEach((button) => button.click()));
-};
-
 const search = async (page: Page, words: string): Promise<void> => {
   await openTab(page, 'Orders');
   await page.getByRole('searchbox', { name: 'Search' }).fill(words);
@@ -118,6 +101,8 @@ const correctAddress = async ({ page, look }: Day, lastName: string, order: Orde
   await search(page, lastName.toLowerCase());
   await page.getByLabel('Payment').selectOption('Paid');
   await page.waitForURL('**/shop/orders?search=*&payment=confirmed');
+  // The URL changes before React has rendered it, and until then the links lead back to the earlier list.
+  await page.getByLabel('Payment').locator('option[value=confirmed]:checked').waitFor({ state: 'attached' });
   await page.locator('[aria-busy=false] tbody:not(:has(tr + tr))').waitFor();
   const list = page.url();
   await page.getByRole('link', { name: orderName(order) }).click();
@@ -196,7 +181,8 @@ const sendParcels = async (
   await page.locator('body[data-printed]').waitFor();
   await page.emulateMedia({ media: 'print' });
   const codes = await page.locator('figcaption').allInnerTexts();
-  expect(codes, 'oldest first').to.deep.equal(parcels.map(orderName));
+  const numbers = codes.map((code) => code.replace(/-V\d+$/, ''));
+  expect(numbers, 'oldest first').to.deep.equal(parcels.map(orderName));
   const paper = await page.locator('body').innerText();
   expect(paper)
     .to.contain(`${markup}\nMühlweg 11\n`)
@@ -210,10 +196,10 @@ const sendParcels = async (
   if (withLabels) await page.getByLabel('Carrier').pressSequentially('Post');
   else await page.getByRole('button', { name: 'Mark 5 as sent…' }).focus();
   const scan = async (code: string): Promise<void> => {
-    await page.keyboard.type(code.replace('#', ''));
+    await page.keyboard.type(code.replaceAll(/[#-]/g, ''));
     await page.keyboard.press('Enter');
   };
-  const labelOf = (code: string): string => `PX${code.slice(1)}DE`;
+  const labelOf = (code: string): string => `PX${code.slice(1, 9)}DE`;
   await scan(orderName(held));
   for (const [index, code] of codes.entries()) {
     await scan(code);
@@ -227,7 +213,7 @@ const sendParcels = async (
   const { data } = await adminOf(url).call<ListPage<OrderResponse>>('/api/orders?all=true&status=sent&limit=5');
   expect(
     data.toReversed().map((order) => [orderName(order), order.shipment?.carrier, order.shipment?.trackingNumber]),
-  ).to.deep.equal(codes.map((code) => (withLabels ? [code, 'Post', labelOf(code)] : [code, undefined, undefined])));
+  ).to.deep.equal(numbers.map((code) => (withLabels ? [code, 'Post', labelOf(code)] : [code, undefined, undefined])));
 };
 
 const returnTransfer = async ({ page, look }: Day, order: OrderResponse): Promise<void> => {

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { addressText } from '../../src/format/address.js';
+import { addressText, oneLine } from '../../src/format/address.js';
 
 describe('An address', () => {
   for (const [country, city, region, postalCode, lines] of [
@@ -12,4 +12,19 @@ describe('An address', () => {
       const address = { name: 'Ada', line1: 'Mill Lane', line2: null, city, region, postalCode, country };
       expect(addressText(address, 'en')).to.equal(`Ada\nMill Lane\n${lines}`);
     });
+
+  it('shows the lines of one field with a comma between them', () => {
+    for (const between of ['\n', '\r\n', '\r', ' \n\n ', ',\n', '\v', '\f', '\u0085', '\u2028', '\u2029', '\n\t'])
+      expect(oneLine(`\nFlat 2${between}14 Mill Lane\r\n`), JSON.stringify(between)).to.equal('Flat 2, 14 Mill Lane');
+    const address = {
+      name: 'Ada\nc/o Ben',
+      line1: 'Flat 2\n14\tMill Lane',
+      line2: null,
+      city: 'Old Town\nLeeds',
+      region: null,
+      postalCode: null,
+      country: 'GB',
+    };
+    expect(addressText(address, 'en')).to.equal('Ada, c/o Ben\nFlat 2, 14 Mill Lane\nOld Town, Leeds\nUnited Kingdom');
+  });
 });

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { calendarDay, dayWindow, relativeTime } from '../../src/format/dates.js';
+import { calendarDay, dayWindow, periodProblem, relativeTime } from '../../src/format/dates.js';
 
 const now = Date.parse('2026-11-21T12:00:00Z');
 const relative = (time: string): string => relativeTime(time, now);
@@ -28,6 +28,12 @@ describe('Dates', () => {
       { createdFrom: '2024-09-07T04:00:00.000Z', createdTo: '2024-09-08T04:00:00.000Z' },
       { createdFrom: '2024-09-08T04:00:00.000Z', createdTo: '2024-09-09T03:00:00.000Z' },
     ]);
+  });
+
+  it('form no period if it would be empty or too long', () => {
+    expect([periodProblem('2026-11-21', '2026-11-21', 1), periodProblem(undefined, '2026-11-21')]).to.deep.equal([null, null]);
+    expect(periodProblem('2026-11-22', '2026-11-21')).to.include('before');
+    expect(periodProblem('0002-11-21', '2026-11-21', 3_660)).to.include('3,660');
   });
 
   it('count back in days of the local calendar', () => {

@@ -70,6 +70,7 @@ describe('The words for money that has not moved', () => {
     expect(breakdownOf(order, cancelled)).to.include({ charged: '0.00', refunded: '0.00' });
     expect(attemptBadge(approval, 'elsewhere').text).to.equal('On credit');
     expect(attemptBadge({ ...approval, reason: 'received elsewhere: 7' }, 'elsewhere').text).to.equal('Paid');
+    expect(attemptBadge(approval, 'card', true).text).to.equal('Charged');
     expect(eventTitle({ type: 'payment.confirmed', data: { decision: { policy: 'credit-limit' } } })).to.equal(
       'Approved on credit',
     );
@@ -93,6 +94,10 @@ describe('The payment in a list of orders', () => {
     expect(text({ payment: { status: 'confirmed', refunded: '7.00' } })).to.equal('Partly refunded');
     expect(text({ payment: { status: 'refunded', refunded: '80.00' } })).to.equal('Refunded');
     expect(text({ status: 'cancelled' })).to.equal('Refund open');
+  });
+
+  it('is not paid while it is disputed', () => {
+    expect(text({ status: 'sent', payment: { status: 'confirmed', refunded: '0.00', disputed: true } })).to.equal('Disputed');
   });
 
   it('is not paid while the order is on credit', () => {

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { readAmount, readQuantity } from '../../src/format/typed-numbers.js';
+import { readAmount, readPieces, readQuantity } from '../../src/format/typed-numbers.js';
 
 describe('A typed amount', () => {
   const accepted: readonly (readonly [value: string, currency: string, typed: readonly string[]])[] = [
@@ -44,5 +44,16 @@ describe('A typed quantity', () => {
     for (const text of ['1,5', '1.5', '0', '-2', '', '1000001', '1e3'])
       expect(readQuantity(text).problem, text).to.contain('whole number');
     expect(readQuantity('1.000').problem).to.contain('1 or 1000');
+  });
+});
+
+describe('A typed number of pieces', () => {
+  it('is a whole number up to what is available, and an empty field is none', () => {
+    expect(['', ' ', '0', ' 3\n', '３', '03', '3.0'].map((text) => readPieces(text, 3).value)).to.deep.equal([
+      0, 0, 0, 3, 3, 3, 3,
+    ]);
+    for (const text of ['4', '-1', '1.5', 'two', '1e0'])
+      expect(readPieces(text, 3).problem, text).to.equal('Enter a whole number from 0 to 3');
+    expect(readPieces('1,000', 2_000).problem).to.contain('can mean 1000 or 1');
   });
 });

@@ -21,6 +21,7 @@ describe('The words for an order', () => {
 
   it('explain why it cannot be cancelled', () => {
     expect(notCancellable({ status: 'sent' })).to.equal(null);
+    expect(notCancellable({ status: 'sent', fulfilment: 'partial' })).to.match(/Cancel the items that are left/);
     expect(notCancellable({ status: 'delivered' })).to.match(/delivered/);
     expect(notCancellable({ status: 'cancelled' })).to.match(/already/);
   });
@@ -39,6 +40,14 @@ describe('The words for an event', () => {
     expect(eventDetails({ type: 'voucher.rejected', data: unknown })).to.deep.equal(['AB-1', 'No such voucher']);
     const [money] = eventDetails({ type: 'payment.refunded', data: { amount: '5.00', currency: 'EUR' } });
     expect(money).to.match(/5.00/);
+  });
+
+  it('name the pieces of a return, and keep its reason as it was typed', () => {
+    const order = { items: [{ name: 'Cup', price: '1.00', quantity: 3 }] };
+    const data = { number: 2, lines: [{ line: 0, quantity: 2 }], reason: 'e-mail_said so', amount: '3.00', currency: 'EUR' };
+    expect(eventTitle({ type: 'order.return-opened', data })).to.equal('Return 2 opened');
+    expect(eventDetails({ type: 'order.return-opened', data }, order)).to.deep.equal(['2 × Cup', 'e-mail_said so']);
+    expect(eventDetails({ type: 'parcel.weighed', data: { lines: [null] } }, order)).to.deep.equal([]);
   });
 
   it('leave out values that are not text', () => {

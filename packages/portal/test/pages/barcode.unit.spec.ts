@@ -15,8 +15,8 @@ const read = (path: string): string => {
 
 describe('The barcode of a packing slip', () => {
   it('holds each digit between start and stop, with space on both sides', () => {
-    const { path, width } = barcodeOf('0123456789ABCDEF');
-    expect(read(path)).to.equal('*0123456789ABCDEF*');
+    const { path, width } = barcodeOf('0123456789ABCDEFV');
+    expect(read(path)).to.equal('*0123456789ABCDEFV*');
     expect(path).to.match(new RegExp(`^M10 .*M${width - 11} 0h1v1h-1z$`));
   });
 

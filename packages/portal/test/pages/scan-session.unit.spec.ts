@@ -3,7 +3,13 @@ import { expect } from 'chai';
 import { ScanSession } from '../../src/pages/shop/scan-session.js';
 
 const orderOf = (number: string, more: Partial<OrderResponse> = {}): OrderResponse =>
-  ({ id: `01a1fcaa-8b52-7417-a60b-52b7${number.toLowerCase()}`, userId: 'ada', status: 'confirmed', ...more }) as OrderResponse;
+  ({
+    id: `01a1fcaa-8b52-7417-a60b-52b7${number.toLowerCase()}`,
+    userId: 'ada',
+    status: 'confirmed',
+    currency: 'EUR',
+    ...more,
+  }) as OrderResponse;
 
 const [first, second] = [orderOf('AAAA1111'), orderOf('BBBB2222', { reference: 'WEB-1042' })];
 
@@ -14,13 +20,13 @@ const scanAll = async (codes: readonly string[], withLabels: boolean, others: re
   const refusals: string[] = [];
   const session = new ScanSession({
     search: (text) => (text === 'offline' ? Promise.reject(new Error('No connection.')) : Promise.resolve(orders)),
-    send: (id, shipment) => {
+    send: ({ id }, shipment) => {
       if (shipment.trackingNumber === 'refused') return Promise.reject(new Error('The order is on hold.'));
       orders = orders.map((order) => (order.id === id ? { ...order, status: 'sent', shipment: shipment as Shipment } : order));
       sent.push([id.slice(-8, -4), shipment.carrier, shipment.trackingNumber].filter(Boolean).join(' '));
       return Promise.resolve();
     },
-    report: ({ isSent, text }) => void (isSent || refusals.push(text)),
+    report: ({ isSent, needsCheck, text }) => void ((isSent && !needsCheck) || refusals.push(text)),
     onWaiting: () => undefined,
   });
   const settings = { withLabels, carrier: 'Post' };
@@ -40,6 +46,7 @@ describe('Scanning', () => {
   it('gives each label to the slip before it, also one that looks like a number', async () => {
     const { sent } = await scanAll(['AAAA1111', 'AAAA1111', '', 'PX\u001D1', 'BBBB2222', '12345678'], true);
     expect(sent).to.deep.equal(['aaaa Post PX1', 'bbbb Post 12345678']);
+    expect((await scanAll(['AAAA1111V2', '12345678V1'], true)).sent).to.deep.equal(['aaaa Post 12345678V1']);
   });
 
   it('sends an order without a label, or skips it', async () => {
@@ -59,6 +66,44 @@ describe('Scanning', () => {
       expect(refusals[0]).to.contain('#AAAA1111 for ada was not sent');
       expect(refusals[1]).to.contain(words);
     });
+
+  const cancellations = [{ number: 1, lines: [{ line: 0, quantity: 3 }], refund: '27.00', createdAt: '' }];
+
+  for (const [change, words] of [
+    [{ addressVersion: 5 }, 'because its address was changed after this slip was printed'],
+    [{ itemsVersion: 5, cancellations }, 'because pieces were cancelled after'],
+    [{ itemsVersion: 5, status: 'sent', fulfilment: 'partial' }, 'because pieces were sent after'],
+    [{ addressVersion: 5, itemsVersion: 5, cancellations }, 'because its address was changed and pieces were cancelled after'],
+  ] as const)
+    it(`refuses a slip ${words}, and takes a newer slip`, async () => {
+      const others = [orderOf('CCCC3333', change)];
+      const old = await scanAll(['CCCC3333V4', 'PX1'], true, others);
+      expect(old.sent).to.deep.equal([]);
+      expect(old.refusals[0]).to.contain(words);
+      for (const code of ['CCCC3333V5', ' #cccc3333–v12\r'])
+        expect(await scanAll([code], false, others)).to.deep.equal({ sent: ['cccc'], refusals: [] });
+    });
+
+  it('takes a slip of 0.2.0, which has only the number, unless pieces were cancelled or have left', async () => {
+    const others = [
+      orderOf('CCCC3333', { addressVersion: 5 }),
+      orderOf('DDDD4444', { cancellations, reference: 'WEB-7' }),
+      orderOf('EEEE5555', { status: 'sent', fulfilment: 'partial' }),
+    ];
+    const { sent, refusals } = await scanAll(['CCCC3333', 'DDDD4444', 'WEB-7', 'EEEE5555'], false, others);
+    expect(sent).to.deep.equal(['cccc']);
+    expect(refusals.join('\n')).to.match(/has cancelled pieces.*\n.*has cancelled pieces.*\n.*is partly sent/);
+  });
+
+  it('warns of a refund that cancelled items do not explain', async () => {
+    const refunded = (amount: string) => [
+      orderOf('CCCC3333', { cancellations, payment: { status: 'confirmed', refunded: amount } }),
+    ];
+    expect(await scanAll(['CCCC3333V9'], false, refunded('27.00'))).to.deep.equal({ sent: ['cccc'], refusals: [] });
+    const { sent, refusals } = await scanAll(['CCCC3333V9'], false, refunded('30.00'));
+    expect(sent).to.deep.equal(['cccc']);
+    expect(refusals[0]).to.contain('is sent. It has a refund.');
+  });
 
   it('refuses a label that another order has', async () => {
     const { sent, refusals } = await scanAll(['AAAA1111', 'PX1', 'BBBB2222', 'px1'], true);

@@ -13,7 +13,7 @@ interface Intent {
 }
 
 interface Dispute {
-  readonly status: 'needs_response' | 'lost';
+  readonly status: 'needs_response' | 'lost' | 'won';
   /** In cents of a euro. */
   readonly amount: number;
 }

@@ -1,10 +1,11 @@
-import { Box, Group, SegmentedControl, Text } from '@mantine/core';
+import { Box, Group, Text } from '@mantine/core';
 import type { ActivityResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import { type KeyboardEvent, type PointerEvent, useState } from 'react';
 import { activityQuery } from '../../api/operations.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { useAddressFilter } from '../../components/pager.js';
+import { SegmentedControl } from '../../components/segmented-control.js';
 import { timeOfDay } from '../../format/dates.js';
 import { highestOf, type Line, linesOf, type Measure, measures, pathsOf, timesOf } from './activity-measures.js';
 import { Loaded } from './parts.js';

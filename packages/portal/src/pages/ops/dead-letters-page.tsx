@@ -1,4 +1,4 @@
-import { Anchor, Card, Checkbox, Group, NativeSelect, Pill, SegmentedControl, Stack, Table, Text } from '@mantine/core';
+import { Anchor, Card, Checkbox, Group, NativeSelect, Pill, Stack, Table, Text } from '@mantine/core';
 import { useSelection } from '@mantine/hooks';
 import type { DeadLetterGroup, DeadLetterSummaryResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
@@ -7,6 +7,7 @@ import { Link } from 'react-router';
 import { type LetterFilter, letterGroupsQuery, lettersQuery } from '../../api/operations.js';
 import { PageHeader } from '../../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
+import { SegmentedControl } from '../../components/segmented-control.js';
 import { RelativeTime, StatusBadge } from '../../components/values.js';
 import { LetterActionDialog, type LetterAction, LetterButtons, RedriveJobs } from './dead-letter-actions.js';
 import { Loaded, Notice, SearchField, ServiceFilter, Subject, TextLink } from './parts.js';

@@ -4,6 +4,7 @@ import '@mantine/core/styles/Checkbox.css';
 import '@mantine/core/styles/Code.css';
 import '@mantine/core/styles/Pill.css';
 import '@mantine/core/styles/Progress.css';
+import '@mantine/core/styles/ScrollArea.css';
 import '@mantine/core/styles/Timeline.css';
 import { Box, Group, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';

@@ -16,6 +16,7 @@ const patterns: Readonly<Record<string, string>> = {
   D: '000011001',
   E: '100011000',
   F: '001011000',
+  V: '011000001',
   '*': '010010100',
 };
 
@@ -28,9 +29,9 @@ export interface Barcode {
   readonly width: number;
 }
 
-/** The bars for upper-case hexadecimal digits. Throws for other characters. */
+/** The bars for upper-case hexadecimal digits and `V`. Throws for other characters. */
 export const barcodeOf = (digits: string): Barcode => {
-  if (!/^[\dA-F]+$/.test(digits)) throw new RangeError(`"${digits}" is not a hexadecimal number in upper case`);
+  if (!/^[\dA-FV]+$/.test(digits)) throw new RangeError(`"${digits}" has other characters than 0 to 9, A to F and V`);
   // A narrow space follows each character, so bars and spaces alternate throughout.
   const elements = Array.from(`*${digits}*`, (character) => patterns[character]).join('0');
   let x = quietZone;

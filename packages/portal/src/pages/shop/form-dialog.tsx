@@ -1,16 +1,20 @@
 import { Button, type ButtonProps, Group, Textarea, TextInput } from '@mantine/core';
 import { useDisclosure } from '@mantine/hooks';
-import { type ChangeEvent, type ReactNode, type SyntheticEvent, useState } from 'react';
+import { type ChangeEvent, type ClipboardEvent, type ReactNode, type SyntheticEvent, useState } from 'react';
 import { ApiProblem } from '../../api/request.js';
 import { Confirm, Dialog } from '../../components/dialog.js';
 import { toast } from '../../components/toasts.js';
+import { oneLine } from '../../format/address.js';
 
 export interface Field<Name extends string> {
   /** As in the body of the request, so that the server's errors show at the field. */
   readonly name: Name;
   readonly label: string;
-  readonly description?: string;
+  readonly description?: string | ((text: string) => string);
+  /** The text when the dialog opens. */
   readonly value?: string | null | undefined;
+  /** Unlike `value`, it may change while the dialog is open. The field follows it until the user types. */
+  readonly suggestion?: string;
   readonly kind?: 'note' | 'amount' | 'short';
   /** The error to show for a text, or null. */
   readonly check?: (text: string) => string | null;
@@ -28,9 +32,20 @@ export const noteField: Field<'note'> = {
 /** The part of a body with a note, if one was written. */
 export const withNote = (note: string): { readonly note?: string } => (note.trim() === '' ? {} : { note });
 
+/**
+ * The value as it was when a dialog opened, and the function to call on opening. Pages reload their data all the time, but a form must act
+ * on what its user has read.
+ */
+export const useAsOpened = <Value extends object>(current: Value): readonly [Value, () => void] => {
+  const [opened, setOpened] = useState(current);
+  return [opened, () => setOpened(current)];
+};
+
 interface FormProps<Name extends string, Body, Answer> {
   readonly fields: readonly Field<Name>[];
   readonly act: string;
+  readonly leave?: string;
+  readonly isHarmful?: boolean;
   readonly failed: string;
   /** Belongs to the caller and outlives the dialog, so that a retry has the same idempotency key. */
   readonly action: {
@@ -82,10 +97,14 @@ export const FormDialog = <Name extends string, Body, Answer>(props: FormDialogP
 const Form = <Name extends string, Body, Answer>(
   props: FormProps<Name, Body, Answer> & { readonly onClose: () => void },
 ): ReactNode => {
-  const { fields, act, failed, action, toBody, isPossible = () => true, done, children, onClose } = props;
-  const [values, setValues] = useState(
-    () => Object.fromEntries(fields.map(({ name, value }) => [name, value ?? ''])) as Record<Name, string>,
+  const { fields, action, toBody, isPossible = () => true, done, children, ...confirm } = props;
+  const [texts, setTexts] = useState<Readonly<Record<string, string>>>(() =>
+    Object.fromEntries(fields.flatMap(({ name, value }) => (value ? [[name, oneLine(value)]] : []))),
   );
+  const values = Object.fromEntries(fields.map(({ name, suggestion = '' }) => [name, texts[name] ?? suggestion])) as Record<
+    Name,
+    string
+  >;
   const [isChecked, setChecked] = useState(false);
   const refused = action.error instanceof ApiProblem ? action.error.fields : {};
   const submit = (event?: SyntheticEvent): void => {
@@ -93,39 +112,54 @@ const Form = <Name extends string, Body, Answer>(
     setChecked(true);
     if (action.isPending || !isPossible(values) || fields.some(({ name, check }) => check?.(values[name]))) return;
     const succeeded = (answer: Answer): void => {
-      onClose();
+      confirm.onClose();
       toast(done(answer));
     };
     // A failure shows as the error of the action.
     action.mutateAsync(toBody(values)).then(succeeded, () => undefined);
   };
+  const change = (name: Name, text: string): void => {
+    if (action.error) action.reset();
+    setTexts({ ...texts, [name]: text });
+  };
+  const paste = (name: Name, event: ClipboardEvent<HTMLInputElement>): void => {
+    const { currentTarget: field, clipboardData } = event;
+    const pasted = clipboardData.getData('text/plain');
+    if (oneLine(pasted) === pasted.trim()) return;
+    event.preventDefault();
+    field.setRangeText(oneLine(pasted), field.selectionStart ?? 0, field.selectionEnd ?? 0, 'end');
+    change(name, field.value);
+  };
   const input = ({ name, label, description, kind, check }: Field<Name>): ReactNode => {
     const shared = {
       label,
-      description,
+      description: typeof description === 'function' ? description(values[name]) : description,
       flex: kind === 'short' ? '1 1 130px' : '1 1 100%',
       autoComplete: 'off',
       'data-autofocus': true,
       value: values[name],
       error: (isChecked ? check?.(values[name]) : null) ?? (refused[name] && `${label} ${refused[name]}`),
       errorProps: { role: 'alert' },
-      onChange: ({ currentTarget }: ChangeEvent<HTMLInputElement | HTMLTextAreaElement>): void => {
-        if (action.error) action.reset();
-        setValues({ ...values, [name]: currentTarget.value });
-      },
+      onChange: ({ currentTarget }: ChangeEvent<HTMLInputElement | HTMLTextAreaElement>): void =>
+        change(name, currentTarget.value),
     };
     if (kind === 'note') return <Textarea key={name} {...shared} rows={3} />;
-    return <TextInput key={name} {...shared} inputMode={kind === 'amount' ? 'decimal' : 'text'} />;
+    return (
+      <TextInput
+        key={name}
+        {...shared}
+        inputMode={kind === 'amount' ? 'decimal' : 'text'}
+        onPaste={(event) => paste(name, event)}
+      />
+    );
   };
   return (
     <form onSubmit={submit} noValidate>
       <Confirm
-        act={act}
-        failed={failed}
+        {...confirm}
         isPossible={isPossible(values)}
         action={{ isPending: action.isPending, error: fields.some(({ name }) => name in refused) ? null : action.error }}
         onAct={() => submit()}
-        onClose={onClose}
       >
         {children}
         <Group gap="sm" mt="sm" align="flex-start">

@@ -1,25 +1,46 @@
 import { Button } from '@mantine/core';
 import { useDisclosure } from '@mantine/hooks';
-import type { OrderResponse } from '@ordermill/contracts';
-import { type ReactNode, useState } from 'react';
-import { useChangeAddress, useDeliverOrder, useHoldOrder, useReleaseOrder, useSendOrder } from '../../api/shop.js';
+import type { OrderResponse, ParcelResponse, Shipment } from '@ordermill/contracts';
+import type { ReactNode } from 'react';
+import { useChangeAddress, useSendOrder, useSendParcel } from '../../api/fulfilment.js';
+import { useIsAdmin, useSession } from '../../api/session.js';
+import { useDeliverOrder, useHoldOrder, useReleaseOrder } from '../../api/shop.js';
 import { ConfirmDialog } from '../../components/dialog.js';
 import { toast } from '../../components/toasts.js';
-import { orderName } from '../../format/words.js';
+import { isInParcels, piecesLeft } from '../../format/pieces.js';
+import { isPartlySent, orderName } from '../../format/words.js';
+import { Notice } from '../ops/parts.js';
 import type { OrderProps } from '../order-view.js';
-import { FormDialog, noteField, required, withNote } from './form-dialog.js';
+import { type Field, FormDialog, noteField, required, useAsOpened, withNote } from './form-dialog.js';
+import { PiecesField, usePieces } from './pieces-field.js';
+import { hasOtherRefund } from './refund-suggestion.js';
 
-/** Whether the order is neither sent nor cancelled. */
-export const isOpen = ({ status }: OrderResponse): boolean => status === 'created' || status === 'confirmed';
+export const isPaidAndOpen = (order: OrderResponse): boolean => order.status === 'confirmed' || isPartlySent(order);
 
-export const isReadyToSend = ({ status, onHold }: OrderResponse): boolean => status === 'confirmed' && !onHold;
+/** Whether the order is not cancelled, and its last piece has not left. */
+export const isOpen = (order: OrderResponse): boolean => order.status === 'created' || isPaidAndOpen(order);
 
-export const ChangeAddress = ({ order }: OrderProps): ReactNode => {
+export const isReadyToSend = (order: OrderResponse): boolean => isPaidAndOpen(order) && !order.onHold;
+
+/** What a packer should know before they pack. */
+export const PackingNotice = ({ order }: OrderProps): ReactNode => {
+  const isAdmin = useIsAdmin();
+  const reasons = [order.hasNote && 'a note', hasOtherRefund(order) && 'a refund'].filter(Boolean).join(' and ');
+  if (!reasons || !isReadyToSend(order)) return null;
+  return (
+    <Notice color="yellow" title={`This order has ${reasons}`} role="status" mb="lg">
+      {isAdmin ? 'Check that before you pack it.' : 'Ask an admin whether that changes what you pack.'}
+      {isAdmin && hasOtherRefund(order) && ' A refund alone removes no pieces from the slip, but cancelling items does.'}
+    </Notice>
+  );
+};
+
+export const ChangeAddress = ({ order: current }: OrderProps): ReactNode => {
+  const [order, onOpen] = useAsOpened(current);
   const { shippingAddress: address, customer } = order;
-  const [seenVersion, setSeenVersion] = useState(order.version);
   return (
     <FormDialog
-      label={address ? 'Correct address…' : 'Add address…'}
+      label={current.shippingAddress ? 'Correct address…' : 'Add address…'}
       button={{ size: 'compact-sm' }}
       title={`Address of ${orderName(order)}`}
       size="lg"
@@ -36,12 +57,12 @@ export const ChangeAddress = ({ order }: OrderProps): ReactNode => {
       ]}
       act="Save address"
       failed="The address was not changed"
-      onOpen={() => setSeenVersion(order.version)}
-      action={useChangeAddress(order.id, seenVersion)}
+      onOpen={onOpen}
+      action={useChangeAddress(order)}
       toBody={(values) => values}
       done={() => 'The address is saved.'}
     >
-      If you have printed the slip or a label already, print it again.
+      If you have printed the slip or a label already, print it again. The old slip will no longer scan.
     </FormDialog>
   );
 };
@@ -82,37 +103,76 @@ export const ReleaseOrder = ({ order }: OrderProps): ReactNode => (
   </FormDialog>
 );
 
-/** Sends an order, or corrects the tracking data of a sent one. */
-export const SendOrder = ({ order }: OrderProps): ReactNode => {
-  const { status, shipment } = order;
-  const hasLeft = status === 'sent' || status === 'delivered';
+/** The tracking number is first, so that a scanner fills it. */
+const shipmentFields = (shipment?: Shipment | null): readonly Field<keyof Shipment>[] => [
+  { name: 'trackingNumber', label: 'Tracking number', value: shipment?.trackingNumber },
+  { name: 'carrier', label: 'Carrier', value: shipment?.carrier },
+  { name: 'trackingUrl', label: 'Tracking link', value: shipment?.trackingUrl },
+];
+
+const hasLeft = ({ status }: OrderResponse): boolean => status === 'sent' || status === 'delivered';
+
+/** Sends a whole order, or corrects the tracking data of a sent one. Those are the data of its first parcel. */
+export const SendOrder = ({ order: current }: OrderProps): ReactNode => {
+  const [order, onOpen] = useAsOpened(current);
+  const isCorrection = hasLeft(order);
   return (
     <FormDialog
-      label={hasLeft ? 'Edit tracking…' : 'Mark as sent…'}
-      isOffered={hasLeft || isReadyToSend(order)}
-      button={{ variant: hasLeft ? 'default' : 'filled' }}
-      title={`Shipment of ${orderName(order)}`}
-      fields={[
-        // First, so that a scanner fills it.
-        { name: 'trackingNumber', label: 'Tracking number', value: shipment?.trackingNumber },
-        { name: 'carrier', label: 'Carrier', value: shipment?.carrier },
-        { name: 'trackingUrl', label: 'Tracking link', value: shipment?.trackingUrl },
-      ]}
-      act={hasLeft ? 'Save' : 'Mark as sent'}
+      label={hasLeft(current) ? 'Edit tracking…' : 'Mark as sent…'}
+      isOffered={!isPartlySent(current) && (hasLeft(current) || isReadyToSend(current))}
+      button={{ variant: hasLeft(current) ? 'default' : 'filled' }}
+      title={`${isInParcels(order) ? 'Parcel 1' : 'Shipment'} of ${orderName(order)}`}
+      fields={shipmentFields(order.shipment)}
+      act={isCorrection ? 'Save' : 'Mark as sent'}
       failed="The order was not changed"
       // An empty shipment would not replace the old one.
-      isPossible={(values) => !hasLeft || Object.values(values).some((value) => value.trim())}
-      action={useSendOrder(order.id)}
+      isPossible={(values) => !isCorrection || Object.values(values).some((value) => value.trim())}
+      onOpen={onOpen}
+      action={useSendOrder(order)}
       toBody={(values) => values}
-      done={() => (hasLeft ? 'The tracking data are saved.' : `Order ${orderName(order)} is marked as sent.`)}
+      done={() => (isCorrection ? 'The tracking data are saved.' : `Order ${orderName(order)} is marked as sent.`)}
     >
-      The customer sees this at once. {!hasLeft && 'Sending cannot be undone. You can add the tracking data later.'}
+      The customer sees this at once. {!isCorrection && 'Sending cannot be undone. You can add the tracking data later.'}
     </FormDialog>
   );
 };
 
-export const DeliverOrder = ({ order }: OrderProps): ReactNode => {
-  const delivering = useDeliverOrder(order.id);
+/** Chooses every piece at first: postage without a `kind` counts as goods, and would otherwise keep the order partly sent. */
+export const SendParcel = ({ order: current }: OrderProps): ReactNode => {
+  const [order, onOpen] = useAsOpened(current);
+  const pieces = usePieces(piecesLeft(order), 'all');
+  const number = (order.parcels?.length ?? 0) + 1;
+  const { shop } = useSession();
+  return (
+    <FormDialog
+      label="Send parcel…"
+      isOffered={shop?.fulfilment === 'manual' && isReadyToSend(current) && piecesLeft(current).length > 0}
+      button={{ variant: isPartlySent(current) ? 'filled' : 'default' }}
+      title={`Parcel ${number} of ${orderName(order)}`}
+      size="lg"
+      fields={shipmentFields()}
+      act="Send parcel"
+      failed="The parcel is not marked as sent"
+      isPossible={() => pieces.isValid}
+      onOpen={() => {
+        onOpen();
+        pieces.reset();
+      }}
+      action={useSendParcel(order)}
+      toBody={(values) => ({ ...values, lines: pieces.lines })}
+      done={(sent) =>
+        `Parcel ${number} is sent. ${isPartlySent(sent) ? 'The rest stays in To send.' : 'Nothing is left to send.'}`
+      }
+    >
+      Lower the number of any pieces that stay behind. The customer sees the parcel at once, and sending cannot be undone.
+      <PiecesField order={order} label="Pieces in this parcel" pieces={pieces} takesFocus={false} />
+    </FormDialog>
+  );
+};
+
+/** Delivers one parcel, or without `parcel` the whole order. */
+export const DeliverOrder = ({ order, parcel }: OrderProps & { readonly parcel?: ParcelResponse }): ReactNode => {
+  const delivering = useDeliverOrder(order.id, parcel?.number);
   const [isAsked, { open, close }] = useDisclosure();
   const ask = (): void => {
     delivering.reset();
@@ -120,25 +180,26 @@ export const DeliverOrder = ({ order }: OrderProps): ReactNode => {
   };
   const delivered = (): void => {
     close();
-    toast(`Order ${orderName(order)} is marked as delivered.`);
+    toast(`${parcel ? `Parcel ${parcel.number}` : `Order ${orderName(order)}`} is marked as delivered.`);
   };
   return (
     <>
-      {order.status === 'sent' && (
-        <Button variant="default" onClick={ask}>
-          Mark as delivered…
+      {order.status === 'sent' && (parcel ? parcel.status === 'sent' : !isPartlySent(order)) && (
+        <Button variant="default" {...(parcel && { size: 'xs' })} onClick={ask}>
+          Mark {parcel && `parcel ${parcel.number} `}as delivered…
         </Button>
       )}
       <ConfirmDialog
         opened={isAsked}
-        title="Mark this order as delivered?"
+        title={`Mark ${parcel ? `parcel ${parcel.number}` : 'this order'} as delivered?`}
         act="Mark as delivered"
-        failed="The order was not marked as delivered"
+        failed={`The ${parcel ? 'parcel' : 'order'} was not marked as delivered`}
         action={delivering}
         onAct={() => delivering.mutate(undefined, { onSuccess: delivered })}
         onClose={close}
       >
-        Then {orderName(order)} can no longer be cancelled, and a voucher that it earned can be used.
+        {parcel ? 'Once all its parcels are delivered,' : 'Then'} {orderName(order)} can no longer be cancelled, and a voucher
+        that it earned can be used.
       </ConfirmDialog>
     </>
   );

@@ -2,53 +2,82 @@ import { Button, Group, Text } from '@mantine/core';
 import type { PaymentResponse, Refund } from '@ordermill/contracts';
 import { type ReactNode, useState } from 'react';
 import { isTransient } from '../../api/request.js';
-import { useConfirmRefund, useDiscardRefund, useRecordPayment, useRefund, useRetryRefund } from '../../api/shop.js';
+import {
+  type PaymentReceipt,
+  useConfirmRefund,
+  useDiscardRefund,
+  useRecordPayment,
+  useRefund,
+  useRetryRefund,
+} from '../../api/shop.js';
 import { ConfirmDialog } from '../../components/dialog.js';
 import { isOnCredit, isZero, priceProblem, refundableOf, showMoney } from '../../format/money.js';
 import { hasChargeback, isManual, isPaidElsewhere, refundMoney } from '../../format/payments.js';
 import { readAmount } from '../../format/typed-numbers.js';
 import { orderName, sentence } from '../../format/words.js';
 import type { OrderProps } from '../order-view.js';
-import { FormDialog, noteField, required, withNote } from './form-dialog.js';
+import { type Field, FormDialog, noteField, required, withNote } from './form-dialog.js';
+import { openRefundWarning, reducedInvoiceOf } from './refund-suggestion.js';
 import { refundOutcome } from './words.js';
 
 interface PaymentProps extends OrderProps {
   readonly payment: PaymentResponse;
 }
 
-/** Records a bank transfer, or other money that came outside the payment gateway. */
+/** Records a bank transfer, or other money that came outside the payment gateway. For a cancelled order, this opens its refund. */
 export const RecordPayment = ({ order, payment }: PaymentProps): ReactNode => {
   const money = showMoney(payment.amount, payment.currency);
-  const isUnpaid = payment.status === 'pending' || (payment.status === 'confirmed' && isOnCredit(payment));
+  const isLate = order.status === 'cancelled';
+  const isUnpaid = payment.status === 'confirmed' ? isOnCredit(payment) : payment.status !== 'refunded';
+  const { currency } = payment;
+  const reduced = !isLate && isOnCredit(payment) ? reducedInvoiceOf(order, refundableOf(payment)) : undefined;
+  const amountField: Field<'amount'> = {
+    name: 'amount',
+    label: `Amount received in ${currency}`,
+    description: `The invoice was ${money} before items were cancelled or returned. The difference is waived.`,
+    kind: 'amount',
+    suggestion: reduced ?? '',
+    check: (text) => readAmount(text, currency).problem ?? null,
+  };
   return (
-    <FormDialog
-      label="Record bank transfer…"
-      isOffered={isUnpaid && order.status !== 'cancelled'}
+    <FormDialog<'reference' | 'amount', PaymentReceipt, PaymentResponse>
+      label={isLate ? 'Record late transfer…' : 'Record bank transfer…'}
+      isOffered={isUnpaid && !isZero(refundableOf(payment))}
       title="Record a bank transfer"
-      fields={[
-        {
-          name: 'reference',
-          label: 'Reference',
-          description: 'As on your bank statement. The customer can see it.',
-          check: required,
-        },
-      ]}
-      act={`Record ${money} as received`}
+      fields={reduced === undefined ? [referenceField] : [amountField, referenceField]}
+      act={reduced === undefined ? `Record ${money} as received` : 'Record as received'}
       failed="The payment was not recorded"
       action={useRecordPayment(order.id)}
-      toBody={(values) => values}
-      done={() => `${money} for order ${orderName(order)} is recorded as received.`}
+      toBody={({ reference, amount }) => ({
+        reference,
+        ...(reduced !== undefined && { amount: readAmount(amount, currency).value ?? amount }),
+        ...(isLate && { late: true }),
+      })}
+      done={(paid) =>
+        `${showMoney(refundableOf({ ...paid, refunds: [] }), currency)} for order ${orderName(order)} is recorded as received.${isLate ? ' Its refund is open.' : ''}`
+      }
     >
-      Do this only when all of the {money} is in your account. Cash counts too.
+      Do this only when all of the {reduced === undefined ? money : 'corrected invoice'} is in your account. Cash counts too.
+      {isLate && ' The order stays cancelled, and a refund opens: return the money, then record it as paid.'}
     </FormDialog>
   );
+};
+
+const referenceField: Field<'reference'> = {
+  name: 'reference',
+  label: 'Reference',
+  description: 'As on your bank statement. The customer can see it.',
+  check: required,
 };
 
 export const RefundOrder = ({ order, payment }: PaymentProps): ReactNode => {
   const { currency } = order;
   const refunding = useRefund(order.id);
-  const refundable = payment.status === 'confirmed' && !isOnCredit(payment) ? refundableOf(payment) : '0';
+  // A refunded payment has money again when a lost dispute is won later.
+  const hasMoney = (payment.status === 'confirmed' || payment.status === 'refunded') && !isOnCredit(payment);
+  const refundable = hasMoney ? refundableOf(payment) : '0';
   const [act, explanation] = refundWords(payment);
+  const warning = openRefundWarning(payment.refunds, currency);
   return (
     <FormDialog
       label="Refund…"
@@ -71,7 +100,7 @@ export const RefundOrder = ({ order, payment }: PaymentProps): ReactNode => {
       toBody={({ amount, note }) => ({ amount: readAmount(amount, currency).value ?? amount, ...withNote(note) })}
       done={(refund) => refundOutcome(refund, order)}
     >
-      {explanation}
+      {[explanation, warning].filter(Boolean).join(' ')}
     </FormDialog>
   );
 };

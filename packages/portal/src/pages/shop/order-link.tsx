@@ -1,6 +1,7 @@
 import { Anchor } from '@mantine/core';
 import type { ReactNode } from 'react';
 import { Link, useLocation } from 'react-router';
+import { useIsAdmin } from '../../api/session.js';
 import { orderName } from '../../format/words.js';
 
 /** The list from which an order was opened, with its filters and the state of its pager. */
@@ -11,6 +12,8 @@ interface Origin {
 }
 
 const allOrders: Origin = { pathname: '/shop/orders', search: '', state: null };
+
+const toSend: Origin = { ...allOrders, pathname: '/shop/to-send' };
 
 const useOrigin = (): Origin | undefined => (useLocation().state as { readonly origin?: Origin } | null)?.origin;
 
@@ -33,11 +36,12 @@ export const OrderLink = ({ id }: { readonly id: string }): ReactNode => {
   );
 };
 
-const titles: Readonly<Record<string, string>> = { '': 'Today', 'to-send': 'To send' };
+const titles: Readonly<Record<string, string>> = { '': 'Today', 'to-send': 'To send', 'on-the-way': 'On the way' };
 
 /** Leads from an order back to the list that opened it. */
 export const BackLink = (): ReactNode => {
-  const { pathname, search, state } = useOrigin() ?? allOrders;
+  const fallback = useIsAdmin() ? allOrders : toSend;
+  const { pathname, search, state } = useOrigin() ?? fallback;
   return (
     <Anchor component={Link} to={{ pathname, search }} state={state} size="sm" c="dimmed">
       ← Back to {titles[pathname.split('/')[2] ?? ''] ?? 'Orders'}

@@ -10,6 +10,7 @@ import { customerName } from '../../format/words.js';
 import { CancelOrder } from '../cancel-order.js';
 import { Notice } from '../ops/parts.js';
 import { DeliveryPanel } from '../order-details.js';
+import { OrderParts } from '../order-parts.js';
 import { MoneyPanel, PaymentPanel } from '../order-payment.js';
 import {
   HistoryPanel,
@@ -20,12 +21,25 @@ import {
   OrderStatusBadge,
   type OrderViewProps,
 } from '../order-view.js';
+import { CancelItems } from './cancel-items.js';
 import { CustomerPanel, VouchersPanel } from './customer-panels.js';
-import { ChangeAddress, DeliverOrder, HoldOrder, isOpen, isReadyToSend, ReleaseOrder, SendOrder } from './fulfilment-actions.js';
+import { DisputeCases } from './dispute-case.js';
+import {
+  ChangeAddress,
+  DeliverOrder,
+  HoldOrder,
+  isOpen,
+  isReadyToSend,
+  PackingNotice,
+  ReleaseOrder,
+  SendOrder,
+  SendParcel,
+} from './fulfilment-actions.js';
 import { OpenRefundActions, RecordPayment, RefundOrder } from './money-actions.js';
 import { NotesPanel } from './notes-panel.js';
 import { BackLink } from './order-link.js';
 import { PrintSlips } from './packing-slips.js';
+import { CancelReturn, OpenReturn, ReceiveReturn } from './return-actions.js';
 
 /** An order, for the merchant. */
 export const OrderPage = (): ReactNode => <LoadedOrder>{(view) => <Order {...view} />}</LoadedOrder>;
@@ -52,18 +66,23 @@ const Order = (view: OrderViewProps): ReactNode => {
         actions={
           <>
             <SendOrder order={order} />
+            <SendParcel order={order} />
             <DeliverOrder order={order} />
             <ReleaseOrder order={order} />
             {payment && <RecordPayment order={order} payment={payment} />}
             {isReadyToSend(order) && <PrintSlips orders={[order]}>Print slip</PrintSlips>}
             <HoldOrder order={order} />
             {payment && <RefundOrder order={order} payment={payment} />}
+            <OpenReturn order={order} />
+            <CancelItems order={order} payment={payment} />
             <CancelOrder order={order} payment={payment} />
           </>
         }
       />
       <OrderProgress order={order} />
       {order.onHold && <HoldNotice order={order} payment={payment} />}
+      <PackingNotice order={order} />
+      <DisputeCases order={order} payment={payment} />
       {payment?.refunds.some(({ status }) => status === 'failed') && (
         <Notice color="yellow" title="A refund is open" role="status" mb="lg">
           The customer is owed money. Settle it under Payment.
@@ -77,6 +96,16 @@ const Order = (view: OrderViewProps): ReactNode => {
               <Text style={{ overflowWrap: 'anywhere' }}>{order.description}</Text>
             </Panel>
           )}
+          <OrderParts
+            order={order}
+            parcelActions={(parcel) => <DeliverOrder order={order} parcel={parcel} />}
+            returnActions={(announced) => (
+              <>
+                <ReceiveReturn order={order} payment={payment} announced={announced} />
+                <CancelReturn order={order} announced={announced} />
+              </>
+            )}
+          />
           <ItemsPanel order={order} />
           <NotesPanel order={order} />
           {!isNarrow && history}
@@ -109,11 +138,12 @@ const HoldNotice = ({
   const left = payment
     ? `${showMoney(refundableOf(payment), order.currency)} of ${showMoney(payment.amount, order.currency)}`
     : 'a part';
+  const isWonBack = payment?.disputes?.every(({ status }) => status === 'won') ?? false;
   const [title, text] = {
     admin: ['An admin holds this order', 'It is not sent until you release it.'],
     dispute: ['The payment is disputed', 'The order is not sent while the dispute is open.'],
     dispute_lost: [
-      'A dispute was lost',
+      isWonBack ? 'A lost dispute was won later' : 'A dispute was lost',
       `You still have ${left}. Release the order to send it anyway, or cancel it to refund the rest.`,
     ],
   }[order.holdReason ?? 'dispute'];

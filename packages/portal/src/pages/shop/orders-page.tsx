@@ -1,18 +1,21 @@
-import { Button, Group, NativeSelect, Paper, Table, Text, TextInput } from '@mantine/core';
+import { Button, Group, NativeSelect, Paper, Table, Text } from '@mantine/core';
 import type { OrderResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
-import { exportAddress, shopOrdersQuery } from '../../api/shop.js';
+import { orderExportAddress } from '../../api/books.js';
+import { shopOrdersQuery } from '../../api/shop.js';
 import { Message } from '../../components/message.js';
 import { PageHeader, useIsNarrow } from '../../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
 import { Money, StatusBadge } from '../../components/values.js';
-import { dateAndTime, dayWindow } from '../../format/dates.js';
+import { dateAndTime, dayWindow, periodProblem } from '../../format/dates.js';
 import { isZero } from '../../format/money.js';
 import { paymentStatuses } from '../../format/payments.js';
 import { choicesOf, customerName, orderBadge, orderStatuses, orderTitle } from '../../format/words.js';
 import { Loaded, SearchField } from '../ops/parts.js';
 import { OrderLink } from './order-link.js';
+import { ExportButtons, PeriodFields } from './period.js';
+import { searchTextOf } from './slip-code.js';
 import { orderPaymentBadge } from './words.js';
 
 const held = 'on-hold';
@@ -24,28 +27,24 @@ const useFilter = () => {
   const { filter, ...rest } = useAddressFilter(['search', 'number', 'userId', 'status', 'payment', 'from', 'to']);
   const parameters = {
     // Bookmarks may have a number or a user id. The search finds both.
-    search: filter.search ?? filter.number ?? filter.userId,
+    search: (filter.search && searchTextOf(filter.search)) ?? filter.number ?? filter.userId,
     status: known(orderStatuses, filter.status),
     onHold: filter.status === held ? 'true' : undefined,
     paymentStatus: known(paymentStatuses, filter.payment),
     ...dayWindow(filter.from, filter.to),
   };
-  return { filter, parameters, ...rest };
+  return { filter, parameters, problem: periodProblem(filter.from, filter.to), ...rest };
 };
 
 /** The orders of all customers. */
 export const OrdersPage = (): ReactNode => {
-  const { parameters, isFiltered } = useFilter();
+  const { parameters, problem, isFiltered } = useFilter();
   const orders = useQuery(shopOrdersQuery({ ...parameters, cursor: useCursor() }));
   return (
     <>
       <PageHeader
         title="Orders"
-        actions={
-          <Button component="a" href={exportAddress(parameters)} download variant="default">
-            Export as CSV
-          </Button>
-        }
+        actions={<ExportButtons addressOf={(format) => orderExportAddress(parameters, format)} problem={problem} />}
       />
       <Filters />
       <Loaded query={orders} what="orders">
@@ -61,7 +60,7 @@ export const OrdersPage = (): ReactNode => {
 };
 
 const Filters = (): ReactNode => {
-  const { filter, parameters, choose, clear, isFiltered } = useFilter();
+  const { filter, parameters, problem, choose, clear, isFiltered } = useFilter();
   const { status = '', payment = '', from = '', to = '' } = filter;
   return (
     <Group component="search" align="flex-end" gap="sm" mb="md">
@@ -86,22 +85,7 @@ const Filters = (): ReactNode => {
         flex="1 1 130px"
         onChange={({ currentTarget }) => choose({ payment: currentTarget.value })}
       />
-      <TextInput
-        type="date"
-        label="From"
-        max={to}
-        value={from}
-        flex="1 1 140px"
-        onChange={({ currentTarget }) => choose({ from: currentTarget.value })}
-      />
-      <TextInput
-        type="date"
-        label="To"
-        min={from}
-        value={to}
-        flex="1 1 140px"
-        onChange={({ currentTarget }) => choose({ to: currentTarget.value })}
-      />
+      <PeriodFields from={from} to={to} problem={problem} onChoose={choose} />
       {isFiltered && (
         <Button variant="subtle" onClick={clear}>
           Clear

@@ -3,11 +3,13 @@ import { Button } from '@mantine/core';
 import type { OrderResponse } from '@ordermill/contracts';
 import { type ReactNode, useState } from 'react';
 import { createPortal, flushSync } from 'react-dom';
-import { addressText } from '../../format/address.js';
+import { useSession } from '../../api/session.js';
+import { addressText, oneLine } from '../../format/address.js';
 import { dateOnly } from '../../format/dates.js';
-import { isDiscount } from '../../format/money.js';
-import { customerName, orderName } from '../../format/words.js';
+import { piecesLeft } from '../../format/pieces.js';
+import { customerName, isPartlySent, orderName } from '../../format/words.js';
 import { barcodeOf } from './barcode.js';
+import { compact, slipCodeOf } from './slip-code.js';
 
 interface PrintSlipsProps {
   readonly orders: readonly OrderResponse[];
@@ -42,13 +44,20 @@ export const PrintSlips = ({ orders, onPrinted, children }: PrintSlipsProps): Re
   );
 };
 
-/** Has no prices, because the parcel may be a gift. */
+/** Lists the goods that are left to send. It has no prices, because the parcel may be a gift. */
 const Slip = ({ order }: { readonly order: OrderResponse }): ReactNode => {
   const { shippingAddress: address, reference, description, createdAt } = order;
-  const { path, width } = barcodeOf(orderName(order).slice(1));
-  const items = order.items.filter((item) => !isDiscount(item));
+  const { path, width } = barcodeOf(compact(slipCodeOf(order)));
+  const pieces = piecesLeft(order);
+  const { shop } = useSession();
   return (
     <article>
+      {(shop?.name ?? shop?.address) && (
+        <p className="sender">
+          <strong>{shop.name}</strong>
+          {shop.address}
+        </p>
+      )}
       <header>
         <div>
           <h1>Packing slip</h1>
@@ -59,15 +68,16 @@ const Slip = ({ order }: { readonly order: OrderResponse }): ReactNode => {
           <svg viewBox={`0 0 ${width} 1`} preserveAspectRatio="none" shapeRendering="crispEdges" aria-hidden>
             <path d={path} />
           </svg>
-          <figcaption>{orderName(order)}</figcaption>
+          <figcaption>{slipCodeOf(order)}</figcaption>
         </figure>
       </header>
       <address>
         {address ? addressText(address) : `${customerName(order)}\nNo address was given.`}
-        {address?.phone && `\nPhone ${address.phone}`}
+        {address?.phone && `\nPhone ${oneLine(address.phone)}`}
       </address>
       {description && <p>{description}</p>}
-      {items.length > 0 && (
+      {isPartlySent(order) && <p>Other pieces of this order were sent earlier.</p>}
+      {pieces.length > 0 && (
         <table>
           <thead>
             <tr>
@@ -77,11 +87,11 @@ const Slip = ({ order }: { readonly order: OrderResponse }): ReactNode => {
             </tr>
           </thead>
           <tbody>
-            {items.map(({ name, quantity, sku }, index) => (
-              <tr key={`${name} ${index}`}>
+            {pieces.map(({ line, quantity }) => (
+              <tr key={line}>
                 <td>{quantity}</td>
-                <td>{name}</td>
-                <td>{sku}</td>
+                <td>{order.items[line]?.name}</td>
+                <td>{order.items[line]?.sku}</td>
               </tr>
             ))}
           </tbody>

@@ -1,10 +1,13 @@
 import type { OrderResponse, Shipment } from '@ordermill/contracts';
-import { customerName, orderName } from '../../format/words.js';
-import { messageOf } from './words.js';
+import { isPartlySent, orderName } from '../../format/words.js';
+import { hasOtherRefund } from './refund-suggestion.js';
+import { compact, readSlipCode, searchTextOf, whyOutdated } from './slip-code.js';
+import { messageOf, recipientOf } from './words.js';
 
 export interface ScanPorts {
   readonly search: (text: string) => Promise<readonly OrderResponse[]>;
-  readonly send: (orderId: string, shipment: Partial<Shipment>) => Promise<void>;
+  /** Sends the pieces that are left, unless the order has changed since it was read. */
+  readonly send: (order: OrderResponse, shipment: Partial<Shipment>) => Promise<void>;
   readonly report: (result: ScanResult) => void;
   /** The order that waits for its label has changed. */
   readonly onWaiting: (order: OrderResponse | undefined) => void;
@@ -12,6 +15,8 @@ export interface ScanPorts {
 
 export interface ScanResult {
   readonly isSent: boolean;
+  /** The order is sent, but somebody should check it before the parcel leaves. */
+  readonly needsCheck?: boolean;
   readonly text: string;
 }
 
@@ -58,7 +63,7 @@ export class ScanSession {
   }
 
   private async handle(code: string, waiting: OrderResponse | undefined, { withLabels, carrier }: ScanSettings): Promise<void> {
-    const found = await this.ports.search(code).catch((error: unknown) => {
+    const found = await this.search(code).catch((error: unknown) => {
       this.refuse(`${code} was not checked, and ${waiting ? orderName(waiting) : 'its order'} was not sent. ${messageOf(error)}`);
     });
     if (!found) return;
@@ -66,13 +71,15 @@ export class ScanSession {
     if (order) {
       if (waiting && waiting.id !== order.id) this.refuse(`${titleOf(waiting)} was not sent: its label was not scanned.`);
       if (other) return this.refuse(`Several orders have the number ${code}. Choose the order in the list, and mark it as sent.`);
-      const obstacle = obstacleOf(order);
+      const obstacle = obstacleOf(order) ?? whyOutdated(order, readSlipCode(code)?.version);
       if (obstacle !== undefined) return this.refuse(`${titleOf(order)} ${obstacle}`);
       if (!withLabels) return this.send(order, {});
       this.waiting = order;
       return;
     }
-    const labelled = found.find(({ shipment }) => compact(shipment?.trackingNumber ?? '') === compact(code));
+    const labelled = found.find(({ shipment, parcels = [] }) =>
+      [shipment, ...parcels].some((each) => compact(each?.trackingNumber ?? '') === compact(code)),
+    );
     const unsent = waiting ? ` ${titleOf(waiting)} was not sent.` : '';
     if (labelled) return this.refuse(`The label ${code} belongs to ${titleOf(labelled)} already.${unsent}`);
     // A slip of an unknown order is no label.
@@ -81,10 +88,18 @@ export class ScanSession {
     this.refuse(`No order has the number ${code}. ${advice}${unsent}`);
   }
 
+  /** A label or a reference may look like the code of a slip. */
+  private async search(code: string): Promise<readonly OrderResponse[]> {
+    const found = await this.ports.search(searchTextOf(code));
+    return searchTextOf(code) === code || found.some((order) => isSlipOf(order, code)) ? found : this.ports.search(code);
+  }
+
   private async send(order: OrderResponse, shipment: Partial<Shipment>): Promise<void> {
     const tracking = shipment.trackingNumber ? `, with tracking number ${shipment.trackingNumber}` : '';
-    await this.ports.send(order.id, shipment).then(
-      () => this.ports.report({ isSent: true, text: `${titleOf(order)} is sent${tracking}.` }),
+    const needsCheck = hasOtherRefund(order);
+    const warning = needsCheck ? ' It has a refund. Before the parcel leaves, check that it holds no refunded pieces.' : '';
+    await this.ports.send(order, shipment).then(
+      () => this.ports.report({ isSent: true, needsCheck, text: `${titleOf(order)} is sent${tracking}.${warning}` }),
       (error: unknown) => this.refuse(`${titleOf(order)} is not marked as sent. ${messageOf(error)}`),
     );
   }
@@ -94,18 +109,17 @@ export class ScanSession {
   }
 }
 
-export const titleOf = (order: OrderResponse): string =>
-  `${orderName(order)} for ${order.shippingAddress?.name ?? customerName(order)}`;
-
-const compact = (text: string): string => text.replaceAll(/[\s\p{Dash}#]/gu, '').toUpperCase();
+export const titleOf = (order: OrderResponse): string => `${orderName(order)} for ${recipientOf(order)}`;
 
 /** Slips that the storefront prints have its reference. */
 const isSlipOf = (order: OrderResponse, code: string): boolean =>
+  compact(orderName(order)) === readSlipCode(code)?.number ||
   [orderName(order), order.id, order.reference].some((name) => name && compact(name) === compact(code));
 
-const obstacleOf = ({ status, onHold }: OrderResponse): string | undefined => {
+const obstacleOf = (order: OrderResponse): string | undefined => {
+  const { status, onHold } = order;
   if (status === 'cancelled') return 'is cancelled. Do not send it.';
   if (status === 'created') return 'is not paid. Do not send it.';
-  if (status !== 'confirmed') return 'was sent before. Check that you have not packed it twice.';
+  if (status !== 'confirmed' && !isPartlySent(order)) return 'was sent before. Check that you have not packed it twice.';
   return onHold ? 'is on hold. Do not send it.' : undefined;
 };

@@ -1,11 +1,13 @@
-import { Button, Group, Paper, SegmentedControl, Stack, Text, TextInput } from '@mantine/core';
+import { Button, Group, Paper, Stack, Text, TextInput } from '@mantine/core';
 import { useLocalStorage, useWindowEvent } from '@mantine/hooks';
 import type { OrderResponse } from '@ordermill/contracts';
 import { useQueryClient } from '@tanstack/react-query';
 import { type ReactNode, type RefObject, type SyntheticEvent, useEffect, useState } from 'react';
+import { sendRest } from '../../api/fulfilment.js';
 import { ordersKey } from '../../api/orders.js';
-import { searchOrders, sendOrder } from '../../api/shop.js';
+import { searchOrders } from '../../api/shop.js';
 import { useIsNarrow } from '../../components/page.js';
+import { SegmentedControl } from '../../components/segmented-control.js';
 import { type ScanResult, ScanSession, type ScanSettings, titleOf } from './scan-session.js';
 
 const modes = [
@@ -89,14 +91,14 @@ export const Scanner = ({ field }: { readonly field: RefObject<HTMLInputElement 
         )}
       </div>
       <Stack role="log" aria-label="Scans" gap={0}>
-        {results.map(({ number, isSent, text }) => (
-          <Banner key={number} color={isSent ? 'green' : 'red'} text={text}>
-            {!isSent && (
+        {results.map((result) => (
+          <Banner key={result.number} color={colorOf(result)} text={result.text}>
+            {stays(result) && (
               <Button
                 size="compact-sm"
                 variant="default"
                 onClick={() => {
-                  dismiss(number);
+                  dismiss(result.number);
                   field.current?.focus();
                 }}
               >
@@ -110,7 +112,14 @@ export const Scanner = ({ field }: { readonly field: RefObject<HTMLInputElement 
   );
 };
 
-/** The results are the newest first. Only the last success stays, but every failure: a packer looks at the parcel, not at the screen. */
+const stays = ({ isSent, needsCheck }: ScanResult): boolean => !isSent || needsCheck === true;
+
+const colorOf = ({ isSent, needsCheck }: ScanResult): BannerProps['color'] => {
+  if (!isSent) return 'red';
+  return needsCheck ? 'yellow' : 'green';
+};
+
+/** The results are the newest first. Only the last success stays, but every failure and warning: a packer looks at the parcel, not at the screen. */
 const useScanSession = () => {
   const client = useQueryClient();
   const [waiting, setWaiting] = useState<OrderResponse>();
@@ -119,11 +128,11 @@ const useScanSession = () => {
     let count = 0;
     return new ScanSession({
       search: searchOrders,
-      send: (id, shipment) => sendOrder(client, id, shipment),
+      send: (order, shipment) => sendRest(client, order, shipment),
       onWaiting: setWaiting,
       report: (result) => {
         const number = ++count;
-        setResults((earlier) => [{ ...result, number }, ...earlier.filter(({ isSent }) => !isSent)]);
+        setResults((earlier) => [{ ...result, number }, ...earlier.filter(stays)]);
         void client.invalidateQueries({ queryKey: ordersKey });
       },
     });
@@ -148,7 +157,7 @@ const useScannerFocus = (field: RefObject<HTMLInputElement | null>): void => {
 };
 
 interface BannerProps {
-  readonly color: 'indigo' | 'green' | 'red';
+  readonly color: 'indigo' | 'green' | 'yellow' | 'red';
   readonly text: string;
   readonly children: ReactNode;
 }

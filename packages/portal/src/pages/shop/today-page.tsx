@@ -1,16 +1,19 @@
 import { Anchor, Box, Button, Group, Stack, Text } from '@mantine/core';
 import { useInterval } from '@mantine/hooks';
 import type { HoldReason, OrderResponse, Page, PaymentCase } from '@ordermill/contracts';
-import { useQuery } from '@tanstack/react-query';
+import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import { Link } from 'react-router';
-import { casesQuery, exportAddress, heldOrdersQuery, toSendQuery } from '../../api/shop.js';
+import { casesQuery, orderExportAddress } from '../../api/books.js';
+import { partlySentQuery } from '../../api/fulfilment.js';
+import { heldOrdersQuery, toSendQuery } from '../../api/shop.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { Money, RelativeTime } from '../../components/values.js';
 import { calendarDay, dateAndTime, dateOnly, dayWindow } from '../../format/dates.js';
 import { manualRefund } from '../../format/payments.js';
 import { customerName, sentence } from '../../format/words.js';
 import { Loaded } from '../ops/parts.js';
+import { endedDisputeTitle } from './dispute-case.js';
 import { OrderLink } from './order-link.js';
 import { TotalsPanel } from './totals-panel.js';
 
@@ -25,7 +28,7 @@ export const TodayPage = (): ReactNode => {
         title="Today"
         below={dateOnly(new Date(now).toISOString())}
         actions={
-          <Button component="a" href={exportAddress(dayWindow(today, today))} download variant="default">
+          <Button component="a" href={orderExportAddress(dayWindow(today, today), 'csv')} download variant="default">
             Export today’s orders
           </Button>
         }
@@ -62,14 +65,20 @@ const None = ({ children }: { readonly children: ReactNode }): ReactNode => (
 
 const ToSend = (): ReactNode => {
   const orders = useQuery(toSendQuery());
+  const partlySent = useInfiniteQuery(partlySentQuery).data?.pages[0];
+  const all = orders.data && {
+    data: [...orders.data.data, ...(partlySent?.data ?? [])],
+    nextCursor: orders.data.nextCursor ?? partlySent?.nextCursor ?? null,
+  };
+  const [oldest] = all?.data.map(({ createdAt }) => createdAt).toSorted() ?? [];
   return (
-    <Panel title="To send" aside={countOf(orders.data)}>
+    <Panel title="To send" aside={countOf(all)}>
       <Loaded query={orders} what="orders">
-        {({ data: [oldest] }) =>
+        {() =>
           oldest ? (
             <Group justify="space-between">
               <None>
-                The oldest was placed <RelativeTime value={oldest.createdAt} />.
+                The oldest was placed <RelativeTime value={oldest} />.
               </None>
               <Button component={Link} to="/shop/to-send">
                 Pack and send
@@ -136,7 +145,7 @@ const Cases = ({ kind, title, none }: CasesProps): ReactNode => {
           <>
             <Entries none={none}>
               {cases.slice(0, showsAll ? undefined : mostShown).map((each) => (
-                <Entry key={each.id} orderId={each.orderId} label={caseLabel(each)} money={each}>
+                <Entry key={each.id} orderId={each.orderId} label={endedDisputeTitle(each) ?? caseLabel(each)} money={each}>
                   <CaseTime {...each} />
                 </Entry>
               ))}

@@ -1,7 +1,9 @@
 import type { OrderResponse, Refund } from '@ordermill/contracts';
+import { oneLine } from '../../format/address.js';
 import { isZero, lessVoucher } from '../../format/money.js';
-import { onCredit, partlyRefunded, paymentStatuses, refundMoney, refundOpen } from '../../format/payments.js';
-import { type Badge, orderName } from '../../format/words.js';
+import { disputed, onCredit, partlyRefunded, paymentStatuses, refundMoney, refundOpen } from '../../format/payments.js';
+import { type Badge, customerName, orderName } from '../../format/words.js';
+import { hasOtherRefund } from './refund-suggestion.js';
 
 /** For lists, which know only what the order knows about its payment. */
 export const orderPaymentBadge = (
@@ -11,6 +13,7 @@ export const orderPaymentBadge = (
   if (isZero(lessVoucher(amount, discount, currency))) return { text: 'Nothing to pay', tone: 'neutral' };
   if (!payment) return { text: 'Not known yet', tone: 'neutral' };
   if (payment.onCredit) return status === 'cancelled' ? paymentStatuses.voided : onCredit;
+  if (payment.disputed) return disputed;
   if (payment.status !== 'confirmed') return paymentStatuses[payment.status];
   if (status === 'cancelled') return refundOpen;
   return isZero(payment.refunded) ? paymentStatuses.confirmed : partlyRefunded;
@@ -25,3 +28,15 @@ export const refundOutcome = (refund: Refund, order: Pick<OrderResponse, 'id' | 
 };
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+export const recipientOf = (order: OrderResponse): string => oneLine(order.shippingAddress?.name) || customerName(order);
+
+/** What a packer should know before they pack. A refund for cancelled or returned pieces needs no badge, because the slip is right. */
+export const packingBadges = (order: OrderResponse): readonly Badge[] => {
+  const badges: readonly (Badge | false)[] = [
+    order.hasNote === true && { text: 'Has a note', tone: 'waiting' },
+    hasOtherRefund(order) && { text: 'Has a refund', tone: 'bad' },
+    Boolean(order.cancellations?.length) && { text: 'Items cancelled', tone: 'neutral' },
+  ];
+  return badges.filter((badge) => badge !== false);
+};

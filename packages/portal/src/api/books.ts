@@ -1,0 +1,30 @@
+// The merchant's books. All calls are for admins, and they count days in the reader's time zone.
+import type { ExportFormat, LedgerEntry, Page, PaymentCaseList, PaymentResponse, PaymentTotal } from '@ordermill/contracts';
+import { paymentPath, usePaymentAction } from './payments.js';
+import { withQuery } from './request.js';
+import { read } from './shop.js';
+
+/** Both days are included. */
+export interface Period {
+  readonly from: string;
+  readonly to: string;
+}
+
+const here = () => ({ timeZone: new Intl.DateTimeFormat().resolvedOptions().timeZone });
+
+export const casesQuery = read<PaymentCaseList>('/api/payments/cases', { limit: '500' });
+
+export const totalsQuery = ({ from, to }: Period) =>
+  read<{ readonly data: readonly PaymentTotal[] }>('/api/payments/totals', { from, to, ...here() });
+
+export const ledgerQuery = ({ from, to }: Period, cursor: string | undefined) =>
+  read<Page<LedgerEntry>>('/api/payments/ledger', { from, to, ...here(), limit: '100', cursor });
+
+export const ledgerExportAddress = ({ from, to }: Period, format: ExportFormat): string =>
+  withQuery('/api/payments/ledger/export', { from, to, ...here(), format });
+
+export const orderExportAddress = (filter: Readonly<Record<string, string | undefined>>, format: ExportFormat): string =>
+  withQuery('/api/orders/export', { ...filter, ...here(), format });
+
+export const useCloseCase = (orderId: string, disputeId: string) =>
+  usePaymentAction<object, PaymentResponse>(orderId, paymentPath(orderId, 'disputes', disputeId, 'close-case'));

@@ -1,0 +1,92 @@
+// The calls that send, deliver, cancel and take back the goods of an order. They are for staff.
+import type { LineQuantity, OrderResponse, Page, Shipment } from '@ordermill/contracts';
+import { infiniteQueryOptions, type QueryClient, useMutation, useQueryClient } from '@tanstack/react-query';
+import { useState } from 'react';
+import { orderKey, orderPath, ordersKey, reload } from './orders.js';
+import { ApiProblem, IdempotentAction, request, withQuery } from './request.js';
+
+/** Partly sent orders that are not on hold, oldest first. */
+export const partlySentQuery = infiniteQueryOptions({
+  queryKey: [...ordersKey, 'partly sent'],
+  initialPageParam: undefined as string | undefined,
+  getNextPageParam: ({ nextCursor }: Page<OrderResponse>) => nextCursor,
+  queryFn: ({ pageParam: cursor, signal }): Promise<Page<OrderResponse>> => {
+    const filter = { all: 'true', fulfilment: 'partial', onHold: 'false', sort: 'oldest', limit: '100', cursor };
+    return request<Page<OrderResponse>>(withQuery('/api/orders', filter), { signal }).catch((error: unknown) => {
+      // A replica of 0.2.0 does not know this filter. No order is partly sent while one of those still runs.
+      if (error instanceof ApiProblem && error.status === 400) return { data: [], nextCursor: null };
+      throw error;
+    });
+  },
+  staleTime: 0,
+  refetchInterval: 5_000,
+});
+
+/** The order as the user saw it. A step is refused if the order has changed since. */
+type Seen = Pick<OrderResponse, 'id' | 'version'>;
+
+const explainingChange =
+  (message: string) =>
+  (error: unknown): never => {
+    if (error instanceof ApiProblem && error.code === 'version_mismatch') error.message = message;
+    throw error;
+  };
+
+/**
+ * Sends all pieces that are left. A whole order goes through `send`, which also works with a timer and beside replicas of 0.2.0. Does not
+ * reload the lists, because many orders may follow.
+ */
+export const sendRest = async (client: QueryClient, order: OrderResponse, shipment: Partial<Shipment>): Promise<void> => {
+  const path = `${orderPath(order.id)}/${order.fulfilment === 'partial' ? 'parcels' : 'send'}`;
+  const sent = await request<OrderResponse>(path, { method: 'POST', body: shipment, ifVersion: order.version }).catch(
+    explainingChange('The order has just changed. Check it, and try again.'),
+  );
+  client.setQueryData(orderKey(order.id), sent);
+};
+
+/** Delivers all that has left, which for a partly sent order is its parcels so far. Does not reload the lists. */
+export const deliverSent = async (client: QueryClient, { id, fulfilment, parcels = [] }: OrderResponse): Promise<void> => {
+  const onTheWay = parcels.filter(({ status }) => status === 'sent');
+  const steps = fulfilment === 'partial' ? onTheWay.map(({ number }) => `parcels/${number}/deliver`) : ['deliver'];
+  for (const step of steps)
+    client.setQueryData(orderKey(id), await request<OrderResponse>(`${orderPath(id)}/${step}`, { method: 'POST' }));
+};
+
+/** A step of a form. It happens once even if its answer is lost, and it does not act on an order that the user has not seen. */
+const useStep = <Body>({ id, version: ifVersion }: Seen, step: string) => {
+  const client = useQueryClient();
+  const [action] = useState(() => new IdempotentAction());
+  const send = (body: Body, idempotencyKey: string): Promise<OrderResponse> =>
+    request<OrderResponse>(`${orderPath(id)}/${step}`, { method: 'POST', body, idempotencyKey, ifVersion }).catch(
+      explainingChange('The order has changed since you opened this form. Close it, check the order, and try again.'),
+    );
+  return useMutation({
+    mutationFn: (body: Body) => action.run(body, (key) => send(body, key)),
+    onSuccess: (order) => client.setQueryData(orderKey(id), order),
+    onSettled: () => reload(client, id),
+  });
+};
+
+interface Pieces {
+  readonly lines: readonly LineQuantity[];
+}
+
+export interface RefundedPieces extends Pieces {
+  readonly refund?: string;
+  readonly note?: string;
+}
+
+export const useChangeAddress = (order: Seen) => useStep<Readonly<Record<string, string>>>(order, 'address');
+
+export const useSendOrder = (order: Seen) => useStep<Shipment>(order, 'send');
+
+export const useSendParcel = (order: Seen) => useStep<Pieces & Shipment>(order, 'parcels');
+
+export const useCancelItems = (order: Seen) => useStep<RefundedPieces>(order, 'cancellations');
+
+export const useOpenReturn = (order: Seen) => useStep<Pieces & { readonly reason: string | null }>(order, 'returns');
+
+export const useReceiveReturn = (order: Seen, number: number) => useStep<RefundedPieces>(order, `returns/${number}/receive`);
+
+export const useCancelReturn = (order: Seen, number: number) =>
+  useStep<{ readonly note?: string }>(order, `returns/${number}/cancel`);

@@ -1,0 +1,82 @@
+import type { OrderResponse, PaymentCase, PaymentResponse } from '@ordermill/contracts';
+import { Box } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+import { casesQuery, useCloseCase } from '../../api/books.js';
+import { showMoney } from '../../format/money.js';
+import { hasLostGoods } from '../../format/pieces.js';
+import { orderName } from '../../format/words.js';
+import { Notice } from '../ops/parts.js';
+import { FormDialog } from './form-dialog.js';
+
+interface CaseWords {
+  readonly title: string;
+  readonly explain: (money: string, order: OrderResponse) => string;
+}
+
+/** By the `reason` of the cases that a dispute can leave after its end. */
+const endedDisputes: ReadonlyMap<string | null, CaseWords> = new Map([
+  [
+    'paid_twice',
+    {
+      title: 'The customer was paid twice',
+      explain: (money: string) =>
+        `The bank charged back ${money} that you had refunded already. Appeal at the payment gateway, or ask the customer for the money.`,
+    },
+  ],
+  [
+    'won_after_loss',
+    {
+      title: 'A lost dispute was won later',
+      explain: (money: string, order: OrderResponse) =>
+        hasLostGoods(order)
+          ? `You have the money again, so the customer may be owed up to ${money} for goods that they do not have. Refund what you owe, or close the case.`
+          : `You have the ${money} again. Nothing of this order was cancelled or returned, so you can close the case, unless you had promised the customer a refund.`,
+    },
+  ],
+]);
+
+/** Undefined for a stopped refund or an open dispute. */
+export const endedDisputeTitle = ({ reason }: PaymentCase): string | undefined => endedDisputes.get(reason)?.title;
+
+interface DisputeCasesProps {
+  readonly order: OrderResponse;
+  readonly payment: PaymentResponse | undefined;
+}
+
+/** What the disputes of an order have left for an admin after their end. */
+export const DisputeCases = ({ order, payment }: DisputeCasesProps): ReactNode => {
+  const hasEnded = payment?.disputes?.some(({ status }) => status !== 'open') ?? false;
+  const cases = useQuery({ ...casesQuery, enabled: hasEnded }).data?.data ?? [];
+  return cases.map((each) => {
+    const words = each.orderId === order.id && endedDisputes.get(each.reason);
+    return words && <DisputeCase key={each.id} order={order} found={each} words={words} />;
+  });
+};
+
+interface DisputeCaseProps {
+  readonly order: OrderResponse;
+  readonly found: PaymentCase;
+  readonly words: CaseWords;
+}
+
+const DisputeCase = ({ order, found: { id, amount, currency }, words }: DisputeCaseProps): ReactNode => (
+  <Notice color="yellow" title={words.title} role="status" mb="lg">
+    {words.explain(showMoney(amount, currency), order)}
+    <Box mt="xs">
+      <FormDialog
+        label="Close case…"
+        button={{ size: 'xs' }}
+        title="Close this case?"
+        fields={[]}
+        act="Close case"
+        failed="The case was not closed"
+        action={useCloseCase(order.id, id)}
+        toBody={() => ({})}
+        done={() => `The case of order ${orderName(order)} is closed.`}
+      >
+        This moves no money, and changes nothing at the payment gateway.
+      </FormDialog>
+    </Box>
+  </Notice>
+);

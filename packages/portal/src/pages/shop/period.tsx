@@ -1,0 +1,57 @@
+import { Button, TextInput } from '@mantine/core';
+import type { ExportFormat } from '@ordermill/contracts';
+import type { ReactNode } from 'react';
+import type { Period } from '../../api/books.js';
+
+interface PeriodFieldsProps extends Period {
+  readonly problem: string | null;
+  readonly onChoose: (change: Partial<Period>) => void;
+}
+
+/** The first and the last day of a period, as two items of a row. */
+export const PeriodFields = ({ from, to, problem, onChoose }: PeriodFieldsProps): ReactNode => (
+  <>
+    <TextInput
+      type="date"
+      label="From"
+      max={to}
+      value={from}
+      flex="1 1 140px"
+      onChange={({ currentTarget }) => onChoose({ from: currentTarget.value })}
+    />
+    <TextInput
+      type="date"
+      label="To"
+      min={from}
+      value={to}
+      flex="1 1 140px"
+      error={problem}
+      errorProps={{ role: 'alert' }}
+      onChange={({ currentTarget }) => onChoose({ to: currentTarget.value })}
+    />
+  </>
+);
+
+const formats = [
+  ['csv', 'Export as CSV'],
+  ['xlsx', 'Export as xlsx'],
+] as const;
+
+interface ExportButtonsProps {
+  readonly addressOf: (format: ExportFormat) => string;
+  /** While the period has a problem, the file would be empty, so nothing can be exported. */
+  readonly problem: string | null;
+}
+
+export const ExportButtons = ({ addressOf, problem }: ExportButtonsProps): ReactNode =>
+  formats.map(([format, label]) =>
+    problem === null ? (
+      <Button key={format} component="a" href={addressOf(format)} download variant="default">
+        {label}
+      </Button>
+    ) : (
+      <Button key={format} disabled variant="default">
+        {label}
+      </Button>
+    ),
+  );

@@ -1,0 +1,94 @@
+import type { LineQuantity, OrderResponse, Refund } from '@ordermill/contracts';
+import { decimalsOf, defaultRefundOf, formatMoney, parseMoney } from '@ordermill/kernel';
+import { isZero, itemTotal, showMoney } from '../../format/money.js';
+
+interface LineRefund {
+  readonly line: number;
+  readonly title: string;
+  readonly amount: string;
+  /** How the amount was computed, in whole sentences. */
+  readonly explanation: string;
+}
+
+export interface RefundSuggestion {
+  readonly lines: readonly LineRefund[];
+  readonly total: string;
+}
+
+/** The refund that the order service gives for these pieces unless an admin names another. */
+export const suggestRefund = (
+  { items, currency }: Pick<OrderResponse, 'items' | 'currency'>,
+  pieces: readonly LineQuantity[],
+): RefundSuggestion => {
+  const decimal = (minor: number): string => formatMoney({ minor, currency });
+  const money = (minor: number): string => showMoney(decimal(minor), currency);
+  const lines = pieces.flatMap(({ line, quantity: count }) => {
+    const item = items[line];
+    if (!item) return [];
+    const { name, quantity, cancelled = 0, returned = 0 } = item;
+    const gross = parseMoney(itemTotal(item, currency), currency).minor;
+    const netMinor = item.netAmount === undefined ? gross : parseMoney(item.netAmount, currency).minor;
+    const minor = defaultRefundOf({ netMinor, quantity, cancelled, returned }, count);
+    const each = Math.floor(netMinor / quantity);
+    const rest = minor - each * count;
+    const discount = netMinor < gross ? ` (${money(gross)} less ${money(gross - netMinor)} of the discounts)` : '';
+    const division = quantity > 1 ? ` for ${quantity}, so ${money(each)} each` : '';
+    const rounding = rest > 0 ? ` The last piece gets the ${money(rest)} that rounding left over.` : '';
+    const explanation = `The customer paid ${money(netMinor)}${discount}${division}.${rounding}`;
+    return { line, title: `${count} × ${name}`, amount: decimal(minor), explanation, minor };
+  });
+  return { lines, total: decimal(lines.reduce((total, { minor }) => total + minor, 0)) };
+};
+
+/** What is left of an invoice without the pieces that were cancelled or returned. Undefined if there are none. */
+export const reducedInvoiceOf = (
+  { items, currency }: Pick<OrderResponse, 'items' | 'currency'>,
+  due: string,
+): string | undefined => {
+  const gone = items
+    .map(({ cancelled = 0, returned = 0 }, line) => ({ line, quantity: cancelled + returned }))
+    .filter(({ quantity }) => quantity > 0);
+  if (gone.length === 0) return undefined;
+  const { total } = suggestRefund({ currency, items: items.map((item) => ({ ...item, cancelled: 0, returned: 0 })) }, gone);
+  return formatMoney({ minor: Math.max(0, parseMoney(due, currency).minor - parseMoney(total, currency).minor), currency });
+};
+
+type RefundFacts = Pick<Refund, 'amount' | 'status' | 'reason' | 'surplus'>;
+
+/**
+ * What was refunded apart from cancelled items and returns. The pieces that it was meant for are still in the order. Without the payment's
+ * `refunds`, the result is too low while a refund for pieces is unpaid, because the order knows only the sum of the paid ones.
+ */
+export const otherRefundsOf = (
+  order: Pick<OrderResponse, 'currency' | 'payment' | 'cancellations' | 'returns'>,
+  refunds?: readonly RefundFacts[],
+): string => {
+  const { currency, payment, cancellations = [], returns = [] } = order;
+  const minorOf = (amount: string | null | undefined): number => parseMoney(amount ?? 0, currency).minor;
+  if (refunds) {
+    const others = refunds.filter(
+      ({ status, reason, surplus }) => status === 'succeeded' && !surplus && !reason.startsWith('items_'),
+    );
+    return formatMoney({ minor: others.reduce((total, { amount }) => total + minorOf(amount), 0), currency });
+  }
+  const forPieces = [...cancellations, ...returns].reduce((total, { refund }) => total + minorOf(refund), 0);
+  const other = minorOf(payment?.refunded) - forPieces;
+  const isRounding = forPieces > 0 && other < refundStepOf(currency);
+  return formatMoney({ minor: isRounding ? 0 : other, currency });
+};
+
+/** The payment service rounds the refunds for pieces up to a multiple of this many minor units if Stripe pays them. */
+const refundStepOf = (currency: string): number => {
+  if (currency === 'MGA') return 100;
+  return decimalsOf(currency) === 3 ? 10 : 1;
+};
+
+/** Warns an admin who may be about to pay a second time what an open refund already stands for. */
+export const openRefundWarning = (refunds: readonly RefundFacts[], currency: string): string | undefined => {
+  const open = refunds.filter(({ status, surplus }) => status !== 'succeeded' && !surplus);
+  if (open.length === 0) return undefined;
+  const amounts = open.map(({ amount }) => showMoney(amount, currency)).join(' and ');
+  return `This order still has ${open.length > 1 ? 'open refunds' : 'an open refund'} of ${amounts}. A new refund comes in addition. To finish an open one, use its buttons under Payment instead.`;
+};
+
+export const hasOtherRefund = (order: OrderResponse): boolean => !isZero(otherRefundsOf(order));

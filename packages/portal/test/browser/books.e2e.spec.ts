@@ -1,0 +1,108 @@
+import type { OrderResponse, PaymentResponse } from '@ordermill/contracts';
+import { expect } from 'chai';
+import { orderName } from '../../src/format/words.js';
+import { signIn, skipWithoutBrowser, visit } from '../support/browser.js';
+import { apiOf } from '../support/customer.js';
+import { judge } from '../support/judge.js';
+import { openShop } from '../support/shop.js';
+import { confirm, openTab, panel, press, timeZoneAtNoon } from '../support/staff.js';
+import { startStripe, type Stripe } from '../support/stripe.js';
+
+const look = { screen: 'phone', scheme: 'light' } as const;
+
+describe('The books in the back office @long', function () {
+  this.timeout(300_000);
+  let stripe: Stripe | undefined;
+  after(() => stripe?.close());
+  before(function () {
+    skipWithoutBrowser(this);
+  });
+
+  it('show a late win and a late transfer, and the ledger of the day', async () => {
+    stripe = await startStripe();
+    const { url } = await openShop({ FULFILMENT: 'manual', ...stripe.settings });
+    const api = apiOf(url, 'thisisanadmintoken');
+    const place = (amount: string) => api.call<OrderResponse>('/api/orders', { amount, paymentMode: 'manual' });
+    const [byCard, byTransfer] = [await place('100.00'), await place('40.00')];
+    await api.call(`/api/payments/pay/${byCard.id}`, {
+      creditCardDetails: { number: '4242424242424242', cvt: '123', expiry: '12/34' },
+    });
+    await stripe.dispute(url, byCard.id, { status: 'needs_response', amount: 10_000 });
+
+    const { page, complaints, leave } = await visit(url, look, 'en-GB', timeZoneAtNoon);
+    await signIn(page, 'admin');
+    await page.waitForURL('**/shop');
+    await openTab(page, 'Orders');
+    await page
+      .getByRole('row', { name: orderName(byCard) })
+      .getByText('Disputed')
+      .waitFor();
+    await page.getByLabel('To', { exact: true }).fill('2026-11-20');
+    await page.getByLabel('From', { exact: true }).fill('2026-11-21');
+    await page.getByText('The last day is before the first').waitFor();
+    expect(await page.getByRole('link', { name: 'Export' }).count()).to.equal(0);
+
+    await page.goto(`${url}/shop/orders/${byTransfer.id}`);
+    await press(page, 'Cancel order');
+    await confirm(page, 'Cancel order');
+    await press(page, 'Record late transfer…');
+    await page.getByLabel('Reference').fill('transfer 2026-0147');
+    await confirm(page, 'Record €40.00 as received');
+    await page.getByText('A refund is open').waitFor();
+
+    // The refund of the cancelled order waits for the dispute, and the loss takes its place.
+    await fetch(`${url}/api/orders/${byCard.id}`, { method: 'DELETE', headers: { Authorization: 'thisisanadmintoken' } });
+    await api.until<PaymentResponse>('/api/payments', ({ orderId, refunds }) => orderId === byCard.id && refunds.length > 0);
+    for (const status of ['lost', 'won'] as const) await stripe.dispute(url, byCard.id, { status, amount: 10_000 });
+    await openTab(page, 'Today');
+    await panel(page, 'Open disputes').getByText('A lost dispute was won later').waitFor();
+    await panel(page, 'Open disputes').getByRole('link').click();
+    await page.getByText('may be owed up to €100.00').waitFor();
+    await judge(page, 'shop-late-win', look);
+    await page.getByRole('button', { name: 'Refund…' }).waitFor();
+    await press(page, 'Close case…');
+    await confirm(page, 'Close case');
+    await page.getByText('may be owed').waitFor({ state: 'hidden' });
+
+    await openTab(page, 'Today');
+    await page.getByText('Show the days as a table').click();
+    await judge(page, 'shop-money-by-day', look);
+    await page.getByRole('table', { name: 'Money by day' }).getByRole('link').click();
+    await page.getByRole('group', { name: 'Net' }).getByText('€140.00').waitFor();
+    expect(await page.getByRole('table').locator('td:last-child').allTextContents()).to.deep.equal([
+      '€100.00',
+      '€40.00',
+      '-€100.00',
+      '€100.00',
+    ]);
+    await judge(page, 'shop-ledger', look);
+    const [download] = await Promise.all([
+      page.waitForEvent('download'),
+      page.getByRole('link', { name: 'Export as xlsx' }).click(),
+    ]);
+    expect(download.suggestedFilename()).to.equal('ledger.xlsx');
+    expect(complaints).to.deep.equal([]);
+    await leave();
+  });
+
+  it('record the smaller amount of an invoice whose order has lost items', async () => {
+    const { url } = await openShop({ FULFILMENT: 'manual', PAYMENT_POLICY: 'credit-limit' });
+    const api = apiOf(url, 'thisisanadmintoken');
+    const { id } = await api.call<OrderResponse>('/api/orders', { items: [{ name: 'Mug', price: '10.00', quantity: 3 }] });
+    await api.until<OrderResponse>('/api/orders', (order) => order.id === id && order.status === 'confirmed');
+    await api.call(`/api/orders/${id}/cancellations`, { lines: [{ line: 0, quantity: 1 }], refund: 0 });
+
+    const { page, complaints, leave } = await visit(url, look, 'en-GB', timeZoneAtNoon);
+    await signIn(page, 'admin');
+    await page.waitForURL('**/shop');
+    await page.goto(`${url}/shop/orders/${id}`);
+    await press(page, 'Record bank transfer…');
+    expect(await page.getByLabel('Amount received in EUR').inputValue()).to.equal('20.00');
+    await page.getByLabel('Reference').fill('transfer 2026-0148');
+    await confirm(page, 'Record as received');
+    await panel(page, 'What happened').getByText('€20.00').waitFor();
+    expect(await api.call<PaymentResponse>(`/api/payments/${id}`)).to.include({ waived: '10.00' });
+    expect(complaints).to.deep.equal([]);
+    await leave();
+  });
+});

@@ -1,0 +1,348 @@
+import { text } from 'node:stream/consumers';
+import type { OrderResponse } from '@ordermill/contracts';
+import { expect } from 'chai';
+import type { Page } from 'playwright-core';
+import { orderName } from '../../src/format/words.js';
+import { type Look, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
+import { apiOf } from '../support/customer.js';
+import { judge, looks, screenshots } from '../support/judge.js';
+import { openShop } from '../support/shop.js';
+import { confirm, openTab, panel, press, timeZoneAtNoon } from '../support/staff.js';
+
+const settings = {
+  FULFILMENT: 'manual',
+  PAYMENT_POLICY: 'always',
+  AUTH_STATIC_TOKENS: 'thisisajwttoken=demo,thisisanadmintoken=admin:admin,token-of-packer=packer:warehouse',
+  SHOP_NAME: 'Mill Lane <Tea>',
+  SHOP_ADDRESS: 'Unit 4, Canal Road\\nLeeds LS12 2PL',
+};
+
+/** The order of the guide "Take and fulfil orders". The offer takes a tenth off each line of goods, and the total is 94.90. */
+const basket = {
+  customer: { id: 'demo', name: 'Ada Example' },
+  shippingAddress: { name: 'Ada Example', line1: 'Flat 2\n14 Mill Lane', city: 'Leeds', postalCode: 'LS1 4AP', country: 'GB' },
+  items: [
+    { sku: 'MUG-1', name: 'Mug', price: '10.00', quantity: 3 },
+    { sku: 'TEA-100', name: 'Green tea', price: '12.50', quantity: 2 },
+    { sku: 'POT-1', name: 'Teapot', price: '45.00' },
+    { name: 'Shipping', price: '4.90', kind: 'shipping' },
+    { name: 'Spring offer', price: '-10.00' },
+  ],
+};
+
+const note = 'Regular customer, <b>add a sample</b>.';
+
+const startShop = async () => {
+  const { url } = await openShop(settings);
+  const { call, until } = apiOf(url, 'thisisanadmintoken');
+  const reaching = (id: string, isWanted: (order: OrderResponse) => boolean) =>
+    until(`/api/orders?all=true&search=${id}`, isWanted);
+  /** Places a paid order, and takes these steps for it. */
+  const place = async (steps: Readonly<Record<string, object>> = {}): Promise<OrderResponse> => {
+    const { id } = await call<OrderResponse>('/api/orders', basket);
+    const order = await reaching(id, ({ status }) => status === 'confirmed');
+    for (const [step, body] of Object.entries(steps)) await call(`/api/orders/${id}/${step}`, body);
+    return order;
+  };
+  return { url, call, reaching, place };
+};
+
+type Shop = Awaited<ReturnType<typeof startShop>>;
+
+const visitAs = async ({ url }: Shop, account: 'admin' | 'packer' | 'demo', look: Look) => {
+  const seen = await visit(url, look, 'en-GB', timeZoneAtNoon);
+  await signIn(seen.page, account);
+  const leave = async (): Promise<void> => {
+    expect(seen.complaints).to.deep.equal([]);
+    await seen.leave();
+  };
+  return { page: seen.page, leave };
+};
+
+const dialog = (page: Page) => page.getByRole('dialog');
+
+const rowOf = (page: Page, order: OrderResponse) => page.getByRole('row', { name: orderName(order) });
+
+const scan = async (page: Page, code: string): Promise<void> => {
+  await page.getByLabel('Scan a packing slip').fill(code);
+  await page.keyboard.press('Enter');
+};
+
+/** Prints the slip of an order from a fresh To send, and returns the text on the paper and the code. */
+const printSlip = async (page: Page, order: OrderResponse) => {
+  await page.goto('/shop/to-send');
+  await rowOf(page, order).getByRole('checkbox').check();
+  await page.evaluate(() => void (window.print = () => undefined));
+  await press(page, 'Print 1 slip');
+  await page.emulateMedia({ media: 'print' });
+  const slip = { paper: await page.locator('body').innerText(), code: await page.locator('figcaption').innerText() };
+  await page.emulateMedia({ media: null });
+  await page.pdf({ format: 'A4', path: `${screenshots}parcel-slip.pdf` });
+  return slip;
+};
+
+describe('A day with a sold-out item, two parcels and a return @long', function () {
+  this.timeout(400_000);
+
+  before(function () {
+    skipWithoutBrowser(this);
+  });
+
+  it('ends with a ledger export that matches the total of the day', async () => {
+    const shop = await startShop();
+    const order = await shop.place({ notes: { text: note } });
+    const other = await shop.place();
+    const admin = await visitAs(shop, 'admin', { screen: 'desktop', scheme: 'light' });
+    const packer = await visitAs(shop, 'packer', { screen: 'phone', scheme: 'light' });
+    const day = { shop, order, other, admin: admin.page, packer: packer.page };
+
+    await correctAddress(day);
+    await cancelMugs(day);
+    await sendTwoParcels(day);
+    await deliverBothOrders(day);
+    await takeTeaBack(day);
+    await exportLedger(day);
+
+    const customer = await visitAs(shop, 'demo', { screen: 'desktop', scheme: 'light' });
+    await readAsCustomer(customer.page, order);
+    for (const { leave } of [admin, packer, customer]) await leave();
+  });
+});
+
+interface Day {
+  readonly shop: Shop;
+  readonly order: OrderResponse;
+  readonly other: OrderResponse;
+  readonly admin: Page;
+  readonly packer: Page;
+}
+
+const correctAddress = async ({ shop, other, admin, packer }: Day): Promise<void> => {
+  const old = await printSlip(packer, other);
+  expect(old.paper).to.contain('Mill Lane <Tea>\nUnit 4, Canal Road\nLeeds LS12 2PL').and.contain('Flat 2, 14 Mill Lane');
+
+  await admin.goto(`/shop/orders/${other.id}`);
+  await press(admin, 'Correct address…');
+  expect(await admin.getByLabel('Street and number').inputValue()).to.equal('Flat 2, 14 Mill Lane');
+  await admin.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  await admin.evaluate(() => navigator.clipboard.writeText('Block 3\r\n7th floor\r\n'));
+  await admin.getByLabel('Second line').press('ControlOrMeta+V');
+  await confirm(admin, 'Save address');
+  const { shippingAddress } = await shop.call<OrderResponse>(`/api/orders/${other.id}`);
+  expect(shippingAddress).to.include({ line1: 'Flat 2, 14 Mill Lane', line2: 'Block 3, 7th floor' });
+
+  await scan(packer, old.code);
+  await packer.getByRole('log').getByText('was not sent, because its address was changed after this slip was printed').waitFor();
+  await scan(packer, (await printSlip(packer, other)).code);
+  await packer.getByRole('log').getByText('for Ada Example is sent.').waitFor();
+
+  await admin.getByRole('status', { name: 'Status' }).getByText('Sent').waitFor();
+  await press(admin, 'Cancel order');
+  await dialog(admin).getByText('The parcel has left').waitFor();
+  await press(admin, 'Keep order');
+};
+
+const cancelMugs = async ({ order, admin, packer }: Day): Promise<void> => {
+  const old = await printSlip(packer, order);
+  expect(old.paper)
+    .to.match(/3\s+Mug/)
+    .and.not.match(/Shipping|Spring offer|€/);
+
+  await admin.goto(`/shop/orders/${order.id}`);
+  await press(admin, 'Cancel items…');
+  await dialog(admin).getByText('it must be updated first').waitFor();
+  await dialog(admin).getByLabel('Mug').fill('3');
+  await dialog(admin).getByText('The customer paid €27.00 (€30.00 less €3.00 of the discounts) for 3, so €9.00 each.').waitFor();
+  expect(await dialog(admin).getByLabel('Refund in EUR').inputValue()).to.equal('27.00');
+  await confirm(admin, 'Cancel items');
+  await panel(admin, 'Money')
+    .getByRole('row', { name: /Refunded.*€27\.00/ })
+    .waitFor();
+
+  await scan(packer, old.code);
+  await packer.getByRole('log').getByText('was not sent, because pieces were cancelled after this slip was printed').waitFor();
+  await scan(packer, orderName(order));
+  await packer.getByRole('log').getByText('has cancelled pieces, which this slip may still list').waitFor();
+  expect((await printSlip(packer, order)).paper)
+    .to.match(/2\s+Green tea[^]*1\s+Teapot/)
+    .and.not.contain('Mug');
+};
+
+const sendTwoParcels = async ({ shop, order, packer }: Day): Promise<void> => {
+  await rowOf(packer, order).getByText('Has a note').waitFor();
+  await rowOf(packer, order).getByRole('link').click();
+  await packer.getByText('This order has a note').waitFor();
+  expect(await packer.getByRole('main').innerText()).not.to.match(/add a sample|€|Refund|Cancel|Today/);
+  expect(await panel(packer, 'Left to send').getByRole('listitem').allInnerTexts()).to.deep.equal([
+    '2 × Green tea TEA-100',
+    '1 × Teapot POT-1',
+  ]);
+  await press(packer, 'Send parcel…');
+  expect(
+    await dialog(packer)
+      .getByRole('group')
+      .getByRole('textbox')
+      .evaluateAll((fields: HTMLInputElement[]) => fields.map(({ value }) => value)),
+  ).to.deep.equal(['2', '1']);
+  await dialog(packer).getByLabel('Teapot').fill('0');
+  await dialog(packer).getByLabel('Tracking number').fill('PX1');
+  await confirm(packer, 'Send parcel');
+  await packer.getByRole('status', { name: 'Status' }).getByText('Partly sent').waitFor();
+
+  const rest = await printSlip(packer, order);
+  expect(rest.paper)
+    .to.match(/1\s+Teapot/)
+    .and.not.contain('Green tea');
+  await packer.getByText('Slip, then label').click();
+  await scan(packer, rest.code);
+  await packer.getByLabel('Scan the tracking label').fill('PX2');
+  await packer.keyboard.press('Enter');
+  await packer.getByText('Nothing to send').waitFor();
+  const { parcels = [] } = await shop.call<OrderResponse>(`/api/orders/${order.id}`);
+  expect(parcels.map(({ lines, trackingNumber }) => [trackingNumber, lines])).to.deep.equal([
+    ['PX1', [{ line: 1, quantity: 2 }]],
+    ['PX2', [{ line: 2, quantity: 1 }]],
+  ]);
+};
+
+const deliverBothOrders = async ({ shop, order, other, packer }: Day): Promise<void> => {
+  for (const path of ['/shop', '/shop/orders', '/orders']) {
+    await packer.goto(path);
+    await packer.waitForURL('**/shop/to-send');
+  }
+  await openTab(packer, 'On the way');
+  await rowOf(packer, order).getByText('PX2').waitFor();
+  await packer.getByRole('checkbox', { name: 'Choose all' }).check();
+  await press(packer, 'Mark 2 as delivered…');
+  await confirm(packer, 'Mark as delivered');
+  await packer.getByText('Nothing is on the way').waitFor();
+  for (const { id } of [order, other]) expect(await shop.call(`/api/orders/${id}`)).to.include({ status: 'delivered' });
+};
+
+const takeTeaBack = async ({ shop, order, admin }: Day): Promise<void> => {
+  await admin.reload();
+  await press(admin, 'Open return…');
+  await dialog(admin).getByLabel('Green tea').fill('2');
+  await dialog(admin).getByLabel('Reason').fill('Wrong blend');
+  await confirm(admin, 'Open return');
+  await press(admin, 'Receive…');
+  const refund = dialog(admin).getByLabel('Refund in EUR');
+  expect(await refund.inputValue()).to.equal('22.50');
+  await refund.fill('1760');
+  await refund.press('Enter');
+  await dialog(admin).getByText('At most €67.90 can be refunded').waitFor();
+  await refund.fill('17,60');
+  await dialog(admin).getByText('This is €4.90 less than suggested.').waitFor();
+  await confirm(admin, 'Receive return');
+  await shop.reaching(order.id, ({ payment }) => payment?.refunded === '44.60');
+};
+
+const exportLedger = async ({ admin }: Day): Promise<void> => {
+  await openTab(admin, 'Today');
+  await panel(admin, 'Money by day').getByText('Show the days as a table').click();
+  const today = admin.getByRole('table', { name: 'Money by day' }).locator('tbody tr');
+  await today.getByText('€145.20').waitFor();
+  await today.getByRole('link').click();
+  await admin.getByRole('group', { name: 'Net' }).getByText('€145.20').waitFor();
+  const [download] = await Promise.all([
+    admin.waitForEvent('download'),
+    admin.getByRole('link', { name: 'Export as CSV' }).click(),
+  ]);
+  const [head = [], ...rows] = (await text(await download.createReadStream()))
+    .trim()
+    .split('\r\n')
+    .map((line) => line.split(','));
+  const amounts = rows.map((row) => row[head.indexOf('amount')]);
+  expect(amounts).to.deep.equal(['94.90', '94.90', '-27.00', '-17.60']);
+  expect(amounts.reduce((sum, amount) => sum + Math.round(Number(amount) * 100), 0)).to.equal(14_520);
+};
+
+const readAsCustomer = async (page: Page, order: OrderResponse): Promise<void> => {
+  await page.goto(`/orders/${order.id}`);
+  expect(await panel(page, 'Parcels').innerText()).to.match(
+    /Parcel 1\s+Delivered\s+2 × Green tea[^]*PX1[^]*Parcel 2[^]*1 × Teapot[^]*PX2/,
+  );
+  expect(await panel(page, 'Cancelled items').innerText()).to.match(/3 × Mug[^]*Refund of €27\.00/);
+  expect(await panel(page, 'Returns').innerText()).to.match(/Received\s+2 × Green tea[^]*Wrong blend · Refund of €17\.60/);
+  await panel(page, 'What happened').getByText('Return 1 received').waitFor();
+  expect(await panel(page, 'What happened').innerText())
+    .to.match(/Items cancelled[^]*3 × Mug[^]*Parcel 1 sent[^]*Parcel 2 sent[^]*Order delivered[^]*Return 1 opened/)
+    .and.not.contain('Order sent');
+  expect(await page.getByRole('main').innerText()).not.to.match(/note|add a sample/);
+};
+
+describe('The pages for parcels and returns @long', function () {
+  this.timeout(300_000);
+  let shop: Shop;
+  let partlySent: OrderResponse;
+  let unsent: OrderResponse;
+
+  before(async function () {
+    skipWithoutBrowser(this);
+    shop = await startShop();
+    const tea = [{ line: 1, quantity: 2 }];
+    partlySent = await shop.place({
+      notes: { text: note },
+      cancellations: { lines: [{ line: 0, quantity: 1 }] },
+      parcels: { lines: tea, carrier: 'Post', trackingNumber: 'PX1', trackingUrl: 'https://post.example.org/PX1' },
+      returns: { lines: tea, reason: 'Wrong blend' },
+    });
+    unsent = await shop.place({ notes: { text: note } });
+    await shop.call(`/api/payments/${unsent.id}/refunds`, { amount: '9.00' });
+    await shop.reaching(unsent.id, ({ payment }) => payment?.refunded === '9.00');
+  });
+
+  const judgeDialog = async (page: Page, name: string, look: Look): Promise<void> => {
+    await dialog(page).waitFor();
+    await judge(page, name, look, false);
+    await page.keyboard.press('Escape');
+    await dialog(page).waitFor({ state: 'hidden' });
+  };
+
+  for (const look of looks)
+    describe(`on a ${look.screen}, ${look.scheme}`, () => {
+      it('are accessible for the warehouse', async () => {
+        const { page, leave } = await visitAs(shop, 'packer', look);
+        await rowOf(page, unsent).getByText('Has a refund').waitFor();
+        await rowOf(page, partlySent).getByText('2 × Mug · 1 × Teapot').waitFor();
+        await judge(page, 'parcels-to-send', look);
+        await openTab(page, 'On the way');
+        await rowOf(page, partlySent).getByText('PX1').waitFor();
+        await judge(page, 'parcels-on-the-way', look);
+        await rowOf(page, partlySent).getByRole('link').click();
+        await panel(page, 'Parcels').waitFor();
+        await judge(page, 'parcels-warehouse-order', look);
+        await press(page, 'Send parcel…');
+        await dialog(page).getByLabel('Mug').fill('3');
+        await dialog(page).getByText('Enter a whole number from 0 to 2').waitFor();
+        await judgeDialog(page, 'parcels-send', look);
+        await leave();
+      });
+
+      it('are accessible for admins', async () => {
+        const { page, leave } = await visitAs(shop, 'admin', look);
+        await page.goto(`/shop/orders/${partlySent.id}`);
+        await panel(page, 'What happened').getByText('Return 1 opened').waitFor();
+        await judge(page, 'parcels-admin-order', look);
+        await press(page, 'Receive…');
+        await judgeDialog(page, 'parcels-receive', look);
+        await page.goto(`/shop/orders/${unsent.id}`);
+        await press(page, 'Cancel items…');
+        await press(page, 'Choose all');
+        await dialog(page).getByRole('button', { name: 'Cancel the whole order' }).waitFor();
+        await dialog(page).getByLabel('Teapot').fill('0');
+        await dialog(page).getByText('€9.00 went back to the customer earlier').waitFor();
+        await judgeDialog(page, 'parcels-cancel-items', look);
+        await leave();
+      });
+
+      it('are accessible for the customer', async () => {
+        const { page, leave } = await visitAs(shop, 'demo', look);
+        await page.goto(`/orders/${partlySent.id}`);
+        await panel(page, 'Parcels').getByText('Still to send').waitFor();
+        await panel(page, 'What happened').getByText('Return 1 opened').waitFor();
+        await judge(page, 'parcels-customer-order', look);
+        await leave();
+      });
+    });
+});
