@@ -141,7 +141,7 @@ const expectHarmless = async (tx: Queryable, action: Entry['action'], service: s
     refuse('Without this timer, an order, a payment or a voucher would never be finished. Cancel or refund the order instead.');
   if (timer?.early)
     refuse(
-      'Before its time, this timer would end a payment or a voucher too soon, or move an order on. It can be run after a failure.',
+      'Running this timer early would end a payment or a voucher too soon, or advance an order. It can be run after a failure.',
     );
 };
 

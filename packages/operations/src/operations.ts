@@ -100,7 +100,9 @@ export class Operations {
     this.broker = broker;
     this.namespace = options.namespace ?? broker?.namespace ?? shopNamespace;
     if (this.namespace !== (broker?.namespace ?? this.namespace))
-      throw new RangeError(`namespace: the broker has another one. Use new RabbitMqBroker(urls, '${this.namespace}').`);
+      throw new RangeError(
+        `namespace: the broker uses a different namespace. Use new RabbitMqBroker(urls, '${this.namespace}').`,
+      );
     this.databases = Object.entries(options.databases).map(([service, url]) => new ServiceDatabase(service, url));
     // The bus of this process keeps its dead letters in the same table.
     const letterStores = [

@@ -82,11 +82,11 @@ export class ServiceDatabase implements Queryable {
   }
 
   /** `work` must use only the connection that it gets, because the pool is small. */
-  async transaction<Result>(work: (tx: Queryable) => Promise<Result>): Promise<Result> {
+  async transaction<Result>(work: (tx: Pick<ServiceDatabase, 'query'>) => Promise<Result>): Promise<Result> {
     const client = await this.pool.connect().catch(throwExplained);
     const ignore = (): void => undefined; // shows in the next statement
     client.on('error', ignore);
-    const query = async <Row extends object>({ text, values = [] }: Statement): Promise<Row[]> =>
+    const query = async <Row extends object>({ text, values = [] }: Parameters<ServiceDatabase['query']>[0]): Promise<Row[]> =>
       (await client.query<Row>(text, [...values]).catch(throwExplained)).rows;
     let isOpen = true;
     try {
@@ -148,7 +148,7 @@ export class ServiceDatabase implements Queryable {
     return [...new Set([this.service, ...[...known, ...withLetters].map(({ consumer }) => consumer)])];
   }
 
-  /** The running instances. Those of dc502a1 and earlier releases do not show. */
+  /** The running instances. Instances of 0.1.0 do not register themselves, so they are missing. */
   async instances(): ReturnType<typeof readInstances> {
     return (await readInstances(this).catch(withoutTable)).filter(({ service }) => service === this.service);
   }

@@ -106,7 +106,7 @@ export class TableDeadLetters extends StoredDeadLetters<ServiceDatabase> {
   }
 }
 
-/** Instances of dc502a1 do not read eventing.jobs. */
+/** Instances of 0.1.0 do not read eventing.jobs. */
 const expectRunning = async (database: ServiceDatabase, consumer: string): Promise<void> => {
   if ((await database.instances()).some(({ consumers }) => Object.hasOwn(consumers, consumer))) return;
   const message = `No instance runs the consumer ${consumer}, or only instances of an earlier release. Its dead letters stay. Start or update the service, then try again.`;

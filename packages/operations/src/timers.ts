@@ -1,4 +1,5 @@
 import type { FiredTimerResponse, TimerResponse, TimerTotals } from '@ordermill/contracts';
+import { consumersWithTimers, firstRows } from '@ordermill/eventing/internal';
 import type { Cursor, Dated, ServiceDatabase } from './service-database.js';
 
 // Timers of the default consumer are in eventing.timers, those of named consumers in eventing.jobs. A key is unique within its service.
@@ -16,11 +17,33 @@ export const hasFailed = '(rounds > 0 or not isfinite(due))';
 export const timerName = ({ key, service }: Pick<Timer, 'key' | 'service'>): string => `${key} ${service}`;
 const nameColumn = `(key || ' ' || service) collate "C"`;
 
+const common = 'key, service, type, subject, due, rounds, error';
+
 /** SQL: the timers of the service $1. */
 const timersIn = async (database: ServiceDatabase): Promise<string> => {
-  const common = 'key, service, type, subject, due, rounds, error';
   const named = `union all select consumer, ${common} from eventing.jobs where key is not null and service = $1`;
   return `(select service as consumer, ${common} from eventing.timers where service = $1 ${(await database.hasJobs()) ? named : ''}) timer`;
+};
+
+/**
+ * SQL: like `timersIn`, but without the timers that are due after the first $2 that meet a condition. No index has the order of a page, so the
+ * index on `due` first finds when the page ends, and only the timers until then need to be sorted.
+ */
+const firstTimersIn = async (database: ServiceDatabase, condition: string): Promise<string> => {
+  const hasJobs = await database.hasJobs();
+  const ofEachConsumer = (narrow: (query: string) => string): string => {
+    const plain = narrow(`select service as consumer, ${common} from eventing.timers where service = $1 and ${condition}`);
+    const named = narrow(
+      `select consumer, ${common} from eventing.jobs where key is not null and consumer = name and ${condition}`,
+    );
+    const allNamed = `select job.* from (${consumersWithTimers}) consumers (name), lateral (${named}) job where split_part(name, '.', 1) = $1`;
+    return `((${plain}) ${hasJobs ? `union all ${allNamed}` : ''}) timer`;
+  };
+  const first = ofEachConsumer((query) => firstRows(`${query} order by due`, '$2::integer'));
+  return `(with page_end as (
+             select case when count(*) = $2 and max(due) < '9999-12-31' then max(due) + interval '1 millisecond' else 'infinity' end
+             from (select due from ${first} order by due limit $2) first)
+           select * from ${ofEachConsumer((query) => `${query} and due <= (table page_end) offset 0`)}) timer`;
 };
 
 const withoutDefault = <Item extends { readonly service: string }>({
@@ -38,10 +61,13 @@ export const readTimers = async (
   after: Cursor | undefined,
   failing = false,
 ): Promise<Timer[]> => {
+  const isAfter = after ? `due >= $3 and (${due}, ${nameColumn}) > ($3, $4)` : `due >= '-infinity'`;
+  // Few timers fail, so following the index would read the whole table in a slower way.
+  const timers = failing
+    ? `${await timersIn(database)} where ${hasFailed} and ${isAfter}`
+    : await firstTimersIn(database, isAfter);
   const rows = await database.query<Row<Timer>>({
-    text: `select ${columns} from ${await timersIn(database)}
-           where ${failing ? hasFailed : 'true'} ${after ? `and (${due}, ${nameColumn}) > ($3, $4)` : ''}
-           order by ${due}, ${nameColumn} limit $2`,
+    text: `select ${columns} from ${timers} order by ${due}, ${nameColumn} limit $2`,
     values: [database.service, limit, ...(after ? [after.time, after.key] : [])],
   });
   return rows.map(withoutDefault);
@@ -72,7 +98,7 @@ export const readTimerTotals = async (database: ServiceDatabase): Promise<Dated<
   return { waiting: 0, overdue: 0, failing: 0, nextDue: null, ...row, service };
 };
 
-/** The last 100. Instances of dc502a1 and earlier releases record none. */
+/** The last 100. Instances of version 0.1.0 record none. */
 export const readFiredTimers = async (database: ServiceDatabase, subjects: readonly string[]): Promise<FiredTimer[]> => {
   const rows = await database.queryOptional<Row<FiredTimer>>({
     // Ids grow with time.

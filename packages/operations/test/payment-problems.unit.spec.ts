@@ -30,6 +30,13 @@ describe('The problems of payments', () => {
       .and.not.include('repeat');
   });
 
+  it('ask to close what a dispute has left, and not to answer it', async () => {
+    for (const reason of ['paid_twice', 'won_after_loss'])
+      expect(await messagesOf([], [{ kind: 'dispute', reason }]))
+        .to.include('close the case')
+        .and.not.include('Answer');
+  });
+
   it('give the deadline of a dispute, and say whether refunds wait', async () => {
     const inquiry = { kind: 'dispute', dueBy: '2034-01-31T23:59:59.000Z', refundable: true } as const;
     expect(await messagesOf([], [inquiry])).to.match(/by 2034-01-31 23:59 UTC.*Refunds are still sent/);

@@ -17,6 +17,9 @@ describe('Replays in the console @long', () => {
     await eventing.stop();
     const ops = await team.open();
     const body = { service: 'billing', to: 'billing.mail', types: ['trial.started'], since: '2020-01-01', force: true };
+    await team.inTransaction((tx) =>
+      tx.query(`insert into eventing.deleted_events values ('inbox:billing.mail', '2021-01-01Z')`),
+    );
 
     for (const change of [
       { service: 'shop' },

@@ -22,14 +22,16 @@ export const addConsumerCommands = (program: Command, connect: () => Session): v
     .action((query: Pick<ListOptions, 'service'>) => listConsumers(connect(), query));
 
   withLimit(consumers.command('held'))
-    .description('List held subjects with the event that holds each. Redrive or discard its dead letter to free a subject.')
+    .description(
+      'List the subjects that are held back, each with the failed event that blocks it. To free a subject, redrive or discard its dead letter.',
+    )
     .action((options: ListOptions) => listHeld(connect(), options));
 
   consumers
     .command('pause')
     .argument('<consumer>', 'SERVICE or SERVICE.NAME', code)
     .description('Pause a consumer in all instances, with its timers and schedules. Its events wait.')
-    .option('--for <time>', 'resume by itself after this time, such as 30s, 90m, 12h or 3d', duration)
+    .option('--for <time>', 'resume automatically after this time, such as 30s, 90m, 12h or 3d', duration)
     .action(async (consumer: string, { for: forMs }: { readonly for?: number }) => {
       const session = connect();
       await session.client.call(controlOperations.pauseConsumer, z.unknown(), { params: { consumer }, body: { forMs } });
@@ -43,7 +45,7 @@ export const addConsumerCommands = (program: Command, connect: () => Session): v
   consumers
     .command('resume')
     .argument('<consumer>', 'SERVICE or SERVICE.NAME', code)
-    .description('End the pause of a consumer.')
+    .description('Resume a paused consumer.')
     .action(async (consumer: string) => {
       const session = connect();
       await session.client.call(controlOperations.resumeConsumer, z.unknown(), { params: { consumer }, body: {} });
@@ -53,15 +55,15 @@ export const addConsumerCommands = (program: Command, connect: () => Session): v
   const refused = program.command('refused').description('List or discard events that RabbitMQ refuses.');
 
   withLimit(refused.command('list', { isDefault: true }))
-    .description('List refused events. Their services try them again; later events of their subjects wait.')
+    .description('List refused events. Their services keep retrying them, and later events of the same subjects wait.')
     .action((options: ListOptions) => listRefused(connect(), options));
 
   refused
     .command('discard')
     .argument('<service>', 'service from the list', code)
     .argument('<event>', 'id of the event', code)
-    .description('Give up a refused event, so that later events of its subject leave. Asks for confirmation.')
-    .option('--yes', 'do not ask')
+    .description('Drop a refused event, so that later events of its subject can be published. Asks for confirmation.')
+    .option('--yes', 'do not ask for confirmation')
     .action(async (service: string, eventId: string, { yes }: { readonly yes?: true }) => {
       const session = connect();
       if (!yes && !(await confirm(session, `Discard the event ${eventId} of ${service}? It is not tried again.`))) return;

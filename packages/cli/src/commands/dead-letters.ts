@@ -65,7 +65,7 @@ export const addDeadLetterCommands = (program: Command, connect: () => Session):
     .summary('Send dead letters back to their services.')
     .description(
       'Send dead letters back to their services, which try them again. Services ignore events that they have handled. ' +
-        'Ctrl-C stops; the same command sends the rest.',
+        'Press Ctrl-C to stop, and run the same command again to send the rest.',
     )
     .option('--all', 'all dead letters')
     .option('--dry-run', 'only count the dead letters')
@@ -78,7 +78,7 @@ export const addDeadLetterCommands = (program: Command, connect: () => Session):
       new Option('--rate <n>', 'dead letters per second (default: as fast as possible)').argParser(rate).conflicts('limit'),
     )
     .option('--edit <file>', 'send the event in this JSON file instead of the event of the dead letter; - opens an editor')
-    .option('--force', 'also dead letters older than the redrive window: events that were handled may be handled twice')
+    .option('--force', 'include dead letters older than the redrive window, whose events may then be handled twice')
     .action((id: string | undefined, options: RedriveOptions) => redrive(connect(), id, options));
 
   withConditions(letters.command('discard'))
@@ -86,7 +86,7 @@ export const addDeadLetterCommands = (program: Command, connect: () => Session):
     .description('Delete dead letters permanently. Asks for confirmation.')
     .option('--dry-run', 'only count the dead letters')
     .option('--limit <n>', 'only the oldest n dead letters', wholeNumber)
-    .option('--yes', 'do not ask')
+    .option('--yes', 'do not ask for confirmation')
     .action((id: string | undefined, options: DiscardOptions) => discard(connect(), id, options));
 
   letters
@@ -108,8 +108,8 @@ const withConditions = (command: Command): Command =>
         deadLetterFilter.shape.reason.unwrap().options,
       ),
     )
-    .option('--error <text>', 'only dead letters with this text in the error, in any case')
-    .option('--text <text>', 'only dead letters with this text in the message, in any case')
+    .option('--error <text>', 'only dead letters with this text in the error, ignoring case')
+    .option('--text <text>', 'only dead letters with this text in the message, ignoring case')
     .addOption(
       new Option('--failed-before <time>', 'only dead letters that failed before this time or age, such as 12h').argParser(time),
     )
@@ -119,7 +119,8 @@ const withConditions = (command: Command): Command =>
 
 const upToAThousand = (value: string): number => {
   const limit = wholeNumber(value);
-  if (limit > maxLettersAtOnce) throw new InvalidArgumentError(`It must be at most ${maxLettersAtOnce}. Leave it out for more.`);
+  if (limit > maxLettersAtOnce)
+    throw new InvalidArgumentError(`It must be at most ${maxLettersAtOnce}. To select more, omit this option.`);
   return limit;
 };
 

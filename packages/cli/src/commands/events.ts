@@ -40,7 +40,7 @@ export const addEventCommands = (program: Command, connect: () => Session): void
     .argument('<service>', 'the service that receives the events', code)
     .summary('Send archived events to one service again.')
     .description(
-      'Send archived events to one service again. The service ignores events that it has handled. The replay continues when this ' +
+      'Send archived events to one service again. The service ignores events that it has handled. The replay continues after this ' +
         'command ends: stop it with cancel-replay.',
     )
     .option('--type <type>', 'only events of this type; repeat it for more types (default: all that the service handles)', append)

@@ -20,7 +20,7 @@ export const addJourneyCommand = (program: Command, connect: () => Session): voi
     .summary('Show everything that happened to a subject, or in a flow.')
     .description(
       'Show everything that happened to a subject: its events with the services that handled them, its timers, its dead letters and ' +
-        'the actions of operators. Times in ms are from the event to its handling.',
+        'the actions of operators. Times in ms show how long after its creation each event was handled.',
     )
     .option('--data', 'also print the data of the events')
     .action((order: string, options: JourneyOptions) => showJourney(connect(), order, options));

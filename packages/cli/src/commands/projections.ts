@@ -37,7 +37,7 @@ export const addProjectionCommands = (program: Command, connect: () => Session):
     .summary('Rebuild a projection.')
     .description(
       'Rebuild a projection. The service builds a new view beside the current one and then replaces it; reads and writes continue. ' +
-        'The rebuild continues when this command ends: stop it with cancel.',
+        'The rebuild continues after this command ends: stop it with cancel.',
     )
     .option('--service <name>', 'service of the projection, if several have one with this name', code)
     .option('--follow', 'show the progress until the rebuild ends')

@@ -18,13 +18,13 @@ export const addReplayCommands = (program: Command, connect: () => Session): voi
     .command('republish')
     .summary('Replay stored events of a service to one consumer.')
     .description(
-      'Replay stored events of a service to one consumer. It ignores events that it has handled. The replay continues when this command ends.',
+      'Replay stored events of a service to one consumer. The consumer skips events that it has already handled. The replay continues after this command ends.',
     )
     .requiredOption('--service <name>', 'the service that has published the events', code)
     .requiredOption('--to <consumer>', 'SERVICE or SERVICE.NAME', code)
-    .requiredOption('--type <type>', 'a type, or a pattern such as product.*; repeat it for more', append)
+    .requiredOption('--type <type>', 'a type, or a pattern such as product.*; can be repeated', append)
     .requiredOption('--since <time>', 'time of the first event, or an age such as 12h or 7d', time)
-    .option('--force', 'also events that the inbox of the consumer has forgotten; they can take effect twice')
+    .option('--force', 'replay even if inbox records have expired, so events may take effect twice')
     .option('--follow', 'show the progress until the replay ends')
     .action((options: RepublishOptions) => republish(connect(), options));
 

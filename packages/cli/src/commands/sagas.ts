@@ -23,7 +23,7 @@ export const addSagaCommands = (program: Command, connect: () => Session): void 
   withName(sagas.command('list'))
     .description('List running sagas. Those that have been in their step the longest come first.')
     .option('--step <name>', 'only this step; also done, failed or "not started"', trimmed)
-    .option('--older-than <time>', 'least time in the step, such as 90m, 12h or 30d', age)
+    .option('--older-than <time>', 'only sagas that have been in their step this long, such as 90m, 12h or 30d', age)
     .option('--limit <n>', 'maximum number of lines', wholeNumber, 50)
     .action((consumer: string, options: ListOptions) => listSagas(connect(), consumer, options));
 
@@ -34,7 +34,7 @@ export const addSagaCommands = (program: Command, connect: () => Session): void 
   withSubject(sagas.command('fail'))
     .description('Fail a saga, so that it publishes its compensations. Asks for confirmation.')
     .option('--reason <text>', 'the reason that the saga stores', trimmed)
-    .option('--yes', 'do not ask')
+    .option('--yes', 'do not ask for confirmation')
     .action(async (consumer: string, subject: string, { reason, yes }: { readonly reason?: string; readonly yes?: true }) => {
       const session = connect();
       const question = `Fail the saga ${subject} of ${consumer}? It publishes its compensations. This cannot be undone.`;

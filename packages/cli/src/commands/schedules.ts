@@ -10,7 +10,7 @@ export const addScheduleCommands = (program: Command, connect: () => Session): v
 
   schedules
     .command('list', { isDefault: true })
-    .description('List schedules with their last and next run. No running instance declares a dormant one.')
+    .description('List schedules with their last and next run. A schedule is dormant if no running instance declares it.')
     .option('--service <name>', 'only this service', code)
     .action((query: { readonly service?: string }) => listSchedules(connect(), query));
 
@@ -18,7 +18,7 @@ export const addScheduleCommands = (program: Command, connect: () => Session): v
     .command('run')
     .argument('<consumer>', 'consumer from the list', code)
     .argument('<name>', 'name of the schedule', trimmed)
-    .description('Run a schedule once more, now. Its planned runs stay.')
+    .description('Run a schedule now, in addition to its planned runs.')
     .action(async (consumer: string, name: string) => {
       const session = connect();
       await session.client.call(controlOperations.runSchedule, z.unknown(), { body: { consumer, name } });

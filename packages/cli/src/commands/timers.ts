@@ -16,14 +16,16 @@ export const addTimerCommands = (program: Command, connect: () => Session): void
 
   timers
     .command('list', { isDefault: true })
-    .description('List waiting timers, the next first.')
+    .description('List waiting timers in the order in which they are due.')
     .option('--service <name>', 'only this service', code)
     .option('--failing', 'only timers that have failed')
     .option('--limit <n>', 'maximum number of lines', wholeNumber, 50)
     .action((options: ListOptions) => listTimers(connect(), options));
 
   withTimer(timers.command('run'))
-    .description('Run a timer now, also one that has stopped. Timers of the shop run only at their time, or after a failure.')
+    .description(
+      'Run a timer now, even one that has stopped retrying. A timer of the shop can only be run once it is due or has failed.',
+    )
     .action(async (consumer: string, key: string) => {
       const session = connect();
       await session.client.call(controlOperations.runTimer, z.unknown(), { body: { consumer, key } });
@@ -32,7 +34,7 @@ export const addTimerCommands = (program: Command, connect: () => Session): void
 
   withTimer(timers.command('cancel'))
     .description('Cancel a timer. Timers of the shop and of sagas cannot be cancelled. Asks for confirmation.')
-    .option('--yes', 'do not ask')
+    .option('--yes', 'do not ask for confirmation')
     .action(async (consumer: string, key: string, { yes }: { readonly yes?: true }) => {
       const session = connect();
       if (!yes && !(await confirm(session, `Cancel the timer ${key} of ${consumer}? It never fires.`))) return;

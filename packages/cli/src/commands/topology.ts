@@ -37,7 +37,7 @@ export const addTopologyCommands = (program: Command, terminal: Terminal): void 
   topology
     .command('apply')
     .description('Create what is missing, and set the bindings. For a queue that differs, prints the steps and exits with 1.')
-    .option('--yes', 'do not ask')
+    .option('--yes', 'do not ask for confirmation')
     .option('--watch-seconds <n>', 'has no effect')
     .action(async ({ yes }: { readonly yes?: true }) => {
       if (!yes) {
@@ -65,7 +65,7 @@ const planLines = (items: readonly TopologyItem[]): readonly string[] => {
     ...tableOf(['NAME', 'STATE', 'MESSAGES', 'CONSUMERS'], rows),
     ...differenceLines(items),
     '',
-    `${changes === 0 ? 'Nothing to do.' : `${changes} to do: ordermill topology apply creates what is missing.`} Bindings cannot be listed: apply sets them in any case.`,
+    `${changes === 0 ? 'Nothing to do.' : `${changes} to do: ordermill topology apply creates what is missing.`} Bindings cannot be listed: apply always sets them.`,
   ];
 };
 

@@ -21,7 +21,7 @@ export const addUserCommands = (program: Command, connect: () => Session): void 
       'Erase the personal data of a user: names, addresses, descriptions, cards and the user id. Orders and amounts stay. Asks for confirmation. ' +
         'If it was interrupted, repeat it.',
     )
-    .option('--yes', 'do not ask')
+    .option('--yes', 'do not ask for confirmation')
     .action((userId: string, options: { readonly yes?: true }) => eraseUser(connect(), userId, options.yes === true));
 };
 

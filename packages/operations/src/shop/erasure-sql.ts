@@ -15,9 +15,9 @@ const sql: ErasureSql = {
   pseudonym: '$2',
   orderIds: '$3',
   erased: (json, type = 'null') => {
-    const { texts, objects, referenceByType } = personalFields;
-    const cases = Object.entries(referenceByType).map(
-      ([name, by]) => `when '${name}' then ${replaced(`${json}::text`, 'reference', jsonText, by)}`,
+    const { texts, objects, referenceByType, reasonByType } = personalFields;
+    const cases = Object.entries({ reference: referenceByType, reason: reasonByType }).flatMap(([field, byType]) =>
+      Object.entries(byType).map(([name, by]) => `when '${name}' then ${replaced(`${json}::text`, field, jsonText, by)}`),
     );
     let result = `case ${type}::text ${cases.join(' ')} else ${json}::text end`;
     result = replaced(result, objects, String.raw`\{(?:${jsonText}|[^{}"])*\}`, 'null');
@@ -44,7 +44,7 @@ const eraseWaiting: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** The streams about these orders. When an instance of dc502a1 starts, it removes the newer categories from the list in the database. */
+/** The streams about these orders. An instance of 0.1.0 (schema version 3) removes newer categories from the stored list when it starts. */
 export const streamsIn = async (database: ServiceDatabase, orderIds: readonly string[]): Promise<readonly string[]> => {
   const categories = database.service === 'order' ? otherStreams : [];
   const known = categories.flatMap((category) => orderIds.map((id) => `${category}-${id}`));
@@ -57,21 +57,26 @@ interface Erasure {
   readonly ids: readonly string[];
 }
 
-/** Erases everything about these orders in one database, with one statement. `ofCore` has the updates of the service's own tables. */
+/** Erases everything about these orders in one database, in one transaction. `ofCore` has the updates of the service's own tables. */
 export const eraseIn = async (
   database: ServiceDatabase,
   { userId, pseudonym, ids }: Erasure,
-  ofCore: PersonalData['erase'] = () => [],
+  ofCore: Pick<PersonalData, 'erase' | 'beforeErase'> | undefined,
 ): Promise<void> => {
-  const updates = [eraseLog, ...(await ofCore(sql, database))];
+  const updates = [eraseLog, ...((await ofCore?.erase(sql, database)) ?? [])];
   for (const [table, statements] of Object.entries(eraseWaiting))
     if ((await database.columnsOf(table)).length > 0) updates.push(...statements);
   const pattern = JSON.stringify(userId)
     .slice(1, -1)
     .replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
-  await database.query({
+  const erase = {
     text: `with ${updates.map((update, index) => `update_${index} as (${update})`).join(',\n')}
            select $1::text, $2::text, $3::text[], $4::text[], $5::text`,
     values: [userId, pseudonym, ids, await streamsIn(database, ids), pattern],
+  };
+  const before = (await ofCore?.beforeErase?.(database)) ?? [];
+  await database.transaction(async (tx) => {
+    for (const text of before) await tx.query({ text });
+    await tx.query(erase);
   });
 };

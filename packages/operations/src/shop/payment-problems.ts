@@ -1,4 +1,4 @@
-import { manualRefund, type PaymentCase, type SystemProblem, orderNumberOf } from '@ordermill/contracts';
+import { endedDisputeCases, manualRefund, type PaymentCase, type SystemProblem, orderNumberOf } from '@ordermill/contracts';
 import { type KeyRefusal, listKeyRefusals, listOpenCases } from '@ordermill/payment-core/operations';
 import { Gauge, register } from 'prom-client';
 import type { ServiceDatabase } from '../service-database.js';
@@ -28,6 +28,10 @@ const explainKey = (refusals: readonly KeyRefusal[]): string =>
 const explainCase = ({ kind, orderId, amount, currency, reason, dueBy, refundable }: PaymentCase): string => {
   const money = `${amount} ${currency} for order #${orderNumberOf(orderId)}`;
   const why = reason === null ? '' : ` (${reason})`;
+  if (reason === endedDisputeCases.paidTwice)
+    return `The customer was paid ${money} twice: by a refund and by a chargeback. Settle it with the customer, and close the case on the page of the order.`;
+  if (reason === endedDisputeCases.wonAfterLoss)
+    return `A lost dispute was won later, so the customer may be owed ${money}. On the page of the order, refund it or close the case.`;
   if (kind === 'dispute') {
     const deadline = dueBy === null ? '' : ` by ${dueBy.slice(0, 16).replace('T', ' ')} UTC`;
     const effect = refundable ? '. Refunds are still sent' : ', and no refund starts';

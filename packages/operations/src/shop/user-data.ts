@@ -30,7 +30,10 @@ const views = {
 type ViewOwner = keyof typeof views;
 const viewOwners = Object.keys(views) as readonly ViewOwner[];
 
-const cores: Readonly<Record<string, Pick<PersonalData, 'erase'>>> = { ...views, [archiveService]: { erase: eraseEvents } };
+const cores: Readonly<Record<string, Pick<PersonalData, 'erase' | 'beforeErase'>>> = {
+  ...views,
+  [archiveService]: { erase: eraseEvents },
+};
 
 /** Everything that the services store about a user. */
 export const exportUser = async (userId: string, databases: readonly ServiceDatabase[]) => {
@@ -66,7 +69,7 @@ export const eraseUser = async (userId: string, actor: string, sources: Sources)
   if (ids.length === 0 && (await pseudonymOf(archive, userId)) === undefined) return { orders: 0 };
   if (open.length > 0)
     throw blocked(
-      `These orders are not finished, or their payments are open: ${listOf(open)}. Deliver or cancel each, and settle its invoice, refunds and disputes.`,
+      `These orders are not finished, or their payments are open: ${listOf(open)}. Deliver or cancel each, close its returns, and settle its invoice, refunds and disputes.`,
     );
   await expectNoRebuild(databases);
   await expectNoDeadLetters(userId, ids, sources);
@@ -78,7 +81,7 @@ export const eraseUser = async (userId: string, actor: string, sources: Sources)
   const isLast = ({ service }: ServiceDatabase): number => Number(service === 'order');
   for (const database of databases.toSorted((a, b) => isLast(a) - isLast(b)))
     for (let from = 0; from < ids.length; from += ordersAtOnce)
-      await eraseIn(database, { userId, pseudonym, ids: ids.slice(from, from + ordersAtOnce) }, cores[database.service]?.erase);
+      await eraseIn(database, { userId, pseudonym, ids: ids.slice(from, from + ordersAtOnce) }, cores[database.service]);
   await expectNoRebuild(databases); // it may have read the old events
   await expectNoNewEvents(ids, databases); // a refund at the same time may have written the old data again
   await expectNoDeadLetters(userId, ids, sources); // a held event may have failed meanwhile
