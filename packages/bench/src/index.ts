@@ -1,3 +1,4 @@
+import { backOffice } from './suites/back-office.js';
 import { backlog, held, timers } from './suites/backlog.js';
 import { consume } from './suites/consume.js';
 import { consumerSuites } from './suites/consumers.js';
@@ -33,6 +34,7 @@ export const suites = {
   handle,
   sagas,
   growth,
+  'back-office': backOffice,
   idle,
   'first-start': firstStart,
 };

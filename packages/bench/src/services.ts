@@ -47,6 +47,7 @@ export const withServices = async <Name extends string, Result>(
   bench: Bench,
   services: Readonly<Record<Name, ServiceProgram>>,
   use: (running: Readonly<Record<Name, RunningService>>) => Promise<Result>,
+  settings: Readonly<Record<string, string>> = {},
 ): Promise<Result> => {
   await deleteQueues(bench.brokerUrl);
   const running = {} as Record<Name, RunningService>;
@@ -56,7 +57,7 @@ export const withServices = async <Name extends string, Result>(
   for (const [name, program] of Object.entries<ServiceProgram>(services) as [Name, ServiceProgram][]) {
     const { url: DATABASE_URL, pool: database } = await createDatabase(bench, `ordermill_${name}`);
     const [port = 0] = await freePorts(1);
-    const env = { ...variables, DATABASE_URL, AMQP_URL: bench.brokerUrl };
+    const env = { ...variables, ...settings, DATABASE_URL, AMQP_URL: bench.brokerUrl };
     const started = new ServiceProcess({ ...program, name, port, env, onUnexpectedEnd });
     started.start();
     processes.push(started);

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { archiveName, releasesWith } from '@ordermill/testbed';
 import { allFaultKinds, type FaultKind, faultKinds } from './faults.js';
-import { faultKinds as libraryFaultKinds } from './library/faults.js';
+import { faultKinds as libraryFaultKinds, trialKinds } from './library/faults.js';
 import { libraryReportOf } from './library/report.js';
 import { runLibraryChaos } from './library/run.js';
 import { brokerOfSeed } from './library/scenario.js';
@@ -21,7 +21,7 @@ Usage: yarn chaos [--orders N] [--minutes N] [--seed N] [--faults KIND,...] [--j
   --faults KIND,...  only these kinds of faults, or "none" (default: all)
   --library          test @ordermill/eventing in services of its own, and not the shop
   --broker NAME      with --library: ${Object.keys(brokerPlans).join(', ')} (default: the seed chooses)
-  --release NAME     with --library: run on the library of a release, such as dc502a1
+  --release NAME     with --library: run on the library of a release, such as 0.2.0
   --json FILE        also write the result to FILE
   --help             show this
 
@@ -34,10 +34,16 @@ ${Object.entries(faultKinds)
 Starts PostgreSQL, RabbitMQ, two replicas of each service, the operations API and the gateway on free ports, and stops them at the end.
 
 With --library, a publisher and three instances of a service run on all database clients. Their handlers throw, hang, write late and change
-their role, and deploys change their consumers. Sagas get their answers in any order. The first run installs Prisma. These faults hit one
-instance or all:
+their role, and deploys change their consumers. Sagas get their answers in any order, and timers set their own key while others replace
+or cancel it. The first run installs Prisma. These faults hit one instance or all:
 
 ${Object.entries(libraryFaultKinds)
+  .map(([kind, meaning]) => `  ${kind.padEnd(15)}  ${meaning}`)
+  .join('\n')}
+
+These trials run without other faults, if the run is long enough:
+
+${Object.entries(trialKinds)
   .map(([kind, meaning]) => `  ${kind.padEnd(15)}  ${meaning}`)
   .join('\n')}
 
@@ -81,7 +87,7 @@ const checkRelease = (release: string, library: boolean): void => {
 
 const isBrokerPlan = (name: string): name is BrokerPlan => Object.hasOwn(brokerPlans, name);
 
-/** dc502a1 has no queues in PostgreSQL. */
+/** The release before 0.2.0 has no queues in PostgreSQL. */
 const brokerOf = (name: string | undefined, seed: number, release: string | undefined): BrokerPlan => {
   if (name === undefined) return release === 'dc502a1' ? 'rabbitmq' : brokerOfSeed(seed);
   if (!isBrokerPlan(name)) throw new Error(`--broker must be one of ${Object.keys(brokerPlans).join(', ')}, not "${name}"`);

@@ -1,10 +1,12 @@
 import { consumerAndKey, deliveriesOf, type Delivery, groupBy, isOpen, versionsOf } from './deliveries.js';
 import type { DeadLetter } from './broker.js';
 import type { Call, Effect, History } from './history.js';
+import { checkRenewals } from './renewals.js';
 import { checkSagas } from './sagas.js';
 import { checkStalls, checkStoredEvents } from './stalls.js';
 import { checkTiming } from './timing.js';
 import type { Violation } from './violations.js';
+import { checkWorkers } from './workers.js';
 
 /** Compares a run that has come to rest with the promises of the library. */
 export const checkHistory = (history: History): readonly Violation[] => {
@@ -13,11 +15,13 @@ export const checkHistory = (history: History): readonly Violation[] => {
     ...checkEffects(history),
     ...deliveries.filter(isOpen).map(lost),
     ...checkSagas(history),
+    ...checkRenewals(history),
     ...checkCalls(history),
     ...checkOrder(history, deliveries),
     ...checkTiming(history),
     ...checkDeadLetters(history),
     ...checkStalls(history, deliveries),
+    ...checkWorkers(history),
     ...checkStoredEvents(history),
   ];
 };
@@ -93,7 +97,7 @@ const checkOrder = ({ effects, faults }: History, deliveries: readonly Delivery[
   );
 };
 
-/** The library cannot tell a kill from a crash that the event has caused. */
+/** The library cannot tell a kill or a frozen process from a crash that the event has caused. */
 const crashesBeforeDeadLetter = 4;
 
 const checkDeadLetters = (history: History): readonly Violation[] =>
@@ -109,14 +113,16 @@ const checkDeadLetters = (history: History): readonly Violation[] =>
 const whyUnfounded = (history: History, { consumer, key, reason, at }: DeadLetter): string | undefined => {
   if (reason === 'crashed') {
     const sentAt = history.sent.find((event) => event.key === key)?.at ?? 0;
-    const kills = history.processes.filter(({ wasKilled, ended }) => wasKilled && ended > sentAt && ended <= at).length;
+    const frozen = history.faults.filter(({ kind, began, ended }) => kind === 'frozen' && ended > sentAt && began <= at);
+    const killed = history.processes.filter(({ wasKilled, ended }) => wasKilled && ended > sentAt && ended <= at);
+    const kills = killed.length + frozen.flatMap(({ instances }) => instances).length;
     return kills >= crashesBeforeDeadLetter ? undefined : `is a dead letter after ${kills} crashes`;
   }
   const calls = history.calls.filter((call) => call.consumer === consumer && call.keys.includes(key));
   if (calls.some(({ failure }) => failure?.key === key && failure.isPermanent)) return undefined;
   // A deploy can change the options between two attempts.
   const policies = versionsOf(history, consumer).flatMap((version) => version?.options.retry ?? []);
-  if (policies.length === 0) return 'is a dead letter, although a step of the saga fails only once';
+  if (policies.length === 0) return 'is a dead letter, although its handler fails less often than `retry` allows';
   const allowed =
     Math.min(...policies.map(({ attempts }) => attempts)) * Math.min(...policies.map(({ delays }) => delays.length + 1));
   const failures = calls.filter((call) => call.failure?.key === key || isOwnTimeout(history, call)).length;

@@ -1,14 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { consumerInstances, type Episode, type PastFault, type PlannedFault } from './faults.js';
+import type { PlannedEvent } from './instance/settings.js';
 import type { Instance } from './instances.js';
 import type { Scenario } from './scenario.js';
 import type { LibrarySystem } from './system.js';
 import type { Move } from './transports.js';
+import { runTrial } from './trials.js';
 
 interface EpisodeOptions {
   readonly began: number;
   /** Called shortly before the first instance gets the version. */
   readonly onDeploy: (version: number) => void;
+  readonly addLoad: (events: readonly PlannedEvent[]) => void;
   readonly onEnd: (fault: PastFault) => void;
   readonly signal: AbortSignal;
 }
@@ -22,10 +25,18 @@ export const runFaults = async (
 };
 
 const runEpisodes = async (system: LibrarySystem, episodes: readonly Episode[], options: EpisodeOptions): Promise<void> => {
-  const { onDeploy, signal } = options;
+  const { onDeploy, addLoad, signal } = options;
   let version = 0;
-  for (const { at, faults, deploy } of episodes) {
+  for (const { at, faults, deploy, trial } of episodes) {
     await until(at, options);
+    if (trial)
+      await runTrial(system, trial, {
+        name: `${at}`,
+        version,
+        addLoad,
+        signal,
+        record: (fault, work) => record(fault, options, work),
+      });
     const running = faults.map(async (fault) => {
       const { kind, instances, afterMs, queues } = fault;
       await sleep(afterMs, undefined, { signal });
@@ -125,6 +136,8 @@ const inject = async (system: LibrarySystem, fault: PlannedFault, signal: AbortS
       case 'killed':
       case 'stopped':
         return instance.restart(kind === 'killed' ? 'SIGKILL' : 'SIGTERM', { pause: () => sleep(lastingMs) });
+      case 'frozen':
+        return instance.freeze(() => sleep(lastingMs, undefined, { signal }));
       case 'login refused':
         return during(disconnectAfter('nologin'), () => alterRole('login'));
       case 'read-only':

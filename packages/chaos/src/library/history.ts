@@ -1,8 +1,8 @@
 import type { Problem } from '@ordermill/eventing';
 import { type DeadLetter, fullNameOf } from './broker.js';
-import type { PastFault } from './faults.js';
+import { type PastFault, settingsFollowMs } from './faults.js';
 import { type JournalLine, readJournal } from './instance/journal.js';
-import { keyOfRun, runEachSeconds, sagaConsumers } from './instance/settings.js';
+import { keyOfRun, plannedTimeOf, renewalConsumers, runEachSeconds, sagaConsumers } from './instance/settings.js';
 import type { Process } from './instances.js';
 import type { PastPause } from './pauses.js';
 import type { LibrarySystem } from './system.js';
@@ -21,6 +21,7 @@ export interface History {
   /** Committed writes of handlers, in the order in which they were made. */
   readonly effects: readonly Effect[];
   readonly sagaEffects: readonly SagaEffect[];
+  readonly renewalEffects: readonly RenewalEffect[];
   readonly deadLetters: readonly DeadLetter[];
   readonly statuses: readonly Status[];
   /** The consumers for which the database stores events. */
@@ -80,6 +81,22 @@ export interface SagaEffect {
   readonly at: number;
 }
 
+/** A committed request to set or cancel a timer that renews itself, or a committed round of that timer. */
+export interface RenewalEffect {
+  /** The key of the timer. */
+  readonly subject: string;
+  readonly request: string;
+  /** 0 for the request itself. */
+  readonly round: number;
+  readonly isCancel: boolean;
+  /** How far `event.time` was from the time that the round was set for. */
+  readonly shiftMs: number;
+  /** A later request had committed before this round did. */
+  readonly isSuperseded: boolean;
+  readonly process: string;
+  readonly at: number;
+}
+
 export interface Status {
   readonly process: string;
   readonly at: number;
@@ -103,7 +120,15 @@ export const readHistory = async (
   const now = Date.now();
   const rowsOf = async <Row extends object>(text: string): Promise<Row[]> => (await database.query<Row>(text)).rows;
   const consumers = [...new Set(versions.flatMap((version) => version.consumers.map(({ name }) => name)))];
-  const deadLetters = await broker.deadLetters([...consumers, ...Object.values(sagaConsumers)]);
+  const deadLetters = await broker.deadLetters([
+    ...consumers,
+    ...Object.values(sagaConsumers),
+    ...Object.values(renewalConsumers),
+  ]);
+  const renewalEffects = await rowsOf<RenewalEffect>(
+    `select subject, request, round, is_cancel as "isCancel", shift_ms as "shiftMs", is_superseded as "isSuperseded", process,
+       ${millisecondsOf('at')} from renewal_effects order by position`,
+  );
   const sagaEffects = await rowsOf<SagaEffect>(
     `select subject, step, type, count, process, ${millisecondsOf('at')} from saga_effects order by position`,
   );
@@ -114,7 +139,10 @@ export const readHistory = async (
     `select key, type, source, subject, consumer, ${millisecondsOf('at')}, ${millisecondsOf('due')} from sent order by position`,
   );
   const hasSchedule = versions.some((version) => version.consumers.some(({ runs }) => runs));
-  const sent = [...committed, ...(hasSchedule ? plannedTimesIn(load) : [])];
+  const sent = [
+    ...committed,
+    ...(hasSchedule ? plannedTimesIn(load).filter(({ at }) => !mayBeSkipped(at, faults, effects)) : []),
+  ];
   // Releases up to dc502a1 lack this table.
   const [jobs] = await rowsOf("select from pg_tables where schemaname = 'eventing' and tablename = 'jobs'");
   const held = await rowsOf<{ consumer: string }>(
@@ -134,6 +162,7 @@ export const readHistory = async (
     calls: callsIn(journal),
     effects,
     sagaEffects,
+    renewalEffects,
     deadLetters,
     statuses,
     storing,
@@ -147,6 +176,15 @@ const plannedTimesIn = ({ from, to }: Period): readonly Sent[] => {
     times.push({ key: keyOfRun(at), type: types.run, source: 'schedule', subject: types.run, at, due: at });
   return times;
 };
+
+/** The pattern of an old instance replaces the times that had not run when it started, until the settings follow the other instances again. */
+const mayBeSkipped = (time: number, faults: readonly PastFault[], effects: readonly Effect[]): boolean =>
+  faults.some(
+    ({ kind, began, ended }) =>
+      kind === 'old instance' &&
+      time < ended + settingsFollowMs &&
+      !effects.some(({ key, at }) => at < began && (plannedTimeOf(key) ?? 0) >= time),
+  );
 
 const callsIn = (journal: readonly JournalLine[]): readonly Call[] => {
   const calls = new Map<string, Call>();

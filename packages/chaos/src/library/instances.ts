@@ -33,6 +33,8 @@ interface Restart {
   readonly transport?: Transport;
   /** Called when the old process has ended. The new one waits for it. */
   readonly pause?: () => Promise<unknown>;
+  /** Accepts that `start()` rejects, and starts no other process then. */
+  readonly mayBeRefused?: boolean;
 }
 
 /** Far longer than any fault. */
@@ -43,8 +45,8 @@ export class Instance {
   readonly processes: Process[] = [];
   readonly role: string;
   readonly proxies: InstanceOptions['proxies'];
+  transport: Transport;
   private version = 0;
-  private transport: Transport;
   private running: Program | undefined;
   private turn: Promise<unknown> = Promise.resolve();
   private isClosed = false;
@@ -61,23 +63,41 @@ export class Instance {
     return rabbitmq && this.transport === 'rabbitmq' ? rabbitmq : database;
   }
 
-  /** Resolves when a new process has started. Restarts wait for each other. */
-  restart(signal: 'SIGKILL' | 'SIGTERM', { version, transport, pause }: Restart = {}): Promise<void> {
-    const restarted = this.turn.then(async () => {
+  /** Resolves when a new process has started. Restarts and freezes wait for each other. */
+  restart(signal: 'SIGKILL' | 'SIGTERM', { version, transport, pause, mayBeRefused = false }: Restart = {}): Promise<void> {
+    return this.inTurn(async () => {
       await this.end(signal);
       this.version = version ?? this.version;
       this.transport = transport ?? this.transport;
       await pause?.();
-      await this.start();
+      await this.start(mayBeRefused);
     });
-    this.turn = Promise.allSettled([restarted]);
-    return restarted;
+  }
+
+  /** Ends the process, and starts none until the next `restart`. */
+  stop(signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
+    return this.inTurn(() => this.end(signal));
+  }
+
+  /** Halts the process until `during` has settled. Its connections stay open, as when its host is suspended. */
+  freeze(during: () => Promise<unknown>): Promise<void> {
+    return this.inTurn(async () => {
+      const child = this.running?.child;
+      child?.kill('SIGSTOP');
+      await during().finally(() => child?.kill('SIGCONT'));
+    });
   }
 
   async close(): Promise<void> {
     this.isClosed = true;
     await this.end('SIGKILL');
     await this.turn;
+  }
+
+  private inTurn(work: () => Promise<void>): Promise<void> {
+    const done = this.turn.then(work);
+    this.turn = Promise.allSettled([done]);
+    return done;
   }
 
   private async end(signal: NodeJS.Signals): Promise<void> {
@@ -94,7 +114,7 @@ export class Instance {
   }
 
   /** `start()` may reject during a fault. Then the next process tries again. */
-  private async start(): Promise<void> {
+  private async start(mayBeRefused: boolean): Promise<void> {
     const deadline = AbortSignal.timeout(milliseconds.start);
     const giveUp = (): void => void this.end('SIGKILL');
     deadline.addEventListener('abort', giveUp);
@@ -102,7 +122,7 @@ export class Instance {
       while (!this.isClosed) {
         const program = (this.running = this.spawn());
         const [said] = await Promise.allSettled([program.says(/^started$/m)]);
-        if (said.status === 'fulfilled') return;
+        if (said.status === 'fulfilled' || mayBeRefused) return;
         if (deadline.aborted) throw new Error(`${this.options.name} does not start:\n${program.stderr()}`);
         await sleep(milliseconds.pause);
       }

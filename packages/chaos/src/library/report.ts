@@ -1,7 +1,7 @@
 import { clock, tableOf } from '../report.js';
 import { type Violation, violationKinds } from './violations.js';
 import { groupBy } from './deliveries.js';
-import { faultKinds, type PastFault } from './faults.js';
+import { faultKinds, trialKinds, type PastFault } from './faults.js';
 import type { History } from './history.js';
 import type { PastPause } from './pauses.js';
 
@@ -55,9 +55,10 @@ const describe = (what: string, { began, ended }: Pick<PastFault, 'began' | 'end
   `${clock(began - start)}  ${what}, for ${((ended - began) / 1_000).toFixed(1)} s`;
 
 const rowsOf = ({ history, violations }: LibraryOutcome): readonly (readonly [label: string, value: string])[] => {
-  const { sent, calls, effects, sagaEffects, deadLetters, faults, pauses, processes } = history;
+  const { sent, calls, effects, sagaEffects, renewalEffects, deadLetters, faults, pauses, processes } = history;
   const timers = sent.filter(({ due }) => due !== null).length;
-  const deploys = faults.filter(({ kind }) => !Object.hasOwn(faultKinds, kind)).length;
+  const deploys = faults.filter(({ kind }) => !Object.hasOwn({ ...faultKinds, ...trialKinds }, kind)).length;
+  const requests = renewalEffects.filter(({ round }) => round === 0).length;
   const steps = sagaEffects.filter(({ step }) => step !== null);
   const sagas = steps.filter(({ step }) => step === 'none').length;
   return [
@@ -65,6 +66,7 @@ const rowsOf = ({ history, violations }: LibraryOutcome): readonly (readonly [la
     ['calls of handlers, own failures', `${calls.length}, ${calls.filter(({ failure, timeout }) => failure ?? timeout).length}`],
     ['effects, dead letters', `${effects.length}, ${deadLetters.length}`],
     ['sagas, their steps, their commands', `${sagas}, ${steps.length}, ${sagaEffects.length - steps.length}`],
+    ['changes of timers, their rounds', `${requests}, ${renewalEffects.length - requests}`],
     ['faults, deploys, pauses', `${faults.length - deploys}, ${deploys}, ${pauses.length}`],
     ['processes, database clients', `${processes.length}, ${new Set(processes.map(({ client }) => client)).size}`],
     ...Object.entries(violationKinds).map(

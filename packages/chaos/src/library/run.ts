@@ -10,10 +10,11 @@ import { checkHistory } from './checks.js';
 import type { Violation } from './violations.js';
 import { deliveriesOf, isOpen } from './deliveries.js';
 import { runFaults } from './episodes.js';
-import type { PastFault } from './faults.js';
+import { oldInstance, type PastFault } from './faults.js';
 import { type History, readHistory } from './history.js';
 import { addLoad } from './instance/load.js';
 import { type PastPause, runPauses } from './pauses.js';
+import { checkRenewals } from './renewals.js';
 import { describeFault, describePause, type LibraryOutcome } from './report.js';
 import { checkSagas } from './sagas.js';
 import { planScenario } from './scenario.js';
@@ -57,7 +58,7 @@ const runIn = async (
   { seed, minutes, broker, release, progress, signal }: LibraryOptions,
 ): Promise<LibraryOutcome> => {
   const scenario = planScenario(seed, minutes, { broker, release });
-  const { durationMs, versions, hasSaga, eventsIn, backlogBefore } = scenario;
+  const { durationMs, versions, hasNewerFeatures, eventsIn, backlogBefore } = scenario;
   const crashes: Violation[] = [];
   const faults: PastFault[] = [];
   const pauses: PastPause[] = [];
@@ -71,14 +72,14 @@ const runIn = async (
     program: await programFor(release),
     random: createRandom(seed).fork('instances'),
     consumersOf: (version) => versions[version]?.consumers ?? [],
-    hasSaga,
+    hasNewerFeatures,
     onError: (about, problem) => crashes.push({ kind: 'crash', about, problem, at: Date.now() }),
   });
   const interrupt = (): void => void Promise.allSettled(system.instances.map((instance) => instance.close()));
   signal.addEventListener('abort', interrupt);
   try {
     signal.throwIfAborted();
-    await Promise.all(system.instances.map((instance) => instance.restart('SIGKILL')));
+    await Promise.all(system.instances.filter(({ role }) => role !== oldInstance).map((instance) => instance.restart('SIGKILL')));
     const began = Date.now();
     let [second, newest] = [0, 0];
     const load = setInterval(() => addLoad(directory, eventsIn((second += 1), newest)), 1_000);
@@ -93,7 +94,7 @@ const runIn = async (
     };
     try {
       await Promise.all([
-        runFaults(system, scenario, { began, onDeploy, onEnd, signal }),
+        runFaults(system, scenario, { began, onDeploy, addLoad: (events) => addLoad(directory, events), onEnd, signal }),
         runPauses(system.database, scenario.pauses, { began, onPause, signal }),
       ]);
       await sleep(Math.max(afterFaultsMs, began + durationMs - Date.now()), undefined, { signal });
@@ -120,12 +121,14 @@ const untilAtRest = async (read: () => Promise<History>, signal: AbortSignal): P
     // The schedule goes on after the load.
     const sent = new Set(history.sent.map(({ key }) => key));
     const found =
-      [...history.effects, ...history.deadLetters].filter(({ key }) => sent.has(key)).length + history.sagaEffects.length;
+      [...history.effects, ...history.deadLetters].filter(({ key }) => sent.has(key)).length +
+      history.sagaEffects.length +
+      history.renewalEffects.length;
     if (found > results) [quiet, results] = [0, found];
     const isFinished =
       !deliveriesOf(history).some(isOpen) &&
       checkStoredEvents(history).length === 0 &&
-      !checkSagas(history).some(({ kind }) => kind === 'lost');
+      ![...checkSagas(history), ...checkRenewals(history)].some(({ kind }) => kind === 'lost');
     if (quiet >= (isFinished ? polls.finished : polls.stuck)) return history;
     await sleep(pollMs, undefined, { signal });
   }

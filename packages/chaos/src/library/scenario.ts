@@ -10,8 +10,10 @@ import {
   type PlannedEvent,
 } from './instance/settings.js';
 import { type PlannedPause, planPauses } from './pauses.js';
+import { renewalEventsIn } from './renewals.js';
 import { sagaEventsIn } from './sagas.js';
 import { type BrokerPlan, drawBrokerPlan, type Move, planMoves } from './transports.js';
+import { trialConsumers } from './trials.js';
 import { drawClock, planVersions, types, type Version } from './versions.js';
 
 export interface Scenario {
@@ -20,7 +22,7 @@ export interface Scenario {
   readonly moves: readonly Move[];
   readonly pauses: readonly PlannedPause[];
   readonly versions: readonly Version[];
-  readonly hasSaga: boolean;
+  readonly hasNewerFeatures: boolean;
   /** The events of a second, while this version is the newest. On a busy machine, faults take longer than planned and the load goes on. */
   readonly eventsIn: (second: number, version: number) => readonly PlannedEvent[];
   /** Events that are half done when the deploy of this version changes their consumers. */
@@ -50,18 +52,20 @@ export const planScenario = (seed: number, minutes: number, { broker, release }:
     episodes,
     moves: broker === 'change' ? planMoves(random.fork('moves'), durationMs) : [],
     pauses: planPauses(random.fork('pauses'), durationMs, versions),
-    versions,
-    hasSaga: true,
+    // They are never paused, because their checks look for idle slots.
+    versions: versions.map((version) => ({ ...version, consumers: [...version.consumers, ...trialConsumers] })),
+    hasNewerFeatures: true,
     eventsIn: (second, version) => [
       ...drawSecond(random.fork(`second ${second}`), second, version, versions[version]?.consumers ?? []),
       ...sagaEventsIn(random, second),
+      ...renewalEventsIn(random, second),
     ],
     backlogBefore: (version) => drawBacklog(random.fork(`backlog ${version}`), version, versions),
   };
   return release === 'dc502a1' ? withoutNewerFeatures(scenario) : scenario;
 };
 
-/** dc502a1 has no `prefetch`, named timers, schedules, rate limits, RetryAfter, pauses or sagas. */
+/** The release before 0.2.0 has no `prefetch`, named timers, schedules, rate limits, RetryAfter, pauses or sagas, so trials cannot check it. */
 const withoutNewerFeatures = (scenario: Scenario): Scenario => {
   const consumerOf = ({ options: { prefetch: _prefetch, rateLimit: _limit, ...options }, ...rest }: PlannedConsumer) =>
     rest.runs ? [] : { ...rest, options };
@@ -72,11 +76,14 @@ const withoutNewerFeatures = (scenario: Scenario): Scenario => {
   });
   return {
     ...scenario,
+    episodes: scenario.episodes.filter(({ trial }) => !trial),
     pauses: [],
-    hasSaga: false,
+    hasNewerFeatures: false,
     versions: scenario.versions.map((version) => ({ ...version, consumers: version.consumers.flatMap(consumerOf) })),
     eventsIn: (second, version) =>
-      scenario.eventsIn(second, version).flatMap((event) => (event.data.saga ? [] : { ...event, data: dataOf(event.data) })),
+      scenario
+        .eventsIn(second, version)
+        .flatMap((event) => ((event.data.saga ?? event.data.renewal) ? [] : { ...event, data: dataOf(event.data) })),
   };
 };
 

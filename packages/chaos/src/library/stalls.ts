@@ -30,6 +30,8 @@ export const checkStalls = (history: History, deliveries: readonly Delivery[]): 
       if (!statuses.some((status) => status.problems.some((problem) => canExplain(history, waiting, status, problem))))
         return [{ kind: 'hidden', about, problem: `${waited}, and no status() had a problem for it`, at }];
       const faults = history.faults.filter(({ began, ended }) => began < to && ended > at);
+      // Work may wait for the locks of a frozen instance for a minute. workers.ts checks that.
+      if (faults.some(({ kind }) => kind === 'frozen')) return [];
       const faulty = new Set(faults.flatMap(({ instances }) => instances));
       const healthy = witnesses.find(({ instance }) => !faulty.has(instance) && !faulty.has(publisher));
       return healthy ? [{ kind: 'blocked', about, problem: `${waited}, although no fault hit ${healthy.name}`, at }] : [];

@@ -6,7 +6,7 @@ import pg from 'pg';
 import type { Random } from '../random.js';
 import { through } from '../system.js';
 import { type Broker, brokerOf, namespace } from './broker.js';
-import { consumerInstances, consumerService, publisher } from './faults.js';
+import { consumerInstances, consumerService, oldInstance, publisher } from './faults.js';
 import { type ClientName, clientNames, type Settings, tables } from './instance/settings.js';
 import { Instance } from './instances.js';
 import type { BrokerPlan, Transport } from './transports.js';
@@ -21,7 +21,7 @@ export interface LibrarySystem {
   readonly stop: () => Promise<void>;
 }
 
-interface SystemOptions extends Pick<Settings, 'directory' | 'prisma' | 'hasSaga'> {
+interface SystemOptions extends Pick<Settings, 'directory' | 'prisma' | 'hasNewerFeatures'> {
   readonly program: string;
   readonly broker: BrokerPlan;
   readonly random: Random;
@@ -31,7 +31,7 @@ interface SystemOptions extends Pick<Settings, 'directory' | 'prisma' | 'hasSaga
 
 /** Starts the servers, but no instance yet. When it rejects, nothing is left running. */
 export const startLibrarySystem = async (options: SystemOptions): Promise<LibrarySystem> => {
-  const { directory, prisma, program, broker, random, consumersOf, hasSaga, onError } = options;
+  const { directory, prisma, program, broker, random, consumersOf, hasNewerFeatures, onError } = options;
   await mkdir(join(directory, 'counters'));
   const servers = await serversFor(broker, directory);
   // A lost connection fails the next query.
@@ -48,7 +48,7 @@ export const startLibrarySystem = async (options: SystemOptions): Promise<Librar
   try {
     await database.query(tables);
     const clients = random.shuffle(clientNames);
-    for (const [index, name] of [...consumerInstances, publisher].entries()) {
+    for (const [index, name] of [...consumerInstances, publisher, oldInstance].entries()) {
       await database.query(`create role "${name}" superuser login password '${name}'`);
       const proxies = {
         database: await TcpProxy.listen(servers.database.port),
@@ -69,7 +69,8 @@ export const startLibrarySystem = async (options: SystemOptions): Promise<Librar
         ...fixed,
         broker: brokerUrl && transport === 'rabbitmq' ? brokerUrl : 'postgres',
         consumers: name === publisher ? [] : consumersOf(version),
-        hasSaga: hasSaga && name !== publisher,
+        hasNewerFeatures: hasNewerFeatures && name !== publisher,
+        isOld: name === oldInstance,
         publishesLoad: name === publisher,
         client: nextClient(),
         stopTimeoutMs: own.pick([100, 500, 10_000]),

@@ -45,18 +45,35 @@ const checkRuns = ({ effects }: History): readonly Violation[] => {
 /** A busy machine can stop a process between the library's decision and the handler's first line. */
 const descheduledMs = 1_000;
 
+/** So can a freeze, for much longer. */
+const followsFreeze = ({ faults }: History, call: Call): boolean =>
+  faults.some(
+    ({ kind, instances, began, ended }) =>
+      kind === 'frozen' &&
+      instances.some((instance) => call.process.startsWith(`${instance}#`)) &&
+      call.began > began &&
+      call.began < ended + descheduledMs,
+  );
+
 /** Counts one handler at a time, because the handlers of an event share an attempt. */
 const checkRateLimits = (history: History): readonly Violation[] =>
   [...groupBy(history.calls, ({ consumer, handler }) => `${consumer} ${handler}`).values()].flatMap((own) => {
     const { rateLimit } = versionsOf(history, own[0]?.consumer ?? '').find(Boolean)?.options ?? {};
     if (!rateLimit) return [];
     const { max, perMs } = rateLimit;
-    const calls = own.toSorted((one, other) => one.began - other.began);
+    const calls = own.filter((call) => !followsFreeze(history, call)).toSorted((one, other) => one.began - other.began);
     const excess = calls.find(({ began }, index) => began - (calls[index - max]?.began ?? -Infinity) < perMs - descheduledMs);
     return excess ? early(excess, `after ${max} other calls within ${perMs} ms`) : [];
   });
 
-const outages = new Set<PastFault['kind']>(['login refused', 'read-only', 'database silent', 'broker silent', 'broker cut']);
+const outages = new Set<PastFault['kind']>([
+  'frozen',
+  'login refused',
+  'read-only',
+  'database silent',
+  'broker silent',
+  'broker cut',
+]);
 
 /**
  * An instance has 2 seconds to learn of a pause. They are counted in answers of `status()`, so a busy machine gets more. One that a fault has hit

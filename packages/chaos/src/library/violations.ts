@@ -3,6 +3,8 @@ export const violationKinds = {
   repeated: 'effects that happened twice',
   'late write': 'writes after the end of an attempt',
   'repeated call': 'handlers that an outage called again and again',
+  revived: 'timers that went on after their end',
+  'wrong time': 'timers with another event.time',
   disorder: 'effects out of order',
   early: 'calls before their time, over a limit or in a pause',
   'dead letter': "dead letters without the handler's own failures",

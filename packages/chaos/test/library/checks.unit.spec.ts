@@ -89,6 +89,7 @@ const found = (changes: Partial<History>): readonly string[] =>
     calls: [],
     effects: [effect('e1')],
     sagaEffects: [],
+    renewalEffects: [],
     deadLetters: [],
     statuses: statuses('ledger-1#1'),
     storing: [],
@@ -106,6 +107,79 @@ const deploy = (before: PlannedConsumer, after: PlannedConsumer): Partial<Histor
 describe('checks of the library', () => {
   it('find nothing in a flawless history', () => {
     expect(found({})).to.deep.equal([]);
+  });
+
+  describe('timers that renew themselves', () => {
+    const rounds = (request: string, last = 6) => Array.from({ length: last + 1 }, (_, round) => `${request} ${round}`);
+    /** A row is `REQUEST ROUND`, and words for what is special about it. */
+    const foundFor = (rows: readonly string[], changes: Partial<History> = {}) =>
+      found({
+        renewalEffects: rows.map((row) => {
+          const [request = '', round] = row.split(' ');
+          const marks = {
+            isCancel: row.includes('cancel'),
+            isSuperseded: row.includes('superseded'),
+            shiftMs: row.includes('late') ? 500 : 0,
+          };
+          return { subject: 'plan', request, round: Number(round), process: 'ledger-1#1', at: seconds(6), ...marks };
+        }),
+        ...changes,
+      });
+
+    it('may finish the round that runs when they are replaced or cancelled, but set no other', () => {
+      expect(foundFor([...rounds('a', 1), 'b 0 cancel', 'a 2 superseded'])).to.deep.equal([]);
+      expect(foundFor([...rounds('a', 1), ...rounds('b')])).to.deep.equal([]);
+      expect(foundFor([...rounds('a', 1), 'b 0 cancel', 'a 2 superseded', 'a 3 superseded'])).to.deep.equal(['revived: timer a']);
+    });
+
+    it('run each round of the last request once, with its planned time', () => {
+      expect(foundFor([...rounds('a', 1), ...rounds('b', 5)])).to.deep.equal(['lost: timer b']);
+      expect(foundFor([...rounds('a'), 'a 6'])).to.deep.equal(['repeated: timer a']);
+      expect(foundFor([...rounds('a', 5), 'a 6 late'])).to.deep.equal(['wrong time: timer a']);
+      expect(foundFor([], { sent: [event('a', { type: 'renewal.requested' })] })).to.deep.equal(['lost: request a']);
+    });
+  });
+
+  describe('slow and frozen workers', () => {
+    const both = {
+      processes: [processOf('ledger-1#1'), processOf('ledger-2#1')],
+      statuses: [...statuses('ledger-1#1'), ...statuses('ledger-2#1')],
+      effects: [],
+    };
+
+    it('must leave a job to an instance with a free slot, unless a fault excuses them', () => {
+      const waitingUntil = (second: number, faults: readonly PastFault[] = []) =>
+        found({
+          ...both,
+          faults,
+          sent: ['a', 'b', 'c'].map((key) => event(key, { type: 'export.requested' })),
+          calls: [5, 5, second].map((at, index) =>
+            call(at, { consumer: 'export', keys: ['abc'.charAt(index)], ended: seconds(at + 40) }),
+          ),
+        });
+      expect(waitingUntil(45)).to.deep.equal(['blocked: export c']);
+      expect([waitingUntil(26), waitingUntil(45, [fault('broker cut', 4, 30)])]).to.deep.equal([[], []]);
+    });
+
+    it('must block neither new jobs nor, after a minute, their own', () => {
+      const sent = Array.from({ length: 90 }, (_, second) =>
+        event(`i${second}`, { type: 'invoice.requested', at: seconds(second + 5) }),
+      );
+      const others = sent.map(({ key, at }) => call(at / 1_000, { consumer: 'invoice', process: 'ledger-2#1', keys: [key] }));
+      const held = call(2, { consumer: 'invoice', keys: ['held'], ended: seconds(98) });
+      const foundFor = (calls: readonly Call[], takenOverAt: number, by = 'ledger-2#1') =>
+        found({
+          ...both,
+          sent,
+          calls,
+          faults: [fault('frozen', 3, 98)],
+          effects: [effect('held', { consumer: 'invoice', call: `${by}/1`, at: seconds(takenOverAt) })],
+        });
+      expect(foundFor([held, ...others], 70)).to.deep.equal([]);
+      expect(foundFor([held, ...others], 2, 'ledger-1#1')).to.deep.equal(['blocked: invoice held']);
+      expect(foundFor([held, ...others], 99)).to.deep.equal(['blocked: invoice held']);
+      expect(foundFor([held, ...others.slice(0, 15)], 70)).to.deep.equal(['blocked: ledger-2#1']);
+    });
   });
 
   describe('sagas', () => {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { createRandom } from '../../src/random.js';
-import { faultKinds } from '../../src/library/faults.js';
+import { faultKinds, trialKinds } from '../../src/library/faults.js';
 import { behaviourKinds, handlersFor } from '../../src/library/instance/settings.js';
 import { brokerOfSeed, planScenario } from '../../src/library/scenario.js';
 import { brokerPlans } from '../../src/library/transports.js';
@@ -16,24 +16,25 @@ describe('scenario for the library', () => {
     for (const [index, part] of planOf(1).entries()) expect(part).not.to.deep.equal(planOf(2)[index]);
   });
 
-  it('has every kind of fault, change and behaviour within ten minutes', () => {
+  it('has every kind of fault, trial, change and behaviour within ten minutes', () => {
     const { episodes, versions, eventsIn } = planScenario(1, 10);
     const events = Array.from({ length: 200 }, (_, second) => eventsIn(second, 0)).flat();
     const kinds = (items: readonly { readonly kind: string }[]) => [...new Set(items.map(({ kind }) => kind))];
     expect(kinds(episodes.flatMap(({ faults }) => faults))).to.have.members(Object.keys(faultKinds));
+    expect(kinds(episodes.flatMap(({ trial }) => trial ?? []))).to.have.members(Object.keys(trialKinds));
     expect(kinds(versions.flatMap(({ changes }) => changes))).to.have.members(changeKinds);
     expect(kinds(events.flatMap(({ data }) => Object.values(data.behaviours)))).to.have.members(behaviourKinds);
   });
 
-  it('has named timers, a schedule, a rate limit, RetryAfter, pauses and sagas, unless it is for dc502a1', () => {
+  it('has named timers, a schedule, a rate limit, RetryAfter, pauses, sagas and renewals, unless it is for dc502a1', () => {
     const featuresFor = (release?: string) => {
       const { versions, pauses, eventsIn } = planScenario(1, 3, { release });
       const plan = JSON.stringify([versions, pauses, Array.from({ length: 100 }, (_, second) => eventsIn(second, 0))]);
-      return ['entry.due', 'runs', 'rateLimit', 'RetryAfter', 'isResumed', 'trip.requested'].filter((word) =>
+      return ['entry.due', 'runs', 'rateLimit', 'RetryAfter', 'isResumed', 'trip.requested', 'renewal'].filter((word) =>
         plan.includes(word),
       );
     };
-    expect(featuresFor()).to.have.length(6);
+    expect(featuresFor()).to.have.length(7);
     expect(featuresFor('dc502a1')).to.deep.equal([]);
   });
 

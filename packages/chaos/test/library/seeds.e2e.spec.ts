@@ -5,11 +5,11 @@ import { runLibraryChaos } from '../../src/library/run.js';
 import { progressOn } from '../../src/report.js';
 
 describe('yarn chaos --library @long', () => {
-  // The first has an outage that is long enough for a stall. The second has two deploys among short faults. In the third, the publisher
+  // The first has an outage that is long enough for a stall. The second has two deploys and a freeze among short faults. In the third, the publisher
   // changes first, and the consumers' old instances stop before the new ones start.
   for (const [broker, seed] of [
-    ['rabbitmq', 138],
-    ['postgres', 29],
+    ['rabbitmq', 1],
+    ['postgres', 53],
     ['change', 16],
   ] as const)
     it(`finds no broken promise with --broker ${broker} and seed ${seed}`, async function () {

@@ -5,7 +5,7 @@ import { checkServices } from '../../src/checks.js';
 import { deliveredWithVoucher } from '../../src/histories.js';
 import { readArchive, readServices, withServiceDatabase } from '../../src/stored-state.js';
 import { eventually } from '../support/eventually.js';
-import { redrive, rollingReleases, type Shop, startShop, useServers } from './support.js';
+import { previousRelease, redrive, type Shop, startShop, useServers } from './support.js';
 
 const card = { creditCardDetails: { number: '4242424242424242', cvt: '123', expiry: '12/2099' } };
 const paidByCard = { ...deliveredWithVoucher, payment: ['payment.requested', 'payment.attempted', 'payment.confirmed'] };
@@ -131,31 +131,30 @@ describe('The shop after an update @long', () => {
     expect(await startShop(unpackRelease('c1d40ef'), env).catch(String)).to.include('already exists');
   });
 
-  for (const release of rollingReleases)
-    it(`migrates while ${release} runs, works beside it, and can go back to it`, async () => {
-      const env = { DATABASE_URL: servers.databaseUrl, AMQP_URL: servers.brokerUrl, IDEMPOTENCY_SECRET: 'the same for both' };
-      const accepted: string[] = [];
-      const order = async (placing: Shop, paying: Shop): Promise<void> => {
-        for (let count = 0; count < 10; count += 1) accepted.push(await placing.place({ items: [{ name: 'tea', price: 207 }] }));
-        const request = ['/api/orders', { amount: 207, paymentMode: 'manual' }, randomUUID()] as const;
-        const { body } = await placing.call(...request);
-        accepted.push(body.id);
-        expect(await paying.call(...request)).to.deep.equal({ status: 201, isReplayed: true, body });
-        await untilStatus(paying, `/api/payments/${body.id}`, 'pending');
-        expect(await paying.call(`/api/payments/pay/${body.id}`, card)).to.include({ status: 200 });
-      };
-      const old = await startShop(unpackRelease(release), env);
-      await order(old, old);
-      expect(await startProgram(mainOf('order-service'), env, ['--migrate']).exited).to.equal(0);
-      const [shop] = await Promise.all([startShop(repository, env), order(old, old)]);
-      await Promise.all([order(old, shop), order(shop, old)]);
-      await old.end('SIGTERM');
-      await order(shop, shop);
-      const back = await startShop(unpackRelease(release), env);
-      await order(back, shop);
-      await shop.end('SIGKILL');
-      await order(back, back);
-      await untilDelivered(accepted);
-      expect((await back.call('/api/ops/dead-letters')).body.data).to.deep.equal([]);
-    });
+  it(`migrates while ${previousRelease} runs, works beside it, and can go back to it`, async () => {
+    const env = { DATABASE_URL: servers.databaseUrl, AMQP_URL: servers.brokerUrl, IDEMPOTENCY_SECRET: 'the same for both' };
+    const accepted: string[] = [];
+    const order = async (placing: Shop, paying: Shop): Promise<void> => {
+      for (let count = 0; count < 10; count += 1) accepted.push(await placing.place({ items: [{ name: 'tea', price: 207 }] }));
+      const request = ['/api/orders', { amount: 207, paymentMode: 'manual' }, randomUUID()] as const;
+      const { body } = await placing.call(...request);
+      accepted.push(body.id);
+      expect(await paying.call(...request)).to.deep.equal({ status: 201, isReplayed: true, body });
+      await untilStatus(paying, `/api/payments/${body.id}`, 'pending');
+      expect(await paying.call(`/api/payments/pay/${body.id}`, card)).to.include({ status: 200 });
+    };
+    const old = await startShop(unpackRelease(previousRelease), env);
+    await order(old, old);
+    expect(await startProgram(mainOf('order-service'), env, ['--migrate']).exited).to.equal(0);
+    const [shop] = await Promise.all([startShop(repository, env), order(old, old)]);
+    await Promise.all([order(old, shop), order(shop, old)]);
+    await old.end('SIGTERM');
+    await order(shop, shop);
+    const back = await startShop(unpackRelease(previousRelease), env);
+    await order(back, shop);
+    await shop.end('SIGKILL');
+    await order(back, back);
+    await untilDelivered(accepted);
+    expect((await back.call('/api/ops/dead-letters')).body.data).to.deep.equal([]);
+  });
 });

@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { serviceNames } from '@ordermill/contracts';
+import { type OrderResponse, serviceNames } from '@ordermill/contracts';
 import { defaultRetryPolicy, namesOf } from '@ordermill/eventing/event-sourcing';
 import { withChannel } from '@ordermill/eventing/testing';
 import {
@@ -16,8 +16,8 @@ import {
 import { expect } from 'chai';
 import pg from 'pg';
 
-/** The releases whose instances may run beside this version. */
-export const rollingReleases = releasesWith('usage.txt').filter((name) => name !== 'c1d40ef');
+/** The only release whose instances may run beside this version. Those of older releases stop before the update. */
+export const previousRelease = releasesWith('usage.txt').at(-1) ?? '';
 
 /** Gives a suite private servers, which are empty before each test. */
 export const useServers = (): { readonly databaseUrl: string; readonly brokerUrl: string } => {
@@ -55,7 +55,10 @@ export const useServers = (): { readonly databaseUrl: string; readonly brokerUrl
 interface Answer {
   readonly status: number;
   readonly isReplayed: boolean;
-  readonly body: { readonly id: string; readonly status?: string; readonly data?: readonly { readonly id: string }[] };
+  readonly body: Pick<OrderResponse, 'id' | 'items' | 'parcels'> & {
+    readonly status?: string;
+    readonly data?: readonly { readonly id: string }[];
+  };
 }
 
 /** Sends a GET as an admin, or with a body a POST. */

@@ -13,6 +13,7 @@ import {
   type PlannedConsumer,
   type PlannedHandler,
   runEachSeconds,
+  sequenceConsumer,
   type Settings,
 } from './settings.js';
 
@@ -27,13 +28,15 @@ export interface Service {
 type Event = library.CloudEvent<EventData>;
 
 const { PermanentError } = library;
-const everyRun = { pattern: `*/${runEachSeconds} * * * * *`, missed: 'all' } as const;
+const patterns = { current: `*/${runEachSeconds} * * * * *`, old: '0 0 29 2 *' };
 
 /** Each handler writes one row of `effects` for each event, and behaves as the data of the event says. */
 export const addHandlers = (service: Service, consumer: PlannedConsumer): void => {
-  const { eventing } = service;
+  const { eventing, settings } = service;
   const { name, takesBatches, handlers, options, runs } = consumer;
-  const { transaction: hasTransaction = true, ...others } = options;
+  const { transaction: hasTransaction = true, ordered, ...common } = options;
+  const others = ordered && !(settings.isOld && name === sequenceConsumer) ? { ...common, ordered } : common;
+  const everyRun = { pattern: settings.isOld ? patterns.old : patterns.current, missed: 'all' } as const;
   if (!hasTransaction) {
     const added = eventing.consumer(name, { ...others, transaction: false });
     for (const handler of handlers) {
@@ -196,7 +199,7 @@ class Call {
       case 'sets its role':
         return void (await client.run(tx, 'set local role tenant'));
       case 'is slow':
-        return sleep(slowMs, undefined, { signal });
+        return sleep(behaviour.ms ?? slowMs, undefined, { signal });
       case 'throws RetryAfter':
       case 'throws RetryAfter, and pauses':
         journal.write({ type: 'put off', call: this.id });

@@ -7,10 +7,13 @@ import { openClient } from './clients.js';
 import { addHandlers, send, type Service } from './handlers.js';
 import { Journal } from './journal.js';
 import { followLoad } from './load.js';
+import { addRenewals } from './renewals.js';
 import { addSaga } from './sagas.js';
 import { defaultConsumer, type Settings } from './settings.js';
 
 const statusIntervalMs = 2_000;
+/** Leaves transactions for the other consumers while slow jobs and renewals hold theirs. */
+const maxTransactions = 9;
 
 const settings = JSON.parse(readFileSync(process.argv[2] ?? '', 'utf8')) as Settings;
 const stopping = new AbortController();
@@ -21,10 +24,20 @@ const start = async (): Promise<Service> => {
   const client = await openClient(settings);
   const { concurrency, retry, timeoutMs } = consumers.find((consumer) => consumer.name === defaultConsumer)?.options ?? {};
   const { database } = client;
-  const eventing = createEventing({ service: name, namespace, database, broker, onError, concurrency, retry, timeoutMs });
+  const eventing = createEventing({
+    service: name,
+    namespace,
+    database,
+    broker,
+    onError,
+    concurrency,
+    retry,
+    timeoutMs,
+    maxTransactions,
+  });
   const service = { settings, eventing, client, journal: new Journal(directory, settings.process), stopping: stopping.signal };
   for (const consumer of consumers) addHandlers(service, consumer);
-  if (settings.hasSaga) addSaga(service);
+  if (settings.hasNewerFeatures) for (const add of [addSaga, addRenewals]) add(service);
   const { attached, problems } = await eventing.start();
   service.journal.write({ type: 'status', attached, problems });
   return service;

@@ -18,12 +18,18 @@ export interface Settings {
   readonly directory: string;
   readonly stopTimeoutMs: number;
   readonly consumers: readonly PlannedConsumer[];
-  readonly hasSaga: boolean;
+  /** Adds the saga, and the timers that renew themselves. */
+  readonly hasNewerFeatures: boolean;
+  /** An instance of an earlier deploy: its `sequenceConsumer` is not ordered, and its schedule has another pattern. */
+  readonly isOld: boolean;
   readonly publishesLoad: boolean;
 }
 
 /** The name that a plan has for the consumer of `eventing.on`. */
 export const defaultConsumer = 'default';
+
+/** An ordered consumer that is idle when an old instance starts. `start()` refuses to turn off `ordered` while events are held. */
+export const sequenceConsumer = 'sequence';
 
 export interface PlannedConsumer {
   readonly name: string;
@@ -70,7 +76,22 @@ export interface EventData {
   readonly next?: NextEvent;
   /** For an event of the saga. With `throws`, its step fails once. */
   readonly saga?: { readonly deadlineMs: number; readonly throws: boolean };
+  readonly renewal?: Renewal;
 }
+
+/** A request to set or cancel the timer whose key is the subject of the event. */
+export interface Renewal {
+  /** Null cancels the timer. */
+  readonly consumer: string | null;
+  /** Whether each round sets the next one before its work, or after it. */
+  readonly setsFirst: boolean;
+  /** The number of calls of the first round that throw. */
+  readonly failures: number;
+}
+
+export const renewalRounds = 6;
+export const renewalConsumers = { requests: 'plans', named: 'renewals', withoutTransaction: 'renewal-calls' } as const;
+export const renewalTypes = { requested: 'renewal.requested', due: 'renewal.due' } as const;
 
 /** All versions have the saga, and the consumer that takes its commands. */
 export const sagaConsumers = { saga: 'trip', partner: 'partner' } as const;
@@ -110,6 +131,8 @@ export interface Behaviour {
   readonly times: number;
   /** A handler without a transaction does it before it calls `transaction`. */
   readonly isEarly: boolean;
+  /** How long a slow call takes, if not the usual time. */
+  readonly ms?: number;
 }
 
 /** The patterns and types of a plan have two words, and no `#`. */
@@ -121,6 +144,9 @@ export const tables = `
   create table sent (position serial, key text, type text, source text, subject text, at timestamptz, due timestamptz, consumer text);
   create table effects (position serial, consumer text, handler text, key text, call text, is_late boolean, at timestamptz);
   create table saga_effects (position serial, subject text, step text, type text, count integer, process text, at timestamptz);
+  create table renewal_effects (
+    position serial, subject text, request text, round integer, is_cancel boolean, shift_ms float8, is_superseded boolean, process text, at timestamptz);
+  create index on renewal_effects (subject);
   create role tenant;
   grant insert on effects to tenant;
   grant usage on effects_position_seq to tenant`;

@@ -1,0 +1,88 @@
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type * as Library from '@ordermill/eventing';
+import type * as Pg from '@ordermill/eventing/pg';
+import { unpackRelease } from '@ordermill/testbed';
+import type pg from 'pg';
+
+export const current = 'this version';
+
+const load = (version: string, entry: string): Promise<unknown> =>
+  import(
+    version === current ? entry : pathToFileURL(createRequire(join(unpackRelease(version), 'program.js')).resolve(entry)).href
+  );
+
+/** The library of this checkout, or that of a release. */
+export const libraryOf = async (version: string): Promise<typeof Library & typeof Pg> => ({
+  ...((await load(version, '@ordermill/eventing')) as typeof Library),
+  ...((await load(version, '@ordermill/eventing/pg')) as typeof Pg),
+});
+
+/** Work whose name starts with `prefix` fails in every instance. `failed` has the names that did. */
+export interface Hold {
+  prefix: string | undefined;
+  readonly failed: Set<string>;
+}
+
+const heldError = 'held on purpose';
+/** Enough retries for held work to outlast an update on a busy machine. */
+const retry = { attempts: 1, delays: Array.from({ length: 100 }, () => 1_000) };
+
+/** Starts a service with every kind of waiting work. Each piece of work has a name, which its handler writes to `effects`. */
+export const startWorker = async (version: string, pool: pg.Pool, broker: string, hold: Hold) => {
+  const { createEventing, fromPg, RetryAfter } = await libraryOf(version);
+  const database = fromPg(pool);
+  const errors: string[] = [];
+  const onError = (error: unknown) => void (String(error).includes(heldError) || errors.push(`${version}: ${String(error)}`));
+  const eventing = createEventing({ service: 'worker', namespace: 'acme', database, broker, retry, onError });
+
+  const record = async (tx: pg.PoolClient, name: string): Promise<void> => {
+    await tx.query('insert into effects values ($1, $2)', [name, version]);
+    if (hold.prefix === undefined || !name.startsWith(hold.prefix)) return;
+    hold.failed.add(name);
+    throw name.includes('postponed') ? new RetryAfter(1_000) : new Error(heldError);
+  };
+  const handle = ({ data }: { data: unknown }, tx: pg.PoolClient) => record(tx, (data as { name: string }).name);
+  eventing.on('invoice.*', handle);
+  eventing.consumer('stock', { ordered: true, retry }).on('stock.*', handle);
+  eventing.consumer('mail', { retry }).on('mail.*', handle);
+  eventing
+    .consumer('clock', { retry })
+    .cron('tick', { pattern: '* * * * * *', missed: 'all' }, ({ time }, tx) => record(tx, `run ${time}`));
+  eventing
+    .saga('trip', { steps: ['booking'], retry })
+    .start('trip.requested', ({ subject }, begin) => {
+      begin('booking', {}).deadline(subject.endsWith('deadline') ? 0 : 3_600_000);
+    })
+    .on('booking', 'trip.booked', (_, saga) => record(saga.tx, saga.done().subject))
+    .onDeadline((saga) => record(saga.tx, saga.fail('too slow').subject));
+
+  const publish = async (type: string, name: string, subject = name): Promise<string> => {
+    await database.transaction((tx) => eventing.publish(tx, { type, subject, data: { name } }));
+    return name;
+  };
+  const schedule = async (name: string, consumer?: 'mail', { key = name, inMs = 0 } = {}): Promise<string> => {
+    const timer = { key, inMs, type: `${consumer ?? 'invoice'}.due`, subject: key, data: { name } };
+    await database.transaction((tx) => eventing.schedule(tx, { ...timer, ...(consumer && { consumer }) }));
+    return name;
+  };
+  const cancel = (key: string) => database.transaction((tx) => eventing.cancel(tx, key));
+
+  /** Adds one piece of each kind of work that needs no second step, and returns their names. */
+  const addWork = async (prefix: string): Promise<readonly string[]> => [
+    await publish('invoice.created', `${prefix} event`),
+    await publish('invoice.created', `${prefix} postponed event`),
+    await publish('mail.requested', `${prefix} event of a consumer`),
+    await publish('stock.counted', `${prefix} ordered event`, 'tea'),
+    await publish('stock.counted', `${prefix} postponed ordered event`, 'coffee'),
+    await schedule(`${prefix} timer`),
+    await schedule(`${prefix} postponed timer`),
+    await schedule(`${prefix} timer of a consumer`, 'mail'),
+    await schedule(`${prefix} postponed timer of a consumer`, 'mail'),
+    await publish('trip.requested', `${prefix} deadline`),
+  ];
+
+  await eventing.start();
+  return { eventing, errors, publish, schedule, cancel, addWork };
+};
