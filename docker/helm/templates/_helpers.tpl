@@ -44,10 +44,13 @@ app.kubernetes.io/component: {{ .component }}
 {{- define "ordermill.env" -}}
 {{- $values := .root.Values }}
 {{- $scope := dict "program" .program "Release" .root.Release "Template" .root.Template }}
-{{- $env := .defaults | default dict }}
+{{- $env := .defaults | default dict | deepCopy }}
 {{- $secrets := dict }}
 {{- range .groups }}
-{{- $env = merge dict (index $values.env . | default dict) $env }}
+{{- /* Not `merge`, which ignores 0 and false. Not `toString`, which writes 86400000 as 8.64e+07. */}}
+{{- range $name, $value := index $values.env . }}
+{{- $_ := set $env $name (ternary $value (toJson $value) (kindIs "string" $value)) }}
+{{- end }}
 {{- $secrets = merge dict (index $values.secrets . | default dict) $secrets }}
 {{- end }}
 {{- range $name, $secret := $secrets }}
@@ -77,4 +80,18 @@ securityContext:
   allowPrivilegeEscalation: false
   capabilities: { drop: [ALL] }
   readOnlyRootFilesystem: true
+{{- end }}
+
+{{/*
+The replicas of an installed Deployment that scales with the load. An upgrade must repeat them, because Kubernetes falls back to one pod when the
+field is removed. Nothing if Helm applies on the server and no longer owns the field, because claiming it again would make a rollback conflict.
+*/}}
+{{- define "ordermill.presentReplicas" -}}
+{{- $replicas := dig "spec" "replicas" "" . }}
+{{- range dig "metadata" "managedFields" list . }}
+{{- if and (eq .manager "helm") (eq .operation "Apply") (not (hasKey (dig "fieldsV1" "f:spec" dict .) "f:replicas")) }}
+{{- $replicas = "" }}
+{{- end }}
+{{- end }}
+{{- $replicas }}
 {{- end }}

@@ -39,6 +39,10 @@ metadata:
 spec:
   {{- if not $scales }}
   replicas: {{ $replicas.min }}
+  {{- else }}
+  {{- with include "ordermill.presentReplicas" (lookup "apps/v1" "Deployment" $root.Release.Namespace $name) }}
+  replicas: {{ . }}
+  {{- end }}
   {{- end }}
   selector:
     matchLabels: {{- $labels | nindent 6 }}

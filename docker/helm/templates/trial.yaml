@@ -74,6 +74,9 @@ spec:
       containers:
         - name: {{ $server }}
           image: {{ $is.image }}
+          # Without a request, a server gets almost no CPU time while other pods start, and the services' calls time out.
+          resources:
+            requests: { cpu: 250m, memory: 256Mi }
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }
