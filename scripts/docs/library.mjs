@@ -91,11 +91,14 @@ const detailsOf = (node) => {
   const members = [...node.members].filter((member) => !(ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Private));
   const rows = members.filter(ts.isPropertySignature).map(rowOf);
   return [
-    ...(node.heritageClauses ?? []).flatMap(({ types }) => types.map((type) => `Extends ${code(type.getText())}.`)),
+    ...(node.heritageClauses ?? []).flatMap(({ types }) => types.map((type) => `Extends ${code(onOneLine(type.getText()))}.`)),
     rows.length === 0 ? '' : table(['property', 'type', 'meaning'], rows),
     ...methodsOf(members),
   ];
 };
+
+/** @type {(type: string) => string} */
+const onOneLine = (type) => type.replaceAll(/\s+/g, ' ').replaceAll('< ', '<').replaceAll(' >', '>');
 
 /** @type {(property: ts.PropertySignature) => string[]} */
 const rowOf = (property) => {

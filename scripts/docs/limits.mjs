@@ -25,9 +25,10 @@ const limits = {
     ],
     ['Error in the headers of a dead letter', 'eventing/transports/rabbitmq/messages maxBytes.error', 'KiB', 'Cut'],
     ['Stack in the headers of a dead letter', 'eventing/transports/rabbitmq/messages maxBytes.stack', 'KiB', 'Cut'],
+    ['Result of a tracked job, as JSON', 'eventing/jobs/tracker mostResultBytes', 'KiB', 'Stored as null, and reported'],
   ],
   requests: [
-    ['Items of an order', 'contracts/api/orders mostItems', '', 'Status 400'],
+    ['Items of an order', 'contracts/api/order-details mostItems', '', 'Status 400'],
     ['`Idempotency-Key`', 'service-kit/http/idempotency longestKey', 'characters', 'Status 400'],
     ['`returnUrl` of a checkout', 'contracts/api/checkout longestUrl', 'characters', 'Status 400'],
     ['Cards, and payment pages, for one order', 'payment-core/domain/attempts maxAttempts', 'each', 'Status 409'],

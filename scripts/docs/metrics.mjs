@@ -1,6 +1,6 @@
 // @ts-check
 import ts from 'typescript';
-import { eventingMetrics } from '../../packages/eventing/dist/src/runtime/metrics.js';
+import { eventingMetrics } from '../../packages/eventing/dist/src/core/metrics.js';
 import { code, table, withBlocks } from './markdown.mjs';
 import { descendantsOf, findProperty, sourcesWith, valueOf } from './source.mjs';
 

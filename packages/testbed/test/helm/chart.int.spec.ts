@@ -61,10 +61,7 @@ describe('the Helm chart', () => {
   });
 
   it('gives every pod the settings that the Pod Security level restricted requires', async () => {
-    const documents = parseAllDocuments((await render()) + (await render(...production)));
-    const pods = documents.flatMap(
-      (document) => (document.toJS() as { spec?: { template?: core.IPodTemplateSpec } }).spec?.template?.spec ?? [],
-    );
+    const pods = podsOf((await render()) + (await render(...production)));
     expect(pods.map(({ containers }) => containers[0]?.name)).to.include.members(['postgresql', 'rabbitmq', 'webhook']);
     for (const { securityContext, containers, initContainers = [] } of pods) {
       expect(securityContext).to.deep.include({ runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } });
@@ -73,11 +70,37 @@ describe('the Helm chart', () => {
     }
   });
 
+  it('passes numbers and booleans to the programs as text, also 0 and false', async () => {
+    const env = {
+      all: { RATE_LIMIT_PER_MINUTE: 600, PAYMENT_EXPIRY_MS: 86_400_000, VOUCHER_TTL_DAYS: 0.5 },
+      order: { RATE_LIMIT_PER_MINUTE: 0, ALLOW_STATIC_AUTH: false },
+    };
+    const rendered = await render('--set-json', `env=${JSON.stringify(env)}`, '--set', 'env.order.DISPATCH_DELAY_MS=500');
+    const order = podsOf(rendered).find(({ containers }) => containers[0]?.name === 'order');
+    expect(order?.containers[0]?.env).to.deep.include.members([
+      { name: 'ALLOW_STATIC_AUTH', value: 'false' },
+      { name: 'DISPATCH_DELAY_MS', value: '500' },
+      { name: 'PAYMENT_EXPIRY_MS', value: '86400000' },
+      { name: 'RATE_LIMIT_PER_MINUTE', value: '0' },
+      { name: 'VOUCHER_TTL_DAYS', value: '0.5' },
+    ]);
+  });
+
+  it('requests CPU time and memory for every container', async () => {
+    for (const { containers } of podsOf((await render()) + (await render(...production))))
+      for (const { name, resources } of containers) expect(resources?.requests, name).to.have.keys('cpu', 'memory');
+  });
+
   it('names an unknown value in the error', async () => {
     const refusal = await render('--set', 'replicas.minimum=2').catch(String);
     expect(refusal).to.match(/additional propert(y minimum is|ies 'minimum') not allowed/i);
   });
 });
+
+const podsOf = (rendered: string): readonly core.IPodSpec[] =>
+  parseAllDocuments(rendered).flatMap(
+    (document) => (document.toJS() as { spec?: { template?: core.IPodTemplateSpec } }).spec?.template?.spec ?? [],
+  );
 
 /** Two services stand for all, because one template renders them. */
 const withoutRepetitions = (rendered: string): string =>

@@ -694,6 +694,9 @@ spec:
       containers:
         - name: postgresql
           image: postgres:18
+          # Without a request, a server gets almost no CPU time while other pods start, and the services' calls time out.
+          resources:
+            requests: { cpu: 250m, memory: 256Mi }
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }
@@ -756,6 +759,9 @@ spec:
       containers:
         - name: rabbitmq
           image: rabbitmq:4
+          # Without a request, a server gets almost no CPU time while other pods start, and the services' calls time out.
+          resources:
+            requests: { cpu: 250m, memory: 256Mi }
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }
