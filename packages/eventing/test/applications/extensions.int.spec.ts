@@ -85,6 +85,7 @@ describe('Extensions and ids', () => {
         consumer,
         attempt,
         event: { id: `id of ${subject}`, type, source, subject },
+        extensions: { ...own, region: 'é"\\' },
       });
       expect(contexts).to.deep.include.members([
         contextOf('shop.mail', 1, 'event', 'thing.made', '/shop'),
