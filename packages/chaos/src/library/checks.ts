@@ -1,6 +1,7 @@
 import { consumerAndKey, deliveriesOf, type Delivery, groupBy, isOpen, versionsOf } from './deliveries.js';
 import type { DeadLetter } from './broker.js';
 import type { Call, Effect, History } from './history.js';
+import { checkJobs } from './jobs.js';
 import { checkRenewals } from './renewals.js';
 import { checkSagas } from './sagas.js';
 import { checkStalls, checkStoredEvents } from './stalls.js';
@@ -16,6 +17,7 @@ export const checkHistory = (history: History): readonly Violation[] => {
     ...deliveries.filter(isOpen).map(lost),
     ...checkSagas(history),
     ...checkRenewals(history),
+    ...checkJobs(history),
     ...checkCalls(history),
     ...checkOrder(history, deliveries),
     ...checkTiming(history),

@@ -44,6 +44,7 @@ export const deliveriesOf = (history: History): readonly Delivery[] => {
     consumerAndKey,
   );
   const letters = groupBy(history.deadLetters, consumerAndKey);
+  const cancelled = new Set(history.cancellations.map(consumerAndKey));
   const lifetimes = lifetimesOf(history);
   const names = new Set(history.versions.flatMap(({ consumers }) => consumers.map(({ name }) => name)));
   return [...names].flatMap((consumer) => {
@@ -53,6 +54,7 @@ export const deliveriesOf = (history: History): readonly Delivery[] => {
     return history.sent.flatMap((event): Delivery[] => {
       const { key, type, source, subject, at, due } = event;
       if (event.consumer && event.consumer !== consumer) return [];
+      if (cancelled.has(consumerAndKey({ consumer, key }))) return [];
       // Timers have no order.
       const isOrdered = keepsOrder && due === null;
       const own = effects.get(consumerAndKey({ consumer, key })) ?? [];

@@ -22,6 +22,8 @@ export interface History {
   readonly effects: readonly Effect[];
   readonly sagaEffects: readonly SagaEffect[];
   readonly renewalEffects: readonly RenewalEffect[];
+  /** The jobs for which `cancelJob` resolved with true, in a transaction that committed. */
+  readonly cancellations: readonly Cancellation[];
   readonly deadLetters: readonly DeadLetter[];
   readonly statuses: readonly Status[];
   /** The consumers for which the database stores events. */
@@ -97,6 +99,8 @@ export interface RenewalEffect {
   readonly at: number;
 }
 
+type Cancellation = Pick<Effect, 'consumer' | 'key' | 'at'>;
+
 export interface Status {
   readonly process: string;
   readonly at: number;
@@ -135,6 +139,7 @@ export const readHistory = async (
   const effects = await rowsOf<Effect>(
     `select consumer, handler, key, call, is_late as "isLate", ${millisecondsOf('at')} from effects order by position`,
   );
+  const cancellations = await rowsOf<Cancellation>(`select consumer, key, ${millisecondsOf('at')} from cancellations`);
   const committed = await rowsOf<Sent>(
     `select key, type, source, subject, consumer, ${millisecondsOf('at')}, ${millisecondsOf('due')} from sent order by position`,
   );
@@ -163,6 +168,7 @@ export const readHistory = async (
     effects,
     sagaEffects,
     renewalEffects,
+    cancellations,
     deadLetters,
     statuses,
     storing,

@@ -67,6 +67,7 @@ const rowsOf = ({ history, violations }: LibraryOutcome): readonly (readonly [la
     ['effects, dead letters', `${effects.length}, ${deadLetters.length}`],
     ['sagas, their steps, their commands', `${sagas}, ${steps.length}, ${sagaEffects.length - steps.length}`],
     ['changes of timers, their rounds', `${requests}, ${renewalEffects.length - requests}`],
+    ['cancelled jobs', `${history.cancellations.length}`],
     ['faults, deploys, pauses', `${faults.length - deploys}, ${deploys}, ${pauses.length}`],
     ['processes, database clients', `${processes.length}, ${new Set(processes.map(({ client }) => client)).size}`],
     ...Object.entries(violationKinds).map(

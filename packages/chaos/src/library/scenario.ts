@@ -9,6 +9,7 @@ import {
   type PlannedConsumer,
   type PlannedEvent,
 } from './instance/settings.js';
+import { jobConsumersIn, jobEventsIn } from './jobs.js';
 import { type PlannedPause, planPauses } from './pauses.js';
 import { renewalEventsIn } from './renewals.js';
 import { sagaEventsIn } from './sagas.js';
@@ -47,18 +48,24 @@ export const planScenario = (seed: number, minutes: number, { broker, release }:
     ...version,
     consumers: [...version.consumers, clock],
   }));
+  // No release has groups or tracked jobs yet.
+  const hasJobs = release === undefined;
   const scenario: Scenario = {
     durationMs,
     episodes,
     moves: broker === 'change' ? planMoves(random.fork('moves'), durationMs) : [],
     pauses: planPauses(random.fork('pauses'), durationMs, versions),
     // They are never paused, because their checks look for idle slots.
-    versions: versions.map((version) => ({ ...version, consumers: [...version.consumers, ...trialConsumers] })),
+    versions: versions.map((version, index) => ({
+      ...version,
+      consumers: [...version.consumers, ...trialConsumers, ...(hasJobs ? jobConsumersIn(index) : [])],
+    })),
     hasNewerFeatures: true,
     eventsIn: (second, version) => [
       ...drawSecond(random.fork(`second ${second}`), second, version, versions[version]?.consumers ?? []),
       ...sagaEventsIn(random, second),
       ...renewalEventsIn(random, second),
+      ...(hasJobs ? jobEventsIn(random.fork(`jobs ${second}`), second, drawBehaviours) : []),
     ],
     backlogBefore: (version) => drawBacklog(random.fork(`backlog ${version}`), version, versions),
   };

@@ -4,6 +4,8 @@ export const violationKinds = {
   'late write': 'writes after the end of an attempt',
   'repeated call': 'handlers that an outage called again and again',
   revived: 'timers that went on after their end',
+  cancelled: 'cancelled jobs with an effect or a dead letter',
+  'group limit': 'calls over the limits of their group',
   'wrong time': 'timers with another event.time',
   disorder: 'effects out of order',
   early: 'calls before their time, over a limit or in a pause',

@@ -90,6 +90,7 @@ const found = (changes: Partial<History>): readonly string[] =>
     effects: [effect('e1')],
     sagaEffects: [],
     renewalEffects: [],
+    cancellations: [],
     deadLetters: [],
     statuses: statuses('ledger-1#1'),
     storing: [],
@@ -107,6 +108,33 @@ const deploy = (before: PlannedConsumer, after: PlannedConsumer): Partial<Histor
 describe('checks of the library', () => {
   it('find nothing in a flawless history', () => {
     expect(found({})).to.deep.equal([]);
+  });
+
+  describe('jobs', () => {
+    const group = { by: 'tenant', concurrency: 2, rateLimit: { max: 1, perMs: 1_000 } };
+    const foundFor = (calls: readonly Call[], faults: readonly PastFault[] = []) =>
+      found({ versions: versions(consumer({ group })), calls, faults });
+    const running = (key: string, at: number) => call(at, { keys: [key], ended: seconds(20) });
+
+    it('have no effect and no dead letter after a cancellation', () => {
+      const cancellations = [{ consumer: 'books', key: 'e1', at: seconds(6) }];
+      expect(found({ cancellations, effects: [] })).to.deep.equal([]);
+      expect(found({ cancellations })).to.deep.equal(['cancelled: books e1']);
+      expect(found({ cancellations, effects: [], deadLetters: [letter] })).to.include('cancelled: books e1');
+    });
+
+    it('keep the concurrency of their group, unless an instance may have lost its claims', () => {
+      const two = [running('big-1', 10), running('big-2', 12)];
+      expect(foundFor([...two, running('small-1', 14)])).to.deep.equal([]);
+      expect(foundFor([...two, running('big-3', 14)])).to.deep.equal(['group limit: books big']);
+      expect(foundFor([...two, running('big-3', 14)], [fault('frozen', 11, 19)])).to.deep.equal([]);
+    });
+
+    it('keep the rate of their group', () => {
+      const every = (gap: number) => [0, 1, 2, 3, 4].map((index) => call(10 + index * gap, { keys: [`big-${index}`] }));
+      expect(foundFor(every(1))).to.deep.equal([]);
+      expect(foundFor(every(0.2))).to.deep.equal(['group limit: books big']);
+    });
   });
 
   describe('timers that renew themselves', () => {

@@ -27,5 +27,6 @@ describe('yarn chaos --library @long', () => {
       expect(outcome.violations.length, report).to.equal(0);
       expect(outcome.history.effects.length, report).to.be.above(200);
       expect(outcome.history.sagaEffects.length, report).to.be.above(20);
+      expect(outcome.history.cancellations, report).not.to.be.empty;
     });
 });

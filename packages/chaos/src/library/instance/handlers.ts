@@ -74,9 +74,15 @@ export const send = async (
   const at = inMs === undefined ? undefined : new Date(Date.now() + inMs);
   if (consumer) await eventing.schedule(tx, { consumer, key: data.key, inMs: inMs ?? 0, type, subject, data });
   else if (at) await eventing.schedule(tx, { key: data.key, at, type, subject, data });
-  else await eventing.publish(tx, { type, subject, data });
+  else await eventing.publish(tx, { type, subject, data, ...(data.job && { eventId: data.key, extensions: data.job }) });
   const values = `'${data.key}', '${type}', '${settings.service}', '${subject}', clock_timestamp(), ${literalOf(at?.toISOString())}, ${literalOf(consumer)}`;
   await client.run(tx, `insert into sent (key, type, source, subject, at, due, consumer) values (${values})`);
+};
+
+/** Records the cancellation in `cancellations` if it wins against the job's handler. */
+const cancelJob = async ({ eventing, client }: Service, tx: unknown, job: library.JobId): Promise<void> => {
+  if (await eventing.cancelJob(tx, job))
+    await client.run(tx, `insert into cancellations values ('${job.consumer}', '${job.eventId}', clock_timestamp())`);
 };
 
 const literalOf = (text: string | undefined): string => (text === undefined ? 'null' : `'${text}'`);
@@ -155,6 +161,7 @@ class Call {
     for (const event of this.events) {
       const { subject, data } = event;
       if (data.next) await send(this.service, tx, { ...data.next, subject });
+      if (data.cancels) await cancelJob(this.service, tx, data.cancels);
       await this.write(event, tx, false);
       await this.behave(event, tx);
     }

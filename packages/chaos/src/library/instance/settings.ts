@@ -31,6 +31,11 @@ export const defaultConsumer = 'default';
 /** An ordered consumer that is idle when an old instance starts. `start()` refuses to turn off `ordered` while events are held. */
 export const sequenceConsumer = 'sequence';
 
+export interface RateLimit {
+  readonly max: number;
+  readonly perMs: number;
+}
+
 export interface PlannedConsumer {
   readonly name: string;
   readonly takesBatches: boolean;
@@ -42,7 +47,10 @@ export interface PlannedConsumer {
     readonly ordered?: true;
     readonly batchSize?: number;
     readonly prefetch?: number;
-    readonly rateLimit?: { readonly max: number; readonly perMs: number };
+    readonly rateLimit?: RateLimit;
+    readonly group?: { readonly by: string; readonly concurrency: number; readonly rateLimit: RateLimit };
+    readonly priorityBy?: string;
+    readonly trackJobs?: true;
   };
   readonly handlers: readonly PlannedHandler[];
   /** With it, each handler runs on a schedule that has the name of its pattern. The runs take these behaviours in turn. */
@@ -77,6 +85,10 @@ export interface EventData {
   /** For an event of the saga. With `throws`, its step fails once. */
   readonly saga?: { readonly deadlineMs: number; readonly throws: boolean };
   readonly renewal?: Renewal;
+  /** The extensions of a job, whose `eventId` is its key. */
+  readonly job?: { readonly tenant: string; readonly priority: number };
+  /** The handler cancels this job. */
+  readonly cancels?: { readonly consumer: string; readonly eventId: string; readonly source: string };
 }
 
 /** A request to set or cancel the timer whose key is the subject of the event. */
@@ -147,6 +159,7 @@ export const tables = `
   create table renewal_effects (
     position serial, subject text, request text, round integer, is_cancel boolean, shift_ms float8, is_superseded boolean, process text, at timestamptz);
   create index on renewal_effects (subject);
+  create table cancellations (consumer text, key text, at timestamptz);
   create role tenant;
   grant insert on effects to tenant;
   grant usage on effects_position_seq to tenant`;
