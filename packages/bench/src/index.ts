@@ -6,6 +6,7 @@ import { firstStart } from './suites/first-start.js';
 import { growth } from './suites/growth.js';
 import { handle } from './suites/handle.js';
 import { idle } from './suites/idle.js';
+import { fairness, jobs } from './suites/jobs.js';
 import { lifecycle } from './suites/lifecycle.js';
 import { place } from './suites/place.js';
 import { publish } from './suites/publish.js';
@@ -25,6 +26,8 @@ export const suites = {
   backlog,
   held,
   timers,
+  fairness,
+  jobs,
   lifecycle,
   place,
   publish,

@@ -10,6 +10,8 @@ export interface Workload {
   readonly connections?: number;
   /** For Ordermill: the messages are timers of its default consumer, or of a named one. */
   readonly timers?: 'default' | 'named';
+  /** A feature of job queues. With `group`, each subject is a group that runs one job at a time. */
+  readonly feature?: 'group' | 'priority' | 'tracking';
 }
 
 export interface Setup extends Workload {
@@ -31,6 +33,8 @@ export type Stop = () => Promise<unknown>;
 export interface Producer {
   /** Stores a message in an open transaction. */
   readonly add: (tx: PoolClient, message: Message) => Promise<unknown>;
+  /** Stores many messages with one statement. */
+  readonly addAll?: (tx: PoolClient, messages: readonly Message[]) => Promise<unknown>;
   readonly afterCommit?: (message: Message) => void;
   readonly stop: Stop;
 }

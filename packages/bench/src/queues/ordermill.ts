@@ -26,10 +26,17 @@ const onError = (error: unknown): void => {
   if (!String(error).includes('held on purpose')) process.emitWarning(String(error));
 };
 
+const features = {
+  group: { group: { by: 'subject', concurrency: 1 } },
+  priority: { priorityBy: 'priority' },
+  tracking: { trackJobs: true },
+} as const;
+
 const contenderOn = (brokerOf: (setup: Setup) => string): Contender => ({
   consume: async (setup, pool) => {
     const { name: namespace, handler, ordered = false, connections = poolSize } = setup;
     const broker = brokerOf(setup);
+    const options = { ordered, ...(setup.feature && features[setup.feature]) };
     if (setup.leads) return (await startProducer(namespace, broker, pool)).stop;
     const eventing = createEventing({
       service: 'billing',
@@ -42,14 +49,14 @@ const contenderOn = (brokerOf: (setup: Setup) => string): Contender => ({
     if (setup.timers === 'default') eventing.on(type, (event: CloudEvent<Message>, tx) => write(tx, [event.data]));
     else if (waits(setup))
       eventing
-        .consumer('work', { transaction: false, concurrency, ordered })
+        .consumer('work', { transaction: false, concurrency, ...options })
         .on(type, async (event: CloudEvent<Message>, context) => {
           const started = await callOut(setup, event.data);
           await context.transaction((tx) => write(tx, [event.data], started));
         });
     else if (handler === 'batch')
-      eventing.consumer('work', { batchSize, ordered }).onBatch(type, (events, tx) => write(tx, events.map(messageOf)));
-    else eventing.consumer('work', { ordered }).on(type, (event: CloudEvent<Message>, tx) => write(tx, [messageOf(event)]));
+      eventing.consumer('work', { batchSize, ...options }).onBatch(type, (events, tx) => write(tx, events.map(messageOf)));
+    else eventing.consumer('work', options).on(type, (event: CloudEvent<Message>, tx) => write(tx, [messageOf(event)]));
     await eventing.start();
     return () => eventing.stop();
   },
@@ -66,7 +73,15 @@ export const onPostgres = contenderOn(() => 'postgres');
 const startProducer = async (namespace: string, broker: string, pool: Pool): Promise<Producer> => {
   const eventing = createEventing({ service: 'shop', namespace, broker, database: fromPg(pool), onError });
   await eventing.start();
-  return { add: (tx, data) => eventing.publish(tx, { type, subject: data.subject, data }), stop: () => eventing.stop() };
+  return {
+    add: (tx, data) => eventing.publish(tx, { type, subject: data.subject, data }),
+    addAll: (tx, messages) =>
+      eventing.publish(
+        tx,
+        messages.map((data) => ({ type, subject: data.subject, data, extensions: { priority: data.n % 10 } })),
+      ),
+    stop: () => eventing.stop(),
+  };
 };
 
 /** All its timers are due at the same time, which is now. */

@@ -1,3 +1,4 @@
+import type { PoolClient } from 'pg';
 import { PgBoss } from 'pg-boss';
 import {
   batchSize,
@@ -29,7 +30,8 @@ export const contender: Contender = {
     const boss = await start(setup, true);
     await boss.createQueue(setup.name, { notify: true, policy: setup.ordered ? 'key_strict_fifo' : 'standard' });
     const polling = { burstWhenBatchFull: true, pollingIntervalSeconds: 0.5, notifyPollingIntervalSeconds: 0.5 };
-    await boss.work<Message>(setup.name, { ...workers[setup.handler], ...polling }, async (jobs) => {
+    const groups = setup.feature === 'group' && { groupConcurrency: 1, ...(setup.handler === 'single' && workers.batch) };
+    await boss.work<Message>(setup.name, { ...workers[setup.handler], ...polling, ...groups }, async (jobs) => {
       const messages = jobs.map(({ data }) => data);
       if (setup.handler === 'batch') await writeOnce(pool, messages);
       else await Promise.all(messages.map((message) => handleOnce(setup, pool, message)));
@@ -39,11 +41,21 @@ export const contender: Contender = {
 
   produce: async (setup) => {
     const boss = await start(setup, false);
+    const within = (tx: PoolClient) => ({ db: { executeSql: (text: string, values?: unknown[]) => tx.query(text, values) } });
+    const groupOf = ({ subject }: Message) => setup.feature === 'group' && { group: { id: subject } };
     return {
-      add: (tx, message) => {
-        const db = { executeSql: (text: string, values?: unknown[]) => tx.query(text, values) };
-        return boss.send(setup.name, message, { db, ...(setup.ordered && { singletonKey: message.subject }) });
-      },
+      add: (tx, message) =>
+        boss.send(setup.name, message, {
+          ...within(tx),
+          ...groupOf(message),
+          ...(setup.ordered && { singletonKey: message.subject }),
+        }),
+      addAll: (tx, messages) =>
+        boss.insert(
+          setup.name,
+          messages.map((data) => ({ data, ...groupOf(data) })),
+          within(tx),
+        ),
       stop: () => boss.stop({ graceful: false }),
     };
   },
