@@ -9,6 +9,7 @@ export { type ExportFormat, exportTypes } from './api/exports.js';
 export * from './api/fields.js';
 export * from './api/health.js';
 export * from './api/index.js';
+export * from './api/jobs.js';
 export * from './api/journeys.js';
 export * from './api/operation.js';
 export * from './api/order-progress.js';

@@ -1,4 +1,4 @@
-import type { ScheduleResponse } from '@ordermill/contracts';
+import type { CancelJobBody, JobList, JobsQuery, ScheduleResponse } from '@ordermill/contracts';
 import {
   cancelTimer,
   keyPrefixOf,
@@ -13,6 +13,7 @@ import {
 import { DomainError } from '@ordermill/kernel';
 import type { Application } from './application.js';
 import { serviceOf } from './dead-letters.js';
+import { cancelStoredJob, isTracked, readJobs } from './jobs.js';
 import { type AuditRow, type ServiceDatabase, withoutTable } from './service-database.js';
 import { findByName } from './services.js';
 import { findTimer, hasFailed } from './timers.js';
@@ -39,7 +40,7 @@ export const readSchedules = async (database: ServiceDatabase): Promise<readonly
 
 type Entry = Pick<AuditRow, 'actor' | 'action'> & { readonly target: string; readonly eventType?: string };
 
-/** Pauses consumers, and runs schedules and timers. A change and its entry in the audit log commit together. */
+/** Pauses consumers, runs schedules and timers, and cancels jobs. A change and its entry in the audit log commit together. */
 export class Controls {
   constructor(
     private readonly databases: readonly ServiceDatabase[],
@@ -91,6 +92,28 @@ export class Controls {
       return (action === 'run-timer' ? runTimerNow : cancelTimer)(tx, service, key);
     });
     if (!isChanged) throw notFound;
+  }
+
+  async listJobs(name: string, query: JobsQuery): Promise<JobList> {
+    const { database, consumer } = await this.findConsumer(name);
+    return readJobs(database, consumer, query);
+  }
+
+  async cancelJob({ consumer: name, eventId, source }: CancelJobBody, actor: string): Promise<void> {
+    const { database, consumer } = await this.findConsumer(name);
+    if (!(await isTracked(database, consumer)))
+      throw new DomainError(
+        'conflict',
+        'job_not_tracked',
+        `${consumer} needs the option trackJobs before its jobs can be cancelled.`,
+      );
+    const entry = { actor, action: 'cancel-job', target: `${eventId} of ${consumer}` } as const;
+    if (!(await change(database, entry, (tx) => cancelStoredJob(tx, { consumer, eventId, source }))))
+      throw new DomainError(
+        'not-found',
+        'job_not_found',
+        `${consumer} has no waiting or running job with this id. It may have ended.`,
+      );
   }
 
   private databaseOf(consumer: string): ServiceDatabase | undefined {

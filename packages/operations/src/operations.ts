@@ -8,6 +8,7 @@ import {
   type CrashTest,
   crashTestOperations,
   deadLetterOperations,
+  jobOperations,
   journeyOperations,
   problemOperations,
   sagaOperations,
@@ -251,7 +252,8 @@ export class Operations {
   }
 
   private controlRoutes(controls: Controls): Router<PrincipalState> {
-    return mount(controlOperations, {
+    const operations = { ...controlOperations, ...jobOperations };
+    return mount(operations, {
       listSchedules: ({ query }) => this.list(query, readSchedules),
       pauseConsumer: ({ params, body, user }) => {
         this.expectWritable();
@@ -272,6 +274,11 @@ export class Operations {
       cancelTimer: ({ body, user }) => {
         this.expectWritable();
         return controls.changeTimer('cancel-timer', body.consumer, body.key, user.userId);
+      },
+      listJobs: ({ params, query }) => controls.listJobs(params.consumer, query),
+      cancelJob: ({ body, user }) => {
+        this.expectWritable();
+        return controls.cancelJob(body, user.userId);
       },
     });
   }

@@ -5,6 +5,7 @@ import * as letters from './dead-letters.js';
 import * as controls from './controls.js';
 import * as events from './events.js';
 import { healthOperations, liveResponse, readyResponse } from './health.js';
+import * as jobs from './jobs.js';
 import * as journeys from './journeys.js';
 import type { Operation } from './operation.js';
 import { addressInput } from './order-details.js';
@@ -37,6 +38,7 @@ export const operations: Readonly<Record<string, Operation>> = {
   ...letters.deadLetterOperations,
   ...system.systemOperations,
   ...consumers.consumerOperations,
+  ...jobs.jobOperations,
   ...controls.controlOperations,
   ...replays.consumerReplayOperations,
   ...sagas.sagaOperations,
@@ -103,6 +105,7 @@ export const schemas = {
     Queue: system.queueResponse,
     Consumer: consumers.consumerResponse,
     HeldSubject: consumers.heldSubject,
+    Job: jobs.jobResponse,
     RefusedEvent: consumers.refusedEvent,
     SystemProblem: system.systemProblem,
     Relay: system.relayResponse,

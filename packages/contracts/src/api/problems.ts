@@ -73,6 +73,7 @@ export const problems = {
   consumer_not_found: { status: 404, means: 'There is no consumer with this name.' },
   schedule_not_found: { status: 404, means: 'The consumer has no schedule with this name.' },
   saga_not_found: { status: 404, means: 'There is no saga with this name and subject.' },
+  job_not_found: { status: 404, means: 'The consumer has no waiting or running job with this id. It may have ended.' },
   timer_not_found: { status: 404, means: 'There is no timer with this key. It may have fired.' },
   replay_not_found: { status: 404, means: 'There is no replay with this id.' },
   crash_test_not_found: { status: 404, means: 'No crash test was started.' },
@@ -107,6 +108,7 @@ export const problems = {
   consumer_not_running: { status: 409, means: 'No instance of this release runs the consumer. Start one, then try again.' },
   schedule_dormant: { status: 409, means: 'No running instance declares the schedule.' },
   saga_not_running: { status: 409, means: 'The saga has not started, or has ended.' },
+  job_not_tracked: { status: 409, means: 'Only the jobs of a consumer with `trackJobs` can be cancelled.' },
   timer_protected: {
     status: 409,
     means: 'An order, a payment or a saga depends on the timer. `detail` says what to do instead.',

@@ -75,6 +75,7 @@ export const auditEntry = z.object({
       'run-schedule',
       'run-timer',
       'cancel-timer',
+      'cancel-job',
       'replay',
       'stop-replay',
       'fail-saga',
@@ -85,7 +86,7 @@ export const auditEntry = z.object({
     }),
   target: textLike('shipping.labels')
     .optional()
-    .meta({ description: 'The consumer, schedule, timer or saga that the action is about.' }),
+    .meta({ description: 'The consumer, schedule, timer, job or saga that the action is about.' }),
   // Servers of an earlier release send null in place of the empty text.
   letterId: z
     .string()

@@ -106,7 +106,7 @@ export const isOpen = `(pg_current_xact_id_if_assigned() is not null or current_
 
 /** Runs a statement that returns no row unless `isOpen`. Rejects with TransactionRequiredError when the transaction has ended. */
 export const writeIn = async <Row extends object, Tx>(
-  database: DatabaseClient<Tx>,
+  database: Pick<DatabaseClient<Tx>, 'queryIn'>,
   tx: Tx,
   statement: Statement,
 ): Promise<Row[]> => {

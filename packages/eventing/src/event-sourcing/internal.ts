@@ -46,3 +46,4 @@ export { countSagas, listSagas, readSaga, requestSagaFailure } from '../sagas/st
 export type { SagaCount, SagaDetails, SagaFilter, StoredSaga } from '../sagas/stored-sagas.js';
 export { planReplay } from '../replays/replay.js';
 export { cancelReplay, findReplay, listReplays, type Replay, storeReplay } from '../replays/replay-rows.js';
+export { cancelJobIn, readJob } from '../jobs/results.js';

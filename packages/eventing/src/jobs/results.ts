@@ -145,7 +145,7 @@ export const readJob = async (database: Queryable, job: JobKey, waitMs = 0): Pro
 };
 
 /** Records a job as cancelled in the caller's transaction. Resolves with false if the job has ended otherwise. */
-export const cancelJobIn = async <Tx>(client: DatabaseClient<Tx>, tx: Tx, job: JobKey): Promise<boolean> => {
+export const cancelJobIn = async <Tx>(client: Pick<DatabaseClient<Tx>, 'queryIn'>, tx: Tx, job: JobKey): Promise<boolean> => {
   const database: Queryable = { query: (statement) => client.queryIn(tx, statement) };
   const ended = await readEnded(database, job);
   const isRedriven = ended?.state === 'failed' && !hasEnded(await readStatus(database, job, ended));

@@ -1,6 +1,7 @@
 import type {
   ActivityResponse,
   AuditEntry,
+  CancelJobBody,
   ConsoleResponse,
   ConsumerReplay,
   ConsumerReplayBody,
@@ -13,6 +14,7 @@ import type {
   DiscardManyResponse,
   EventPage,
   HeldSubjectResponse,
+  JobList,
   JourneyResponse,
   Page,
   ProjectionResponse,
@@ -78,6 +80,10 @@ export const heldSubjectsQuery = read<Answers<HeldSubjectResponse>>('/api/ops/he
 export const refusedEventsQuery = read<Answers<RefusedEventResponse>>('/api/ops/refused-events', { limit: String(mostHeld) });
 export const timersQuery = (parameters: Parameters) =>
   read<AnswersPage<TimerResponse> & { readonly totals: readonly TimerTotals[] }>('/api/ops/timers', parameters);
+export const mostJobs = 100;
+/** Each request reads the consumer's whole backlog, so the page asks less often. */
+export const jobsQuery = (consumer: string, search: string | undefined) =>
+  read<JobList>(`/api/ops/consumers/${encodeURIComponent(consumer)}/jobs`, { search, limit: String(mostJobs) }, 10_000);
 export const auditQuery = (parameters: Parameters) => read<AnswersPage<AuditEntry>>('/api/ops/audit', parameters);
 export const activityQuery = (minutes: string) => read<Answers<ActivityResponse>>('/api/ops/activity', { minutes }, 5_000);
 export const journeyQuery = (orderId: string) =>
@@ -155,6 +161,7 @@ export const runTimer = ({ service, consumer = service, key }: TimerResponse): P
   post('/api/ops/timers/run', { consumer, key });
 export const cancelTimer = ({ service, consumer = service, key }: TimerResponse): Promise<void> =>
   post('/api/ops/timers/cancel', { consumer, key });
+export const cancelJob = (job: CancelJobBody): Promise<void> => post('/api/ops/jobs/cancel', job);
 
 /** Chosen one by one, or all that match a filter. */
 export type Letters = { readonly ids: readonly string[] } | { readonly filter: LetterFilter };

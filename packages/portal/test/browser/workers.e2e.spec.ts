@@ -20,9 +20,12 @@ const worker = `
   eventing.cron('invoices', { pattern: '30 2 29 2 *', timeZone: 'Europe/Berlin' }, () => undefined);
   eventing.consumer('ledger').on('trial.started', () => Promise.reject(new PermanentError('no account')));
   eventing.consumer('mail').on('trial.*', ({ type }) => type === 'trial.started' && Promise.reject(new RetryAfter(3_600_000)));
+  eventing.consumer('convert', { group: { by: 'tenant' }, trackJobs: true }).on('file.*', () => Promise.reject(new RetryAfter(3_600_000)));
   await eventing.start();
   await database.transaction(async (tx) => {
     await eventing.publish(tx, { type: 'trial.started', subject: 'ada', data: {} });
+    for (const subject of ['plan.pdf', 'memo.pdf'])
+      await eventing.publish(tx, { type: 'file.uploaded', subject, data: {}, extensions: { tenant: 'acme' } });
     for (const key of ['reminder', 'survey', 'offer'])
       await eventing.schedule(tx, { consumer: 'mail', key, inMs: 259_200_000, type: 'trial.' + key, subject: 'ada', data: {} });
   });
@@ -90,7 +93,7 @@ describe('The console for workers of a team @long', () => {
       await page.getByRole('main').getByText(text).first().waitFor();
       expect(await page.getByRole('main').innerText(), name).to.not.match(/\borders?\b/i);
       // The spec of the shop's pages judges the others.
-      if (['timers', 'schedules'].includes(name)) await judge(page, `workers-${name}`, look);
+      if (['timers', 'schedules', 'jobs'].includes(name)) await judge(page, `workers-${name}`, look);
     };
 
     await page.goto('/ops/timers');
@@ -107,6 +110,14 @@ describe('The console for workers of a team @long', () => {
     await page.goto('/ops/consumers');
     await act(/mail/, 'Pause…', 'Pause');
     await see('consumers', 'Ends in');
+    await page.getByRole('link', { name: /convert/ }).click();
+    await page.getByRole('row', { name: 'acme 0 2' }).waitFor();
+    await see('jobs', '0 running, 2 waiting');
+    await page.getByLabel('Event id, subject or group').fill('memo.pdf');
+    await page.keyboard.press('Enter');
+    await page.getByRole('link', { name: 'plan.pdf' }).waitFor({ state: 'hidden' });
+    await act(/memo.pdf/, 'Cancel…', 'Cancel job');
+    await page.getByRole('button', { name: 'Cancel…' }).waitFor({ state: 'hidden' });
     await page.goto('/ops/queues');
     await see('queues', '1 postponed by a handler');
     await page.goto('/ops');

@@ -19,6 +19,7 @@ const actions: Readonly<Record<AuditEntry['action'], string>> = {
   'run-schedule': 'Ran a schedule',
   'run-timer': 'Ran a timer',
   'cancel-timer': 'Cancelled a timer',
+  'cancel-job': 'Cancelled a job',
   replay: 'Started a replay',
   'stop-replay': 'Stopped a replay',
   'fail-saga': 'Failed a saga',

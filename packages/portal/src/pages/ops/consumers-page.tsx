@@ -85,7 +85,9 @@ const Consumers = ({ consumers }: { readonly consumers: readonly ConsumerRespons
   <Rows label="Consumers" head={['Consumer', 'Receives', 'Retries after', 'Ordered', 'Paused', 'Action']}>
     {consumers.map(({ consumer, patterns, exchange, delays, ordered, heldSubjects, paused = false, pausedUntil }) => (
       <Table.Tr key={consumer}>
-        <Table.Th scope="row">{serviceTitle(consumer)}</Table.Th>
+        <Table.Th scope="row">
+          <TextLink to={`/ops/consumers/jobs?consumer=${encodeURIComponent(consumer)}`}>{serviceTitle(consumer)}</TextLink>
+        </Table.Th>
         <Table.Td maw="28rem">
           {patterns.join(', ') || 'Only its schedules'}
           {exchange !== null && ` on the exchange ${exchange}`}

@@ -19,6 +19,7 @@ import { AuditPage } from './audit-page.js';
 import { ConsumersPage } from './consumers-page.js';
 import { DeadLetterPage } from './dead-letter-page.js';
 import { DeadLettersPage } from './dead-letters-page.js';
+import { JobsPage } from './jobs-page.js';
 import { JourneyPage } from './journey-page.js';
 import { OverviewPage } from './overview-page.js';
 import { Notice, SectionTab } from './parts.js';
@@ -71,6 +72,7 @@ export const OpsPages = () => {
         ))}
         <Route path="dead-letters/:service/:letter" element={<DeadLetterPage />} />
         <Route path="journeys/:orderId" element={<JourneyPage />} />
+        <Route path="consumers/jobs" element={<JobsPage />} />
         <Route path="sagas/details" element={<SagaPage />} />
         <Route path="*" element={<Navigate replace to="/ops" />} />
       </Routes>

@@ -1,0 +1,139 @@
+import { Button, Stack, Table, Text } from '@mantine/core';
+import type { CancelJobBody, JobList, JobResponse } from '@ordermill/contracts';
+import { useQuery } from '@tanstack/react-query';
+import { type ReactNode, useState } from 'react';
+import { cancelJob, jobsQuery, mostJobs, useOpsAction } from '../../api/operations.js';
+import { ConfirmDialog } from '../../components/dialog.js';
+import { PageHeader, Panel } from '../../components/page.js';
+import { useAddressFilter } from '../../components/pager.js';
+import { StatusBadge } from '../../components/values.js';
+import type { Badge } from '../../format/words.js';
+import { Actions, Loaded, Rows, SearchField, Subject } from './parts.js';
+import { numeral, serviceTitle } from './words.js';
+
+type Choice = CancelJobBody & Pick<JobResponse, 'type' | 'subject'>;
+
+/** The jobs of one consumer that are stored in PostgreSQL, and its largest groups. */
+export const JobsPage = (): ReactNode => {
+  const { filter, choose } = useAddressFilter(['consumer', 'search']);
+  const { consumer = '', search } = filter;
+  const [choice, setChoice] = useState<Choice>();
+  return (
+    <>
+      <PageHeader
+        title={`Jobs of ${serviceTitle(consumer)}`}
+        below="Events that are still in RabbitMQ appear under Queues instead."
+      />
+      <Loaded query={useQuery(jobsQuery(consumer, search))} what="jobs">
+        {({ tracked, running, waiting, groups, data }) => (
+          <Stack gap="lg">
+            {groups.length > 0 && <Groups groups={groups} />}
+            <Panel title={`${numeral(running)} running, ${numeral(waiting)} waiting`}>
+              <SearchField
+                label="Event id, subject or group"
+                maw="24rem"
+                value={search}
+                onSearch={(text) => choose({ search: text })}
+              />
+              <Text size="sm" c="dimmed" mt="sm">
+                {data.length === 0 && (search ? 'No job matches the search. ' : 'No job is running or waiting. ')}
+                {data.length === mostJobs && `These are the first ${mostJobs} jobs. `}
+                {!tracked && 'Jobs can be cancelled only if their consumer has the option trackJobs.'}
+              </Text>
+              {data.length > 0 && <Jobs jobs={data} onCancel={tracked ? (job) => setChoice({ ...job, consumer }) : undefined} />}
+            </Panel>
+          </Stack>
+        )}
+      </Loaded>
+      {choice && <CancelDialog choice={choice} onClose={() => setChoice(undefined)} />}
+    </>
+  );
+};
+
+const breakAnywhere = { overflowWrap: 'anywhere' } as const;
+
+const Groups = ({ groups }: Pick<JobList, 'groups'>): ReactNode => (
+  <Panel title="Largest groups">
+    <Rows label="Largest groups" head={['Group', 'Running', 'Waiting']}>
+      {groups.map(({ group, running, waiting }) => (
+        <Table.Tr key={group}>
+          <Table.Th scope="row" style={breakAnywhere}>
+            {group || 'Without a group'}
+          </Table.Th>
+          <Table.Td>{numeral(running)}</Table.Td>
+          <Table.Td>{numeral(waiting)}</Table.Td>
+        </Table.Tr>
+      ))}
+    </Rows>
+  </Panel>
+);
+
+const badges: Readonly<Record<JobResponse['state'], Badge>> = {
+  running: { text: 'Running', tone: 'waiting' },
+  waiting: { text: 'Waiting', tone: 'neutral' },
+  cancelled: { text: 'Cancelled', tone: 'bad' },
+};
+
+interface JobsProps {
+  readonly jobs: readonly JobResponse[];
+  readonly onCancel: ((job: Omit<Choice, 'consumer'>) => void) | undefined;
+}
+
+const Jobs = ({ jobs, onCancel }: JobsProps): ReactNode => (
+  <Rows label="Jobs" head={['Job', 'Subject', 'Group', 'Priority', 'State', ...(onCancel ? ['Action'] : [])]}>
+    {jobs.map(({ eventId, source, type, subject, group, priority, state, error }, index) => (
+      // A queue can hold several copies of an event.
+      <Table.Tr key={`${index} ${eventId}`}>
+        <Table.Td maw="24rem" style={breakAnywhere}>
+          <strong>{type}</strong>
+          <Text size="sm" c="dimmed">
+            {eventId}
+          </Text>
+          {error !== null && (
+            <Text size="sm" lineClamp={3} title={error}>
+              {error}
+            </Text>
+          )}
+        </Table.Td>
+        <Table.Td>
+          <Subject value={subject} />
+        </Table.Td>
+        <Table.Td style={breakAnywhere}>{group === null || group === '' ? '–' : group}</Table.Td>
+        <Table.Td>{priority ?? '–'}</Table.Td>
+        <Table.Td>
+          <StatusBadge badge={badges[state]} />
+        </Table.Td>
+        {onCancel && (
+          <Table.Td>
+            {source !== null && state !== 'cancelled' && (
+              <Actions>
+                <Button size="compact-sm" variant="default" onClick={() => onCancel({ eventId, source, type, subject })}>
+                  Cancel…
+                </Button>
+              </Actions>
+            )}
+          </Table.Td>
+        )}
+      </Table.Tr>
+    ))}
+  </Rows>
+);
+
+const CancelDialog = ({ choice, onClose }: { readonly choice: Choice; readonly onClose: () => void }): ReactNode => {
+  const { type, subject, ...job } = choice;
+  const action = useOpsAction(cancelJob);
+  return (
+    <ConfirmDialog
+      title="Cancel this job"
+      act="Cancel job"
+      leave="Keep job"
+      failed="The job was not cancelled"
+      isHarmful
+      action={action}
+      onAct={() => action.mutate(job, { onSuccess: onClose })}
+      onClose={onClose}
+    >
+      {`The job for ${type} of ${subject} will not take effect. If it is already running, its calls to other systems may have happened. This cannot be undone.`}
+    </ConfirmDialog>
+  );
+};
