@@ -143,10 +143,13 @@ class RetryableBody extends PassThrough {
       });
     });
     if (!socket.connecting) return this.start();
-    const timer = setTimeout(() => {
+    const giveUp = (): void => {
+      if (this.connected || socket.destroyed) return;
       this.connectTimedOut = true;
       outgoing.destroy(new Error(`no connection within ${connectMs} ms`));
-    }, connectMs);
+    };
+    // If this process was held up, the timer runs before it has noticed a connection that was made in time.
+    const timer = setTimeout(() => setImmediate(giveUp), connectMs);
     const connected = socket instanceof TLSSocket ? 'secureConnect' : 'connect';
     socket.once(connected, () => this.start());
     for (const event of [connected, 'close']) socket.once(event, () => clearTimeout(timer));

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type RequestListener, type Server, type ServerResponse } from 'node:http';
 import { type AddressInfo, Server as NetServer, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { setImmediate as afterPendingInput, setTimeout as sleep } from 'node:timers/promises';
 import { ConfigurationError } from '../config/environment.js';
 import { HttpProblem, problemOf, sendProblem } from './errors.js';
 
@@ -12,6 +13,10 @@ const keepAliveTimeout = 620_000;
 const idleGraceMs = 250;
 // The header Keep-Alive of a client that closes an idle connection within a second, as the gateway does.
 const closesSoon = 'timeout=1';
+// After the announcement, a server takes this long a silence as the sign that the gateways use other replicas.
+const quietMs = 250;
+// The last replica of a service never finds that silence.
+const longestAnnouncementMs = 2_000;
 
 /** An HTTP server that stops without losing a request, and answers malformed requests with problem details. */
 export class HttpServer {
@@ -20,11 +25,15 @@ export class HttpServer {
   private readonly unusedSockets = new Set<Socket>();
   private readonly socketsThatCloseSoon = new Set<Socket>();
   private draining = false;
+  private gatewayRequests = 0;
 
   constructor(listener: RequestListener) {
     const handle: RequestListener = (request, response) => {
       this.unusedSockets.delete(request.socket);
-      if (request.headers['keep-alive'] === closesSoon) this.socketsThatCloseSoon.add(request.socket);
+      if (request.headers['keep-alive'] === closesSoon) {
+        this.socketsThatCloseSoon.add(request.socket);
+        this.gatewayRequests += 1;
+      }
       this.responses.add(response);
       if (this.draining) response.setHeader('Connection', 'close');
       response.once('close', () => this.responses.delete(response));
@@ -61,6 +70,21 @@ export class HttpServer {
     for (const response of this.responses) if (!response.headersSent) response.setHeader('Connection', 'close');
   }
 
+  /**
+   * Resolves when the gateways have stopped sending requests here, or after two seconds. Closing the port resets every connection that
+   * is still waiting to be accepted, and a gateway cannot repeat a POST after a reset. A fixed delay would not prevent that, because
+   * on a busy machine either process can be held up for longer.
+   */
+  async untilAvoided(): Promise<void> {
+    const end = performance.now() + longestAnnouncementMs;
+    let before: number;
+    do {
+      before = this.gatewayRequests;
+      await sleep(quietMs);
+      await afterPendingInput();
+    } while ((this.gatewayRequests > before || this.unusedSockets.size > 0) && performance.now() < end);
+  }
+
   /** Accepts no new connections and answers the requests on open ones. After `ms` milliseconds, cuts the connections that are left. */
   async drain(ms: number): Promise<void> {
     if (!this.server.listening) return;
@@ -69,7 +93,8 @@ export class HttpServer {
     const closed = once(this.server, 'close');
     // The close() of http also cuts idle connections, on which a client may be sending a request at this moment.
     NetServer.prototype.close.call(this.server);
-    const idle = setInterval(() => this.closeIdleConnections(), idleGraceMs);
+    // Timers run before input is read, so a connection looks idle to them even if a request has arrived on it.
+    const idle = setInterval(() => setImmediate(() => this.closeIdleConnections()), idleGraceMs);
     const deadline = setTimeout(() => this.server.closeAllConnections(), ms);
     await closed;
     clearInterval(idle);

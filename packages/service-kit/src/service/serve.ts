@@ -102,14 +102,12 @@ export const startingListener = (log: Logger): RequestListener =>
     ],
   });
 
-const announcementMs = 250;
-
 /** Tells clients with open connections to use another replica, while all requests are still answered. */
 export const announce = (server: HttpServer): DrainStep => [
   'announcement',
   () => {
     server.announceEnd();
-    return sleep(announcementMs);
+    return server.untilAvoided();
   },
 ];
 

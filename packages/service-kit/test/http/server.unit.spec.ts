@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { Agent, createServer, get, type IncomingMessage, type RequestListener, type ServerResponse } from 'node:http';
 import { connect, type Socket } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import { ConfigurationError } from '../../src/config/environment.js';
 import { HttpServer } from '../../src/http/server.js';
@@ -57,6 +57,44 @@ describe('HttpServer', () => {
     }
     await server.drain(5_000);
   });
+
+  it('answers a connection that arrived while the process was held up during the announcement', async () => {
+    const { server, port, next } = await start();
+    server.announceEnd();
+    const drained = server.untilAvoided().then(() => server.drain(5_000));
+    // From here on, the timers run before the server can accept anything.
+    await setImmediate();
+    const answer = sendTo(port, 'POST / HTTP/1.1\r\nHost: localhost\r\n\r\n');
+    await new Promise((resolve) => process.nextTick(resolve));
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
+    void next().then((response) => response.end('done'));
+    expect(await answer).to.include('200 OK');
+    await drained;
+  });
+
+  it('answers a gateway that was held up between connecting and sending its request', async () => {
+    const { server, port, next } = await start();
+    const { socket, ended } = await open(port);
+    server.announceEnd();
+    const drained = server.untilAvoided().then(() => server.drain(5_000));
+    await sleep(700);
+    socket.write('POST / HTTP/1.1\r\nHost: localhost\r\n\r\n');
+    void next().then((response) => response.end('done'));
+    expect(await ended).to.include('200 OK');
+    await drained;
+  }).timeout(10_000);
+
+  it('ends the announcement although a gateway keeps sending requests', async () => {
+    const server = new HttpServer((_request, response) => response.end());
+    const port = await server.listen('127.0.0.1', 0);
+    server.announceEnd();
+    const avoided = server.untilAvoided().then(() => 'avoided');
+    const began = performance.now();
+    do await sendTo(port, 'GET / HTTP/1.1\r\nHost: localhost\r\nKeep-Alive: timeout=1\r\n\r\n');
+    while ((await Promise.race([avoided, sleep(10)])) !== 'avoided');
+    expect(performance.now() - began).to.be.above(490);
+    await server.drain(5_000);
+  }).timeout(10_000);
 
   it('answers a request on a connection that was opened before the drain', async () => {
     const { server, port, next } = await start();
