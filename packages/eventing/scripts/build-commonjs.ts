@@ -2,11 +2,20 @@
 // dist/src for `import` and `require` alike, so that a process has one copy of each class.
 import { mkdirSync, readdirSync, readFileSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { minifySync } from 'rolldown/utils';
 import ts from 'typescript';
 
 const modules = resolve('dist/src');
 const commonjs = resolve('dist/commonjs');
-const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2023, removeComments: true };
+const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2023 };
+
+/** Leaves out comments and white space, because every user downloads this second copy. Names stay, for stack traces. */
+const toCommonjs = (name: string, source: string): string => {
+  const { outputText } = ts.transpileModule(source, { compilerOptions });
+  const { code, errors } = minifySync(name, outputText, { compress: false, mangle: false });
+  if (errors.length > 0) throw new Error(`${name} could not be converted: ${errors.map(({ message }) => message).join(' ')}`);
+  return code;
+};
 
 /** Leaves an unchanged file alone: another process may be packing it. */
 const write = (name: string, text: string): void => {
@@ -20,7 +29,7 @@ write('package.json', '{ "type": "commonjs" }\n');
 for (const name of readdirSync(modules, { recursive: true, encoding: 'utf8' })) {
   // The command, and the entries for the shop and for tests, are ES modules only.
   if (/\.c?js$/.test(name) && !/^(cli\.js|event-sourcing|testing)/.test(name))
-    write(name, ts.transpileModule(readFileSync(join(modules, name), 'utf8'), { compilerOptions }).outputText);
+    write(name, toCommonjs(name, readFileSync(join(modules, name), 'utf8')));
 }
 
 // Modules that an earlier version had.
