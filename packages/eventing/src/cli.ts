@@ -145,17 +145,15 @@ const erase = async (database: DatabaseClient, { service: only, subject, extensi
   if (extension.length > 1) throw new Error('Pass --extension only once');
   const [, name, text = ''] = /^([^=]+)=(.*)$/s.exec(extension[0] ?? '') ?? [];
   if (extension.length > 0 && !name) throw new Error('--extension must be NAME=VALUE, for example tenant=acme');
-  const values = /^(?:true|false|0|-?[1-9]\d{0,9})$/.test(text) ? [text, JSON.parse(text) as number | boolean] : [text];
   const total = { deleted: 0, remaining: 0 };
-  for (const service of await servicesIn(database, only))
-    for (const value of values.filter((one) => typeof one !== 'number' || one === (one | 0))) {
-      const { deleted, remaining } = await eraseEvents(database, service, {
-        subject,
-        ...(name && { extensions: { [name]: value } }),
-      });
-      total.deleted += deleted;
-      total.remaining += remaining;
-    }
+  for (const service of await servicesIn(database, only)) {
+    const { deleted, remaining } = await eraseEvents(database, service, {
+      subject,
+      ...(name && { extensions: { [name]: text } }),
+    });
+    total.deleted += deleted;
+    total.remaining += remaining;
+  }
   print(
     `${only}: deleted rows: ${total.deleted}. Still in use: ${total.remaining}.${total.remaining > 0 ? ' Run this command again later.' : ''}`,
   );

@@ -41,6 +41,7 @@ import type { ServiceRuntime } from './features.js';
 import { eraseEvents, type EraseFilter, type EraseResult } from './jobs/erase.js';
 import {
   cancelJobIn,
+  expectKnown,
   type JobId,
   type JobKey,
   jobKeyOf,
@@ -224,7 +225,8 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * queue, and after its record has expired. With `waitMs`, it waits up to that long for the job to end. It works without `start`.
    */
   async getJob(query: JobQuery): Promise<JobStatus | undefined> {
-    return readJob(withDeadlines(this.database), this.trackedJob(query, true), query.waitMs).catch(explainMissingSchema);
+    const database = withDeadlines(this.database);
+    return readJob(database, await this.trackedJob(database, query, true), query.waitMs).catch(explainMissingSchema);
   }
 
   /**
@@ -232,7 +234,8 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * handler is aborted, and its transaction rolls back. Resolves with false if the job is already done or a dead letter.
    */
   async cancelJob(tx: Tx, job: JobId): Promise<boolean> {
-    return cancelJobIn(this.database, tx, this.trackedJob(job, false)).catch(explainMissingSchema);
+    const key = await this.trackedJob({ query: (statement) => this.database.queryIn(tx, statement) }, job, false);
+    return cancelJobIn(this.database, tx, key).catch(explainMissingSchema);
   }
 
   /**
@@ -444,10 +447,12 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     return this.clock.now();
   }
 
-  private trackedJob(job: JobQuery, mayWait: boolean): JobKey {
-    const key = jobKeyOf(this.options.service, job, mayWait);
+  private async trackedJob(database: Queryable, job: JobQuery, mayWait: boolean): Promise<JobKey> {
+    const { service, subscribers = {} } = this.options;
+    const key = jobKeyOf(service, job, mayWait);
     const own = this.consumers.find(({ name }) => name === key.consumer);
     if (own && !own.handlers.options.trackJobs) throw notTracked(key.consumer);
+    if (!own && !(key.consumer in subscribers)) await expectKnown(database, service, key.consumer).catch(explainMissingSchema);
     return key;
   }
 

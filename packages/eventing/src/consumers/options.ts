@@ -25,9 +25,10 @@ export const defaults = {
   inboxMs: 30 * dayMs,
 };
 
-export const policyOf = ({ retry }: HandlingOptions): RetryPolicy => ({
+/** Immediate retries stay within one claim, so by default there are none where they would bypass a group's rate limit. */
+export const policyOf = ({ retry, group }: HandlingOptions & Pick<ConsumerOptions, 'group'>): RetryPolicy => ({
   ...defaultRetryPolicy,
-  immediateTries: retry?.attempts ?? defaultRetryPolicy.immediateTries,
+  immediateTries: retry?.attempts ?? (group?.rateLimit ? 1 : defaultRetryPolicy.immediateTries),
   delays: retry?.delays ?? defaultRetryPolicy.delays,
 });
 

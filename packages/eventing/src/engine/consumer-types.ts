@@ -66,7 +66,7 @@ export interface GroupOptions {
   readonly by: string;
   /** How many handler calls of one group can be claimed at the same time, across all instances: 1 to 10,000. Default: no limit. */
   readonly concurrency?: number | undefined;
-  /** Claims the jobs of one group at least `perMs / max` milliseconds apart, across all instances. Default: no limit. */
+  /** Claims the jobs of one group at least `perMs / max` milliseconds apart, across all instances. Default: no limit. With a limit, `retry.attempts` defaults to 1, because immediate retries are not spaced. */
   readonly rateLimit?: RateLimit | undefined;
 }
 

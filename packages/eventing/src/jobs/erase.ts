@@ -5,11 +5,12 @@ import { checkText, InvalidValue } from '../core/validation.js';
 import { publishedEvents } from '../outbox/retention.js';
 import { firstRows, isUnclaimed, literalOf, type Parameter, statementOf } from '../postgres/sql.js';
 import { afresh } from '../queue/ordered.js';
+import { repeats } from '../queue/timers.js';
 
 /** Which events `erase` is about. If you give both fields, an event must match both. */
 export interface EraseFilter {
   readonly subject?: string | undefined;
-  /** An event matches if it has all of these extensions with these values, such as `{ tenant: 'acme' }`. */
+  /** An event matches if it has all of these extensions with these values, such as `{ tenant: 'acme' }`. Values are compared as text, so `7` matches `'7'`. */
   readonly extensions?: NewExtensions | undefined;
 }
 
@@ -39,8 +40,8 @@ interface Target {
 interface Filter {
   readonly service: string;
   readonly subject: string | undefined;
-  /** JSON. */
-  readonly extensions: string | undefined;
+  /** For each extension, the JSON objects of which an event must contain one. */
+  readonly extensions: readonly (readonly string[])[] | undefined;
 }
 
 const rowsPerStep = 2_000;
@@ -75,7 +76,8 @@ const targetsOf = (service: string): readonly (Target | 'ordered')[] => [
     key: { id: 'uuid' },
     owner: 'consumer',
     hasExtensions: inBody,
-    isInUse: `not ${isUnclaimed} or ${hasRunningSaga('jobs')}`,
+    // The runs of a repeating timer can follow each other without a gap, so it is cancelled even while it runs.
+    isInUse: `not (${isUnclaimed} or ${repeats}) or ${hasRunningSaga('jobs')}`,
   },
   'ordered',
   { table: 'dead_letters', key: { id: 'bigint' }, owner: 'service', hasExtensions: inBody },
@@ -111,7 +113,7 @@ export const eraseEvents = async (database: Queryable, service: string, given: E
   if (missing) throw new InvalidValue(`extensions.${missing}: must have a value`);
   if (given.subject === undefined && !extensions)
     throw new InvalidValue('subject: give a subject or extensions, so that not everything is erased');
-  const filter = { service, subject: given.subject, extensions: extensions && JSON.stringify(extensions) };
+  const filter = { service, subject: given.subject, extensions: extensions && Object.entries(extensions).map(spellingsOf) };
   let [deleted, matching] = [0, 0];
   for (const target of targetsOf(service))
     for await (const step of target === 'ordered' ? eraseOrdered(database, filter) : eraseRows(database, target, filter)) {
@@ -120,6 +122,19 @@ export const eraseEvents = async (database: Queryable, service: string, given: E
     }
   return { deleted, remaining: matching - deleted };
 };
+
+/** An id from a URL is text, although the event may have it as a number. Groups do not tell the two apart either. */
+const spellingsOf = ([name, value]: readonly [string, unknown]): readonly string[] => {
+  const text = String(value);
+  const others = /^(?:true|false|0|-?[1-9]\d{0,9})$/.test(text) ? [JSON.parse(text) as unknown] : [];
+  return [text, ...others].map((spelling) => JSON.stringify({ [name]: spelling }));
+};
+
+const hasAll = ({ extensions = [] }: Filter, parameter: Parameter, has: Target['hasExtensions']): string =>
+  [
+    'true',
+    ...extensions.map((spellings) => `(${spellings.map((json) => has?.(`${parameter(json)}::text::jsonb`)).join(' or ')})`),
+  ].join(' and ');
 
 type Step = Readonly<Record<'deleted' | 'matching', number | string>>;
 
@@ -131,8 +146,7 @@ const hasSubject = ({ subject }: Filter, parameter: Parameter): string =>
 
 async function* eraseRows(database: Queryable, target: Target, filter: Filter): AsyncGenerator<Step> {
   const { key, owner, scope = 'true', hasSubjectIndex, hasExtensions, isInUse = 'false' } = target;
-  const { extensions } = filter;
-  if (extensions !== undefined && !hasExtensions) return;
+  if (filter.extensions !== undefined && !hasExtensions) return;
   const [table, columns] = [`eventing.${target.table}`, Object.keys(key)];
   for (let last: readonly string[] | undefined; ;) {
     const after = last;
@@ -142,7 +156,7 @@ async function* eraseRows(database: Queryable, target: Target, filter: Filter): 
       const rows = `select ctid as place, ${columns.join()} from ${table}
                     where ${narrowed} and ${values ? `(${columns.join()}) > (${values.join()})` : 'true'} order by ${columns.join()}`;
       const matches = `${scope} and ${isOwn(owner, filter)} and ${hasSubject(filter, parameter)}
-                       and ${extensions === undefined ? 'true' : hasExtensions?.(`${parameter(extensions)}::text::jsonb`)}`;
+                       and ${hasAll(filter, parameter, hasExtensions)}`;
       return `with passed as (${firstRows(rows, rowsPerStep)}),
               matching as (select ctid as place from ${table} where ctid = any (array(select place from passed)) and coalesce(${matches}, false)),
               deleted as (
@@ -162,9 +176,6 @@ async function* eraseRows(database: Queryable, target: Target, filter: Filter): 
 
 /** The events of ordered consumers. The others of a subject get new positions, because its positions must have no gaps. */
 async function* eraseOrdered(database: Queryable, filter: Filter): AsyncGenerator<Step> {
-  const { extensions } = filter;
-  const matches = (parameter: Parameter): string =>
-    extensions === undefined ? 'true' : inBody(`${parameter(extensions)}::text::jsonb`);
   for (let last: string | null | undefined = '00000000-0000-0000-0000-000000000000'; last;) {
     const after: string = last;
     const statement = statementOf((parameter) => {
@@ -173,7 +184,7 @@ async function* eraseOrdered(database: Queryable, filter: Filter): AsyncGenerato
       return `with passed as (${firstRows(rows, rowsPerStep / 10)}),
               event as (
                 select id, position, is_match from passed, lateral (
-                  select position, ${matches(parameter)} as is_match from eventing.held_events where subject_id = passed.id offset 0) own
+                  select position, ${hasAll(filter, parameter, inBody)} as is_match from eventing.held_events where subject_id = passed.id offset 0) own
                 where ${isOwn('consumer', filter)} and ${hasSubject(filter, parameter)}),
               locked as (
                 select id, head, tail from eventing.held_subjects

@@ -29,7 +29,7 @@ export interface JobQuery extends JobId {
 export interface JobStatus {
   /** `running` means that an instance has claimed the job, and `failed` that it became a dead letter. */
   readonly state: 'waiting' | 'running' | 'done' | 'failed' | 'cancelled';
-  /** The number of the last attempt that is known to have begun, or 0 before the first. */
+  /** The number of the last attempt that is known to have begun, or 0 before the first. It is 0 for a cancelled job too. */
   readonly attempt: number;
   /** The message of the last error. Null if there was none, and once the job is done. */
   readonly error: string | null;
@@ -54,6 +54,20 @@ export const jobKeyOf = (service: string, job: JobQuery, mayWait: boolean): JobK
 export const notTracked = (consumer: string): InvalidValue =>
   new InvalidValue(`consumer: ${consumer} does not track its jobs. Give it the option trackJobs`);
 
+/** Refuses a consumer that is probably misspelt: it was never started or subscribed, although other consumers of its service track jobs. */
+export const expectKnown = async (database: Queryable, service: string, consumer: string): Promise<void> => {
+  const others = await database.query<{ consumer: string }>({
+    text: `select consumer from eventing.consumers where service = $1::text and results_ms > 0
+             and not exists (select from eventing.consumers where consumer = $2::text)
+             and not exists (select from eventing.queues where consumer = $2::text) order by consumer`,
+    values: [service, consumer],
+  });
+  if (others.length > 0)
+    throw new InvalidValue(
+      `consumer: there is no consumer ${consumer}. These track their jobs: ${others.map((row) => row.consumer).join(', ')}`,
+    );
+};
+
 const valuesOf = ({ consumer, source, eventId }: JobKey): readonly string[] => [consumer, source, eventId];
 const isJob = 'consumer = $1::text and source = $2::text and event_id = $3::text';
 
@@ -76,7 +90,7 @@ const readEnded = async (database: Queryable, job: JobKey): Promise<Ended | unde
     text: `select ms, (
              select json_build_object('state', state, 'attempt', attempt, 'error', error, 'result', result,
                'endedAt', ${millisecondsOf('ended_at')})::text
-             from eventing.job_results where ${isJob} and coalesce(ended_at > now() - ms * interval '1 millisecond', true)) as ended
+             from eventing.job_results where ${isJob} and (state = 'cancelled' or coalesce(ended_at > now() - ms * interval '1 millisecond', true))) as ended
            from (select (select results_ms from eventing.consumers where consumer = $1::text) as ms) known`,
     values: valuesOf(job),
   });

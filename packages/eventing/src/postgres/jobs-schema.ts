@@ -59,6 +59,11 @@ export const jobsSchema: readonly string[] = [
           next_turn := null;
           if spacing_ms is not null then
             select due into next_turn from eventing.lanes where consumer = of_consumer and group_key = of_group and priority = -1 and due > moment;
+            -- A deploy has relaxed the limit since the group's last claim.
+            if next_turn > moment + spacing_ms * interval '1 millisecond' then
+              next_turn := moment + spacing_ms * interval '1 millisecond';
+              update eventing.lanes set due = next_turn where consumer = of_consumer and group_key = of_group and priority = -1;
+            end if;
           end if;
           if next_turn is null and most_running is not null then
             select min(claimed_until) into next_turn from eventing.jobs

@@ -2,7 +2,15 @@ import { type DatabaseClient, isOpen, type Queryable, writeIn } from '../core/da
 import type { Envelope } from '../core/ports.js';
 import { arrayIn, arrayOf, isoTextOf } from '../postgres/sql.js';
 import type { QueueTable } from './table.js';
-import { bodyOfTimer, defaultTimersTable, envelopeOfTimer, namedTimersTable, recordFired, type TimerId } from './timers.js';
+import {
+  bodyOfTimer,
+  defaultTimersTable,
+  envelopeOfTimer,
+  namedTimersTable,
+  repeats,
+  recordFired,
+  type TimerId,
+} from './timers.js';
 
 // Changes to timers in the transactions of users. Each change first locks the key with eventing.take_timer_key, so that transactions which use
 // the same key take turns, whichever table they write to.
@@ -29,15 +37,20 @@ const takeKey = (...tables: readonly QueueTable[]): string =>
 const due = `to_timestamp(coalesce(floor(extract(epoch from statement_timestamp()) * 1000) + ceil($5::text::float8), $4::text::float8) / 1000)`;
 
 // A timer that replaces a running one can inherit its claim, and then waits for that handler. It notes that claim in its JSON, because it
-// could not be told from a running timer otherwise.
-const underClaim = (envelope: string): string =>
-  `coalesce(left(${envelope}, -1) || ',"under":"' || jobs.claim || '"}', ${envelope})`;
-const waitsUnderClaim = `metadata = excluded.metadata || jsonb_strip_nulls(jsonb_build_object('_under', timers.claim))`;
+// could not be told from a running timer otherwise. With `ifExists: 'keep'`, the note continues with the id of the claimed timer, because that
+// timer must still run even if it has only been prefetched. Otherwise constant calls could postpone a timer forever.
+const underClaim = (envelope: string, keepsExisting = false): string =>
+  `coalesce(left(${envelope}, -1) || ',"under":"' || jobs.claim || ${keepsExisting ? `' ' || jobs.id` : `''`} || '"}', ${envelope})`;
+const waitsUnderClaim = `metadata = excluded.metadata || jsonb_strip_nulls(jsonb_build_object('_under', timers.claim || ' ' || timers.id))`;
+const noteIn = (table: QueueTable): string =>
+  table === namedTimersTable ? `envelope::json ->> 'under'` : `metadata ->> '_under'`;
+const isUnderClaim = (table: QueueTable): string => `coalesce(starts_with(${noteIn(table)}, claim::text), false)`;
+const namedWithKeys = (keys: string): string => `id = any (array(select unnest(eventing.find_timer_ids(${keys}))))`;
 const endsClaim = 'metadata = excluded.metadata, claim = null, claimed_until = null';
 const asNewTimer = 'rounds = 0, error = null, first_failed_at = null, postponed = null, priority = null';
 
 /**
- * Resolves with the id of the transaction if the key has a timer that waits. That timer stays locked, so that its handler starts only after the
+ * Resolves with the id of the transaction if the key has a timer that waits or repeats. That timer stays locked, so that its handler starts only after the
  * commit and sees what the transaction wrote.
  */
 const keepWaitingTimer = async <Tx>(
@@ -48,13 +61,12 @@ const keepWaitingTimer = async <Tx>(
 ): Promise<string | undefined> => {
   const values = [key, service];
   await writeIn(database, tx, { text: `select ${takeKey()}::integer as deleted where ${isOpen}`, values });
-  const waits = (under: string): string =>
-    `isfinite(due) and (claimed_until is null or coalesce(${under} = claim::text, false)) as waits`;
+  const waits = (table: QueueTable): string => `isfinite(due) and (claimed_until is null or ${isUnderClaim(table)})`;
   const [row] = await database.queryIn<{ xid: string }>(tx, {
-    text: `with own as (select ${waits(`metadata ->> '_under'`)} from eventing.timers where key = $1::text and service = $2::text for update),
+    text: `with own as (select ${waits(defaultTimersTable)} as waits from eventing.timers where key = $1::text and service = $2::text for update),
            named as (
-             select ${waits(`envelope::json ->> 'under'`)} from eventing.jobs
-             where id = any (array(select unnest(eventing.find_timer_ids(array[$1::text])))) and coalesce(service = $2::text, false) for update)
+             select ${waits(namedTimersTable)} or ${repeats} as waits from eventing.jobs
+             where ${namedWithKeys('array[$1::text]')} and coalesce(service = $2::text, false) for update)
            select pg_current_xact_id()::text as xid from (select * from own union all select * from named) timer where waits`,
     values,
   });
@@ -101,7 +113,7 @@ export const setTimer = async <Tx>(
                  from ${due} due where ${isOpen} and ${takeKey(defaultTimersTable)} is not null
                  on conflict (key, service) where key is not null do update
                  set consumer = excluded.consumer, id = excluded.id, event_id = excluded.event_id, due = excluded.due, type = excluded.type,
-                   subject = excluded.subject, body = excluded.body, envelope = ${underClaim('excluded.envelope')}, ${asNewTimer}
+                   subject = excluded.subject, body = excluded.body, envelope = ${underClaim('excluded.envelope', keepsExisting)}, ${asNewTimer}
                  returning 1`,
           values: [
             ...values,
@@ -145,17 +157,27 @@ const valuesOf = (timers: readonly TimerId[]): readonly string[] => [
 ];
 
 /** Finds which of the timers were neither replaced nor cancelled, and reads the connection's role. It takes no lock. */
-export const findTimers = (
+export const findTimers = async (
   database: Queryable,
   table: QueueTable,
   timers: readonly TimerId[],
-): Promise<readonly (RunningTimer & { readonly role: string })[]> =>
-  database.query({
-    text: `select id::text as id, key, subject, claim::text as claim, current_setting('role') as role,
-             ${table === namedTimersTable ? `(strpos(envelope, '"repeat":{') > 0)::integer` : '0'} as repeats
-           from ${table.name} where ${areTimers(table)}`,
-    values: valuesOf(timers),
-  });
+): Promise<readonly (RunningTimer & { readonly role: string })[]> => {
+  const isNamed = table === namedTimersTable;
+  const find = (id: string, isRepeating: string, condition: string) =>
+    database.query<RunningTimer & { readonly role: string }>({
+      text: `select ${id} as id, key, subject, claim::text as claim, current_setting('role') as role, (${isRepeating})::integer as repeats
+             from ${table.name} where ${condition}`,
+      values: valuesOf(timers),
+    });
+  const found = await find('id::text', isNamed ? repeats : 'false', areTimers(table));
+  if (found.length === timers.length) return found;
+  const [keys, keptId] = [arrayIn('$1', 'text'), `split_part(${noteIn(table)}, ' ', 2)`];
+  const hasKey = isNamed ? namedWithKeys(keys) : `key = any (${keys})`;
+  return [
+    ...found,
+    ...(await find(keptId, 'false', `${hasKey} and ${isUnderClaim(table)} and ${keptId} = any (${arrayIn('$2', 'text')})`)),
+  ];
+};
 
 interface FiringOptions {
   /** Locks the key of the only timer first, for a handler that is about to set or cancel that key. */
@@ -200,13 +222,20 @@ export const fireTimers = async <Tx>(
              and not ${mayBeReplaced ? hasSuccessor : 'false'}`,
     values: [JSON.stringify(timers)],
   });
-  // No later step settles a timer of the default consumer, so its successor is released here.
-  if (missing.length === 0 && mayBeReplaced && table === defaultTimersTable)
+  // No later step settles a timer of the default consumer, so its successor is released here. In both tables, `findTimers` then no longer finds
+  // the timer that has fired.
+  if (missing.length === 0 && mayBeReplaced) {
+    const [keys, fired] = [arrayIn('$2', 'text'), 'json_to_recordset($1::text::json) as timer (key text, id text, claim uuid)'];
     await database.queryIn(tx, {
-      text: `update eventing.timers set claim = null, claimed_until = null from json_to_recordset($1::text::json) as timer (key text, claim uuid)
-             where timers.key = any (${arrayIn('$2', 'text')}) and timers.key = timer.key and timers.claim = timer.claim`,
+      text:
+        table === defaultTimersTable
+          ? `update eventing.timers set claim = null, claimed_until = null from ${fired}
+             where timers.key = any (${keys}) and timers.key = timer.key and timers.claim = timer.claim`
+          : `update eventing.jobs set envelope = replace(envelope, ' ' || timer.id, '') from ${fired}
+             where jobs.${namedWithKeys(keys)} and strpos(envelope, ' ' || timer.id) > 0`,
       values: [JSON.stringify(timers), arrayOf(timers.map(({ key }) => key))],
     });
+  }
   return missing.length === 0;
 };
 

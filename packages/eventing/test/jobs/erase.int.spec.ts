@@ -119,6 +119,7 @@ describe('erase', () => {
       await publish(services, shop, numbered('a', 2_100), { tenant: 7 });
       const filter = { extensions: { tenant: 7 } };
       expect(await shop.erase(filter)).to.deep.equal({ deleted: 0, remaining: 2_100 });
+      expect(await shop.erase({ extensions: { tenant: '7' } })).to.deep.equal({ deleted: 0, remaining: 2_100 });
       await shop.start();
       await started.opened;
       await until(async () => (await countOf(services, 'jobs')) === 2_100);

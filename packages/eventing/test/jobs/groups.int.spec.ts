@@ -97,6 +97,29 @@ describe('Groups and priorities', () => {
   );
 
   it(
+    "spaces retries by the group's rate limit, and follows a deploy that relaxes the limit",
+    withServices(async (services) => {
+      let calls = 0;
+      const failOnce = () => ((calls += 1) === 1 ? Promise.reject(new Error('no')) : undefined);
+      const limited = (perMs: number) =>
+        open(services, { group: { ...byTenant, rateLimit: { max: 1, perMs } }, retry: { delays: [0] } }, failOnce);
+      const strict = limited(3_600_000);
+      await strict.start();
+      await publish(services, strict, ['a1']);
+      await until(async () => (await countOf(services, 'jobs where error is not null')) === 1);
+      await until(
+        async () => (await countOf(services, `lanes where priority = 0 and due > now() + interval '30 seconds'`)) === 1,
+      );
+      await strict.stop();
+      expect(calls).to.equal(1);
+      // A waiting lane is looked at once per minute.
+      await services.pool.query('update eventing.lanes set due = now() where priority = 0');
+      await limited(10).start();
+      expect(await services.effects(1)).to.deep.equal(['a1']);
+    }),
+  );
+
+  it(
     'finds a new job behind more sorted jobs than one statement passes',
     withServices(async (services) => {
       const shop = open(services, { priorityBy: 'priority' });

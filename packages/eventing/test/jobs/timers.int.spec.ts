@@ -41,6 +41,35 @@ describe("A timer with ifExists: 'keep'", () => {
         expect([await services.effects(), services.errors.all]).to.deep.equal([['first', 'second'], []]);
       }),
     );
+
+  for (const options of [undefined, {}, { transaction: false }])
+    it(
+      `runs although it is set again while it waits for a slot, with the consumer options ${JSON.stringify(options)}`,
+      withServices(async (services) => {
+        const shop = services.open({ concurrency: 1 });
+        const [calls, end] = [[] as string[], gate()];
+        const consumer = options && 'named';
+        (consumer ? shop.consumer(consumer, { ...(options as object), concurrency: 1 }) : shop).on('due', async (event) => {
+          calls.push(textOf(event));
+          await end.opened;
+        });
+        const keep = (key: string, text: string, inMs: number) =>
+          services.database.transaction((tx) =>
+            shop.schedule(tx, { consumer, key, ifExists: 'keep', inMs, type: 'due', subject: key, data: { text } }),
+          );
+        await shop.start();
+        await keep('other', 'busy', 0);
+        await until(() => calls.length === 1);
+        await keep('sync', 'first', 0);
+        await until(async () => (await countOf(services, `${consumer ? 'jobs' : 'timers'} where claim is not null`)) === 2);
+        await keep('sync', 'second', hour);
+        end.open();
+        await shop.idle();
+        expect(calls).to.deep.equal(['busy', 'first']);
+        await shop.advance(2 * hour);
+        expect([calls, services.errors.all]).to.deep.equal([['busy', 'first', 'second'], []]);
+      }),
+    );
 });
 
 describe('A timer with cron', () => {
@@ -85,6 +114,25 @@ describe('A timer with cron', () => {
         expect(await countOf(services, 'jobs')).to.equal(0);
       }),
     );
+
+  it(
+    "stays with ifExists: 'keep' and is erased, also during a run",
+    withServices(async (services) => {
+      const shop = services.open();
+      const [started, end] = [gate(), gate()];
+      shop.consumer('work').on('due', (event, tx) => (started.open(), end.opened.then(() => writeEffect(event, tx))));
+      await shop.start();
+      const set = (more: object) =>
+        services.database.transaction((tx) => shop.schedule(tx, { ...timer, cron: { pattern: '* * * * * *' }, ...more }));
+      await set({});
+      await started.opened;
+      await set({ ifExists: 'keep', extensions: { tenant: 'other' } });
+      expect(await shop.erase({ extensions: { tenant: 'acme' } })).to.deep.equal({ deleted: 1, remaining: 0 });
+      end.open();
+      await shop.idle();
+      expect([await services.effects(), await countOf(services, 'jobs')]).to.deep.equal([[], 0]);
+    }),
+  );
 
   it(
     'ends when its handler cancels it, and refuses invalid times',
