@@ -17,6 +17,8 @@ const SUITES = {
   backlog: 'waiting messages, ten times as many, and a million',
   held: 'an ordered consumer that holds 100,000 events',
   timers: '10,000 and 100,000 timers that are due at once',
+  fairness: "a new tenant's wait behind 100 and 100,000 jobs of another",
+  jobs: 'what group, priorityBy and trackJobs cost',
   lifecycle: 'from POST /api/orders to the delivered order and its voucher',
   place: 'POST /api/orders alone',
   publish: 'events to RabbitMQ, confirmed',
