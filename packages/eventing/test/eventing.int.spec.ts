@@ -331,11 +331,9 @@ for (const transport of ['within a process', 'on RabbitMQ']) {
       expect(handled.map(({ subject }) => subject)).to.deep.equal(['by a handler']);
     });
 
-    it('starts several instances on a new database, each with one connection, no named statements and an onError that throws', async () => {
-      const pools: pg.Pool[] = [];
+    it('starts several instances on a new database, each with one connection and an onError that throws', async () => {
       const services = ['one', 'two', 'three'].map((name) => {
         const small = new pg.Pool({ ...pool.options, max: 1 });
-        pools.push(small);
         const onError = () => {
           throw new Error('the log is full');
         };
@@ -354,8 +352,6 @@ for (const transport of ['within a process', 'on RabbitMQ']) {
             eventing.schedule(tx, { key, at: new Date(), type: `invoice-${unique}.due`, subject: `${index}${key}`, data: {} }),
           );
       await count(6);
-      // Named statements fail behind some connection poolers.
-      for (const small of pools) expect((await small.query('select name from pg_prepared_statements')).rows).to.deep.equal([]);
     });
 
     it('delivers an event once to each service', async () => {

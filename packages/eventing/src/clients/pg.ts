@@ -1,8 +1,9 @@
-import type { Client, Connection, Pool, PoolClient, QueryResult, Submittable } from 'pg';
+import type { Client, Pool, PoolClient } from 'pg';
 import { type DatabaseClient, longestStatementMs, type Statement, TransactionRequiredError } from '../core/database-client.js';
 import { ignore, rolledBack } from './failures.js';
 import { connectionOf } from './pg-connection.js';
 import { PgLoan } from './pg-loan.js';
+import { PgPlans, planForLargeTables } from './pg-plans.js';
 import { abandonConnection, listenForErrors, PgSession } from './pg-session.js';
 
 /** Adapts a `pg` pool. As `tx`, pass a client of the pool on which you have run BEGIN. */
@@ -14,7 +15,7 @@ export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
       const client = await pool.connect();
       const session = PgSession.take(client);
       try {
-        return rowsOf(await session.run(statement.timeoutMs, () => send(client, statement)));
+        return await session.run(statement.timeoutMs, () => sendAlone(client, statement));
       } finally {
         client.release(!session.isUsable);
       }
@@ -60,9 +61,9 @@ const ownConnections = (pool: Pool): Pick<DatabaseClient, 'openConnection'> => {
 const queryIn = (tx: PoolClient, statement: Statement): Promise<never[]> => {
   const session = PgSession.of(tx);
   if (session?.lost) return Promise.reject(session.lost);
-  if (session?.isBeginDue) return beginWith(session, tx, statement).then(rowsOf, session.throwFailure);
-  if (session?.status === 'T') return send(tx, statement).then(rowsOf, session.throwFailure);
-  return checkAndSend(tx, statement).then(rowsOf, session?.throwFailure);
+  if (session?.isBeginDue) return beginWith(session, tx, statement).catch(session.throwFailure);
+  if (session?.status === 'T') return send(tx, statement).catch(session.throwFailure);
+  return checkAndSend(tx, statement).catch(session?.throwFailure);
 };
 
 const begin = async (session: PgSession): Promise<void> => {
@@ -71,44 +72,24 @@ const begin = async (session: PgSession): Promise<void> => {
   session.answered();
 };
 
-type Answer = (error: Error | null, results: readonly [begin: QueryResult, statement: QueryResult]) => void;
-
-interface Query extends Submittable {
-  prepare(connection: Connection): void;
-}
-
-/**
- * Saves a round trip by sending BEGIN together with the statement. If BEGIN fails, PostgreSQL skips the statement. This relies on
- * the `Query` of `pg`, which calls `prepare` for a statement with values.
- */
-const beginWith = (session: PgSession, client: PoolClient, statement: Statement): Promise<QueryResult> => {
-  const { text, values } = statement;
-  const { Query } = client.constructor as { Query?: new (text: string, values: unknown, answer: Answer) => Query };
+/** Saves a round trip by sending BEGIN together with the statement. */
+const beginWith = (session: PgSession, client: PoolClient, statement: Statement): Promise<never[]> => {
   session.isBeginDue = false;
-  // A service that has wrapped `query` may expect a text.
-  if (!values?.length || !Query || !session.status || Object.hasOwn(client, 'query')) {
-    return begin(session).then(() => send(client, statement));
-  }
-  return new Promise((resolve, reject) => {
-    const query = new Query(text, values, (error, results) => (error ? reject(error) : resolve(results[1])));
-    query.prepare = prepareAfterBegin;
-    client.query(query);
-  });
+  return PgPlans.of(client)?.send(client, statement, [{ text: 'begin' }]) ?? begin(session).then(() => send(client, statement));
 };
 
-function prepareAfterBegin(this: Query, connection: Connection): void {
-  connection.parse({ text: 'begin', name: '', types: [] }, true);
-  connection.bind({}, true);
-  connection.execute({}, true);
-  (Object.getPrototypeOf(this) as Query).prepare.call(this, connection);
-}
+/** Outside a transaction, the statement can have the planner's settings to itself. */
+const sendAlone = (client: PoolClient, statement: Statement): Promise<never[]> =>
+  send(client, statement, PgPlans.of(client)?.isDirect ? [planForLargeTables] : []);
 
-/** `pg` only reads the values. */
-const send = (client: PoolClient, { text, values }: Statement): Promise<QueryResult> => client.query(text, values as unknown[]);
+const send = async (client: PoolClient, statement: Statement, before?: readonly Statement[]): Promise<never[]> => {
+  const plans = statement.name === undefined ? undefined : PgPlans.of(client);
+  if (plans && plans.isDirect !== false) return plans.send(client, statement, before);
+  // `pg` only reads the values.
+  return (await client.query(statement.text, statement.values as unknown[])).rows as never[];
+};
 
-const rowsOf = ({ rows }: QueryResult): never[] => rows as never[];
-
-const checkAndSend = async (client: PoolClient, statement: Statement): Promise<QueryResult> => {
+const checkAndSend = async (client: PoolClient, statement: Statement): Promise<never[]> => {
   if (!(await isInTransaction(client))) throw new TransactionRequiredError('the client that has run BEGIN');
   return send(client, statement);
 };

@@ -76,7 +76,7 @@ export interface Queryable {
 export interface Statement {
   readonly text: string;
   readonly values?: readonly (string | number | null)[];
-  /** PostgreSQL plans a named statement once for each connection. The adapters `fromPg` and so on ignore the name. */
+  /** Marks a frequent statement. `fromPg` has PostgreSQL keep its plan if the connection is direct. The other adapters ignore the name. */
   readonly name?: string;
   /** How many milliseconds the library waits for the result. After that, the adapter may close the connection. */
   readonly timeoutMs?: number;

@@ -1,6 +1,6 @@
 import { throughOutage } from '../consumers/without-transaction.js';
 import { batched } from '../core/collections.js';
-import { type Queryable, type Statement, throwOutage } from '../core/database-client.js';
+import { nameOf, type Queryable, type Statement, throwOutage } from '../core/database-client.js';
 import { contextOf, type OnError } from '../core/errors.js';
 import { type CloudEvent, scheduleSource, timerSource } from '../core/event.js';
 import { extensionsOf } from '../core/extensions.js';
@@ -127,6 +127,7 @@ export class Tracker {
     const { database, consumer } = this.options;
     const rows = await database
       .query<{ place: number | string }>({
+        name: 'find-cancelled',
         // `offset 0` makes PostgreSQL look up each job, also without statistics.
         text: `select place from json_to_recordset($2::text::json) as job (place integer, source text, id text) where exists (
                  select from eventing.job_results
@@ -150,15 +151,13 @@ export class Tracker {
       subject: storable(event.subject),
       extensions: extensionsOf(event),
     }));
-    return {
-      text: `insert into eventing.job_results as known (consumer, state, ended_at, source, event_id, attempt, error, result, subject, extensions)
+    const text = `insert into eventing.job_results as known (consumer, state, ended_at, source, event_id, attempt, error, result, subject, extensions)
              select $1::text, '${state}', clock_timestamp(), job.* from json_to_recordset($2::text::json)
                as job (source text, id text, attempt integer, error text, result text, subject text, extensions jsonb) order by id, source
              on conflict (event_id, source, consumer) do update set state = excluded.state, ended_at = excluded.ended_at,
                attempt = excluded.attempt, error = excluded.error, result = excluded.result
-             where ${mayReplace} returning ${setting} as recorded`,
-      values: [this.options.consumer, JSON.stringify(rows)],
-    };
+             where ${mayReplace} returning ${setting} as recorded`;
+    return { name: nameOf('record-jobs', text), text, values: [this.options.consumer, JSON.stringify(rows)] };
   }
 
   /** What the handler returned, as JSON. A value that cannot be stored is reported, and does not fail the job. */

@@ -27,8 +27,9 @@ export const appendToOutbox = async <Tx>(
   return (await writeIn<{ xid: string }, Tx>(database, tx, statement))[0]?.xid;
 };
 
-/** The adapters do not name statements, so PostgreSQL plans them every time. This one takes half the time of the one for several events. */
+/** Where no plans are kept, this statement takes half the time of the one for several events. */
 const insertOne = (service: string, { id, type, subject, time, data, metadata }: OutboxEvent): Statement => ({
+  name: 'append-event',
   text: `
     insert into eventing.event_log (service, id, type, schema_version, subject, time, data, metadata)
     select $1::text, $2::text, $3::text, 1, $4::text, $5::text::timestamptz, $6::text::jsonb, $7::text::jsonb
@@ -38,6 +39,7 @@ const insertOne = (service: string, { id, type, subject, time, data, metadata }:
 });
 
 const insertAll = (service: string, events: readonly OutboxEvent[]): Statement => ({
+  name: 'append-events',
   text: `
       with event as (
         select * from rows from (jsonb_to_recordset($2::text::jsonb) as

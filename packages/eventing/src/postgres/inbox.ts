@@ -92,6 +92,7 @@ export class TransactionInbox<Tx> {
       const rows = wanted.map(({ event, suffixes }, place) => ({ place, suffixes, ...storedKeyOf(event) }));
       const found = await this.database
         .query<{ place: number | string; suffix: string }>({
+          name: 'find-records',
           // `offset 0` makes PostgreSQL look up each record, also without statistics.
           text: `select place, suffix from json_to_recordset($2::text::json) as event (place integer, source text, id text, suffixes text[]),
                  unnest(suffixes) suffix

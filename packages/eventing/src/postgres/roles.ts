@@ -17,6 +17,7 @@ export const withRole = async <Tx>(
 /** Takes a role until the transaction ends. Resolves with the earlier one. */
 const switchRole = async <Tx>(transaction: HandlerTransaction<Tx>, role: string): Promise<string> => {
   const [row] = await transaction.query<{ earlier: string }>({
+    name: 'switch-role',
     text: `select earlier, case when earlier <> $1::text then set_config('role', $1::text, true) end as role
            from (select current_setting('role') as earlier offset 0) setting`,
     values: [role],

@@ -217,8 +217,11 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
     });
   }
 
-  async query<Row extends object>({ text, values = [] }: Statement): Promise<Row[]> {
-    const rows = await this.client.queryIn<Row & { xid?: string }>(this.tx, { text: `${this.mark} ${text}`, values });
+  async query<Row extends object>(statement: Statement): Promise<Row[]> {
+    const { text, values = [] } = statement;
+    // Once its id is known, the transaction is found by that. A marked text has too many variants to keep its plan.
+    const sent = this.xid === '0' ? { text: `${this.mark} ${text}`, values } : { ...statement, values };
+    const rows = await this.client.queryIn<Row & { xid?: string }>(this.tx, sent);
     if (this.isGivenUp) throw noAnswer();
     this.xid = rows[0]?.xid ?? this.xid;
     return rows;

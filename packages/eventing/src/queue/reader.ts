@@ -9,6 +9,7 @@ import type { Watchdog } from '../engine/watchdog.js';
 import type { Parameter } from '../postgres/sql.js';
 import type { ClaimLoop, Source } from './claim-loop.js';
 import { storeDeadLetter } from './dead-letters.js';
+import { Gathering } from './gathering.js';
 import { type ClaimResult, type Deferral, JobStore, type JobStoreOptions } from './store.js';
 import { stateOf } from './stored-messages.js';
 import type { Job } from './table.js';
@@ -54,6 +55,7 @@ export class QueueReader implements Source {
   private readonly jobs = new Set<Job>();
   private readonly working = new Set<Promise<void>>();
   private readonly refused = new RefusedCopies();
+  private readonly finished = new Gathering();
   private readonly bytes = claimedBytes.share();
   private excluded = 0;
   private unsettled = 0;
@@ -218,6 +220,7 @@ export class QueueReader implements Source {
     const { isSetByUsers, finish } = this.options.table;
     const { signal } = this.stopping;
     if (outcome.type === 'done' && !finish) return;
+    if (outcome.type === 'done') await this.finished.join(this.jobs.size - this.unsettled);
     for (let tries = 0; ; tries += 1) {
       await this.apply(job, outcome);
       if (!isSetByUsers) return;

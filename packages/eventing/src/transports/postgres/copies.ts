@@ -1,4 +1,4 @@
-import type { Queryable } from '../../core/database-client.js';
+import { nameOf, type Queryable } from '../../core/database-client.js';
 import type { CloudEvent } from '../../core/event.js';
 import type { Message } from '../../core/ports.js';
 import type { Fence } from '../../outbox/table-bus.js';
@@ -27,7 +27,7 @@ export const storeCopies = async (database: Queryable, copies: readonly Copy[], 
     return consumers.length > 0 ? { consumers, event, message } : [];
   });
   const consumers = new Set(copies.flatMap(({ queues }) => queues.map(({ consumer }) => consumer)));
-  const statement = statementOf((parameter) => {
+  const { text, values } = statementOf((parameter) => {
     const steps = [
       `fence as (${fence ? `${fence(parameter)} returning 1` : 'select 1'})`,
       // The lock makes the removal of a queue wait, so that it leaves no message behind.
@@ -48,6 +48,6 @@ export const storeCopies = async (database: Queryable, copies: readonly Copy[], 
     if (held.length > 0) steps.push(holdRows(parameter(heldRowsOf(held)), 'consumer = any (array(select consumer from queue))'));
     return `with ${steps.join(', ')} select count(*)::integer as passed from fence`;
   });
-  const [row] = await database.query<{ passed: number | string }>(statement);
+  const [row] = await database.query<{ passed: number | string }>({ name: nameOf('copy', text), text, values });
   return Number(row?.passed) > 0;
 };

@@ -1,0 +1,100 @@
+import type { Client, Connection, QueryResult, Submittable } from 'pg';
+import type { Statement } from '../core/database-client.js';
+import { hashOf } from '../postgres/sql.js';
+
+// PostgreSQL takes longer to plan the library's frequent statements than to run them, so a direct connection keeps their plans.
+
+/** A pooler invents the process id that it sends at login, and may run the next statement on a connection that lacks the plan. */
+const readBackend: Statement = { text: 'select pg_backend_pid() as pid' };
+
+/**
+ * A plan that is made while a table is empty must still work when a backlog arrives, so it has to use the indexes. The settings end with the
+ * statement that they are sent with.
+ */
+export const planForLargeTables: Statement = {
+  name: 'plan-for-large-tables',
+  text: `select where concat(set_config('plan_cache_mode', 'force_generic_plan', true), set_config('enable_seqscan', 'off', true),
+           set_config('enable_mergejoin', 'off', true), set_config('jit', 'off', true)) is null`,
+};
+
+/** Limits the memory that the plans take on the server. */
+const mostPlans = 64;
+
+type Answer = (error: Error | null, results: QueryResult | readonly QueryResult[]) => void;
+type QueryClass = new (text: string, values: unknown, answer: Answer) => Submittable & { prepare(connection: Connection): void };
+
+const planners = new WeakMap<object, PgPlans>();
+
+/** Sends several statements in one round trip, and keeps the plans of named ones if the connection is direct. */
+export class PgPlans {
+  /** Undefined until the first answer has told. */
+  isDirect: boolean | undefined;
+  /** The names on the server, by the text of their statements. */
+  private readonly names = new Map<string, string>();
+
+  private constructor(
+    connection: Connection,
+    private readonly Query: QueryClass,
+  ) {
+    connection.prependListener('commandComplete', ({ text }: { readonly text: string }) => {
+      if (text.startsWith('DISCARD') || text.startsWith('DEALLOCATE')) this.names.clear();
+    });
+  }
+
+  /** Undefined for the native client, and if a service has wrapped `query`, because its wrapper may expect a text. */
+  static of(client: object): PgPlans | undefined {
+    const { connection } = client as Partial<Client>;
+    const { Query } = (client.constructor as { readonly Query?: QueryClass } | undefined) ?? {};
+    if (!connection || !Query || Object.hasOwn(client, 'query')) return undefined;
+    let plans = planners.get(connection);
+    if (!plans) planners.set(connection, (plans = new PgPlans(connection, Query)));
+    return plans;
+  }
+
+  /**
+   * Resolves with the rows of `statement`. If one of `before` fails, PostgreSQL skips the rest. This relies on the `Query` of `pg`, which calls
+   * `prepare` if it has values.
+   */
+  send(client: Pick<Client, 'query'>, statement: Statement, before: readonly Statement[] = []): Promise<never[]> {
+    // In pipeline mode, a statement is sent before the answer to a DISCARD has arrived.
+    const isCheckDue = this.isDirect === undefined && statement.name !== undefined && !('pipeline' in client && client.pipeline);
+    const steps = [...before, ...(isCheckDue ? [readBackend] : []), statement];
+    const added = new Map<string, string>();
+    return new Promise((resolve, reject) => {
+      const query = new this.Query(statement.text, [null], (error, answer) => {
+        if (error) {
+          // The cause may be a plan that is gone, although no command of this connection said so.
+          for (const { text } of steps) this.names.delete(text);
+          return reject(error);
+        }
+        const results = [answer].flat();
+        if (isCheckDue) this.isDirect = Number(results.at(-2)?.rows[0]?.pid) === (client as { processID?: number }).processID;
+        for (const [text, name] of added) this.names.set(text, name);
+        resolve((results.at(-1)?.rows ?? []) as never[]);
+      });
+      query.prepare = (connection) => {
+        for (const step of steps) {
+          const name = this.names.get(step.text) ?? this.parse(connection, step, added);
+          connection.bind({ statement: name, values: (step.values ?? []).map((value) => value?.toString() ?? null) }, true);
+          if (!before.includes(step)) connection.describe({ type: 'P', name: '' }, true);
+          connection.execute({}, true);
+        }
+        connection.sync();
+      };
+      client.query(query);
+    });
+  }
+
+  /** Returns the statement's name on the server, which is empty unless its plan is kept. */
+  private parse(connection: Connection, { name: label, text }: Statement, added: Map<string, string>): string {
+    const isKept = label !== undefined && this.isDirect === true && this.names.size < mostPlans;
+    const name = isKept ? `eventing_${hashOf(text).slice(0, 32)}` : '';
+    if (isKept) {
+      // A statement that failed may have left the name behind.
+      connection.close({ type: 'S', name }, true);
+      added.set(text, name);
+    }
+    connection.parse({ text, name, types: [] }, true);
+    return name;
+  }
+}
