@@ -7,6 +7,7 @@ import { onInterrupt } from '../shared/processes.mjs';
 
 const SUITES = {
   fast: 'from 16 producers to a handler that only inserts',
+  plain: 'the same with one transaction for each message',
   io: 'the handler first waits 100 ms',
   tail: 'every 100th handler waits 2 s',
   'tail-delay': 'the delay of the other messages, at 40 a second',

@@ -6,6 +6,8 @@ export interface Workload {
   /** `io` waits 100 ms. `tail` waits 2 seconds for every 100th message. Both handle 100 messages at a time. */
   readonly handler: 'batch' | 'single' | 'io' | 'tail';
   readonly ordered?: boolean;
+  /** The producers send as fast as they can, so the contenders use their settings for throughput. */
+  readonly isSaturated?: boolean;
   /** The size of each pool. Default `poolSize`. */
   readonly connections?: number;
   /** For Ordermill: the messages are timers of its default consumer, or of a named one. */
@@ -71,7 +73,11 @@ export const callOut = async (workload: Workload, { n }: Message): Promise<numbe
 };
 
 /** Writes the rows of messages in a transaction that has recorded them as handled. */
-export const write = (tx: PoolClient, messages: readonly Message[], started = now()): Promise<unknown> =>
+export const write = (
+  tx: { query(text: string, values: unknown[]): Promise<unknown> },
+  messages: readonly Message[],
+  started = now(),
+): Promise<unknown> =>
   tx.query('insert into effects (n, started) select unnest($1::integer[]), $2', [messages.map(({ n }) => n), started]);
 
 /** Writes the rows of messages that were not handled before, in one statement. */

@@ -1,15 +1,6 @@
 import type { PoolClient } from 'pg';
-import { PgBoss } from 'pg-boss';
-import {
-  batchSize,
-  concurrency,
-  type Contender,
-  handleOnce,
-  type Message,
-  poolSize,
-  type Setup,
-  writeOnce,
-} from './contender.js';
+import { type Job, PgBoss } from 'pg-boss';
+import { batchSize, concurrency, type Contender, handleOnce, type Message, poolSize, type Setup, write } from './contender.js';
 
 // A worker waits for its whole batch, and each notification wakes all workers. So slow handlers get more workers with smaller batches.
 const workers = {
@@ -24,18 +15,30 @@ const start = ({ databaseUrl }: Setup, useListenNotify: boolean): Promise<PgBoss
     .on('error', (error) => process.emitWarning(error.message))
     .start();
 
-/** With notifications, and without a pause after a full batch. */
+const messagesOf = (jobs: readonly Job<Message>[]): readonly Message[] => jobs.map(({ data }) => data);
+
+/** Without a pause after a full batch. Notifications shorten the delay, but they slow down the producers. */
 export const contender: Contender = {
   consume: async (setup, pool) => {
-    const boss = await start(setup, true);
-    await boss.createQueue(setup.name, { notify: true, policy: setup.ordered ? 'key_strict_fifo' : 'standard' });
+    const notify = !setup.isSaturated;
+    const boss = await start(setup, notify);
+    await boss.createQueue(setup.name, { notify, policy: setup.ordered ? 'key_strict_fifo' : 'standard' });
     const polling = { burstWhenBatchFull: true, pollingIntervalSeconds: 0.5, notifyPollingIntervalSeconds: 0.5 };
-    const groups = setup.feature === 'group' && { groupConcurrency: 1, ...(setup.handler === 'single' && workers.batch) };
-    await boss.work<Message>(setup.name, { ...workers[setup.handler], ...polling, ...groups }, async (jobs) => {
-      const messages = jobs.map(({ data }) => data);
-      if (setup.handler === 'batch') await writeOnce(pool, messages);
-      else await Promise.all(messages.map((message) => handleOnce(setup, pool, message)));
-    });
+    const isBulk = setup.handler === 'single' && (setup.isSaturated ?? setup.feature === 'group');
+    const options = {
+      ...workers[isBulk ? 'batch' : setup.handler],
+      ...polling,
+      ...(setup.feature === 'group' && { groupConcurrency: 1 }),
+    };
+    if (setup.handler === 'batch')
+      // The effects commit with the completion of their jobs, so they need no record of their own.
+      await boss.work(setup.name, { ...options, transactional: true }, async (jobs: Job<Message>[], tx) => {
+        await write({ query: (text, values) => tx.executeSql(text, values) }, messagesOf(jobs));
+      });
+    else
+      await boss.work<Message>(setup.name, options, async (jobs) => {
+        await Promise.all(messagesOf(jobs).map((message) => handleOnce(setup, pool, message)));
+      });
     return () => boss.stop();
   },
 

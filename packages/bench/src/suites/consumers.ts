@@ -5,16 +5,32 @@ import { measureTraffic, type Traffic, withTrial } from '../queues/trial.js';
 import { type Bench, compare, type Suite } from '../run.js';
 import { atLeast, atMost, figure, ratios } from '../statistics.js';
 
-/** Sends the same traffic through each contender. */
-const race = async <Name extends ContenderName>(bench: Bench, names: readonly Name[], workload: Workload, traffic: Traffic) => {
+const warmUpCount = 2_000;
+const measuredSeconds = 6;
+
+/** Sends traffic through each contender. Without a count, each gets as many messages as its warm-up suggests for `measuredSeconds`. */
+const race = async <Name extends ContenderName>(
+  bench: Bench,
+  names: readonly Name[],
+  given: Workload,
+  traffic: Omit<Traffic, 'count'> & { readonly count: number | undefined },
+) => {
+  const workload = { ...given, isSaturated: traffic.rate === undefined };
   const consumers = names.map((name) => new ConsumerProcess(name));
   const measure = (consumer: ConsumerProcess, load: Traffic) =>
     withTrial(bench, workload, (trial) => measureTraffic(trial, consumer, load));
   try {
-    const contenders = consumers.map((consumer) => [consumer.name, () => measure(consumer, traffic)] as const);
-    // Until V8 has compiled the code.
-    for (const consumer of consumers) await measure(consumer, { count: Math.min(500, bench.size ?? Infinity) });
-    return await compare(bench, Object.fromEntries(contenders) as Record<Name, (typeof contenders)[number][1]>);
+    const contenders = {} as Record<Name, () => ReturnType<typeof measure>>;
+    for (const consumer of consumers) {
+      const warm = await measure(consumer, { count: Math.min(warmUpCount, bench.size ?? Infinity) });
+      let rate = warm['messages/s'];
+      contenders[consumer.name as Name] = async () => {
+        const result = await measure(consumer, { ...traffic, count: traffic.count ?? Math.ceil(rate * measuredSeconds) });
+        rate = Math.max(rate, result['messages/s']);
+        return result;
+      };
+    }
+    return await compare(bench, contenders);
   } finally {
     await Promise.all(consumers.map((consumer) => consumer.end()));
   }
@@ -23,7 +39,7 @@ const race = async <Name extends ContenderName>(bench: Bench, names: readonly Na
 const throughput =
   (handler: Workload['handler']): Suite =>
   async (bench) => {
-    const results = await race(bench, contenderNames, { handler }, { count: bench.size ?? 2_000 });
+    const results = await race(bench, contenderNames, { handler }, { count: bench.size });
     const rateOf = (name: ContenderName): number[] => results[name]['messages/s'];
     const better = rateOf('pg-boss').map((rate, round) => Math.max(rate, rateOf('graphile-worker')[round] ?? Number.NaN));
     return [
@@ -36,18 +52,21 @@ const throughput =
 const delay =
   (handler: Workload['handler'], rate: number, most: number): Suite =>
   async (bench) => {
-    const results = await race(bench, contenderNames, { handler }, { count: bench.size ?? 100, rate });
+    const results = await race(bench, contenderNames, { handler }, { count: bench.size ?? rate * 5, rate });
+    const medianRatios = (name: ContenderName): number[] => ratios(results[name]['ms p50'], results['graphile-worker']['ms p50']);
     return [
       ...(['ms p50', 'ms p99'] as const).flatMap((unit) =>
         contenderNames.map((name) => figure(`${unit}, ${name}`, results[name][unit], 1)),
       ),
+      atMost(2, "× graphile-worker's p50", medianRatios('Ordermill')),
+      atMost(1.7, "× the same, with `broker: 'postgres'`", medianRatios('Ordermill on PostgreSQL')),
       atMost(most, '× the p99 of amqplib by hand', ratios(results.Ordermill['ms p99'], results['amqplib by hand']['ms p99'])),
     ];
   };
 
 const ordered: Suite = async (bench) => {
   const names = ['Ordermill', 'pg-boss'] as const;
-  const results = await race(bench, names, { handler: 'batch', ordered: true }, { count: bench.size ?? 3_000 });
+  const results = await race(bench, names, { handler: 'batch', ordered: true }, { count: bench.size });
   return [
     ...names.map((name) => figure(`messages/s, ${name}`, results[name]['messages/s'], 0)),
     atLeast(1, '× pg-boss with `key_strict_fifo`', ratios(results.Ordermill['messages/s'], results['pg-boss']['messages/s'])),
@@ -57,6 +76,7 @@ const ordered: Suite = async (bench) => {
 /** From the transactions of 16 producers to a handler in another process. */
 export const consumerSuites = {
   fast: throughput('batch'),
+  plain: throughput('single'),
   io: throughput('io'),
   tail: throughput('tail'),
   'tail-delay': delay('tail', 40, 3),
