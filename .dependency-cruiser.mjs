@@ -50,16 +50,29 @@ const packages = [
     to: { path: '^packages/', pathNot: '^packages/(?:eventing|kernel)/' },
   },
   {
-    name: 'operations-import-no-service',
-    comment: 'Operations work with any service that uses eventing, so only the folder shop may import a core.',
-    from: { path: '^packages/operations/src/', pathNot: '^packages/operations/src/shop/' },
-    to: { path: '^packages/', pathNot: '^packages/(?:operations|service-kit|eventing|contracts|kernel)/' },
+    name: 'console-imports-no-service',
+    comment: 'The console works with any service that uses eventing. Put what knows the shop into operations.',
+    from: { path: '^packages/console/src/' },
+    to: { path: '^packages/', pathNot: '^packages/(?:console|http-kit|eventing|contracts|kernel)/' },
+  },
+  {
+    name: 'http-kit-imports-no-service',
+    comment: 'The services and the console share http-kit, so it may import none of them.',
+    from: { path: '^packages/http-kit/src/' },
+    to: { path: '^packages/', pathNot: '^packages/(?:http-kit|eventing|contracts|kernel)/' },
+  },
+  {
+    name: 'console-loads-no-typeorm',
+    comment:
+      'The console is installed without TypeORM, which this entry loads. Import only types from it, and values from the internal entry.',
+    from: { path: '^packages/(?:console|http-kit)/src/' },
+    to: { path: '^packages/eventing/src/event-sourcing/index\\.ts$', dependencyTypesNot: ['type-only'] },
   },
   {
     name: 'service-kit-imports-no-service',
     comment: 'Service-kit runs any service, so it may import none.',
     from: { path: '^packages/service-kit/src/' },
-    to: { path: '^packages/', pathNot: '^packages/(?:service-kit|eventing|contracts|kernel)/' },
+    to: { path: '^packages/', pathNot: '^packages/(?:service-kit|http-kit|eventing|contracts|kernel)/' },
   },
   {
     name: 'cores-do-not-import-cores',
@@ -77,7 +90,7 @@ const packages = [
     name: 'chaos-uses-processes',
     comment: 'Chaos kills services, so it must run them as processes and use HTTP, AMQP and SQL.',
     from: { path: '^packages/chaos/src/' },
-    to: { path: '^packages/(?:[^/]+-service|gateway|service-kit)/' },
+    to: { path: '^packages/(?:[^/]+-service|gateway|service-kit|http-kit)/' },
   },
   {
     name: 'only-standalone-imports-gateway',
@@ -119,6 +132,7 @@ const packages = [
         own,
         '^packages/[^/]+/src/(?:testing/|event-sourcing/)?index\\.ts$',
         '^packages/eventing/src/event-sourcing/internal\\.ts$',
+        '^packages/console/src/(?:cli/index|internal)\\.ts$',
         '^packages/[^/]+-core/src/adapters/operations\\.ts$',
         '^packages/eventing/src/clients/(?:pg|typeorm|knex|kysely|drizzle|prisma)\\.ts$',
       ],
@@ -160,10 +174,10 @@ const eventingFolders = eventingLayers.flatMap((folders, index) =>
 const eventing = [
   ...eventingFolders,
   {
-    name: 'internals-are-for-service-kit-and-operations',
+    name: 'internals-are-for-the-kits-and-the-console',
     comment:
-      'The internal entry of eventing may change in any release. Only service-kit and operations are released together with it.',
-    from: { path: '^packages/', pathNot: '^packages/(?:eventing|service-kit|operations)/' },
+      'The internal entry of eventing may change in any release. Only service-kit, http-kit, console and operations are released together with it.',
+    from: { path: '^packages/', pathNot: '^packages/(?:eventing|service-kit|http-kit|console|operations)/' },
     to: { path: '^packages/eventing/src/event-sourcing/internal\\.ts$' },
   },
   {

@@ -29,7 +29,7 @@ const limits = {
   ],
   requests: [
     ['Items of an order', 'contracts/api/order-details mostItems', '', 'Status 400'],
-    ['`Idempotency-Key`', 'service-kit/http/idempotency longestKey', 'characters', 'Status 400'],
+    ['`Idempotency-Key`', 'http-kit/idempotency longestKey', 'characters', 'Status 400'],
     ['`returnUrl` of a checkout', 'contracts/api/checkout longestUrl', 'characters', 'Status 400'],
     ['Cards, and payment pages, for one order', 'payment-core/domain/attempts maxAttempts', 'each', 'Status 409'],
     ['Events in the history of an order', 'contracts/api/orders longestHistory', '', 'Not shown'],

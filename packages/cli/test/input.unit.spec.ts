@@ -1,8 +1,8 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { time } from '@ordermill/console/cli';
 import { expect } from 'chai';
-import { time } from '../src/input.js';
 import { useFakeApi } from './support/api.js';
 
 describe('input as people type and save it', () => {

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
+import { confirm, ProgressBar, tableOf } from '@ordermill/console/cli';
 import { expect } from 'chai';
-import { confirm, ProgressBar, tableOf } from '../src/terminal.js';
 
 describe('confirm', () => {
   const ask = (isTTY: boolean, interrupted = new AbortController().signal) => {

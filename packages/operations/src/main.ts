@@ -1,4 +1,4 @@
 #!/usr/bin/env node
-import { runConsole } from './run.js';
+import { runConsole } from './shop/program.js';
 
 await runConsole();

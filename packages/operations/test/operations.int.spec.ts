@@ -1,10 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { DeadLetterActions, ServiceDatabase } from '@ordermill/console/internal';
 import type { ActivityResponse, RedriveJob } from '@ordermill/contracts';
 import { expect } from 'chai';
-import { DeadLetterActions } from '../src/dead-letter-actions.js';
 import { RabbitMqBroker } from '../src/index.js';
-import { ServiceDatabase } from '../src/service-database.js';
 import { exportUser } from '../src/shop/user-data.js';
 import { brokenServer } from './support/broken-server.js';
 import { sentOrder, startOperations } from './support/operated-service.js';

@@ -1,7 +1,7 @@
+import type { ServiceDatabase } from '@ordermill/console/internal';
 import type { PaymentCase } from '@ordermill/contracts';
 import type { KeyRefusal } from '@ordermill/payment-core/operations';
 import { expect } from 'chai';
-import type { ServiceDatabase } from '../src/service-database.js';
 import { paymentProblems } from '../src/shop/payment-problems.js';
 import { shopApplication } from '../src/shop/shop.js';
 

@@ -1,5 +1,5 @@
+import { percentileOf } from '@ordermill/console/internal';
 import { expect } from 'chai';
-import { percentileOf } from '../src/activity.js';
 
 const classOf = (ms: number): number => Math.floor(Math.log(ms + 1) * 20);
 const counts = (...latencies: readonly number[]) => latencies.map((ms) => ({ latency: classOf(ms), handled: 1 }));

@@ -1,8 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { type DeadLetterActions, RedriveJobs } from '@ordermill/console/internal';
 import { expect } from 'chai';
 import sinon from 'sinon';
-import type { DeadLetterActions } from '../src/dead-letter-actions.js';
-import { RedriveJobs } from '../src/redrive-jobs.js';
 
 const result = (matched: number, redriven: number) => {
   return { matched, redriven, remaining: matched - redriven, tooOld: 0, unavailable: [], refused: [] };

@@ -1,7 +1,7 @@
 // Names of the first release. docs/changes-from-c1d40ef.md says what replaces those that were removed.
+import { principalOf, type PrincipalState } from '@ordermill/http-kit';
 import type { Middleware } from 'koa';
 import { DomainError } from '@ordermill/kernel';
-import { principalOf, type PrincipalState } from './auth/authentication.js';
 
 export {
   /** @deprecated Internal. */
@@ -20,17 +20,17 @@ export {
 export {
   /** @deprecated Use `idempotentId`. */
   idempotentId as repeatableId,
-} from './http/idempotency.js';
+} from '@ordermill/http-kit';
 export {
   /** @deprecated Use `parseInput`. */
   parseInput as parseBody,
   /** @deprecated Use `parseRequestBody`. */
   parseRequestBody as requestBody,
-} from './http/input.js';
+} from '@ordermill/http-kit';
 export {
   /** @deprecated Internal. */
   type RequestState,
-} from './log.js';
+} from '@ordermill/http-kit';
 export {
   /** @deprecated Use `rabbitMqBus`. */
   rabbitMqBus as connectBus,
@@ -50,7 +50,7 @@ export {
   type DrainStep,
   /** @deprecated Internal. */
   startingListener,
-} from './service/serve.js';
+} from '@ordermill/http-kit';
 
 /** @deprecated Call `requireAnyRole` or `requireAdmin` in the route. */
 export const requireRole =

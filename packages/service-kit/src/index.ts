@@ -1,35 +1,60 @@
 import 'reflect-metadata';
 
 export {
+  apiRoutes,
+  type AppMiddleware,
   type Authenticate,
-  Authenticator,
   authenticateByToken,
-  credentialOf,
-  hasRole,
-  isAdmin,
-  type Principal,
-  principalOf,
-  type PrincipalState,
-  requireAdmin,
-  requireAnyRole,
-} from './auth/authentication.js';
-export { IssuerMismatch } from './auth/oidc.js';
-export { authSettings, createAuthenticator, type StaticAuth, warnAboutStaticTokens } from './auth/settings.js';
-export {
+  Authenticator,
   checkEnvironment,
   cleanEnvironment,
   ConfigurationError,
+  createApp,
+  createLogger,
+  credentialOf,
+  discardRest,
+  drainInOrder,
   type Environment,
   ExplainedError,
+  hasRole,
+  hostedRoutes,
+  HttpProblem,
+  HttpServer,
+  idempotentId,
+  isAdmin,
+  isLoopback,
+  isSafeUrl,
+  type Logger,
+  methodNotAllowed,
+  mount,
+  type OperationRequest,
+  parseInput,
+  parseRequestBody,
+  type Principal,
+  principalOf,
+  type PrincipalState,
+  readBody,
+  readBytes,
   readEnvironment,
-} from './config/environment.js';
+  type Readiness,
+  readStaticFiles,
+  requireAdmin,
+  requireAnyRole,
+  runChecks,
+  runProcess,
+  sendFile,
+  sendProblem,
+  serve,
+  staticFile,
+  unlessStopping,
+} from '@ordermill/http-kit';
+export { IssuerMismatch } from './auth/oidc.js';
+export { authSettings, createAuthenticator, type StaticAuth, warnAboutStaticTokens } from './auth/settings.js';
 export {
   brokerSettings,
   databaseSettings,
   dayMs,
   idempotencySettings,
-  isLoopback,
-  isSafeUrl,
   listenSettings,
   logSettings,
   millisecondsSetting,
@@ -38,19 +63,9 @@ export {
 } from './config/settings.js';
 export { readShopSettings, shopSettings, warnAboutShopSettings } from './config/shop.js';
 export { subscribersOf, webhookQueue } from './config/webhook.js';
-export { type Readiness, runChecks } from './health.js';
-export { apiRoutes, type AppMiddleware, createApp, hostedRoutes } from './http/app.js';
-export { discardRest, readBody, readBytes } from './http/body.js';
 export { preventDnsRebinding, preventDnsRebindingBehindGateway } from './http/dns-rebinding.js';
-export { HttpProblem, methodNotAllowed, sendProblem } from './http/errors.js';
 export { sendTable } from './http/export.js';
-export { idempotentId } from './http/idempotency.js';
-export { parseInput, parseRequestBody } from './http/input.js';
-export { mount, type OperationRequest } from './http/mount.js';
-export { HttpServer } from './http/server.js';
 export type { Cell, Table } from './http/spreadsheets.js';
-export { readStaticFiles, sendFile, staticFile } from './http/static-files.js';
-export { createLogger, type Logger } from './log.js';
 export { inProcessBus, rabbitMqBus, topologyOf } from './service/bus.js';
 export { type DatabaseSchema, openDatabase } from './service/database.js';
 export {
@@ -64,7 +79,6 @@ export {
 } from './service/module.js';
 export type { ErasureSql, OperatedDatabase, PersonalData } from './service/operated.js';
 export { runProgram, runService } from './service/run-service.js';
-export { drainInOrder, runProcess, serve, unlessStopping } from './service/serve.js';
 export { createService, type Service, type ServiceOptions } from './service/service.js';
 export { type EmbeddedServices, startServices, type StartServicesOptions } from './service/start-services.js';
 export * from './deprecated.js';

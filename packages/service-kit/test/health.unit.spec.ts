@@ -1,9 +1,9 @@
+import { healthRoutes, runChecks } from '@ordermill/http-kit';
 import { expect } from 'chai';
 import Koa from 'koa';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { useFakeTimers } from 'sinon';
-import { healthRoutes, runChecks } from '../src/health.js';
 
 const ok = () => Promise.resolve('ok');
 

@@ -1,5 +1,5 @@
+import { addPoolMetrics } from '@ordermill/http-kit';
 import { expect } from 'chai';
-import { addPoolMetrics } from '../src/metrics.js';
 import { serve } from './support/serve.js';
 
 describe('GET /metrics', () => {

@@ -1,5 +1,5 @@
+import type { ConnectionOptions } from '@ordermill/console/cli';
 import type { Command } from 'commander';
-import type { ConnectionOptions } from '../client.js';
 
 interface ConsoleOptions {
   readonly database: readonly string[];

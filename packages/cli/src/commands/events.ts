@@ -1,8 +1,20 @@
+import {
+  ApiFailure,
+  code,
+  CommandFailure,
+  count,
+  follow,
+  numberIn,
+  numberText,
+  printResult,
+  type Session,
+  tableOf,
+  trimmed,
+  warn,
+  wholeNumber,
+} from '@ordermill/console/cli';
 import { type ArchivedEvent, eventOperations, eventPage, type ReplayResponse, replayResponse } from '@ordermill/contracts';
 import { type Command, InvalidArgumentError } from 'commander';
-import { ApiFailure, follow, type Session } from '../client.js';
-import { code, numberIn, trimmed } from '../input.js';
-import { CommandFailure, count, numberText, printResult, tableOf, warn, wholeNumber } from '../terminal.js';
 
 interface ListOptions {
   readonly subject?: string;

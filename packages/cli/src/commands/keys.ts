@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
+import { printResult, type Terminal } from '@ordermill/console/cli';
 import { apiKeyName, apiKeyPrefix, keyRoles, type Role } from '@ordermill/contracts';
 import { type Command, InvalidArgumentError } from 'commander';
-import { printResult, type Terminal } from '../terminal.js';
 
 /** These commands need no running system. */
 export const addKeyCommands = (program: Command, { stdout }: Terminal): void => {

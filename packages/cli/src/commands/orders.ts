@@ -1,3 +1,4 @@
+import { numberOf, printResult, type Session, tableOf, timeText, trimmed, warn, wholeNumber } from '@ordermill/console/cli';
 import {
   orderOperations,
   orderPage,
@@ -6,12 +7,8 @@ import {
   orderStatus,
   type PaymentStatus,
   paymentStatus,
-  orderNumberOf,
 } from '@ordermill/contracts';
 import { type Command, Option } from 'commander';
-import type { Session } from '../client.js';
-import { trimmed } from '../input.js';
-import { printResult, tableOf, timeText, warn, wholeNumber } from '../terminal.js';
 
 interface OrdersOptions {
   readonly user?: string;
@@ -71,6 +68,3 @@ const nameOf = ({ customer, shippingAddress }: OrderResponse): string =>
   `${customer?.name ?? shippingAddress?.name ?? ''} ${customer?.email ? `<${customer.email}>` : ''}`
     .replaceAll(/\s+/g, ' ')
     .trim();
-
-/** The number that customers see. */
-export const numberOf = (orderId: string): string => `#${orderNumberOf(orderId)}`;

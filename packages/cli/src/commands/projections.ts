@@ -1,18 +1,19 @@
-import { projectionList, type ProjectionResponse, projectionResponse, systemOperations } from '@ordermill/contracts';
-import type { Command } from 'commander';
-import { follow, type Session } from '../client.js';
-import { code } from '../input.js';
 import {
+  code,
   CommandFailure,
   count,
   firstLine,
+  follow,
   numberText,
   printResult,
+  type Session,
   tableOf,
   timeText,
   warn,
   warnUnavailable,
-} from '../terminal.js';
+} from '@ordermill/console/cli';
+import { projectionList, type ProjectionResponse, projectionResponse, systemOperations } from '@ordermill/contracts';
+import type { Command } from 'commander';
 
 interface ProjectionOptions {
   readonly service?: string;

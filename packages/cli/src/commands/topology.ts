@@ -1,7 +1,14 @@
+import {
+  CommandFailure,
+  confirm,
+  type ConnectionOptions,
+  count,
+  printResult,
+  tableOf,
+  type Terminal,
+} from '@ordermill/console/cli';
 import type { TopologyItem } from '@ordermill/operations';
 import { type Command, CommanderError } from 'commander';
-import type { ConnectionOptions } from '../client.js';
-import { CommandFailure, confirm, count, printResult, tableOf, type Terminal } from '../terminal.js';
 
 const changesCode = 2;
 

@@ -1,8 +1,6 @@
+import { confirm, count, printResult, type Session, trimmed, warn } from '@ordermill/console/cli';
 import { userErasure, userExport, userOperations } from '@ordermill/contracts';
 import type { Command } from 'commander';
-import type { Session } from '../client.js';
-import { trimmed } from '../input.js';
-import { confirm, count, printResult, warn } from '../terminal.js';
 
 export const addUserCommands = (program: Command, connect: () => Session): void => {
   const users = program.command('users').description('Export or erase the personal data of a user.');

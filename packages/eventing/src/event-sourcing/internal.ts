@@ -1,4 +1,5 @@
-// For @ordermill/service-kit and @ordermill/operations, which work on the same tables and queues. It may change in any release.
+// For the packages that are released together with this one, and work on the same tables and queues. It may change in any release.
+// It must load without TypeORM, because @ordermill/console does not install it.
 export { keepRunning, pauseBefore, Signal } from '../core/background.js';
 export { matchesTopic } from '../core/topics.js';
 export { LocalBus } from '../transports/in-process/local-bus.js';
@@ -8,24 +9,25 @@ export { countHeld, countWaitingEvents, type HeldCounts, type HeldSubject, listH
 export { listKnownConsumers, listPauses, type Pause, pauseConsumer, resumeConsumer } from '../postgres/pauses.js';
 export { ServiceRuntime as Runtime, type ServiceRuntimeOptions as RuntimeOptions } from '../features.js';
 export { eventingMetrics, onDuration, readMetrics } from '../core/metrics.js';
-export { identityOf } from '../core/codec.js';
+export { decodeEnvelope, identityOf, UnreadableMessage } from '../core/codec.js';
 export { groupBy } from '../core/collections.js';
 export { eventColumns, type EventRow, toPublishedEvent } from '../outbox/outbox.js';
 export { scheduleSource, timerSource } from '../core/event.js';
-export { startSpan } from '../core/tracing.js';
+export { inTrace, startSpan } from '../core/tracing.js';
 export { connectToBroker } from '../transports/rabbitmq/connect.js';
 export { parseBrokerUrls } from '../transports/rabbitmq/urls.js';
 export { closeChannel, RenewableChannel } from '../transports/rabbitmq/connection.js';
 export { propertiesOf, propertiesOfCopy, redriveHeaders, senderHeaders } from '../transports/rabbitmq/messages.js';
-export { hasReplyCode, queuesOf } from '../transports/rabbitmq/topology.js';
+export { hasReplyCode, namesOf, queuesOf } from '../transports/rabbitmq/topology.js';
 export { moveLettersToJobs } from '../queue/dead-letters.js';
 export { countQueues, type QueueCounts } from '../queue/counts.js';
 export { readInstances } from '../postgres/instances.js';
-export { ConcurrencyConflict, longestQuery, translateError } from './database.js';
+export { ConcurrencyConflict, longestQuery, translateError } from './database-errors.js';
 export { storedColumns } from './streams.js';
 export { toRecords, upsertRows } from './views.js';
 export { DatabaseUnavailable, type Queryable, type Statement } from '../core/database-client.js';
 export { crashKeyOf, crashKeysOf } from '../engine/crashes.js';
+export { defaultRetryPolicy } from '../engine/retries.js';
 export { forgetTries } from '../postgres/inbox.js';
 export { schemaVersions } from '../postgres/schema.js';
 export { discardRefusedEvent, listRefusedEvents, type StoredRefusal } from '../outbox/refused-events.js';

@@ -1,12 +1,17 @@
+import {
+  boundTo,
+  type DeadLetter,
+  isDiscarded,
+  readHandled,
+  readLetters,
+  readQueues,
+  readRefusedEvents,
+  type ServiceDatabase,
+  type Sources,
+} from '@ordermill/console/internal';
 import { archiveService } from '@ordermill/contracts';
 import { groupBy } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
-import type { Sources } from '../application.js';
-import { type DeadLetter, readLetters } from '../dead-letters.js';
-import { readRefusedEvents } from '../held-events.js';
-import { boundTo, isDiscarded, readHandled } from '../journey.js';
-import { readQueues } from '../queues.js';
-import type { ServiceDatabase } from '../service-database.js';
 import { streamsIn } from './erasure-sql.js';
 import { recipientsOf } from './shop.js';
 

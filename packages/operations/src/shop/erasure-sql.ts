@@ -1,7 +1,7 @@
+import type { ServiceDatabase } from '@ordermill/console/internal';
 import { personalFields } from '@ordermill/contracts';
 import { otherStreams } from '@ordermill/order-core/operations';
 import type { ErasureSql, PersonalData } from '@ordermill/service-kit';
-import type { ServiceDatabase } from '../service-database.js';
 
 const jsonText = String.raw`"(?:[^"\\]|\\.)*"`;
 

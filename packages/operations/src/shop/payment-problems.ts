@@ -1,7 +1,7 @@
+import type { ServiceDatabase } from '@ordermill/console/internal';
 import { endedDisputeCases, manualRefund, type PaymentCase, type SystemProblem, orderNumberOf } from '@ordermill/contracts';
 import { type KeyRefusal, listKeyRefusals, listOpenCases } from '@ordermill/payment-core/operations';
 import { Gauge, register } from 'prom-client';
-import type { ServiceDatabase } from '../service-database.js';
 
 const mostShown = 50;
 

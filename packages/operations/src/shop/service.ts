@@ -1,3 +1,5 @@
+import { RabbitMqBroker } from '@ordermill/console';
+import { serviceOf } from '@ordermill/console/internal';
 import { catalog, serviceNames } from '@ordermill/contracts';
 import type { Topology } from '@ordermill/eventing/event-sourcing';
 import { withSubscribers } from '@ordermill/eventing/internal';
@@ -22,9 +24,7 @@ import {
   warnAboutStaticTokens,
 } from '@ordermill/service-kit';
 import { z } from 'zod';
-import { serviceOf } from '../dead-letters.js';
-import { Operations } from '../operations.js';
-import { RabbitMqBroker } from '../rabbitmq/broker.js';
+import { Operations } from './shop-console.js';
 
 const operationsSettings = retentionSettings.safeExtend({
   OPERATIONS_READ_ONLY: z.enum(['true', 'false'], 'must be true or false').default('false'),

@@ -1,3 +1,4 @@
+import type { Application, KnownEvent, ServiceDatabase } from '@ordermill/console/internal';
 import {
   archiveService,
   catalog,
@@ -9,8 +10,6 @@ import {
 import { type CloudEvent, decodeEnvelope, decodeEvent, ownerOf, UnreadableMessage } from '@ordermill/eventing/event-sourcing';
 import { DomainError } from '@ordermill/kernel';
 import { findOrderByNumber } from '@ordermill/order-core/operations';
-import type { Application, KnownEvent } from '../application.js';
-import type { ServiceDatabase } from '../service-database.js';
 import { paymentProblems } from './payment-problems.js';
 
 /** Only here do names such as `order` mean the services of the shop. */

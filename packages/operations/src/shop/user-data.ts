@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import type { ServiceDatabase, Sources } from '@ordermill/console/internal';
 import { archiveService, paymentResponse, type ServiceName, voucherResponse } from '@ordermill/contracts';
 import { eraseEvents, exportEvents } from '@ordermill/event-store-core/operations';
 import { DomainError } from '@ordermill/kernel';
@@ -8,8 +9,6 @@ import type { PersonalData } from '@ordermill/service-kit';
 import { voucherData } from '@ordermill/voucher-core/operations';
 import { v5, v7 } from 'uuid';
 import type { z } from 'zod';
-import type { Sources } from '../application.js';
-import type { ServiceDatabase } from '../service-database.js';
 import {
   blocked,
   expectAllHandled,

@@ -5,10 +5,10 @@ import { type AddressInfo, connect as connectTcp } from 'node:net';
 import { pipeline } from 'node:stream';
 import { createServer } from 'node:tls';
 import { promisify } from 'node:util';
+import type { DeadLetter, LetterSelection } from '@ordermill/console/internal';
 import { untilWaiting, withChannel } from '@ordermill/eventing/testing';
 import { temporaryDirectory } from '@ordermill/testbed';
 import { expect } from 'chai';
-import type { DeadLetter, LetterSelection } from '../../src/dead-letters.js';
 import { RabbitMqBroker } from '../../src/index.js';
 import { privateRabbitmq, type RabbitmqNode } from '../support/rabbitmq.js';
 

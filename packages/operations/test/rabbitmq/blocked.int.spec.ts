@@ -1,8 +1,8 @@
 import { once } from 'node:events';
+import type { LetterSelection } from '@ordermill/console/internal';
 import { untilWaiting, withChannel } from '@ordermill/eventing/testing';
 import { connect } from 'amqplib';
 import { expect } from 'chai';
-import type { LetterSelection } from '../../src/dead-letters.js';
 import { rabbitmqBuses } from '../support/rabbitmq-buses.js';
 
 describe('Dead letters on a broker short of memory @long', () => {

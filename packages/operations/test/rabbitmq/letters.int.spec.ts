@@ -1,8 +1,8 @@
+import { RabbitMqBroker } from '@ordermill/console';
+import type { DeadLetter, DeadLetters, LetterSelection } from '@ordermill/console/internal';
 import { testEvent, untilWaiting, withChannel } from '@ordermill/eventing/testing';
 import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
-import type { DeadLetter, DeadLetters, LetterSelection } from '../../src/dead-letters.js';
-import { RabbitMqBroker } from '../../src/rabbitmq/broker.js';
 import { rabbitmqBuses } from '../support/rabbitmq-buses.js';
 
 describe('Dead letters on RabbitMQ', () => {

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { DeadLetter, DeadLetters, LetterSelection } from '@ordermill/console/internal';
 import { encodeEvent, type EventBus, type Failure, type Message, type Processor } from '@ordermill/eventing/event-sourcing';
 import { Arrivals, testEvent, type TestType } from '@ordermill/eventing/testing';
 import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
-import type { DeadLetter, DeadLetters, LetterSelection } from '../../src/dead-letters.js';
 
 export interface DeadLettersUnderTest {
   readonly bus: EventBus;

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
+import { RabbitMqDeadLetters } from '@ordermill/console/internal';
 import { namesOf, RabbitMqEventBus } from '@ordermill/eventing/event-sourcing';
 import { TcpProxy, urlThrough } from '@ordermill/eventing/testing';
-import { RabbitMqDeadLetters } from '../../src/rabbitmq/dead-letters.js';
 import { privateRabbitmq, type RabbitmqNode } from './rabbitmq.js';
 
 /** Opens buses for the tests of a suite, each test in a namespace of its own, and closes them; skips the suite where there is no broker. */

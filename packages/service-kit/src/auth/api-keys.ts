@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { apiKeyName, apiKeyPrefix, keyRoles, userIdPrefixes } from '@ordermill/contracts';
-import { Authenticator, type Principal } from './authentication.js';
+import { Authenticator, type Principal } from '@ordermill/http-kit';
 
 /** Principals by the SHA-256 of their key, in lower-case hex. */
 export type ApiKeys = ReadonlyMap<string, Principal>;

@@ -1,4 +1,5 @@
 import { keyRoles, userIdPrefixes } from '@ordermill/contracts';
+import { Authenticator, isSafeUrl, type Principal } from '@ordermill/http-kit';
 import { DomainError } from '@ordermill/kernel';
 import {
   createRemoteJWKSet,
@@ -10,8 +11,6 @@ import {
   type RemoteJWKSet,
 } from 'jose';
 import { z } from 'zod';
-import { isSafeUrl } from '../config/settings.js';
-import { Authenticator, type Principal } from './authentication.js';
 
 export interface OidcSettings {
   readonly issuer: string;

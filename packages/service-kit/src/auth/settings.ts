@@ -1,8 +1,8 @@
+import { type Authenticator, isLoopback, isSafeUrl } from '@ordermill/http-kit';
 import type { Logger } from 'pino';
 import { z } from 'zod';
-import { isLoopback, isSafeUrl, listenSettings } from '../config/settings.js';
+import { listenSettings } from '../config/settings.js';
 import { ApiKeyAuthenticator, type ApiKeys, readApiKeys } from './api-keys.js';
-import type { Authenticator } from './authentication.js';
 import { OidcAuthenticator, type OidcSettings } from './oidc.js';
 import { readStaticTokens, StaticAuthenticator, type StaticToken } from './static-tokens.js';
 

@@ -1,5 +1,5 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { Authenticator, type Principal } from './authentication.js';
+import { Authenticator, type Principal } from '@ordermill/http-kit';
 
 /** A fixed token for development. */
 export interface StaticToken {

@@ -1,6 +1,6 @@
-import { isIPv6 } from 'node:net';
 import { defaultRetryPolicy, longestRetryMs } from '@ordermill/eventing/event-sourcing';
 import { parseBrokerUrls } from '@ordermill/eventing/internal';
+import { type LogLevel, logLevels } from '@ordermill/http-kit';
 import { z } from 'zod';
 
 export const dayMs = 86_400_000;
@@ -21,9 +21,6 @@ const days = withDecimalPoint.pipe(
 const milliseconds = number(/^\d{1,11}$/, (value) => value <= 365 * dayMs, 'must be whole milliseconds, at most a year');
 
 export const millisecondsSetting = (byDefault: number) => milliseconds.default(byDefault);
-
-const logLevels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
-export type LogLevel = (typeof logLevels)[number];
 
 export const logSettings = (byDefault: LogLevel) =>
   z.object({ LOG_LEVEL: z.enum(logLevels, `must be one of ${logLevels.join(', ')}`).default(byDefault) });
@@ -82,14 +79,3 @@ export const idempotencySettings = z
     path: ['IDEMPOTENCY_SECRET'],
     message: 'must be a random text, the same for all replicas, while NODE_ENV is production; `openssl rand -hex 32` makes one',
   });
-
-/** Whether traffic to this URL is encrypted or stays on this machine. A URL with a password is not safe, because URLs are logged. */
-export const isSafeUrl = (value: string): boolean => {
-  if (!URL.canParse(value)) return false;
-  const { protocol, hostname, username, password } = new URL(value);
-  if (username + password !== '') return false;
-  return protocol === 'https:' || (protocol === 'http:' && /^(?:localhost|127(?:\.\d{1,3}){3}|\[::1\])$/.test(hostname));
-};
-
-/** Whether a host, with or without a port, is a loopback address. */
-export const isLoopback = (host: string): boolean => isSafeUrl(`http://${isIPv6(host) ? `[${host}]` : host}`);

@@ -1,7 +1,7 @@
 import { shopResponse, type ShopSettings } from '@ordermill/contracts';
+import { type Environment, readEnvironment } from '@ordermill/http-kit';
 import type { Logger } from 'pino';
 import { z } from 'zod';
-import { type Environment, readEnvironment } from './environment.js';
 
 const choice = <Value extends string>(values: readonly Value[]): z.ZodType<Value, string> =>
   z.enum(values, `must be ${values.join(' or ')}`);

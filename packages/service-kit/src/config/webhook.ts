@@ -1,6 +1,6 @@
 import type { Subscribers } from '@ordermill/eventing';
+import { type Environment, readEnvironment } from '@ordermill/http-kit';
 import { z } from 'zod';
-import { type Environment, readEnvironment } from './environment.js';
 
 /** The queue of the webhook service. It gets all events, so a change of WEBHOOK_TYPES needs no other binding. */
 export const webhookQueue = { service: 'webhook', consumer: 'deliveries', pattern: '#' } as const;

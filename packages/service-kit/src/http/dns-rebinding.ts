@@ -1,9 +1,7 @@
+import { type AppMiddleware, type Environment, HttpProblem, isLoopback, readEnvironment } from '@ordermill/http-kit';
 import { z } from 'zod';
 import { authSettings } from '../auth/settings.js';
-import { type Environment, readEnvironment } from '../config/environment.js';
-import { isLoopback, listenSettings } from '../config/settings.js';
-import type { AppMiddleware } from './app.js';
-import { HttpProblem } from './errors.js';
+import { listenSettings } from '../config/settings.js';
 
 const settings = z.object({ ...listenSettings.shape, PUBLIC_URL: z.string().optional() });
 

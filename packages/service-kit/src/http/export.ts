@@ -3,7 +3,7 @@ import type { ServerResponse } from 'node:http';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { type ExportFormat, exportTypes } from '@ordermill/contracts';
-import type { OperationRequest } from './mount.js';
+import type { OperationRequest } from '@ordermill/http-kit';
 import { csvOf, type Table, xlsxOf } from './spreadsheets.js';
 
 type Context = Pick<OperationRequest['ctx'], 'status' | 'set' | 'respond' | 'res' | 'method' | 'app'>;

@@ -1,11 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Database, type Migration, type Projection } from '@ordermill/eventing/event-sourcing';
 import { DatabaseUnavailable, pauseBefore } from '@ordermill/eventing/internal';
+import { createLogger, type Environment, ExplainedError, readEnvironment } from '@ordermill/http-kit';
 import { DomainError } from '@ordermill/kernel';
 import type { Logger } from 'pino';
 import { runnerSettings } from '../config/settings.js';
-import { createLogger } from '../log.js';
-import { type Environment, ExplainedError, readEnvironment } from '../config/environment.js';
 
 /** The schema of the database `ordermill_NAME`. Every ServiceModule has these properties. */
 export interface DatabaseSchema {

@@ -12,10 +12,10 @@ import {
   PostgresUnitOfWork,
   type Projection,
 } from '@ordermill/eventing/event-sourcing';
+import type { PrincipalState } from '@ordermill/http-kit';
 import { Clock, IdGenerator, SystemClock } from '@ordermill/kernel';
 import { Container, type ServiceIdentifier } from 'inversify';
 import type { z } from 'zod';
-import type { PrincipalState } from '../auth/authentication.js';
 
 /** Everything that is specific to one service. `runService` runs it with HTTP, a broker and a database. */
 export interface ServiceModule<Settings = unknown> {

@@ -1,9 +1,16 @@
-import { checkEnvironment, cleanEnvironment, type Environment, ExplainedError, readEnvironment } from '../config/environment.js';
-import { createLogger } from '../log.js';
+import {
+  checkEnvironment,
+  cleanEnvironment,
+  createLogger,
+  type Environment,
+  ExplainedError,
+  readEnvironment,
+  runProcess,
+  serve,
+} from '@ordermill/http-kit';
 import { rabbitMqBus } from './bus.js';
 import { changeSchema, type DatabaseSchema } from './database.js';
 import type { ServiceModule } from './module.js';
-import { runProcess, serve } from './serve.js';
 import { createService, type Service } from './service.js';
 import { authSettings, warnAboutStaticTokens } from '../auth/settings.js';
 import { idempotencySettings, retentionSettings, runnerSettings } from '../config/settings.js';

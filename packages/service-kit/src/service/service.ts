@@ -10,20 +10,27 @@ import {
   PostgresUnitOfWork,
 } from '@ordermill/eventing/event-sourcing';
 import { Runtime, type RuntimeOptions } from '@ordermill/eventing/internal';
+import {
+  addPoolMetrics,
+  apiRoutes,
+  type AppMiddleware,
+  type Authenticate,
+  authenticateByToken,
+  createApp,
+  type Environment,
+  readEnvironment,
+  type Readiness,
+  runChecks,
+  unlessStopping,
+} from '@ordermill/http-kit';
 import type { Logger } from 'pino';
-import { type Environment, readEnvironment } from '../config/environment.js';
 import { Rebuilder } from '../views/rebuilder.js';
 import { topologyOf } from './bus.js';
 import { openDatabase, retryWhileUnavailable } from './database.js';
 import { type ServiceAdapters, type ServiceModule, wireService } from './module.js';
-import { unlessStopping } from './serve.js';
-import { type Authenticate, authenticateByToken } from '../auth/authentication.js';
 import { authSettings, createAuthenticator } from '../auth/settings.js';
 import { dayMs, idempotencySettings, retentionSettings } from '../config/settings.js';
-import { type Readiness, runChecks } from '../health.js';
-import { apiRoutes, type AppMiddleware, createApp } from '../http/app.js';
 import { preventDnsRebindingBehindGateway } from '../http/dns-rebinding.js';
-import { addPoolMetrics } from '../metrics.js';
 
 export interface ServiceOptions {
   readonly env: Environment;

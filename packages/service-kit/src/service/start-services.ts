@@ -2,15 +2,18 @@ import { catalog } from '@ordermill/contracts';
 import type { Subscribers } from '@ordermill/eventing';
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import { parseBrokerUrls } from '@ordermill/eventing/internal';
+import {
+  type AppMiddleware,
+  type Authenticate,
+  createLogger,
+  drainInOrder,
+  type Environment,
+  hostedRoutes,
+} from '@ordermill/http-kit';
 import type { Logger } from 'pino';
-import type { Environment } from '../config/environment.js';
 import { subscribersOf } from '../config/webhook.js';
-import { type AppMiddleware, hostedRoutes } from '../http/app.js';
-import type { Authenticate } from '../auth/authentication.js';
-import { createLogger } from '../log.js';
 import { inProcessBus, rabbitMqBus } from './bus.js';
 import type { ServiceModule } from './module.js';
-import { drainInOrder } from './serve.js';
 import { createService, type Service } from './service.js';
 
 export interface StartServicesOptions {

@@ -1,8 +1,7 @@
 import { createHash } from 'node:crypto';
+import { type Authenticator, type Environment, readEnvironment } from '@ordermill/http-kit';
 import { expect } from 'chai';
-import type { Authenticator } from '../../src/auth/authentication.js';
 import { authSettings, createAuthenticator } from '../../src/auth/settings.js';
-import { type Environment, readEnvironment } from '../../src/config/environment.js';
 
 const digestOf = (key: string): string => createHash('sha256').update(key).digest('hex');
 

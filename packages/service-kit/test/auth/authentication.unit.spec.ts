@@ -1,6 +1,6 @@
+import { Authenticator, principalOf, requireAdmin } from '@ordermill/http-kit';
 import { expect } from 'chai';
 import { DomainError } from '@ordermill/kernel';
-import { Authenticator, principalOf, requireAdmin } from '../../src/auth/authentication.js';
 import { type Routes, serve } from '../support/serve.js';
 
 const routes: Routes = (router) =>

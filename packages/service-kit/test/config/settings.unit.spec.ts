@@ -1,7 +1,7 @@
+import { checkEnvironment, ConfigurationError, type Environment, readEnvironment } from '@ordermill/http-kit';
 import { expect } from 'chai';
 import { z } from 'zod';
 import { authSettings } from '../../src/auth/settings.js';
-import { checkEnvironment, ConfigurationError, type Environment, readEnvironment } from '../../src/config/environment.js';
 import { idempotencySettings, listenSettings, retentionSettings, runnerSettings } from '../../src/config/settings.js';
 
 const servers = { DATABASE_URL: 'postgres://localhost/postgres', AMQP_URL: 'amqp://localhost' };

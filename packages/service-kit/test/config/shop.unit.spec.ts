@@ -1,5 +1,5 @@
+import type { Environment } from '@ordermill/http-kit';
 import { expect } from 'chai';
-import type { Environment } from '../../src/config/environment.js';
 import { readShopSettings } from '../../src/config/shop.js';
 
 const warnedAbout = (env: Environment, service?: string): readonly string[] =>

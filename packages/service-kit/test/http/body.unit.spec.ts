@@ -3,10 +3,9 @@ import { connect } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
 import { bodyParser } from '@koa/bodyparser';
+import { type AppMiddleware, readJson } from '@ordermill/http-kit';
 import { expect } from 'chai';
 import fc from 'fast-check';
-import type { AppMiddleware } from '../../src/http/app.js';
-import { readJson } from '../../src/http/body.js';
 import { type Routes, serve } from '../support/serve.js';
 
 const echo: Routes = (router) =>

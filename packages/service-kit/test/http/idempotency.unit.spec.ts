@@ -1,6 +1,6 @@
+import { idempotentId } from '@ordermill/http-kit';
 import { expect } from 'chai';
 import { DomainError, type ErrorKind } from '@ordermill/kernel';
-import { idempotentId } from '../../src/http/idempotency.js';
 import { type Routes, serve } from '../support/serve.js';
 
 /** Routes that record their calls, some of which fail. */

@@ -1,7 +1,7 @@
+import { parseInput } from '@ordermill/http-kit';
 import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
 import { z } from 'zod';
-import { parseInput } from '../../src/http/input.js';
 
 const schema = z.strictObject({
   name: z.string().min(2, 'must be longer'),

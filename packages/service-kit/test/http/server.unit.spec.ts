@@ -2,9 +2,8 @@ import { once } from 'node:events';
 import { Agent, createServer, get, type IncomingMessage, type RequestListener, type ServerResponse } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import { ConfigurationError, HttpServer } from '@ordermill/http-kit';
 import { expect } from 'chai';
-import { ConfigurationError } from '../../src/config/environment.js';
-import { HttpServer } from '../../src/http/server.js';
 import { serve } from '../support/serve.js';
 
 /** A server whose requests the test answers. */

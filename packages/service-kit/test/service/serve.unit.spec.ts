@@ -1,6 +1,6 @@
+import { announce, drainInOrder, unlessStopping } from '@ordermill/http-kit';
 import { expect } from 'chai';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { announce, drainInOrder, unlessStopping } from '../../src/service/serve.js';
 import { levels, recordedLog, serve } from '../support/serve.js';
 
 describe('Draining', () => {

@@ -1,11 +1,17 @@
+import {
+  apiRoutes,
+  type AppMiddleware,
+  authenticateByToken,
+  type Authenticator,
+  createApp,
+  HttpServer,
+  type PrincipalState,
+} from '@ordermill/http-kit';
 import { afterEach } from 'mocha';
 import Router from '@koa/router';
 import type { StoredResponse, IdempotentResult, RepeatableRequest } from '@ordermill/eventing/event-sourcing';
 import { pino } from 'pino';
 import { StaticAuthenticator } from '../../src/auth/static-tokens.js';
-import { apiRoutes, type AppMiddleware, createApp } from '../../src/http/app.js';
-import { type Authenticator, authenticateByToken, type PrincipalState } from '../../src/auth/authentication.js';
-import { HttpServer } from '../../src/http/server.js';
 
 /** IdempotentResponses without a transaction. */
 class InMemoryResponses {

@@ -13,6 +13,7 @@ export const usageOf = async (checkout: string): Promise<readonly string[]> => {
     ...Object.keys(scripts).map((name) => `npm run ${name}`),
     ...outputOf('--import', printCommands, join(checkout, 'packages/cli/dist/src/main.js')).split('\n'),
     ...helpOf('@ordermill/eventing', join(checkout, 'packages/eventing/dist/src/cli.js')),
+    ...helpOf('@ordermill/console', join(checkout, 'packages/console/dist/src/main.js')),
     ...helpOf('@ordermill/operations', join(checkout, 'packages/operations/dist/src/main.js')),
   ];
   const settings = await Promise.all(modulesOf(checkout).map((module) => settingsIn(checkout, module)));

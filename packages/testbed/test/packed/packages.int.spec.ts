@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { expect } from 'chai';
 import pg from 'pg';
 import { freePorts, startProgram, startRabbitmq } from '../../src/index.js';
-import { packPackages } from '../../src/pack.js';
+import { sharedTarballs } from './tarballs.js';
 
 const run = promisify(execFile);
 const root = fileURLToPath(new URL('../../../../../', import.meta.url));
@@ -66,7 +66,7 @@ describe('the published packages, installed outside of the repository @long', ()
 
   before(async () => {
     directory = await mkdtemp(join(tmpdir(), 'ordermill-packed-'));
-    tarballs = await packPackages(join(directory, 'tarballs'));
+    tarballs = await sharedTarballs();
   });
   after(() => rm(directory, { recursive: true }));
 
@@ -99,7 +99,7 @@ describe('the published packages, installed outside of the repository @long', ()
 
   it('open the operations console with its pages, in at most 60 MB beside the SDK of Stripe', async () => {
     const cores = ['order-core', 'payment-core', 'voucher-core', 'event-store-core'];
-    const needed = [...cores, 'contracts', 'eventing', 'kernel', 'operations', 'portal', 'service-kit'];
+    const needed = [...cores, 'console', 'contracts', 'eventing', 'http-kit', 'kernel', 'operations', 'portal', 'service-kit'];
     await write('console/package.json', {});
     await install('console', ...needed.map((name) => tarballs[`@ordermill/${name}`] ?? ''));
     // It comes with payment-core, and the console does not load it.

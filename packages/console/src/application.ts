@@ -1,0 +1,61 @@
+import type { SystemProblem } from '@ordermill/contracts';
+import { decodeEnvelope } from '@ordermill/eventing/internal';
+import type { AppMiddleware } from '@ordermill/http-kit';
+import type { Broker, DeadLetters } from './dead-letters.js';
+import type { ServiceDatabase } from './service-database.js';
+
+/** What the console reads. */
+export interface Sources {
+  readonly databases: readonly ServiceDatabase[];
+  /** Undefined without RabbitMQ and without a bus in this process. */
+  readonly broker: Broker | undefined;
+  /** Where dead letters can be: the table, and the broker. */
+  readonly letterStores: readonly DeadLetters[];
+  /** Services delete the record of a handled message after this time. */
+  readonly inboxMs: number;
+}
+
+export interface KnownEvent {
+  readonly type: string;
+  readonly source: string;
+  readonly data: Readonly<Record<string, unknown>>;
+}
+
+/** What the console knows about services beyond their schema `eventing`. @ordermill/operations has it for Ordermill's own services. */
+export interface Application {
+  /** The subject that a short name stands for. */
+  subjectOf(name: string): Promise<string | undefined>;
+  /** The order that these events are about. */
+  orderIn(events: readonly KnownEvent[]): object | null;
+  /** Services that receive a type, also if they have not recorded their consumers. */
+  recipientsOf(type: string): readonly string[];
+  isInternal(event: KnownEvent): boolean;
+  /** Whether a consumer keeps its records of handled events for ever. */
+  remembersAll(consumer: string): boolean;
+  /** Throws UnreadableMessage when the consumer cannot read an edited event, and a DomainError when the edit is forbidden. */
+  checkEdit(consumer: string, original: Uint8Array, edited: Uint8Array): void;
+  /** Whether the timers of a service must not be cancelled, or run before their time. */
+  protectsTimers(service: string): boolean;
+  problemsOf(database: ServiceDatabase): Promise<readonly SystemProblem[]>;
+}
+
+/** Services of which nothing else is known. No name and no type is special. */
+export const anyApplication: Application = {
+  subjectOf: () => Promise.resolve(undefined),
+  orderIn: () => null,
+  recipientsOf: () => [],
+  isInternal: () => false,
+  remembersAll: () => false,
+  checkEdit: (_consumer, _original, edited) => void decodeEnvelope({}, edited),
+  protectsTimers: () => false,
+  problemsOf: () => Promise.resolve([]),
+};
+
+/** Adds knowledge and routes to a console. `expectWritable` throws if the console is read-only. */
+export type Extend = (host: { readonly sources: Sources; readonly namespace: string; readonly expectWritable: () => void }) => {
+  readonly application: Application;
+  readonly routes: readonly AppMiddleware[];
+  readonly close: () => void;
+};
+
+export const withoutExtension: Extend = () => ({ application: anyApplication, routes: [], close: () => undefined });

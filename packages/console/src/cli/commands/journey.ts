@@ -1,0 +1,82 @@
+import { type DeliveryResponse, journeyOperations, type JourneyResponse, journeyResponse } from '@ordermill/contracts';
+import type { Command } from 'commander';
+import type { Session } from '../client.js';
+import { numberOf, numberText, printResult, tableOf, timeText, warnUnavailable } from '../terminal.js';
+import { actionTable, letterTable } from './dead-letters.js';
+import { timerTable } from './timers.js';
+
+interface JourneyOptions {
+  readonly data?: true;
+}
+
+export const addJourneyCommand = (program: Command, connect: () => Session): void => {
+  program
+    .command('journey')
+    .argument(
+      '<order>',
+      'a subject such as A-1, or a correlation id; in the shop also the short number of an order, such as CBF837C7',
+    )
+    .summary('Show everything that happened to a subject, or in a flow.')
+    .description(
+      'Show everything that happened to a subject: its events with the services that handled them, its timers, its dead letters and ' +
+        'the actions of operators. Times in ms show how long after its creation each event was handled.',
+    )
+    .option('--data', 'also print the data of the events')
+    .action((order: string, options: JourneyOptions) => showJourney(connect(), order, options));
+};
+
+const showJourney = async (session: Session, order: string, { data }: JourneyOptions): Promise<void> => {
+  const journey = await session.client.call(journeyOperations.getJourney, journeyResponse, { params: { orderId: order } });
+  warnUnavailable(session, journey.unavailable);
+  printResult(session, journey, journeyLines(journey, data === true));
+};
+
+const journeyLines = (journey: JourneyResponse, withData: boolean): readonly string[] => {
+  const { orderId, order, correlationId, events, timers, firedTimers = [], deadLetters, operations } = journey;
+  const summary = order ? `  ${order.userId}  ${order.amount} ${order.currency}  ${order.status}` : '';
+  const isFlow = correlationId !== undefined && !order;
+  const rows = events.map((event) => [
+    event.time.replace('T', ' '),
+    event.type,
+    ...(isFlow ? [event.subject ?? null] : []),
+    event.source,
+    event.actor,
+    event.deliveries.map(deliveryText).join(', '),
+  ]);
+  const [head = '', ...lines] = tableOf(['TIME', 'TYPE', ...(isFlow ? ['SUBJECT'] : []), 'SOURCE', 'ACTOR', 'HANDLED BY'], rows);
+  const fired = firedTimers.map(({ firedAt, service, consumer = service, type, key }) => [
+    timeText(firedAt),
+    consumer,
+    type,
+    key,
+  ]);
+  return [
+    order
+      ? `Order ${numberOf(orderId)}  ${orderId}${summary}`
+      : isFlow
+        ? `Correlation id ${correlationId}`
+        : `Subject ${orderId}`,
+    '',
+    head,
+    ...lines.flatMap((line, index) => (withData ? [line, ...indentedJson(events[index]?.data)] : [line])),
+    ...section('Fired timers', fired.length, tableOf(['FIRED', 'CONSUMER', 'TYPE', 'KEY'], fired)),
+    ...section('Timers', timers.length, timerTable(timers)),
+    ...section('Dead letters', deadLetters.length, letterTable(deadLetters)),
+    ...section('Actions of operators', operations.length, actionTable(operations)),
+  ];
+};
+
+/** `payment 12 ms`, `payment 1,012 ms (2 tries)`, `payment dead letter (5 tries)`, `payment waiting` */
+const deliveryText = ({ service, status, latencyMs, tries }: DeliveryResponse): string => {
+  const outcome =
+    status === 'handled' && latencyMs !== null ? `${numberText(latencyMs)} ms` : status === 'dead' ? 'dead letter' : status;
+  return `${service} ${outcome}${tries !== null && tries > 1 ? ` (${tries} tries)` : ''}`;
+};
+
+const indentedJson = (value: unknown): readonly string[] =>
+  JSON.stringify(value, undefined, 2)
+    .split('\n')
+    .map((line) => `    ${line}`);
+
+const section = (title: string, items: number, table: readonly string[]): readonly string[] =>
+  items === 0 ? [] : ['', title, ...table];

@@ -1,0 +1,28 @@
+// For the command `ordermill`, which adds the commands of the shop. It may change in any release.
+export { ApiFailure, connect, type ConnectionOptions, follow, type Session } from './client.js';
+export { addConsumerCommands } from './commands/consumers.js';
+export { addDeadLetterCommands } from './commands/dead-letters.js';
+export { addJourneyCommand } from './commands/journey.js';
+export { addReplayCommands } from './commands/replays.js';
+export { addSagaCommands } from './commands/sagas.js';
+export { addScheduleCommands } from './commands/schedules.js';
+export { addStatusCommand } from './commands/status.js';
+export { addTimerCommands } from './commands/timers.js';
+export { code, numberIn, time, trimmed } from './input.js';
+export { configureProgram, processTerminal, runProgram, versionIn } from './program.js';
+export {
+  CommandFailure,
+  confirm,
+  count,
+  firstLine,
+  numberOf,
+  numberText,
+  printResult,
+  ProgressBar,
+  tableOf,
+  type Terminal,
+  timeText,
+  warn,
+  warnUnavailable,
+  wholeNumber,
+} from './terminal.js';

@@ -1,0 +1,13 @@
+// For @ordermill/operations and its tests, which are released together with this package. It may change in any release.
+export { percentileOf } from './activity.js';
+export { anyApplication, type Application, type Extend, type KnownEvent, type Sources } from './application.js';
+export { DeadLetterActions } from './dead-letter-actions.js';
+export { type DeadLetter, type DeadLetters, type LetterSelection, readLetters, serviceOf } from './dead-letters.js';
+export { readRefusedEvents } from './held-events.js';
+export { boundTo, isDiscarded, readHandled } from './journey.js';
+export { readQueues } from './queues.js';
+export { RabbitMqDeadLetters } from './rabbitmq/dead-letters.js';
+export { applyTopology, planTopology, type TopologyItem } from './rabbitmq/topology.js';
+export { RedriveJobs } from './redrive-jobs.js';
+export { namespaceOf, openConsole, readFlags, usageOf } from './run.js';
+export { ServiceDatabase } from './service-database.js';

@@ -1,0 +1,52 @@
+#!/usr/bin/env node
+import { Command } from 'commander';
+import * as cli from './cli/index.js';
+
+const name = 'npx @ordermill/console';
+const args = process.argv.slice(2);
+
+/** Serves the API and the pages. They are loaded late, so that the commands start fast. */
+const serve = async (): Promise<never> => {
+  const { ExplainedError, runProcess } = await import('@ordermill/http-kit');
+  const { OperationsConsole } = await import('./operations-console.js');
+  const { openConsole, readFlags, usageOf } = await import('./run.js');
+  const usage = `${usageOf(name)}
+
+While it runs, you can use commands such as status, journey and dead-letters. To list them, run: ${name} help`;
+  return runProcess(async (stopping) => {
+    const flags = readFlags(args, usage);
+    if (flags.help) return void process.stdout.write(`${usage}\n`);
+    if (flags.database.length === 0) throw new ExplainedError(`--database: name at least one service.\n\n${usage}`);
+    return openConsole(flags, (options) => new OperationsConsole(options), stopping);
+  });
+};
+
+/** Runs a command against a console that is already open. Resolves with the exit code. */
+const runCommand = (terminal: cli.Terminal): Promise<number> => {
+  const program = new Command(name)
+    .description('Operate services through a running console. To open one, pass --database and --broker instead of a command.')
+    .version(cli.versionIn(new URL('../../package.json', import.meta.url)), '--version', 'print the version')
+    .option('--url <url>', 'address of the console', 'http://localhost:8080')
+    .option('--token <token>', 'token of an admin, for a console behind your own sign-in (default: ORDERMILL_TOKEN)');
+  cli.configureProgram(program, terminal);
+  // The console on this machine needs no sign-in, and ignores the token.
+  const env = { ORDERMILL_TOKEN: 'none', ...terminal.env };
+  const session = (): cli.Session => cli.connect(program, { ...terminal, env });
+  cli.addStatusCommand(program, session);
+  cli.addJourneyCommand(program, session);
+  cli.addDeadLetterCommands(program, session);
+  cli.addConsumerCommands(program, session);
+  cli.addScheduleCommands(program, session);
+  cli.addTimerCommands(program, session);
+  cli.addSagaCommands(program, session);
+  cli.addReplayCommands(program, session);
+  return cli.runProgram(program, args, terminal);
+};
+
+// No command has these flags.
+const hasFlagOfServer = args.some((arg) =>
+  /^--(?:database|broker|port|read-only)(?:=|$)/.test(cli.code(arg).replace(/^-+/, '--')),
+);
+
+if (hasFlagOfServer || ['', '--help'].includes(args.join(' '))) await serve();
+else process.exitCode = await runCommand(cli.processTerminal());

@@ -1,0 +1,54 @@
+import { defaultRetryPolicy, queuesOf } from '@ordermill/eventing/internal';
+import type { Broker, QueueStatus } from '../dead-letters.js';
+import { replyCodes, unlessReply, withConnection } from './connection.js';
+import { RabbitMqDeadLetters } from './dead-letters.js';
+import { countsOf, hidden } from './queue-reader.js';
+
+const countedForMs = 30_000;
+
+export class RabbitMqBroker implements Broker {
+  readonly deadLetters: RabbitMqDeadLetters;
+  private readonly counted = new Map<string, { readonly at: number; readonly count: number }>();
+
+  /** The URLs of one cluster, tried in order. Each call opens a connection and closes it. */
+  constructor(
+    private readonly urls: readonly string[],
+    readonly namespace = 'ordermill',
+  ) {
+    this.deadLetters = new RabbitMqDeadLetters(urls, namespace);
+  }
+
+  /** Leaves out queues that do not exist. If the account may not ask for lengths, only dead letters are counted, by reading them. */
+  queues(
+    services: readonly string[],
+    delays?: ReadonlyMap<string, readonly number[]>,
+  ): Promise<ReadonlyMap<string, readonly QueueStatus[]>> {
+    return withConnection(this.urls, async (model) => {
+      const statusOf = async (service: string, queue: string, role: QueueStatus['role']): Promise<QueueStatus | undefined> => {
+        const counts = await countsOf(model, queue);
+        if (counts)
+          return { queue, role, ready: Math.max(counts.messageCount, hidden.get(queue) ?? 0), consumers: counts.consumerCount };
+        return role === 'dead letters' ? { queue, role, ready: await this.countLetters(service), consumers: 0 } : undefined;
+      };
+      const found = new Map<string, readonly QueueStatus[]>();
+      for (const service of services) {
+        const queues = queuesOf(this.namespace, service, new Set(delays?.get(service) ?? defaultRetryPolicy.delays));
+        const read = queues.map(({ name, role }) => statusOf(service, name, role).catch(unlessReply(replyCodes.notFound)));
+        found.set(
+          service,
+          (await Promise.all(read)).filter((status) => status !== undefined),
+        );
+      }
+      return found;
+    });
+  }
+
+  private async countLetters(service: string): Promise<number> {
+    const last = this.counted.get(service);
+    if (last && Date.now() - last.at < countedForMs) return last.count;
+    let count = 0;
+    await this.deadLetters.read(service, () => (count += 1));
+    this.counted.set(service, { at: Date.now(), count });
+    return count;
+  }
+}

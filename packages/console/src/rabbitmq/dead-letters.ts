@@ -1,0 +1,112 @@
+import { hasReplyCode, namesOf } from '@ordermill/eventing/internal';
+import { DomainError } from '@ordermill/kernel';
+import type { ConsumeMessage } from 'amqplib';
+import { ChosenLetters, type DeadLetter, DeadLetters, type LetterOutcome, type LetterSelection } from '../dead-letters.js';
+import { unavailable } from './connection.js';
+import { sendCopies } from './copies.js';
+import { DeliveryLimit } from './delivery-limit.js';
+import { letterOf, redriveCopy } from './letter.js';
+import { readQueue } from './queue-reader.js';
+
+interface Chosen {
+  readonly message: ConsumeMessage;
+  readonly letter: DeadLetter;
+}
+
+interface SharedRead {
+  readonly visits: ((letter: DeadLetter) => void)[];
+  readonly done: Promise<void>;
+}
+
+/** Dead letters in the queues `NAMESPACE.SERVICE.dlq`. */
+export class RabbitMqDeadLetters extends DeadLetters {
+  /** Reads that have not started, by service. */
+  private readonly waiting = new Map<string, SharedRead>();
+  private readonly limits = new Map<string, DeliveryLimit>();
+
+  constructor(
+    private readonly urls: readonly string[],
+    private readonly namespace: string,
+  ) {
+    super();
+  }
+
+  /** Only one reader at a time can see the dead letters. Calls that wait share the next read. */
+  override read(service: string, visit: (letter: DeadLetter) => void): Promise<void> {
+    const next = this.waiting.get(service);
+    if (next) {
+      next.visits.push(visit);
+      return next.done;
+    }
+    const visits = [visit];
+    const start = (): void => {
+      if (this.waiting.get(service)?.visits === visits) this.waiting.delete(service);
+    };
+    const done = readQueue(this.urls, this.limitOf(service), 'look', (reader) => {
+      start();
+      return reader.each((message) => {
+        const letter = letterOf(service, message);
+        for (const each of visits) each(letter);
+      });
+    }).catch(withoutQueue(undefined));
+    this.waiting.set(service, { visits, done });
+    done.then(start, start);
+    return done;
+  }
+
+  override redrive(service: string, selection: LetterSelection, body?: Uint8Array): Promise<LetterOutcome> {
+    return this.act(service, selection, (chosen, onDone) => {
+      const copies = chosen.map((one) => ({ one, ...redriveCopy(one.message, one.letter, body) }));
+      return sendCopies(this.urls, namesOf(this.namespace, service).queue, copies, ({ one }) => onDone(one));
+    });
+  }
+
+  override discard(service: string, selection: LetterSelection): Promise<LetterOutcome> {
+    return this.act(service, selection, async (chosen, onDone) => chosen.forEach(onDone));
+  }
+
+  private limitOf(service: string): DeliveryLimit {
+    const limit = this.limits.get(service) ?? new DeliveryLimit(this.urls, namesOf(this.namespace, service).deadLetters);
+    this.limits.set(service, limit);
+    return limit;
+  }
+
+  private act(
+    service: string,
+    selection: LetterSelection,
+    settle: (chosen: readonly Chosen[], onDone: (one: Chosen) => void) => Promise<void>,
+  ): Promise<LetterOutcome> {
+    return readQueue(this.urls, this.limitOf(service), 'change', async (reader) => {
+      const { items, matched } = await choose(service, selection, reader.each);
+      if (items.length === 0) return { matched, done: 0 };
+      await selection.beforehand(items.map(({ letter }) => letter));
+      const settled = new Set<Chosen>();
+      await settle(items, (one) => void settled.add(one)).catch((error: unknown) => {
+        if (settled.size === 0) throw error instanceof DomainError ? error : unavailable(error);
+      });
+      for (const one of items) if (settled.has(one)) reader.remove(one.message);
+      return { matched, done: settled.size };
+    }).catch(withoutQueue({ matched: 0, done: 0 }));
+  }
+}
+
+/** A service without handlers has no queues. */
+const withoutQueue =
+  <Result>(result: Result) =>
+  (error: unknown): Result => {
+    if (error instanceof Error && hasReplyCode(error, 404)) return result;
+    throw error;
+  };
+
+const choose = async (
+  service: string,
+  selection: LetterSelection,
+  each: (visit: (message: ConsumeMessage) => void) => Promise<void>,
+): Promise<ChosenLetters<Chosen>> => {
+  const chosen = new ChosenLetters<Chosen>(selection);
+  await each((message) => {
+    const letter = letterOf(service, message);
+    chosen.offer(letter, { message, letter });
+  });
+  return chosen;
+};

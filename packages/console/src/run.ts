@@ -1,0 +1,114 @@
+import { userInfo } from 'node:os';
+import { parseArgs } from 'node:util';
+import { parseBrokerUrls } from '@ordermill/eventing/internal';
+import { type AppMiddleware, createApp, createLogger, ExplainedError, HttpProblem, isLoopback, serve } from '@ordermill/http-kit';
+import { type ConsoleOptions, defaultNamespace, type OperationsConsole } from './operations-console.js';
+import { RabbitMqBroker } from './rabbitmq/broker.js';
+
+export const usageOf = (command: string): string => `Opens the operations console for services that use @ordermill/eventing.
+
+Usage: ${command} --database NAME=URL [--database NAME=URL ...] --broker URL [options]
+
+  --database NAME=URL  the PostgreSQL database of the service NAME (repeat it for each service)
+  --broker URL         RabbitMQ, for example amqp://localhost; commas separate the nodes of a cluster;
+                       amqps:// takes the parameters cacertfile, certfile and keyfile;
+                       postgres or none for services that run without RabbitMQ
+  --namespace NAME     the namespace of the services (default ordermill)
+  --port N             the port on this machine (default 8080)
+  --read-only          reject all changes
+  --help               show this
+
+The console listens on this machine only and needs no sign-in: all users of this machine can use it.`;
+
+/** Throws an ExplainedError with `usage` for an unknown flag. */
+export const readFlags = (args: readonly string[], usage: string) => {
+  try {
+    return parseArgs({
+      // Word processors turn two hyphens into a dash.
+      args: args.map((arg) => arg.replace(/^[\u2010-\u2015\u2212]+-?(?=[a-z]{2})/, '--')),
+      options: {
+        namespace: { type: 'string', default: defaultNamespace },
+        database: { type: 'string', multiple: true, default: [] },
+        broker: { type: 'string' },
+        port: { type: 'string', default: '8080' },
+        'read-only': { type: 'boolean', default: false },
+        help: { type: 'boolean', default: false },
+      },
+    }).values;
+  } catch (error) {
+    throw new ExplainedError(`${error instanceof Error ? error.message : String(error)}\n\n${usage}`);
+  }
+};
+
+const brokersOf = (option: string | undefined): readonly string[] => {
+  const expected = '--broker: must be the URL of a RabbitMQ server, such as amqp://localhost, or postgres or none.';
+  if (option === undefined) throw new ExplainedError(`${expected} See --help.`);
+  try {
+    return parseBrokerUrls(option);
+  } catch (error) {
+    throw new ExplainedError(`${expected}\n${error instanceof Error ? error.message : String(error)}`);
+  }
+};
+
+const cleanName = (name: string): string => name.trim().replaceAll(/[\p{Pd}\u2212]/gu, '-');
+
+export const namespaceOf = (option: string): string => {
+  if (/^[a-z\d][\w.-]*$/i.test(cleanName(option))) return cleanName(option);
+  throw new ExplainedError(`--namespace: must be the namespace that the services pass to createEventing, not "${option}"`);
+};
+
+const databasesOf = (options: readonly string[]): Readonly<Record<string, string>> => {
+  const entries = options.map(databaseOf);
+  const twice = entries.find(([name, url]) => entries.some((other) => other[0] === name && other[1] !== url));
+  if (twice) throw new ExplainedError(`--database: ${twice[0]} has two URLs`);
+  return Object.fromEntries(entries);
+};
+
+const databaseOf = (option: string): readonly [name: string, url: string] => {
+  const [, name, url] =
+    /^([a-z\d][\w-]{0,62})=\s*(postgres(?:ql)?:\/\/.+)$/i.exec(option.trim().replace(/^[^=]*/, cleanName)) ?? [];
+  if (name && url && URL.canParse(url)) return [name, url];
+  throw new ExplainedError('--database: must be NAME=URL, for example billing=postgres://user:password@localhost:5432/billing');
+};
+
+const portOf = (value: string): number => {
+  if (/^\d{1,5}$/.test(value) && Number(value) <= 65_535) return Number(value);
+  throw new ExplainedError(`--port: must be a port number from 0 to 65535, not "${value}"`);
+};
+
+/** Serves the console that `create` returns on this machine, until the process is asked to stop. */
+export const openConsole = async (
+  flags: ReturnType<typeof readFlags>,
+  create: (options: ConsoleOptions) => OperationsConsole,
+  stopping: AbortSignal,
+): Promise<void> => {
+  const urls = /^\s*(?:none|postgres)\s*$/i.test(flags.broker ?? '') ? undefined : brokersOf(flags.broker);
+  const [namespace, databases, port] = [namespaceOf(flags.namespace), databasesOf(flags.database), portOf(flags.port.trim())];
+  const log = createLogger('warn', { service: 'operations' });
+  const userId = userInfo().username;
+  const operations = create({
+    databases,
+    broker: urls ? new RabbitMqBroker(urls, namespace) : 'none',
+    namespace,
+    authenticate: () => ({ userId, roles: ['admin'] }),
+    log,
+    readOnly: flags['read-only'],
+    pages: true,
+  });
+  const middleware = [onlyThisMachine, operations.middleware, toPages];
+  const host = '127.0.0.1';
+  await serve({ host, port, log, stopping, steps: [['operations', () => operations.close()]] }, (answerWith, listening) => {
+    answerWith(createApp({ service: 'operations', log, ready: () => operations.ready(), metrics: false, middleware }));
+    process.stdout.write(`The operations console is open on http://localhost:${listening}/ops\n`);
+    return Promise.resolve();
+  });
+};
+
+/** Pages of other sites must not reach the console by a name that resolves to this machine. */
+const onlyThisMachine: AppMiddleware = (ctx, next) => {
+  if (!isLoopback(ctx.get('Host'))) throw new HttpProblem(421, 'unknown_host', 'Use http://localhost.');
+  ctx.set('Content-Security-Policy', "default-src 'self'; img-src 'self' data:; font-src 'self' data:; frame-ancestors 'none'");
+  return next();
+};
+
+const toPages: AppMiddleware = (ctx, next) => (ctx.path === '/' ? ctx.redirect('/ops') : next());

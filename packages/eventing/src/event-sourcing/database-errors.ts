@@ -1,0 +1,37 @@
+// Separate from database.ts, because the entry `internal` exports these names and must load without TypeORM.
+import { DomainError } from '@ordermill/kernel';
+import pg from 'pg';
+import { codeOf, isConnectionError, lockTimeout } from '../core/database-client.js';
+
+/** A statement fails after this many milliseconds. */
+export const longestQuery = 30_000;
+
+/** Another transaction has written the same stream version, inbox row or unique value. Running the work again uses its result. */
+export class ConcurrencyConflict extends Error {
+  override readonly name = 'ConcurrencyConflict';
+}
+
+// 22012: the transaction of a fired timer that was cancelled meanwhile.
+const conflict = /^(23505|40001|40P01|22012)$/;
+const unstorable = /^(22021|22P05)$/;
+// 22P02 is any malformed value. Among our parameters that is only JSON with half of a surrogate pair.
+const isBrokenJson = (error: unknown): boolean =>
+  error instanceof pg.DatabaseError && error.code === '22P02' && (error.routine ?? '').includes('json');
+
+/**
+ * Translates a driver's error into ConcurrencyConflict or a DomainError `store_unavailable` or `unstorable_text`. Returns other errors unchanged.
+ */
+export const translateError = (error: unknown): unknown => {
+  if (error instanceof DomainError || error instanceof ConcurrencyConflict) return error;
+  const code = codeOf(error);
+  if (conflict.test(code))
+    return new ConcurrencyConflict('another transaction made a conflicting change first', { cause: error });
+  if (code === lockTimeout)
+    return new DomainError('unavailable', 'store_unavailable', 'another transaction holds a lock', { cause: error });
+  if (unstorable.test(code) || isBrokenJson(error))
+    return new DomainError('invalid', 'unstorable_text', 'text with characters that cannot be stored', { cause: error });
+  return isConnectionError(error) ? unreachable(error) : error;
+};
+
+export const unreachable = (cause: unknown): DomainError =>
+  new DomainError('unavailable', 'store_unavailable', 'the database cannot be reached', { cause });

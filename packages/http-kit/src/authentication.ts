@@ -1,0 +1,73 @@
+import type { Role } from '@ordermill/contracts';
+import { DomainError } from '@ordermill/kernel';
+import type { Context, Middleware } from 'koa';
+import { HttpProblem } from './errors.js';
+import type { RequestState } from './log.js';
+
+/** The user who makes a request. */
+export interface Principal {
+  readonly userId: string;
+  readonly roles: readonly string[];
+  /** Name and email address, if the credential has them. */
+  readonly name?: string;
+  readonly email?: string;
+  /** When the credential expires, if it does. */
+  readonly expiresAt?: Date;
+}
+
+/** `ctx.state` of an authenticated request. */
+export interface PrincipalState extends RequestState {
+  principal: Principal;
+}
+
+export abstract class Authenticator {
+  /** Resolves with undefined when the credential is not valid. Rejects when it cannot be checked now. */
+  abstract authenticate(credential: string): Promise<Principal | undefined>;
+}
+
+/** Returns the user who makes a request. Undefined is answered with 401. */
+export type Authenticate = (ctx: Context) => Principal | undefined | Promise<Principal | undefined>;
+
+export const authenticated =
+  (authenticate: Authenticate): Middleware<PrincipalState> =>
+  async (ctx, next) => {
+    ctx.set('Cache-Control', 'private, no-cache'); // a proxy must not store the response for other users
+    const principal = await authenticate(ctx);
+    if (!principal) throw new DomainError('unauthenticated', 'unauthenticated', 'Sign in first.');
+    ctx.state.principal = principal;
+    await next();
+  };
+
+/** Authenticates requests by the token in `Authorization`. */
+export const authenticateByToken =
+  (authenticator: Authenticator): Authenticate =>
+  async (ctx) => {
+    const authorization = ctx.get('Authorization');
+    const credential = credentialOf(authorization);
+    const principal = credential === undefined ? undefined : await authenticator.authenticate(credential);
+    if (principal) return principal;
+    // RFC 6750, section 3.1: no error code for a request without a token.
+    throw new HttpProblem(401, 'unauthenticated', 'Send a valid token: Authorization: Bearer TOKEN.', {
+      'WWW-Authenticate': authorization === '' ? 'Bearer' : 'Bearer error="invalid_token"',
+    });
+  };
+
+/** The token in `Bearer TOKEN`, in any case, or the bare token. */
+export const credentialOf = (authorization: string): string | undefined =>
+  /^(?:bearer +)?(\S+)$/i.exec(authorization.trim())?.[1];
+
+export const principalOf = (ctx: { readonly state: PrincipalState }): Principal => ctx.state.principal;
+
+/** Whether the caller has one of these roles. */
+export const hasRole = (ctx: { readonly state: PrincipalState }, ...roles: readonly Role[]): boolean =>
+  roles.some((role) => principalOf(ctx).roles.includes(role));
+
+/** Throws `forbidden` (403) unless the caller has one of these roles. */
+export const requireAnyRole = (ctx: { readonly state: PrincipalState }, ...roles: readonly Role[]): void => {
+  if (!hasRole(ctx, ...roles)) throw new DomainError('forbidden', 'forbidden', `The role "${roles.join('" or "')}" is needed.`);
+};
+
+export const isAdmin = (ctx: { readonly state: PrincipalState }): boolean => hasRole(ctx, 'admin');
+
+/** Throws `forbidden` (403) unless the user is an admin. */
+export const requireAdmin = (ctx: { readonly state: PrincipalState }): void => requireAnyRole(ctx, 'admin');

@@ -1,0 +1,130 @@
+import { isUtf8 } from 'node:buffer';
+import type { IncomingMessage } from 'node:http';
+import { finished } from 'node:stream/promises';
+import { bodyParser } from '@koa/bodyparser';
+import { isNestedTooDeep, maxNesting } from '@ordermill/eventing/internal';
+import { DomainError } from '@ordermill/kernel';
+import type { Middleware } from 'koa';
+import type { RequestState } from './log.js';
+import { HttpProblem } from './errors.js';
+
+const methodsWithBody = new Set(['POST', 'PUT', 'PATCH']);
+
+/** Reads the JSON object in the body of a request into `ctx.request.body`, which is `{}` without a body. */
+export const readBody: Middleware<RequestState> = async (ctx, next) => {
+  if (!hasBody(ctx.req)) ctx.request.body = {};
+  else if (methodsWithBody.has(ctx.method)) ctx.request.body = await readObject(ctx);
+  await next();
+};
+
+// "binary" keeps one character for each byte. Decoding as UTF-8 here would hide invalid bytes from readJson.
+const parser = bodyParser({
+  enableTypes: ['text'],
+  extendTypes: { text: ['*/*'] },
+  textLimit: '1mb',
+  encoding: 'binary',
+});
+
+type Context = Parameters<typeof parser>[0];
+
+/** Reads the body of a request as it was sent, whatever its type, at most 1 MiB. */
+export const readBytes = async (ctx: Context): Promise<Buffer> => {
+  if (!hasBody(ctx.req)) return Buffer.alloc(0);
+  if (ctx.req.readableEnded) return bodyReadBefore(ctx);
+  delete ctx.request.body; // a parser of the host application sets {} for types that it does not read
+  try {
+    await parser(ctx, () => Promise.resolve());
+    if (typeof ctx.request.body === 'string') return Buffer.from(ctx.request.body, 'latin1');
+    throw new TypeError('The parser does not read a body without a Content-Type');
+  } catch (error) {
+    await discardRest(ctx.req);
+    throw problemOfParser(error);
+  }
+};
+
+const hasBody = ({ headers }: IncomingMessage): boolean =>
+  headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0;
+
+/** The body that a parser of the host application has read. Koa's parsers keep its text, Express's keep the parsed value in `req.body`. */
+const bodyReadBefore = ({ req, request }: Context): Buffer => {
+  const { rawBody, body = req.body } = request as Partial<typeof request>;
+  if (rawBody === undefined && body === undefined)
+    throw new Error('The host application has read the body and kept it neither in ctx.request nor in req.body');
+  return Buffer.from(rawBody ?? JSON.stringify(body));
+};
+
+/** Drops the parser's message, because it quotes the body, which may contain a card number. */
+const problemOfParser = (error: unknown): Error => {
+  const { type, status } = error as { readonly type?: unknown; readonly status?: unknown };
+  if (status === 413) return new HttpProblem(413, 'body_too_large', 'The body is larger than 1 MiB.');
+  if (status === 415)
+    return new HttpProblem(415, 'unsupported_encoding', 'Content-Encoding must be gzip, deflate, br or absent.');
+  if (type === 'request.aborted') return new HttpProblem(400, 'request_aborted', 'The request ended before its body.');
+  return invalidJson();
+};
+
+const readObject = async (ctx: Context): Promise<object> => {
+  if (!ctx.is('json', '+json')) throw new HttpProblem(415, 'unsupported_media_type', 'Content-Type must be application/json.');
+  const body = parseJson(await readBytes(ctx));
+  if (typeof body !== 'object' || body === null || Array.isArray(body))
+    throw invalidBody('invalid_request', 'must be a JSON object');
+  if (isNestedTooDeep(body)) throw invalidBody('invalid_request', `must not be nested deeper than ${maxNesting} levels`);
+  return body;
+};
+
+const parseJson = (bytes: Uint8Array): unknown => {
+  try {
+    return readJson(bytes);
+  } catch {
+    throw isUtf8(bytes)
+      ? invalidJson()
+      : invalidBody('invalid_json', 'must be in UTF-8, not in Windows-1252, UTF-16 or another encoding');
+  }
+};
+
+const invalidJson = (): DomainError => invalidBody('invalid_json', 'must be valid JSON');
+
+const invalidBody = (code: string, message: string): DomainError =>
+  new DomainError('invalid', code, `body: ${message}`, { errors: [{ path: 'body', message }] });
+
+const utf8 = new TextDecoder('utf-8', { fatal: true });
+const literals = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+const mayBeRounded = /\d[\d.]{15}/;
+
+/**
+ * Parses JSON without rounding numbers: a number that a double cannot hold exactly becomes a string with its digits.
+ * Throws when the bytes are not UTF-8 or not JSON.
+ */
+export const readJson = (bytes: Uint8Array): unknown => {
+  const text = utf8.decode(bytes);
+  const value: unknown = JSON.parse(text);
+  if (!mayBeRounded.test(text)) return value;
+  const exact = text.replaceAll(literals, (literal) => (literal.startsWith('"') || isExact(literal) ? literal : `"${literal}"`));
+  return exact === text ? value : JSON.parse(exact);
+};
+
+/** Whether a double that is written again has the digits of the literal. Longer literals would take too long to compare. */
+const isExact = (literal: string): boolean => literal.length <= 100 && digitsOf(literal) === digitsOf(String(Number(literal)));
+
+const digitsOf = (literal: string): string =>
+  literal.replace(/e.*/i, '').replaceAll(/[-.]/g, '').replace(/^0+/, '').replace(/0+$/, '');
+
+const discardLimits = { bytes: 16 * 1024 * 1024, ms: 2_000 };
+
+/**
+ * Reads and drops the rest of a body, at most 16 MiB and for at most 2 s. Closing a connection while the client still sends
+ * resets it, and the client may lose the response.
+ */
+export const discardRest = async (request: IncomingMessage): Promise<void> => {
+  const limit = new AbortController();
+  const timeout = setTimeout(() => limit.abort(), discardLimits.ms);
+  let left = discardLimits.bytes;
+  request.unpipe();
+  request.on('data', (chunk: Buffer) => {
+    left -= chunk.length;
+    if (left < 0) limit.abort();
+  });
+  request.resume();
+  await finished(request, { signal: limit.signal, cleanup: true }).catch(() => undefined); // failed or not, reading is over
+  clearTimeout(timeout);
+};

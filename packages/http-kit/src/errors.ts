@@ -1,0 +1,80 @@
+import { type ServerResponse, STATUS_CODES } from 'node:http';
+import type { Problem } from '@ordermill/contracts';
+import { DomainError, type ErrorKind, type FieldError } from '@ordermill/kernel';
+import type { Middleware } from 'koa';
+import type { RequestState } from './log.js';
+
+/** An error in terms of HTTP, such as a wrong method. Domains throw DomainError. */
+export class HttpProblem extends Error {
+  override readonly name = 'HttpProblem';
+
+  constructor(
+    readonly status: number,
+    readonly code: string,
+    message: string,
+    readonly headers: Readonly<Record<string, string>> = {},
+    readonly errors: readonly FieldError[] = [],
+  ) {
+    super(message);
+  }
+}
+
+/** `allow` lists the allowed methods, such as `GET, HEAD`. */
+export const methodNotAllowed = (method: string, allow: string): HttpProblem =>
+  new HttpProblem(405, 'method_not_allowed', `${method} is not allowed here. Use ${allow}.`, { Allow: allow });
+
+/** Answers errors with problem details, and logs those that the client did not cause. */
+export const problems: Middleware<RequestState> = async (ctx, next) => {
+  try {
+    await next();
+  } catch (error) {
+    const { status, headers, body } = problemOf(error);
+    if (status >= 500) ctx.state.log[status === 503 ? 'warn' : 'error']({ err: error, code: body.code }, 'request failed');
+    if (ctx.res.writableEnded) return; // the connection may already have the next request
+    if (ctx.headerSent) return void ctx.res.destroy();
+    ctx.status = status;
+    ctx.body = body;
+    ctx.set(headers);
+  }
+};
+
+/** Answers with problem details outside Koa. */
+export const sendProblem = (response: ServerResponse, error: unknown): void => {
+  const { status, headers, body } = problemOf(error);
+  const text = JSON.stringify(body);
+  response.writeHead(status, { ...headers, 'Content-Length': Buffer.byteLength(text) }).end(text);
+};
+
+/** The status, headers and RFC 9457 problem details for an error. An unexpected error becomes `internal_error` and reveals nothing else. */
+export const problemOf = (error: unknown) => {
+  const { status, code, message, headers, errors } = asHttpProblem(error);
+  const body: Problem = {
+    type: `https://ordermill.dev/problems/${code}`,
+    title: STATUS_CODES[status] ?? 'Error',
+    status,
+    detail: message,
+    code,
+    ...(errors.length > 0 ? { errors: [...errors] } : {}),
+  };
+  return { status, headers: { ...headers, 'Content-Type': 'application/problem+json; charset=utf-8' }, body };
+};
+
+const asHttpProblem = (error: unknown): HttpProblem => {
+  if (error instanceof HttpProblem) return error;
+  if (!(error instanceof DomainError))
+    return new HttpProblem(500, 'internal_error', 'The request could not be completed. Its id is in X-Request-Id.');
+  const [status, headers] = responses[error.kind];
+  return new HttpProblem(status, error.code, error.message, headers, error.errors);
+};
+
+const responses: Readonly<Record<ErrorKind, readonly [status: number, headers?: Readonly<Record<string, string>>]>> = {
+  invalid: [400],
+  unauthenticated: [401, { 'WWW-Authenticate': 'Bearer' }],
+  'payment-required': [402],
+  forbidden: [403],
+  'not-found': [404],
+  conflict: [409],
+  'precondition-failed': [412],
+  unprocessable: [422],
+  unavailable: [503, { 'Retry-After': '1' }],
+};

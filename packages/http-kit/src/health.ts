@@ -1,0 +1,59 @@
+import Router from '@koa/router';
+import type { PrincipalState } from './authentication.js';
+
+/** The result of each check: `ok` or a short description of the fault. */
+export interface Readiness {
+  readonly ok: boolean;
+  readonly checks: Readonly<Record<string, string>>;
+}
+
+/** Resolves with `ok` or a short description of the fault. */
+export type Check = () => Promise<string>;
+
+/** Runs all checks at the same time, each for at most 2 s. */
+export const runChecks = async (checks: Readonly<Record<string, Check>>): Promise<Readiness> => {
+  const results = await Promise.all(Object.entries(checks).map(async ([name, check]) => [name, await run(check)] as const));
+  return { ok: results.every(([, result]) => result === 'ok'), checks: Object.fromEntries(results) };
+};
+
+const run = (check: Check): Promise<string> =>
+  new Promise((resolve) => {
+    const timeout = setTimeout(resolve, 2_000, 'no answer');
+    void check()
+      .catch(() => 'unreachable')
+      .then(resolve)
+      .finally(() => clearTimeout(timeout));
+  });
+
+const sharedForMs = 200;
+
+/**
+ * Requests share one run of the checks, because anyone may send many. A good result is kept for 200 ms. A stopping server stays open longer, so clients
+ * see its 503.
+ */
+const shared = (ready: () => Promise<Readiness>): (() => Promise<Readiness>) => {
+  let last: Promise<Readiness> | undefined;
+  return () => {
+    if (last) return last;
+    const running = ready();
+    const forget = (): void => void (last = undefined);
+    running.then(({ ok }) => (ok ? void setTimeout(forget, sharedForMs).unref() : forget()), forget);
+    return (last = running);
+  };
+};
+
+export const healthRoutes = (check: () => Promise<Readiness>) => {
+  const ready = shared(check);
+  return new Router<PrincipalState>({ sensitive: true })
+    .get('/health/live', (ctx) => {
+      ctx.set('Cache-Control', 'no-store');
+      ctx.body = { status: 'live' };
+    })
+    .get('/health/ready', async (ctx) => {
+      const { ok, checks } = await ready();
+      ctx.set('Cache-Control', 'no-store');
+      ctx.status = ok ? 200 : 503;
+      ctx.body = { status: ok ? 'ready' : 'unavailable', checks };
+    })
+    .routes();
+};

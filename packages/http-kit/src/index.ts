@@ -1,0 +1,34 @@
+export { apiRoutes, type AppMiddleware, createApp, hostedRoutes } from './app.js';
+export {
+  type Authenticate,
+  authenticateByToken,
+  Authenticator,
+  credentialOf,
+  hasRole,
+  isAdmin,
+  type Principal,
+  principalOf,
+  type PrincipalState,
+  requireAdmin,
+  requireAnyRole,
+} from './authentication.js';
+export { discardRest, readBody, readBytes, readJson } from './body.js';
+export {
+  checkEnvironment,
+  cleanEnvironment,
+  ConfigurationError,
+  type Environment,
+  ExplainedError,
+  readEnvironment,
+} from './environment.js';
+export { HttpProblem, methodNotAllowed, sendProblem } from './errors.js';
+export { healthRoutes, type Readiness, runChecks } from './health.js';
+export { idempotentId } from './idempotency.js';
+export { parseInput, parseRequestBody } from './input.js';
+export { createLogger, type Logger, type LogLevel, logLevels, type RequestState } from './log.js';
+export { addPoolMetrics } from './metrics.js';
+export { mount, type OperationRequest } from './mount.js';
+export { announce, drainInOrder, type DrainStep, runProcess, serve, startingListener, unlessStopping } from './serve.js';
+export { HttpServer } from './server.js';
+export { readStaticFiles, sendFile, staticFile } from './static-files.js';
+export { isLoopback, isSafeUrl } from './urls.js';

@@ -1,0 +1,28 @@
+import { type Logger, pino, stdTimeFunctions } from 'pino';
+
+export type { Logger };
+
+export const logLevels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
+export type LogLevel = (typeof logLevels)[number];
+
+/** The part of `ctx.state` that every request has. `log` adds the request id to each line. */
+export interface RequestState {
+  requestId: string;
+  log: Logger;
+}
+
+/** Logs JSON lines to stderr, because programs print their results to stdout. Pass errors as `err`. */
+export const createLogger = (level: LogLevel, bindings: object = {}): Logger => {
+  // If stderr is closed, the process continues and can still stop in order.
+  const destination = pino.destination({ fd: 2, sync: true }).on('error', () => undefined);
+  const serializers = { err: describeError };
+  return pino({ level, base: { ...bindings }, timestamp: stdTimeFunctions.isoTime, serializers }, destination);
+};
+
+/** Logs only these fields, because libraries attach connections and tokens to errors. */
+const describeError = (error: unknown): unknown => {
+  if (!(error instanceof Error)) return error;
+  const { name, message, stack, cause } = error;
+  const code = 'code' in error ? error.code : undefined;
+  return { name, message, code, stack, ...(cause instanceof Error ? { cause: describeError(cause) } : {}) };
+};

@@ -1,0 +1,52 @@
+import { type ConsoleOptions, OperationsConsole } from '@ordermill/console';
+import { anyApplication, type Extend, type Sources } from '@ordermill/console/internal';
+import { type CrashTest, crashTestOperations, userOperations } from '@ordermill/contracts';
+import { DomainError } from '@ordermill/kernel';
+import { type AppMiddleware, mount } from '@ordermill/service-kit';
+import { measurePayments } from './payment-problems.js';
+import { shopApplication, shopNamespace } from './shop.js';
+import { eraseUser, exportUser } from './user-data.js';
+
+export interface OperationsOptions extends ConsoleOptions {
+  /** Warnings about the settings of the shop, for the overview. */
+  readonly warnings?: readonly string[];
+  /** The demonstration of a crash, in development only. */
+  readonly crashTest?: { start(): CrashTest; last(): CrashTest | undefined };
+}
+
+/** The console with the additions for the shop. Outside the namespace `ordermill`, no service is taken for one of the shop. */
+export class Operations extends OperationsConsole {
+  constructor(options: OperationsOptions) {
+    super(options, shopExtension(options));
+  }
+}
+
+const shopExtension =
+  ({ warnings = [], crashTest }: OperationsOptions): Extend =>
+  ({ sources, namespace, expectWritable }) => {
+    const isShop = namespace === shopNamespace;
+    return {
+      application: isShop ? shopApplication(sources.databases, warnings) : anyApplication,
+      routes: [...(isShop ? [userRoutes(sources, expectWritable)] : []), ...(crashTest ? [crashTestRoutes(crashTest)] : [])],
+      close: measurePayments(isShop ? sources.databases : []),
+    };
+  };
+
+const userRoutes = (sources: Sources, expectWritable: () => void): AppMiddleware =>
+  mount(userOperations, {
+    exportUser: ({ params }) => exportUser(params.userId, sources.databases),
+    eraseUser: ({ params, user }) => {
+      expectWritable();
+      return eraseUser(params.userId, user.userId, sources);
+    },
+  }).routes();
+
+const crashTestRoutes = (crashTest: NonNullable<OperationsOptions['crashTest']>): AppMiddleware =>
+  mount(crashTestOperations, {
+    startCrashTest: () => Promise.resolve(crashTest.start()),
+    getCrashTest: () => {
+      const last = crashTest.last();
+      if (!last) throw new DomainError('not-found', 'crash_test_not_found', 'No crash test was started.');
+      return Promise.resolve(last);
+    },
+  }).routes();
