@@ -46,6 +46,7 @@ import { type Cursor, projectionNotFound, ServiceDatabase } from './service-data
 import { databasesOf, readAll } from './services.js';
 import { TableDeadLetters } from './stored-letters.js';
 import { readTimers, readTimerTotals, timerName } from './timers.js';
+import { unknownService } from './unknown-service.js';
 
 /** As in `createEventing`. */
 export const defaultNamespace = 'ordermill';
@@ -140,6 +141,13 @@ export class OperationsConsole {
   ready(): Promise<Readiness> {
     // Always ready: operators need this API most when services are down.
     return runChecks({ operations: () => Promise.resolve('ok') });
+  }
+
+  /** A warning for each service that has no rows in its database. Skips databases that cannot be reached, because the overview reports them. */
+  async checkServices(): Promise<readonly string[]> {
+    const checks = await Promise.allSettled(this.databases.map(unknownService));
+    const problems = checks.flatMap((check) => (check.status === 'fulfilled' ? check.value : []));
+    return problems.map(({ service, message }) => `${service}: ${message}`);
   }
 
   async close(): Promise<void> {

@@ -1,6 +1,7 @@
 import type { SystemProblem } from '@ordermill/contracts';
 import { countHeld, readRelayProblems } from '@ordermill/eventing/internal';
 import { type ServiceDatabase, withoutTable } from './service-database.js';
+import { unknownService } from './unknown-service.js';
 
 /** The problems that the schema `eventing` of a service shows. */
 export const readProblems = async (
@@ -16,6 +17,7 @@ export const readProblems = async (
     ...(hasBroker ? [] : await hiddenBroker(database)),
     ...(await pausedConsumers(database)),
     ...(await unroutedEvents(database)),
+    ...(await unknownService(database)),
   ];
 };
 

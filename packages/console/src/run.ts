@@ -100,6 +100,10 @@ export const openConsole = async (
   await serve({ host, port, log, stopping, steps: [['operations', () => operations.close()]] }, (answerWith, listening) => {
     answerWith(createApp({ service: 'operations', log, ready: () => operations.ready(), metrics: false, middleware }));
     process.stdout.write(`The operations console is open on http://localhost:${listening}/ops\n`);
+    // Not awaited, so that a database which does not answer cannot delay the start.
+    void operations
+      .checkServices()
+      .then((warnings) => process.stderr.write(warnings.map((text) => `Warning: ${text}\n`).join('')));
     return Promise.resolve();
   });
 };

@@ -23,7 +23,7 @@ describe('The console on a database with version 2 of the schema', () => {
       ${schemaVersions.slice(0, 2).flat().join(';')};
       insert into eventing.event_log (service, id, type, schema_version, subject, time, data, metadata)
         values ('billing', 'e1', 'invoice.sent', 1, 'A-1', now() , '{}', '{"source":"/billing","correlationid":"e1"}');
-      insert into eventing.inbox (source, id, service) values ('/billing', 'e1', 'payment');
+      insert into eventing.inbox (source, id, service) values ('/billing', 'e1', 'payment'), ('/billing', 'e0', 'order');
       insert into eventing.operations (id, at, actor, action) values (gen_random_uuid(), now(), 'ann', 'erase')`);
     await client.end();
     const settings = operationsOptions({ NODE_ENV: 'production', FULFILMENT: 'manual' });

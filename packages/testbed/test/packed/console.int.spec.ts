@@ -47,15 +47,16 @@ describe('@ordermill/console, installed in an empty folder @long', () => {
     expect(names.filter((name) => /^(?:@ordermill\/.+-core|stripe|typeorm)$/.test(name))).to.deep.equal([]);
   });
 
-  it('serves its pages and its API, and answers its commands', async () => {
+  it('serves its pages and its API, warns of a misspelt service, and answers its commands', async () => {
     const [database, [port]] = await Promise.all([createEmptyDatabase(), freePorts(1)]);
     await writeFile(join(cwd, 'billing.mjs'), service);
     await run(process.execPath, ['billing.mjs', database], { cwd });
     const url = `http://localhost:${port}`;
-    const flags = `--database billing=${database} --broker postgres --port ${port}`;
+    const flags = `--database billing=${database} --database biling=${database} --broker postgres --port ${port}`;
     const server = new ShellCommand(`exec npx @ordermill/console ${flags}`, { cwd });
     try {
       await server.printed('is open on');
+      await server.printed('Warning: biling: Its database has no rows');
       const page = await (await fetch(url)).text();
       expect(page).to.contain('<div id="root">');
       const script = await fetch(`${url}${/src="(\/[^"]+\.js)"/.exec(page)?.[1]}`);
