@@ -23,6 +23,7 @@ import {
   uuidOf,
 } from './dead-letters.js';
 import { findHeldLetter } from './held-events.js';
+import { keepErrors } from './letter-errors.js';
 import type { AuditRow, Cursor, ServiceDatabase } from './service-database.js';
 import { databasesOf, findByName } from './services.js';
 
@@ -281,7 +282,9 @@ const prepare = async (
   actor: string,
 ): Promise<void> => {
   const at = new Date();
-  await database.record(letters.map(({ id, eventId, type }) => ({ at, actor, action, letterId: id, eventId, eventType: type })));
+  const entryIds = await database.record(
+    letters.map(({ id, eventId, type }) => ({ at, actor, action, letterId: id, eventId, eventType: type })),
+  );
   if (action === 'discard') {
     const holding = await database.queryOptional<{ id: string }>({
       text: 'select letter_id as id from eventing.held_subjects where consumer = $1 and letter_id = any($2) and error is not null',
@@ -289,6 +292,7 @@ const prepare = async (
     });
     for (const { id } of holding) await discardHeldEvent(database, consumer, id);
   } else {
+    await keepErrors(database, letters, entryIds);
     for (const { body, eventId } of letters.filter(({ reason }) => reason === 'crashed'))
       // The shop and earlier releases count the body alone.
       for (const key of [body, ...crashKeysOf(eventId ?? '', body)]) await forgetTries(database, consumer, key);

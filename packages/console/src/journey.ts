@@ -4,6 +4,7 @@ import { causalOrder, DomainError } from '@ordermill/kernel';
 import type { Application, Sources } from './application.js';
 import { type DeadLetters, type DeadLetterSummary, readLetters, serviceOf, summaryOf } from './dead-letters.js';
 import { findFlow, type Flow, readEvents, type StoredEvent } from './flows.js';
+import { withErrors } from './letter-errors.js';
 import { type AuditRow, isOfService, type KnownConsumer, type ServiceDatabase } from './service-database.js';
 import { type FiredTimer, readFiredTimers, readTimersOf, type Timer } from './timers.js';
 
@@ -75,7 +76,8 @@ const readJourney = async (flow: Flow, { databases, letterStores, inboxMs }: Sou
 
   const reachable = databases.filter(({ service }) => parts.has(service));
   const handled = (await Promise.all(reachable.map((each) => readHandled(each, events)))).flat();
-  const audit = (await Promise.all(reachable.map((each) => each.auditOf(events.map(({ id }) => id))))).flat();
+  const eventIds = events.map(({ id }) => id);
+  const audit = (await Promise.all(reachable.map(async (each) => withErrors(each, await each.auditOf(eventIds))))).flat();
   const deliveryOf = (event: StoredEvent, service: string): Delivery => {
     const none = { service, handledAt: null, latencyMs: null, tries: null, deadLetterId: null };
     const found = handled.find(({ consumer, source, id }) => consumer === service && source === event.source && id === event.id);

@@ -198,8 +198,8 @@ export class ServiceDatabase implements Queryable {
     return rows.map(toAuditRow);
   }
 
-  /** `tx`: the transaction of the action, if it has one. */
-  async record(entries: readonly Omit<AuditRow, 'id' | 'service'>[], tx: Queryable = this): Promise<void> {
+  /** Resolves with the ids of the entries. `tx`: the transaction of the action, if it has one. */
+  async record(entries: readonly Omit<AuditRow, 'id' | 'service'>[], tx: Queryable = this): Promise<readonly string[]> {
     const rows = entries.map(({ target, ...entry }) => ({
       ...entry,
       id: uuid(),
@@ -214,6 +214,7 @@ export class ServiceDatabase implements Queryable {
                "letterId" text, "eventId" text, "eventType" text)`,
       values: [JSON.stringify(rows)],
     });
+    return rows.map(({ id }) => id);
   }
 
   async projections(): Promise<ProjectionResponse[]> {
@@ -284,6 +285,10 @@ export const withoutTable = (error: unknown): never[] => {
   if (error instanceof Error && codeOf(error.cause) === missingTable) return [];
   throw error;
 };
+
+/** As `withoutTable`, but also when the role has no right to use the table. */
+export const withoutAccess = (error: unknown): never[] =>
+  error instanceof Error && codeOf(error.cause) === missingRight ? [] : withoutTable(error);
 
 /** SQL: whether a row of the inbox belongs to a consumer of the service. */
 export const isOfService = (service: string): string => `split_part(service, '.', 1) = ${service}`;

@@ -98,6 +98,9 @@ export const auditEntry = z.object({
     }),
   eventId: z.string().nullable(),
   eventType: z.string().nullable(),
+  error: textLike('The mail server refused the address.')
+    .optional()
+    .meta({ description: 'Only in a journey: the error of the dead letter that was redriven. Kept as long as inbox records.' }),
 });
 export const auditPage = pageOf(auditEntry).extend({ unavailable });
 

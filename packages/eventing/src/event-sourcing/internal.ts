@@ -10,6 +10,7 @@ export { listKnownConsumers, listPauses, type Pause, pauseConsumer, resumeConsum
 export { ServiceRuntime as Runtime, type ServiceRuntimeOptions as RuntimeOptions } from '../features.js';
 export { eventingMetrics, onDuration, readMetrics } from '../core/metrics.js';
 export { decodeEnvelope, identityOf, UnreadableMessage } from '../core/codec.js';
+export { extensionsOf } from '../core/extensions.js';
 export { groupBy } from '../core/collections.js';
 export { eventColumns, type EventRow, toPublishedEvent } from '../outbox/outbox.js';
 export { scheduleSource, timerSource } from '../core/event.js';

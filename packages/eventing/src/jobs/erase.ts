@@ -82,6 +82,12 @@ const targetsOf = (service: string): readonly (Target | 'ordered')[] => [
   'ordered',
   { table: 'dead_letters', key: { id: 'bigint' }, owner: 'service', hasExtensions: inBody },
   {
+    table: 'letter_errors',
+    key: { id: 'uuid' },
+    owner: 'consumer',
+    hasExtensions: (extensions) => `extensions @> ${extensions}`,
+  },
+  {
     table: 'job_results',
     key: { event_id: 'text', source: 'text', consumer: 'text' },
     owner: 'consumer',

@@ -470,6 +470,17 @@ export const schemaVersions: readonly (readonly string[])[] = [
     `insert into eventing.deleted_events
       select 'earlier inbox:' || consumer, now() - coalesce(inbox_ms * interval '1 millisecond', interval '30 days') from eventing.consumers`,
     ...jobsSchema,
+    // The errors of redriven dead letters, for journeys. `id` is that of the redrive in eventing.operations. An error can quote its event, so it
+    // is kept apart from that permanent log, in rows that expire and that `erase` finds.
+    `create table eventing.letter_errors (
+      id uuid primary key,
+      consumer text not null,
+      subject text,
+      extensions jsonb not null,
+      error text not null,
+      redriven_at timestamptz not null default now()
+    )`,
+    'create index letter_errors_redriven_at on eventing.letter_errors (redriven_at)',
   ],
 ];
 

@@ -39,6 +39,7 @@ const eraseWaiting: Readonly<Record<string, readonly string[]>> = {
     `update eventing.held_events set ${eraseMessage} where subject_id in (select id from eventing.held_subjects where subject = any($3))`,
     `update eventing.held_subjects set error = 'erased' where subject = any($3) and error is not null`,
   ],
+  'eventing.letter_errors': ['delete from eventing.letter_errors where subject = any($3)'],
   'eventing.jobs': [
     `update eventing.jobs set ${eraseMessage}, error = case when error is not null then 'erased' end where subject = any($3)`,
   ],

@@ -1,7 +1,7 @@
 import { type DeliveryResponse, journeyOperations, type JourneyResponse, journeyResponse } from '@ordermill/contracts';
 import type { Command } from 'commander';
 import type { Session } from '../client.js';
-import { numberOf, numberText, printResult, tableOf, timeText, warnUnavailable } from '../terminal.js';
+import { firstLine, numberOf, numberText, printResult, tableOf, timeText, warnUnavailable } from '../terminal.js';
 import { actionTable, letterTable } from './dead-letters.js';
 import { timerTable } from './timers.js';
 
@@ -50,6 +50,9 @@ const journeyLines = (journey: JourneyResponse, withData: boolean): readonly str
     type,
     key,
   ]);
+  const errors = operations.flatMap(({ at, letterId, eventType, error }) =>
+    error === undefined ? [] : [[timeText(at), letterId, eventType, firstLine(error)]],
+  );
   return [
     order
       ? `Order ${numberOf(orderId)}  ${orderId}${summary}`
@@ -63,6 +66,7 @@ const journeyLines = (journey: JourneyResponse, withData: boolean): readonly str
     ...section('Timers', timers.length, timerTable(timers)),
     ...section('Dead letters', deadLetters.length, letterTable(deadLetters)),
     ...section('Actions of operators', operations.length, actionTable(operations)),
+    ...section('Errors before a redrive', errors.length, tableOf(['REDRIVEN', 'DEAD LETTER', 'TYPE', 'ERROR'], errors)),
   ];
 };
 

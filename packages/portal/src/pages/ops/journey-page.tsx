@@ -178,9 +178,10 @@ const Events = ({ journey: { events, operations, correlationId } }: { readonly j
             <Deliveries event={event} />
             {operations
               .filter(({ eventId }) => eventId === event.id)
-              .map(({ id, action, actor, at }) => (
-                <Text key={id} size="sm">
+              .map(({ id, action, actor, at, error }) => (
+                <Text key={id} size="sm" style={{ overflowWrap: 'anywhere' }}>
                   {actor}: {action} <RelativeTime value={at} />
+                  {error !== undefined && `, after it had failed: ${error}`}
                 </Text>
               ))}
             <Box component="details" mt={4} fz="sm">
