@@ -54,7 +54,8 @@ describe('The error of a redriven dead letter', () => {
     await eventing.erase({ subject: 'B-1' });
     await eventing.erase({ extensions: { tenant: 'of-B-2' } });
     const database = new ServiceDatabase('billing', team.pool.options.connectionString ?? '');
-    await eraseIn(database, { userId: 'ann', pseudonym: 'erased', ids: ['B-3'] }, undefined).finally(() => database.close());
+    await eraseIn(database, { userId: 'ann', pseudonym: 'erased', ids: ['B-3'] }, undefined);
+    await database.close();
     expect(await Promise.all(subjects.map(isStored))).to.deep.equal([false, false, false, true]);
   });
 
