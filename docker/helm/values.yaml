@@ -36,6 +36,9 @@ secrets:
   services:
     AMQP_PASSWORD: { name: '{{ .Release.Name }}-trial', key: '{{ .program }}' }
 
+# A Secret whose key ca.crt holds further certificate authorities to trust, for servers with a private certificate.
+caSecret: ''
+
 # Creates a ServiceMonitor, so that the Prometheus Operator reads the metrics of all programs except the gateway.
 serviceMonitor: false
 

@@ -45,6 +45,9 @@ app.kubernetes.io/component: {{ .component }}
 {{- $values := .root.Values }}
 {{- $scope := dict "program" .program "Release" .root.Release "Template" .root.Template }}
 {{- $env := .defaults | default dict | deepCopy }}
+{{- if $values.caSecret }}
+{{- $_ := set $env "NODE_EXTRA_CA_CERTS" "/etc/ordermill/ca.crt" }}
+{{- end }}
 {{- $secrets := dict }}
 {{- range .groups }}
 {{- /* Not `merge`, which ignores 0 and false. Not `toString`, which writes 86400000 as 8.64e+07. */}}
@@ -80,6 +83,20 @@ securityContext:
   allowPrivilegeEscalation: false
   capabilities: { drop: [ALL] }
   readOnlyRootFilesystem: true
+{{- end }}
+
+{{- define "ordermill.caVolume" -}}
+volumes:
+  - name: ca
+    secret:
+      secretName: {{ .Values.caSecret }}
+      # The Secret may also hold a private key, which the programs must not see.
+      items: [{ key: ca.crt, path: ca.crt }]
+{{- end }}
+
+{{- define "ordermill.caMount" -}}
+volumeMounts:
+  - { name: ca, mountPath: /etc/ordermill, readOnly: true }
 {{- end }}
 
 {{/*

@@ -15,6 +15,9 @@ spec:
       labels: {{- include "ordermill.labels" (dict "root" . "component" "migrate") | nindent 8 }}
     spec:
       {{- include "ordermill.podSecurity" . | nindent 6 }}
+      {{- if $.Values.caSecret }}
+      {{- include "ordermill.caVolume" $ | nindent 6 }}
+      {{- end }}
       restartPolicy: Never
       containers:
         {{- range $program := print (include "ordermill.services" .) (include "ordermill.webhook" .) " gateway" | splitList " " }}
@@ -24,5 +27,8 @@ spec:
           env: {{- include "ordermill.env" (dict "root" $ "program" $program "groups" (list "migrate")) | trim | nindent 12 }}
           resources: {{- toYaml $.Values.resources | nindent 12 }}
           {{- include "ordermill.containerSecurity" $ | nindent 10 }}
+          {{- if $.Values.caSecret }}
+          {{- include "ordermill.caMount" $ | nindent 10 }}
+          {{- end }}
         {{- end }}
 {{- end }}

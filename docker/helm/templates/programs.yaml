@@ -51,6 +51,9 @@ spec:
       labels: {{- $labels | nindent 8 }}
     spec:
       {{- include "ordermill.podSecurity" $root | nindent 6 }}
+      {{- if $root.Values.caSecret }}
+      {{- include "ordermill.caVolume" $root | nindent 6 }}
+      {{- end }}
       # 5 s for the cluster to stop sending requests, then at most 8 s for the program to finish its work.
       terminationGracePeriodSeconds: 20
       topologySpreadConstraints:
@@ -89,6 +92,9 @@ spec:
               sleep: { seconds: 5 }
           resources: {{- toYaml $root.Values.resources | nindent 12 }}
           {{- include "ordermill.containerSecurity" $root | nindent 10 }}
+          {{- if $root.Values.caSecret }}
+          {{- include "ordermill.caMount" $root | nindent 10 }}
+          {{- end }}
 ---
 apiVersion: v1
 kind: Service

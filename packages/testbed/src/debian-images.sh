@@ -1,6 +1,6 @@
 #!/bin/sh
 # Makes images named node:24-slim, postgres:18 and rabbitmq:4 from Debian 13 and the Node of this machine, for tests where no image
-# registry can be reached. They take the same settings as the official ones, as far as docker/compose.yaml uses them.
+# registry can be reached. They take the same settings as the official ones, as far as docker/compose.yaml and the chart use them.
 # For root on Debian or Ubuntu, with DOCKER_HOST naming an engine. Usage: debian-images.sh [PREFIX OF THE NAMES]
 set -eu
 prefix=${1:-}
@@ -32,27 +32,49 @@ RUN for name in npm npx; do ln -s ../lib/node_modules/npm/bin/$name-cli.js /usr/
 ENV NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt
 DOCKERFILE
 
+# Compose starts the servers as root, so their entrypoints change to the server's user. The chart starts them as that user, which it knows as 999.
 cat >postgres.sh <<'SCRIPT'
 #!/bin/sh
 set -eu
-PATH=$(echo /usr/lib/postgresql/*/bin):$PATH
 data=/var/lib/postgresql/data
-if [ ! -e $data/PG_VERSION ]; then
+if [ "$(id -u)" = 0 ]; then
   install --directory --owner=postgres --mode=0700 $data
+  exec setpriv --reuid=postgres --regid=postgres --clear-groups "$0" "$@"
+fi
+PATH=$(echo /usr/lib/postgresql/*/bin):$PATH
+if [ ! -e $data/PG_VERSION ]; then
   echo "$POSTGRES_PASSWORD" >/tmp/password
-  setpriv --reuid=postgres --regid=postgres --clear-groups initdb --auth=scram-sha-256 --pwfile=/tmp/password $data
+  initdb --username=postgres --auth=scram-sha-256 --pwfile=/tmp/password $data
   echo 'host all all all scram-sha-256' >>$data/pg_hba.conf
 fi
-exec setpriv --reuid=postgres --regid=postgres --clear-groups postgres -D $data -c listen_addresses='*' -c unix_socket_directories=/tmp
+chmod 700 $data # Kubernetes may have given the pod's group access, which PostgreSQL refuses
+exec "$@" -D $data -c listen_addresses='*' -c unix_socket_directories=/tmp
 SCRIPT
 cat >rabbitmq.sh <<'SCRIPT'
 #!/bin/sh
 set -eu
-printf 'default_user = %s\ndefault_pass = %s\nlog.console = true\n' "$RABBITMQ_DEFAULT_USER" "$RABBITMQ_DEFAULT_PASS" >/etc/rabbitmq/rabbitmq.conf
-chown -R rabbitmq:rabbitmq /var/lib/rabbitmq
-export HOME=/var/lib/rabbitmq
-exec setpriv --reuid=rabbitmq --regid=rabbitmq --clear-groups /usr/lib/rabbitmq/bin/rabbitmq-server
+if [ "$(id -u)" = 0 ]; then
+  chown -R rabbitmq:rabbitmq /var/lib/rabbitmq
+  exec setpriv --reuid=rabbitmq --regid=rabbitmq --clear-groups "$0" "$@"
+fi
+if [ -n "${RABBITMQ_DEFAULT_USER:-}" ]; then
+  printf 'default_user = %s\ndefault_pass = %s\nlog.console = true\n' "$RABBITMQ_DEFAULT_USER" "$RABBITMQ_DEFAULT_PASS" >/etc/rabbitmq/rabbitmq.conf
+fi
+export HOME=/var/lib/rabbitmq PATH=/usr/lib/rabbitmq/bin:$PATH
+exec "$@"
 SCRIPT
 chmod 755 postgres.sh rabbitmq.sh
-printf 'FROM ordermill-debian\nCOPY postgres.sh /\nSTOPSIGNAL SIGINT\nENTRYPOINT ["/postgres.sh"]\n' | docker build --quiet --tag "${prefix}postgres:18" --file - .
-printf 'FROM ordermill-debian\nCOPY rabbitmq.sh /\nENTRYPOINT ["/rabbitmq.sh"]\n' | docker build --quiet --tag "${prefix}rabbitmq:4" --file - .
+
+# Usage: server_image IMAGE USER FOLDERS COMMAND STOP_SIGNAL
+server_image() {
+  docker build --quiet --tag "$prefix$1" --file - . <<DOCKERFILE
+FROM ordermill-debian
+RUN groupmod --non-unique --gid 999 $2 && usermod --non-unique --uid 999 $2 && chown -R 999:999 $3
+COPY $2.sh /usr/local/bin/docker-entrypoint.sh
+ENTRYPOINT ["docker-entrypoint.sh"]
+CMD ["$4"]
+STOPSIGNAL $5
+DOCKERFILE
+}
+server_image postgres:18 postgres /var/lib/postgresql postgres SIGINT
+server_image rabbitmq:4 rabbitmq '/etc/rabbitmq /var/lib/rabbitmq /var/log/rabbitmq' rabbitmq-server SIGTERM

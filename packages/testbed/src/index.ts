@@ -2,9 +2,11 @@ export { fromCondaForge, hasMicromamba } from './conda-forge.js';
 export { type DockerEngine, startDockerEngine } from './docker-engine.js';
 export { findHelm } from './find-helm.js';
 export { freePort, freePorts, isTaken } from './free-ports.js';
+export { checkKubernetesTools, type Kubernetes, startKubernetes, stopKubernetes } from './kubernetes.js';
 export { planProcesses, readinessUrl } from './plan.js';
 export { buildPrismaProject, prismaProject } from './prisma.js';
 export { type Environment, type Exit, mainOf, type Program, startProgram, stopPrograms } from './process.js';
+export { provideChartImages } from './chart-images.js';
 export {
   canStartCluster,
   canStartRabbitmq,

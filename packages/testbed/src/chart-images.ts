@@ -1,0 +1,63 @@
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { serviceNames } from '@ordermill/contracts';
+import { baseImages, hasImage, provideBaseImages } from './base-images.js';
+import { outputOf, succeeds } from './commands.js';
+import { readJson } from './releases/checkout.js';
+import { repository } from './releases/records.js';
+import { temporaryDirectory } from './servers.js';
+
+/** The release from which the cluster test upgrades. */
+export const previousRelease = { version: '0.2.0', commit: '44c3157bc6fc7a8bbc267d38912beae312a1d388' };
+
+export const currentVersion = (): string => (readJson(repository, 'lerna.json') as { readonly version: string }).version;
+
+const programs = [...serviceNames.map((name) => `${name}-service`), 'webhook', 'operations', 'gateway'];
+
+interface ChartImageOptions {
+  /** Keeps the current version's images if the engine has them, even if the code has changed since. */
+  readonly reuse: boolean;
+  readonly report: (step: string) => void;
+}
+
+/** Puts every image that the chart runs into the Docker engine, for the previous release and the current code. Resolves with their names. */
+export const provideChartImages = async ({ reuse, report }: ChartImageOptions): Promise<readonly string[]> => {
+  const prefix = await provideBaseImages();
+  const build = async (checkout: string, version: string, keepExisting: boolean): Promise<readonly string[]> => {
+    const images: string[] = [];
+    for (const program of programs) {
+      const image = `ordermill/${program}:${version}`;
+      images.push(image);
+      if (keepExisting && (await hasImage(image))) continue;
+      report(`building ${image}`);
+      const settings = [`SERVICE=${program}`, `VERSION=${version}`, `BASE=${prefix}${baseImages.base}`];
+      const options = ['--file', 'docker/Dockerfile', ...settings.flatMap((setting) => ['--build-arg', setting])];
+      await outputOf('docker', ['build', ...options, '--tag', image, '.'], { cwd: checkout });
+    }
+    return images;
+  };
+  return [
+    prefix + baseImages.postgres,
+    prefix + baseImages.rabbitmq,
+    // The code of a release never changes, so its images are built only once.
+    ...(await withPreviousRelease((checkout) => build(checkout, previousRelease.version, true))),
+    ...(await build(repository, currentVersion(), reuse)),
+  ];
+};
+
+/** Runs `work` with a temporary folder that has the sources of the previous release. */
+const withPreviousRelease = async <Result>(work: (checkout: string) => Promise<Result>): Promise<Result> => {
+  const { version, commit } = previousRelease;
+  const git = (...args: readonly string[]): Promise<string> => outputOf('git', args, { cwd: repository });
+  if (!(await succeeds(git('cat-file', '-e', commit))))
+    throw new Error(`Git cannot find commit ${commit} of release ${version}. Use a clone with the whole history.`);
+  const checkout = await temporaryDirectory('ordermill-release-');
+  try {
+    const archive = join(checkout, '.sources.tar');
+    await git('archive', '--output', archive, commit);
+    await outputOf('tar', ['-xf', archive], { cwd: checkout });
+    return await work(checkout);
+  } finally {
+    await rm(checkout, { recursive: true });
+  }
+};

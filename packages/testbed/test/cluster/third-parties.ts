@@ -1,0 +1,92 @@
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:https';
+import { connect, createServer as createTcpServer, type Server } from 'node:net';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream';
+import { json } from 'node:stream/consumers';
+import { pathToFileURL } from 'node:url';
+import { Provider } from 'oidc-provider';
+import { repository } from '../../src/index.js';
+import { clusterDirectory, nodeAddress } from '../../src/kubernetes.js';
+
+// The servers outside a production shop. They listen on the node's address, with HTTPS because production accepts nothing else.
+
+export const certificateFile = join(clusterDirectory, 'node.crt');
+const tls = { cert: readFileSync(certificateFile), key: readFileSync(join(clusterDirectory, 'node.key')) };
+const closers: (() => unknown)[] = [];
+
+export const stopThirdParties = async (): Promise<void> => {
+  for (const close of closers.splice(0)) await close();
+};
+
+const listen = async (server: Server, port: number): Promise<string> => {
+  await once(server.listen(port, nodeAddress), 'listening');
+  closers.push(() => server.close());
+  return `https://${nodeAddress}:${port}`;
+};
+
+export const oidcClient = { id: 'portal', secret: 'secret-of-the-portal' };
+
+/** Starts an OpenID provider that accepts every login. As at Google, the ID token names the user by a verified email address. */
+export const startOpenIdProvider = async (shopUrl: string): Promise<string> => {
+  const server = createServer(tls);
+  const issuer = await listen(server, 8443);
+  const handle = new Provider(issuer, {
+    clients: [{ client_id: oidcClient.id, client_secret: oidcClient.secret, redirect_uris: [`${shopUrl}/auth/callback`] }],
+    cookies: { keys: ['for tests'] },
+    claims: { openid: ['sub'], email: ['email', 'email_verified'] },
+    conformIdTokenClaims: false,
+    findAccount: (_ctx, id) => ({ accountId: id, claims: () => ({ sub: id, email: id, email_verified: true }) }),
+  }).callback();
+  server.on('request', (request, response) => void handle(request, response));
+  return issuer;
+};
+
+interface FakeStripe {
+  readonly url: URL;
+  readonly webhooks: { shopUrl: string; readonly deliver: () => Promise<void> };
+  readonly close: () => Promise<void>;
+}
+
+interface StripeSupport {
+  readonly FakeStripe: { readonly listen: (options: typeof tls) => Promise<FakeStripe> };
+  readonly secretKey: string;
+  readonly webhookSecret: string;
+}
+
+// Loaded late, because the tests of payment-core use this package.
+const loadStripeSupport = (name: string): Promise<object> =>
+  import(pathToFileURL(join(repository, `packages/payment-core/dist/test/support/${name}.js`)).href) as Promise<object>;
+
+/** Starts the fake Stripe of the payment tests. It listens on loopback, so a relay passes on the connections of pods. */
+export const startFakeStripe = async () => {
+  const support = {
+    ...(await loadStripeSupport('fake-stripe')),
+    ...(await loadStripeSupport('stripe-webhooks')),
+  } as StripeSupport;
+  const stripe = await support.FakeStripe.listen(tls);
+  closers.push(() => stripe.close());
+  const relay = createTcpServer((socket) => {
+    // Either side may reset an idle connection, and `pipeline` then closes the other side.
+    pipeline(socket, connect(Number(stripe.url.port), stripe.url.hostname), socket, () => undefined);
+  });
+  const { secretKey, webhookSecret } = support;
+  return { url: await listen(relay, 8444), webhooks: stripe.webhooks, secretKey, webhookSecret };
+};
+
+/** Starts a storefront's receiver of webhooks. `received` has an entry such as `order.sent ORDER_ID` for each event. */
+export const startWebhookReceiver = async () => {
+  const received = new Set<string>();
+  const server = createServer(tls, (request, response) => {
+    json(request).then(
+      (event) => {
+        const { type, subject } = event as { readonly type: string; readonly subject: string };
+        received.add(`${type} ${subject}`);
+        response.writeHead(204).end();
+      },
+      () => response.writeHead(400).end(),
+    );
+  });
+  return { url: await listen(server, 8445), received };
+};

@@ -1,0 +1,87 @@
+// @ts-check
+// Tests the Helm chart on a Kubernetes cluster of its own. The specs end in `.cluster.ts`, so that `npm test` does not find them.
+import { mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { bootstrap } from '../build/bootstrap.mjs';
+import { fail, root } from '../shared/checkout.mjs';
+import { isInterrupted, onInterrupt, run } from '../shared/processes.mjs';
+
+const specs = readdirSync(join(root, 'packages/testbed/test/cluster'))
+  .filter((file) => file.endsWith('.cluster.ts'))
+  .map((file) => file.replace('.cluster.ts', ''));
+
+const usage = `Tests the Helm chart on a one-node Kubernetes cluster. Needs root on Linux.
+
+Usage: npm run test:cluster [-- SPEC ... --reuse-images]
+
+  SPEC             ${specs.join(', ')}; by default all of them
+  --reuse-images   keeps the images of the last run, which is enough if only the chart or the specs have changed`;
+
+/** @type {(error: unknown) => string} */
+const messageOf = (error) => (error instanceof Error ? error.message : String(error));
+
+const readArguments = () => {
+  try {
+    const { values, positionals } = parseArgs({
+      options: { 'reuse-images': { type: 'boolean', default: false }, help: { type: 'boolean', short: 'h' } },
+      allowPositionals: true,
+    });
+    const unknown = positionals.find((name) => !specs.includes(name));
+    if (unknown !== undefined) throw new Error(`There is no spec "${unknown}"`);
+    return { help: values.help, reuse: values['reuse-images'], chosen: positionals.length > 0 ? positionals : specs };
+  } catch (error) {
+    return fail(`${messageOf(error)}\n\n${usage}`);
+  }
+};
+
+const { help, reuse, chosen } = readArguments();
+if (help) {
+  console.log(usage);
+  process.exit(0);
+}
+
+const ignoreInterrupts = onInterrupt(130);
+await bootstrap();
+// Imported late, because they need what bootstrap installs and builds.
+const testbed = await import('@ordermill/testbed');
+const { provisionDocker } = await import('../test/provision.mjs');
+
+/** @type {import('@ordermill/testbed').DockerEngine | undefined} */
+let engine;
+const cleanUp = async () => void (await Promise.all([engine?.stop(), testbed.stopKubernetes()]));
+ignoreInterrupts();
+onInterrupt(130, { cleanUp });
+
+/** @type {(step: string) => void} */
+const report = (step) => console.log(`ordermill: ${step} (after ${Math.round(process.uptime())} s)`);
+
+/** @type {() => Promise<number | string>} */
+const test = async () => {
+  report('checking and installing the tools');
+  await provisionDocker();
+  await testbed.checkKubernetesTools();
+  engine = await testbed.startDockerEngine();
+  Object.assign(process.env, engine.env);
+  const images = await testbed.provideChartImages({ reuse, report });
+  report('starting the cluster');
+  const { loadImages, enter } = await testbed.startKubernetes();
+  await loadImages(images);
+  const logs = join(root, '.artifacts/cluster-logs');
+  rmSync(logs, { recursive: true, force: true });
+  mkdirSync(logs);
+  report('running the specs; the logs of the pods are in .artifacts/cluster-logs');
+  const node = [process.execPath, '--enable-source-maps', '--unhandled-rejections=strict'];
+  const mocha = ['node_modules/mocha/bin/mocha.js', '--forbid-only', '--forbid-pending', '--timeout', '20m', '--exit'];
+  const files = chosen.map((name) => `packages/testbed/dist/test/cluster/${name}.cluster.js`);
+  return run(enter.command, [...enter.args, ...node, ...mocha, ...files], { cwd: root, env: enter.env });
+};
+
+const outcome = await test().catch(async (/** @type {unknown} */ error) => {
+  if (isInterrupted()) await new Promise(() => {});
+  console.error(`ordermill: ${messageOf(error)}`);
+  return 1;
+});
+await cleanUp();
+report(outcome === 0 ? 'the cluster test passed' : 'the cluster test failed');
+process.exit(outcome === 0 ? 0 : 1);
