@@ -1,6 +1,6 @@
 // @ts-check
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, resolve, sep } from 'node:path';
+import { existsSync, readdirSync } from 'node:fs';
+import { basename, join, resolve, sep } from 'node:path';
 import { fail, root } from '../shared/checkout.mjs';
 
 /**
@@ -32,28 +32,14 @@ export const findSpecs = (paths) => {
 };
 
 /**
- * Whether a spec marks a test as long, or passes on the `tag` of a case.
- * @type {(file: string) => boolean}
- */
-const mayHaveLongTests = (file) => /@long|\.tag\b/.test(readFileSync(file, 'utf8'));
-
-const declaration = /^(?:import|export|const|let|type|interface|async function|function|class)\b/;
-
-/**
- * Whether a spec has nothing at its top level but declarations and long suites. Loading it for the other tests would only cost time.
- * @type {(file: string) => boolean}
- */
-export const hasOnlyLongTests = (file) => {
-  const statements = (readFileSync(file, 'utf8').match(/^\w.*/gm) ?? []).filter((line) => !declaration.test(line));
-  return statements.length > 0 && statements.every((line) => /^describe\(.*@long/.test(line));
-};
-
-/**
- * Whether the step `unit`, `int`, `e2e` or `long` loads this spec.
+ * Whether the step `unit`, `int`, `e2e` or `long` loads this spec. A file names its steps, as in `orders.long.spec.ts` or
+ * `orders.int.long.spec.ts`.
  * @type {(level: string, file: string) => boolean}
  */
-export const isOfLevel = (level, file) =>
-  level === 'long' ? mayHaveLongTests(file) : file.endsWith(`.${level}.spec.ts`) && !hasOnlyLongTests(file);
+export const isOfLevel = (level, file) => basename(file).split('.').slice(1, -2).includes(level);
+
+/** @type {(file: string) => boolean} */
+export const hasOnlyLongTests = (file) => ['unit', 'int', 'e2e'].every((level) => !isOfLevel(level, file));
 
 /**
  * Mocha's options for the tests whose full title has `grep`, as text or as a regular expression. Tests with `@long` in their title take

@@ -8,7 +8,7 @@ const versions = { postgres: 13, rabbitmq: 4, node: 24 };
 
 export const otherVersions = `PostgreSQL ${versions.postgres}, RabbitMQ ${versions.rabbitmq}, Node ${versions.node}`;
 
-const covered = [`eventing${sep}`, 'operations/test/rabbitmq/administered.int.spec.ts'].map((path) =>
+const covered = [`eventing${sep}`, 'operations/test/rabbitmq/administered.int.long.spec.ts'].map((path) =>
   join(root, 'packages', path),
 );
 
