@@ -62,7 +62,12 @@ const rabbitmqBroker = ({ url, rabbitmqctl }: PrivateRabbitmq): Broker => ({
     const policy = JSON.stringify({ 'max-length': 0, overflow: 'reject-publish' });
     return rabbitmqctl('set_policy', '--apply-to', 'queues', 'full', pattern, policy);
   },
-  free: () => rabbitmqctl('clear_policy', 'full'),
+  free: async () => {
+    // If a limit is only removed, RabbitMQ 3.10 never again returns retries to a queue that has refused one.
+    const raised = JSON.stringify({ 'max-length': 1_000_000, overflow: 'reject-publish' });
+    await rabbitmqctl('set_policy', '--apply-to', 'queues', 'full', `^${namespace}\\.`, raised);
+    return rabbitmqctl('clear_policy', 'full');
+  },
   deadLetters: async (consumers) => (await Promise.all(consumers.map((consumer) => readDeadLetters(url, consumer)))).flat(),
 });
 
