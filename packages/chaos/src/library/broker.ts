@@ -56,16 +56,19 @@ const postgresBroker = (database: pg.Pool): Broker => ({
   },
 });
 
+/** Matches the names of dead-letter queues and retry queues. */
+const ofCopies = '\\.(dlq|retry\\.\\d+)$';
+
 const rabbitmqBroker = ({ url, rabbitmqctl }: PrivateRabbitmq): Broker => ({
   fill: (queues) => {
-    const pattern = queues === 'all' ? `^${namespace}\\.` : '\\.(dlq|retry\\.\\d+)$';
+    const pattern = queues === 'all' ? `^${namespace}\\.` : ofCopies;
     const policy = JSON.stringify({ 'max-length': 0, overflow: 'reject-publish' });
     return rabbitmqctl('set_policy', '--apply-to', 'queues', 'full', pattern, policy);
   },
   free: async () => {
     // If a limit is only removed, RabbitMQ 3.10 never again returns retries to a queue that has refused one.
     const raised = JSON.stringify({ 'max-length': 1_000_000, overflow: 'reject-publish' });
-    await rabbitmqctl('set_policy', '--apply-to', 'queues', 'full', `^${namespace}\\.`, raised);
+    await rabbitmqctl('set_policy', '--apply-to', 'queues', 'full', `^${namespace}\\.(?!.*${ofCopies})`, raised);
     return rabbitmqctl('clear_policy', 'full');
   },
   deadLetters: async (consumers) => (await Promise.all(consumers.map((consumer) => readDeadLetters(url, consumer)))).flat(),

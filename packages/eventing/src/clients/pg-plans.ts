@@ -1,6 +1,6 @@
+import { createHash } from 'node:crypto';
 import type { Client, Connection, QueryResult, Submittable } from 'pg';
 import type { Statement } from '../core/database-client.js';
-import { hashOf } from '../postgres/sql.js';
 
 // PostgreSQL takes longer to plan the library's frequent statements than to run them, so a direct connection keeps their plans.
 
@@ -20,7 +20,8 @@ export const planForLargeTables: Statement = {
 /** Limits the memory that the plans take on the server. */
 const mostPlans = 64;
 
-type Answer = (error: Error | null, results: QueryResult | readonly QueryResult[]) => void;
+type Result = QueryResult<{ readonly pid?: unknown }>;
+type Answer = (error: Error | null, results: Result | readonly Result[]) => void;
 type QueryClass = new (text: string, values: unknown, answer: Answer) => Submittable & { prepare(connection: Connection): void };
 
 const planners = new WeakMap<object, PgPlans>();
@@ -88,7 +89,7 @@ export class PgPlans {
   /** Returns the statement's name on the server, which is empty unless its plan is kept. */
   private parse(connection: Connection, { name: label, text }: Statement, added: Map<string, string>): string {
     const isKept = label !== undefined && this.isDirect === true && this.names.size < mostPlans;
-    const name = isKept ? `eventing_${hashOf(text).slice(0, 32)}` : '';
+    const name = isKept ? `eventing_${createHash('sha256').update(text).digest('hex').slice(0, 32)}` : '';
     if (isKept) {
       // A statement that failed may have left the name behind.
       connection.close({ type: 'S', name }, true);

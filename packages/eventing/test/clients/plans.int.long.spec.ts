@@ -9,7 +9,11 @@ import { until } from '../support/test-log.js';
 /** Runs `use` with a pool of one connection. */
 const withConnection = async (url: string, use: (database: ReturnType<typeof fromPg>, pool: pg.Pool) => Promise<void>) => {
   const pool = new pg.Pool({ connectionString: url, max: 1 });
-  await use(fromPg(pool), pool).finally(() => pool.end());
+  try {
+    await use(fromPg(pool), pool);
+  } finally {
+    await pool.end();
+  }
 };
 
 const divide = (divisor: number) => ({ name: 'divide', text: 'select 12 / $1::integer as result', values: [divisor] });
@@ -64,10 +68,15 @@ describe('The plans that fromPg keeps', () => {
     if (!pgbouncerProgram && process.env['CI'] !== 'true') this.skip();
     await withServices(async ({ url }) => {
       const pgbouncer = await startPgbouncer(url);
-      await withConnection(pgbouncer.urlOf('transaction'), async (database, pool) => {
-        for (const divisor of [1, 2, 3]) expect(await database.query(divide(divisor))).to.deep.equal([{ result: 12 / divisor }]);
-        expect(await keptPlans(pool)).to.equal(0);
-      }).finally(pgbouncer.stop);
+      try {
+        await withConnection(pgbouncer.urlOf('transaction'), async (database, pool) => {
+          for (const divisor of [1, 2, 3])
+            expect(await database.query(divide(divisor))).to.deep.equal([{ result: 12 / divisor }]);
+          expect(await keptPlans(pool)).to.equal(0);
+        });
+      } finally {
+        await pgbouncer.stop();
+      }
     }).call(this);
   });
 
