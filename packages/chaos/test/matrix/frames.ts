@@ -72,9 +72,17 @@ export const watchDatabase = (gate: Gate) => (): Interceptor => {
   const fromClient = createSplitter((bytes) => (database === undefined ? lengthOfFirst : lengthOfMessage)(bytes));
   const fromServer = createSplitter(lengthOfMessage);
 
+  const prepared = new Map<string, string>();
+  /** A statement that the connection has prepared earlier is sent by its name alone, so this adds its text. */
+  const withStatement = (type: string, text: string): string => {
+    const [first = '', second = ''] = text.split('\0', 2);
+    if (type === 'P' && first !== '') prepared.set(first, second);
+    return type === 'B' ? text + (prepared.get(second) ?? '') : text;
+  };
   const read = (bytes: Buffer, from: AnyMessage['from']) => {
     const type = String.fromCharCode(bytes[0] ?? 0);
-    const text = bytes.toString('latin1', databaseHeader);
+    const own = bytes.toString('latin1', databaseHeader);
+    const text = from === 'client' ? withStatement(type, own) : own;
     return { bytes, message: { server: 'database', connection, from, database: database ?? '', type, text } as const };
   };
   const readFirst = (bytes: Buffer) => {
