@@ -69,12 +69,17 @@ describe('A service that waits @long', () => {
     const services = await Services.create(test);
     const silence = { isArmed: false, ...gate() };
     const url = new URL(services.url);
+    // A connection that has prepared the statement sends only its name.
+    const signs = new Set([statement]);
     const proxy = await TcpProxy.listen(Number(url.port), () => {
       let isSilent = false;
       return {
         fromServer: (bytes) => (isSilent ? [] : [bytes]),
         async *fromClient(bytes) {
-          if (silence.isArmed && bytes.includes(statement)) [isSilent, silence.isArmed] = [true, false];
+          const fields = bytes.toString().split('\0');
+          for (const [index, field] of fields.entries())
+            if (field.includes(statement)) signs.add(/eventing_\w+$/.exec(fields[index - 1] ?? '')?.[0] ?? statement);
+          if (silence.isArmed && [...signs].some((sign) => bytes.includes(sign))) [isSilent, silence.isArmed] = [true, false];
           yield bytes;
           if (!isSilent) return;
           silence.open();
