@@ -89,12 +89,25 @@ describe('A repeated request @long', () => {
     const orders = Array.from({ length: 60 }, (_, index) => ({ key: randomUUID(), body: order(`killed ${index}`) }));
     const ids = await Promise.all(Array.from({ length: 20 }, (_, index) => payable(`killed while paid ${index}`)));
     const payments = ids.map((id) => ({ key: randomUUID(), path: `/api/payments/pay/${id}` }));
-    const sendAll = () =>
-      Promise.all([
-        ...orders.map(({ key, body }) => send('/api/orders', body, key)),
-        ...payments.map(({ key, path }) => send(path, { creditCardDetails }, key)),
-      ]);
-    const interrupted = sendAll().catch(() => undefined);
+    const requests = [
+      ...orders.map(
+        ({ key, body }) =>
+          () =>
+            send('/api/orders', body, key),
+      ),
+      ...payments.map(
+        ({ key, path }) =>
+          () =>
+            send(path, { creditCardDetails }, key),
+      ),
+    ];
+    // One at a time, because a request that waits five seconds for a pooled connection gets 503, and a busy machine needs that long for all.
+    const sendAll = async () => {
+      const sent: Awaited<ReturnType<typeof send>>[] = [];
+      for (const request of requests) sent.push(await request());
+      return sent;
+    };
+    const interrupted = Promise.all(requests.map((request) => request())).catch(() => undefined);
     await eventually(
       () => placed('killed 0'),
       (found) => found.length > 0,
