@@ -5,7 +5,7 @@ import { canStartRabbitmq, findHelm, findRabbitmqServer, fromCondaForge, hasMicr
 import { run } from '../shared/processes.mjs';
 
 /**
- * Provides a RabbitMQ for specs. Resolves with AMQP_URL if it is set; otherwise each test process starts a private broker.
+ * Provides a RabbitMQ for specs. Resolves with AMQP_URL if it is set; otherwise the tests start private brokers.
  * If no broker is available, it prints the reason or, with CI=true, rejects.
  */
 export const provisionRabbitmq = async () => {

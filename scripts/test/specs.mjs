@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
-import { hasMicromamba, startDockerEngine, startTestPostgres } from '@ordermill/testbed';
+import { canStartRabbitmq, hasMicromamba, startDockerEngine, startRabbitmq, startTestPostgres } from '@ordermill/testbed';
 import { root } from '../shared/checkout.mjs';
 import { environment } from '../shared/environment.mjs';
 import {
@@ -42,6 +42,16 @@ const provision = async (level) => {
 let provisioned;
 let provisionedVersions;
 
+/** @type {Promise<string | undefined> | undefined} */
+let startingBroker;
+
+/** The URL of the RabbitMQ that jobs share. It ends with this process. Specs that stop or configure a broker start their own. */
+const sharedBroker = () =>
+  (startingBroker ??= canStartRabbitmq() ? startRabbitmq().then(({ url }) => url) : Promise.resolve(undefined));
+
+/** Each test of the library has its own namespace. The shop has only one, which several long jobs use at the same time. */
+const mayShareBroker = (level, name) => level !== 'long' || name.split('/')[0] === 'eventing';
+
 // The last two come from .npmrc. Specs must install as users do.
 const ownVariables = new Set([
   'NODE_ENV',
@@ -54,7 +64,7 @@ const ownVariables = new Set([
 ]);
 
 /** The Node.js and the environment of a job. */
-const setupFor = async (level, worker) => {
+const setupFor = async (level, worker, sharesBroker) => {
   const variables = () =>
     Object.fromEntries(Object.entries(environment('defaults', 'test')).filter(([name]) => !ownVariables.has(name)));
   if (level === 'unit') return { node: process.execPath, env: variables() };
@@ -62,7 +72,8 @@ const setupFor = async (level, worker) => {
     const { node, postgres, env } = await (provisionedVersions ??= provisionOtherVersions());
     return { node, env: { ...variables(), ...env, TEST_DATABASE_URL: await startTestPostgres(worker, postgres) } };
   }
-  const [broker, browser] = await (provisioned ??= provision(level));
+  const [givenBroker, browser] = await (provisioned ??= provision(level));
+  const broker = givenBroker ?? (sharesBroker ? await sharedBroker() : undefined);
   const env = {
     ...variables(),
     npm_config_audit: 'false',
@@ -175,7 +186,8 @@ export const specJobs = (level, { specs, grep }) => {
     weight: slowJobs.has(`${level} ${name}`) ? Number.MAX_SAFE_INTEGER : weight(files) * secondsPerByte[level],
     run: async (worker, stdio) => {
       const runJob = level === 'long' && name === 'testbed/containers' ? runContainerSpecs : runSpecs;
-      return runJob(level, { files, grep }, await setupFor(level, worker), stdio);
+      const sharesBroker = groups.size > 1 && mayShareBroker(level, name);
+      return runJob(level, { files, grep }, await setupFor(level, worker, sharesBroker), stdio);
     },
   }));
 };

@@ -19,6 +19,10 @@ export const privateRabbitmq = (test: Mocha.Context): Promise<RabbitmqNode> => {
   return (node ??= startRabbitmq());
 };
 
+/** The URL of a broker that other jobs may use at the same time. The test needs its own namespace. */
+export const sharedRabbitmqUrl = async (test: Mocha.Context): Promise<string> =>
+  process.env['TEST_AMQP_URL'] ?? (await privateRabbitmq(test)).url;
+
 after('stop RabbitMQ', async () => {
   await (await node)?.kill();
 });

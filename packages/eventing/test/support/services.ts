@@ -7,7 +7,7 @@ import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { createEventing, type EventingOptions, type NewEvent, type RateLimit } from '../../src/index.js';
 import { Arrivals, testServerUrl, withChannel } from '../../src/testing/index.js';
-import { peek, privateRabbitmq } from './rabbitmq.js';
+import { peek, sharedRabbitmqUrl } from './rabbitmq.js';
 import { until } from './test-log.js';
 
 export const transports = ['within a process', 'on PostgreSQL', 'on RabbitMQ'] as const;
@@ -29,7 +29,7 @@ export class Services {
   ) {}
 
   static async create(test: Mocha.Context, transport: (typeof transports)[number] = 'within a process'): Promise<Services> {
-    const broker = transport === 'on RabbitMQ' ? (process.env['TEST_AMQP_URL'] ?? (await privateRabbitmq(test)).url) : undefined;
+    const broker = transport === 'on RabbitMQ' ? await sharedRabbitmqUrl(test) : undefined;
     if (broker === '') throw new Error('TEST_AMQP_URL is empty');
     const services = new Services(broker, transport === 'on PostgreSQL' ? 'postgres' : broker);
     const server = new pg.Client(testServerUrl());
