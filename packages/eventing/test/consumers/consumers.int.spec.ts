@@ -122,35 +122,6 @@ for (const transport of transports)
 
     if (transport === 'on RabbitMQ') return;
 
-    it('abort a handler after its timeout, and give its place to the next event', async () => {
-      const eventing = services.open();
-      eventing
-        .consumer('labels', { transaction: false, concurrency: 1, timeoutMs: 1_000, retry: noRetry })
-        .on('thing.*', async (event, context) => {
-          if (event.subject === 'hangs') await once(context.signal, 'abort');
-          await context.transaction((tx) => writeEffect(event, tx));
-        });
-      await eventing.start();
-      await services.publish(eventing, ['hangs', 'next']);
-      await eventing.idle();
-      expect(await services.effects()).to.deep.equal(['next']);
-      expect(await services.deadLetters('shop.labels', 1)).to.deep.equal(['hangs exhausted']);
-      expect(services.errors.all.join()).to.include('timed out after 1000 ms');
-    });
-
-    it('do not park an event whose handler times out after its transaction has committed', async () => {
-      const eventing = services.open();
-      const options = { transaction: false, ordered: true, timeoutMs: 1_500, retry: noRetry } as const;
-      eventing.consumer('labels', options).on('thing.*', async (event, { transaction }) => {
-        await transaction((tx) => writeEffect(event, tx));
-        if (textOf(event) === 'a1') await gate().opened;
-      });
-      await eventing.start();
-      await services.publish(eventing, ['a1', 'a2']);
-      await eventing.idle();
-      expect(await services.effects()).to.deep.equal(['a1', 'a2']);
-    });
-
     it('try each event alone after a batch has timed out', async () => {
       const sizes: number[] = [];
       const eventing = services.open();
@@ -161,38 +132,6 @@ for (const transport of transports)
       await services.publish(eventing, subjects(4));
       await eventing.idle();
       expect(sizes).to.deep.equal([4, 1, 1, 1, 1]);
-    });
-
-    it('let the result of transaction() decide, whatever the handler does with it', async () => {
-      const eventing = services.open();
-      eventing.consumer('labels', { transaction: false, retry: noRetry }).on('thing.*', async (event, { transaction }) => {
-        const write = () => transaction((tx) => writeEffect(event, tx));
-        if (event.subject === 'not awaited') void write();
-        if (event.subject === 'twice') await write().then(write);
-        if (event.subject === 'caught') await transaction(() => Promise.reject(new PermanentError('no'))).catch(() => undefined);
-      });
-      await eventing.start();
-      await services.publish(eventing, ['not awaited', 'twice', 'caught']);
-      await eventing.idle();
-      expect(await services.effects()).to.have.members(['not awaited', 'twice']);
-      expect(await services.deadLetters('shop.labels', 1)).to.deep.equal(['caught rejected']);
-      expect(services.errors.all.join()).to.include('at most once');
-    });
-
-    it('repeat only the failed one of two handlers without a transaction', async () => {
-      const calls: string[] = [];
-      const eventing = services.open();
-      eventing
-        .consumer('labels', { transaction: false })
-        .on('thing.*', (_event, { transaction }) => transaction(() => calls.push('first')))
-        .on('#', (_event, { attempt }) => {
-          calls.push('second');
-          if (attempt === 1) throw new Error('not yet');
-        });
-      await eventing.start();
-      await services.publish(eventing, ['a']);
-      await eventing.idle();
-      expect(calls).to.deep.equal(['first', 'second', 'second']);
     });
 
     it('pass unchanged data to every attempt, and to both halves of a batch', async () => {
@@ -270,6 +209,70 @@ for (const transport of transports)
       await services.errors.until(() => Object.keys(results).every(causeOf));
       for (const subject of ['null', 'list', 'async']) expect(causeOf(subject)).to.include('must return undefined, or { body }');
       expect(causeOf('key')).to.include('routingKey: must be text');
+    });
+
+    // The engine does the rest, in the same way for every transport.
+    if (transport === 'within a process') return;
+
+    it('abort a handler after its timeout, and give its place to the next event', async () => {
+      const eventing = services.open();
+      eventing
+        .consumer('labels', { transaction: false, concurrency: 1, timeoutMs: 1_000, retry: noRetry })
+        .on('thing.*', async (event, context) => {
+          if (event.subject === 'hangs') await once(context.signal, 'abort');
+          await context.transaction((tx) => writeEffect(event, tx));
+        });
+      await eventing.start();
+      await services.publish(eventing, ['hangs', 'next']);
+      await eventing.idle();
+      expect(await services.effects()).to.deep.equal(['next']);
+      expect(await services.deadLetters('shop.labels', 1)).to.deep.equal(['hangs exhausted']);
+      expect(services.errors.all.join()).to.include('timed out after 1000 ms');
+    });
+
+    it('do not park an event whose handler times out after its transaction has committed', async () => {
+      const eventing = services.open();
+      const options = { transaction: false, ordered: true, timeoutMs: 1_500, retry: noRetry } as const;
+      eventing.consumer('labels', options).on('thing.*', async (event, { transaction }) => {
+        await transaction((tx) => writeEffect(event, tx));
+        if (textOf(event) === 'a1') await gate().opened;
+      });
+      await eventing.start();
+      await services.publish(eventing, ['a1', 'a2']);
+      await eventing.idle();
+      expect(await services.effects()).to.deep.equal(['a1', 'a2']);
+    });
+
+    it('let the result of transaction() decide, whatever the handler does with it', async () => {
+      const eventing = services.open();
+      eventing.consumer('labels', { transaction: false, retry: noRetry }).on('thing.*', async (event, { transaction }) => {
+        const write = () => transaction((tx) => writeEffect(event, tx));
+        if (event.subject === 'not awaited') void write();
+        if (event.subject === 'twice') await write().then(write);
+        if (event.subject === 'caught') await transaction(() => Promise.reject(new PermanentError('no'))).catch(() => undefined);
+      });
+      await eventing.start();
+      await services.publish(eventing, ['not awaited', 'twice', 'caught']);
+      await eventing.idle();
+      expect(await services.effects()).to.have.members(['not awaited', 'twice']);
+      expect(await services.deadLetters('shop.labels', 1)).to.deep.equal(['caught rejected']);
+      expect(services.errors.all.join()).to.include('at most once');
+    });
+
+    it('repeat only the failed one of two handlers without a transaction', async () => {
+      const calls: string[] = [];
+      const eventing = services.open();
+      eventing
+        .consumer('labels', { transaction: false })
+        .on('thing.*', (_event, { transaction }) => transaction(() => calls.push('first')))
+        .on('#', (_event, { attempt }) => {
+          calls.push('second');
+          if (attempt === 1) throw new Error('not yet');
+        });
+      await eventing.start();
+      await services.publish(eventing, ['a']);
+      await eventing.idle();
+      expect(calls).to.deep.equal(['first', 'second', 'second']);
     });
 
     it('share maxTransactions', async () => {
