@@ -5,7 +5,7 @@ import { cleanUp } from './support/clean-up.js';
 import { type Client, clientOf, eventually } from './support/client.js';
 import { withDatabase } from './support/histories.js';
 import { listenAt } from './support/live-updates.js';
-import { ownPostgres, startStandalone, tokens } from './support/system.js';
+import { sharedPostgres, startStandalone, tokens } from './support/system.js';
 
 const newKey = async (name: string, role: string): Promise<{ readonly key: string; readonly entry: string }> => {
   const { exited, stdout } = startProgram(mainOf('cli'), {}, ['keys', 'new', name, role]);
@@ -33,7 +33,7 @@ describe('A shop with a storefront and a warehouse', () => {
 
   before(async () => {
     const [shopKey, depotKey] = await Promise.all([newKey('shop', 'storefront'), newKey('depot', 'Warehouse')]);
-    databaseUrl = await ownPostgres();
+    databaseUrl = await sharedPostgres();
     const rules = { ORDER_PLACEMENT: 'storefront', FULFILMENT: 'manual', PAYMENT_POLICY: 'always' };
     ({ url, client: customer } = await startStandalone({
       ...rules,

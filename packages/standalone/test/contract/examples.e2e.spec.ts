@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { type Operation, operations, problems, type RequestExample } from '@ordermill/contracts';
 import { expect } from 'chai';
-import { cleanUp } from '../support/clean-up.js';
 import { clientOf, eventually } from '../support/client.js';
 import { ownPostgres, startStandalone } from '../support/system.js';
 import { exampleDataIn } from './support/example-data.js';
 import { oidcSettings } from './support/oidc-settings.js';
 import { send, tokens } from './support/send.js';
 import { expectDocumented, type SeenAnswer, ServedDocument } from './support/served-document.js';
+import { theShop } from './support/shop.js';
 
 const statusOf = ({ leadsTo }: RequestExample): number => (typeof leadsTo === 'number' ? leadsTo : problems[leadsTo].status);
 
@@ -19,17 +19,16 @@ describe('The documented API', () => {
   let ready: ReturnType<typeof exampleDataIn>;
 
   before(async () => {
-    const databaseUrl = await ownPostgres();
+    const { url, databaseUrl } = await theShop();
     const start = async (env: Readonly<Record<string, string>>) =>
       (await startStandalone({ DATABASE_URL: databaseUrl, FULFILMENT: 'manual', ...env })).url;
-    urls.here = await start({ RATE_LIMIT_PER_MINUTE: '100000' });
+    urls.here = url;
     // On a shared database it would fire the refund timers of the simulated gateway.
     urls.elsewhere = await start({ ...(await oidcSettings()), DATABASE_URL: await ownPostgres() });
     urls.limited = await start({ RATE_LIMIT_PER_MINUTE: '1' });
     document = await ServedDocument.at(urls.here);
     ready = exampleDataIn({ client: clientOf(urls.here), admin: clientOf(urls.here, tokens.admin), databaseUrl });
   });
-  after(cleanUp);
 
   const urlOf = (operation: Operation): string => (isElsewhere(operation) ? urls.elsewhere : urls.here);
   const expectAsDocumented = ({ path, method }: Operation, answer: SeenAnswer): void =>

@@ -8,16 +8,13 @@ import Koa from 'koa';
 import { CrashTestRunner } from '../../src/crash-test.js';
 import { createServices } from '../../src/services.js';
 import { withDevelopmentTokens } from '../../src/standalone.js';
-import { cleanUp } from '../support/clean-up.js';
-import { ownPostgres } from '../support/system.js';
 import { oidcSettings } from './support/oidc-settings.js';
+import { theShop } from './support/shop.js';
 
 // The documents themselves, and the page that shows them.
 const isOfDocuments = (route: string): boolean => /^GET \/(?:docs|openapi\.json|asyncapi\.json)(?:\/|$)/.test(route);
 
 describe('The routes of the system', () => {
-  after(cleanUp);
-
   /** Creates all services, the operations API and the gateway, as the standalone does. */
   const compose = async (databaseUrl: string, env: Environment): Promise<void> => {
     const log = createLogger('silent');
@@ -45,7 +42,7 @@ describe('The routes of the system', () => {
   };
 
   it('are those that are documented', async () => {
-    const databaseUrl = await ownPostgres();
+    const { databaseUrl } = await theShop();
     const routes = await routesMountedWhile(async () => {
       await compose(databaseUrl, withDevelopmentTokens({}));
       await compose(databaseUrl, await oidcSettings());

@@ -1,17 +1,15 @@
 import { operations } from '@ordermill/contracts';
 import { expect } from 'chai';
-import { cleanUp } from '../support/clean-up.js';
 import { clientOf } from '../support/client.js';
-import { ownPostgres, startStandalone } from '../support/system.js';
 import { send, tokens } from './support/send.js';
+import { theShop } from './support/shop.js';
 
 describe('The versions of an order', () => {
   let url: string;
 
   before(async () => {
-    ({ url } = await startStandalone({ DATABASE_URL: await ownPostgres() }));
+    ({ url } = await theShop());
   });
-  after(cleanUp);
 
   const place = async (): Promise<string> => (await clientOf(url).place({ amount: 207, paymentMode: 'manual' })).id;
   const ask = async (id: string, operation: 'getOrder' | 'cancelOrder', headers: Readonly<Record<string, string>> = {}) => {

@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { type ServiceName, serviceNames } from '@ordermill/contracts';
 import { defaultRetryPolicy, namesOf } from '@ordermill/eventing/event-sourcing';
+import { testServerUrl } from '@ordermill/eventing/testing';
 import {
   type Environment,
   mainOf,
@@ -14,6 +15,7 @@ import {
   temporaryDirectory,
 } from '@ordermill/testbed';
 import { connect } from 'amqplib';
+import pg from 'pg';
 import { atEnd, postponeCleanUp } from './clean-up.js';
 import { clientOf } from './client.js';
 import { withDatabase } from './histories.js';
@@ -32,6 +34,21 @@ export const ownPostgres = async (): Promise<string> => {
   const { url, stop } = await startPostgres(dataDir);
   atEnd(stop);
   return url;
+};
+
+const dropShopDatabases = async (): Promise<void> => {
+  const server = new pg.Client(testServerUrl());
+  await server.connect();
+  const { rows } = await server.query<{ name: string }>(`select datname as name from pg_database where datname ^@ 'ordermill_'`);
+  for (const { name } of rows) await server.query(`drop database ${server.escapeIdentifier(name)} with (force)`);
+  await server.end();
+};
+
+/** The running PostgreSQL server of the tests, without the databases of an earlier shop. It has room for one shop at a time. */
+export const sharedPostgres = async (): Promise<string> => {
+  await dropShopDatabases();
+  atEnd(dropShopDatabases);
+  return testServerUrl();
 };
 
 /** Starts all services in one process, which ends with the suite. Orders are sent and delivered at once. */
