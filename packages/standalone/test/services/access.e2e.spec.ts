@@ -147,17 +147,16 @@ describe('Access', () => {
         }
     });
 
-  for (const [id, operation] of ofAccess('admin'))
-    it(`to ${id} is for admins only, at the gateway and behind it`, async () => {
-      const { delivered } = belongings;
-      const before = await seenByOwner();
+  it('to the operations of admins is refused to users, at the gateway and behind it, and changes nothing', async () => {
+    const before = await seenByOwner();
+    for (const [id, operation] of ofAccess('admin'))
       for (const home of homesOf(operation))
-        for (const { path, options } of requestsOf(operation, idsOf(operation, delivered))) {
+        for (const { path, options } of requestsOf(operation, idsOf(operation, belongings.delivered))) {
           const answer = await clientOf(home, tokens.user).call(path, options);
-          expect(`${answer.status} ${(await problemOf(answer)).code}`, home + path).to.equal('403 forbidden');
+          expect(`${answer.status} ${(await problemOf(answer)).code}`, `${id} at ${home}${path}`).to.equal('403 forbidden');
         }
-      expect(await seenByOwner()).to.deep.equal(before);
-    });
+    expect(await seenByOwner()).to.deep.equal(before);
+  });
 
   for (const [id, operation] of ofAccess('anyone'))
     it(`to ${id} needs no token`, async () => {
