@@ -67,6 +67,7 @@ describe('the published packages, installed outside of the repository @long', ()
   before(async () => {
     directory = await mkdtemp(join(tmpdir(), 'ordermill-packed-'));
     tarballs = await sharedTarballs();
+    await write('large/package.json', {});
   });
   after(() => rm(directory, { recursive: true }));
 
@@ -100,13 +101,12 @@ describe('the published packages, installed outside of the repository @long', ()
   it('open the operations console with its pages, in at most 60 MB beside the SDK of Stripe', async () => {
     const cores = ['order-core', 'payment-core', 'voucher-core', 'event-store-core'];
     const needed = [...cores, 'console', 'contracts', 'eventing', 'http-kit', 'kernel', 'operations', 'portal', 'service-kit'];
-    await write('console/package.json', {});
-    await install('console', ...needed.map((name) => tarballs[`@ordermill/${name}`] ?? ''));
+    await install('large', ...needed.map((name) => tarballs[`@ordermill/${name}`] ?? ''));
     // It comes with payment-core, and the console does not load it.
-    const stripe = await sizeOf('console/node_modules/stripe');
-    expect((await sizeOf('console/node_modules')) - stripe).to.be.below(60_000_000);
+    const stripe = await sizeOf('large/node_modules/stripe');
+    expect((await sizeOf('large/node_modules')) - stripe).to.be.below(60_000_000);
 
-    const cwd = join(directory, 'console');
+    const cwd = join(directory, 'large');
     const database = await newDatabase((await run('npx', ['@ordermill/eventing', 'sql'], { cwd })).stdout);
     const [rabbitmq, [port]] = await Promise.all([startRabbitmq(), freePorts(1)]);
     const options = ['--database', `billing=${database}`, '--broker', rabbitmq.url, '--port', String(port)];
@@ -120,17 +120,17 @@ describe('the published packages, installed outside of the repository @long', ()
     } finally {
       child.kill();
       await exited;
-      await rabbitmq.stop();
+      await rabbitmq.kill();
     }
   });
 
   it('type-check and run in ES modules and in CommonJS', async () => {
-    // Both projects use the packages in the directory above them.
-    await write('package.json', {});
-    await install('.', '@types/node@20', ...Object.values(tarballs));
-    await write('tsconfig.json', { compilerOptions, include: ['esm', 'commonjs'] });
-    await write('esm/package.json', { type: 'module' });
-    await write('commonjs/package.json', { type: 'commonjs' });
+    // Adds to what the test of the console has installed. Both projects use the packages in the directory above them.
+    const cwd = join(directory, 'large');
+    await install('large', '@types/node@20', ...Object.values(tarballs));
+    await write('large/tsconfig.json', { compilerOptions, include: ['esm', 'commonjs'] });
+    await write('large/esm/package.json', { type: 'module' });
+    await write('large/commonjs/package.json', { type: 'commonjs' });
     const entries = [
       ...Object.keys(tarballs).filter((name) => name !== '@ordermill/portal'), // has only web pages
       '@ordermill/eventing/event-sourcing',
@@ -138,26 +138,24 @@ describe('the published packages, installed outside of the repository @long', ()
       '@ordermill/eventing/testing',
     ];
     for (const project of ['esm', 'commonjs']) {
-      await write(`${project}/program.ts`, program);
+      await write(`large/${project}/program.ts`, program);
       await write(
-        `${project}/entries.ts`,
+        `large/${project}/entries.ts`,
         entries.map((entry, index) => `export * as entry${index} from '${entry}';\n`).join(''),
       );
     }
     for (const name of Object.keys(tarballs)) {
-      const readme = await readFile(join(directory, 'node_modules', name, 'README.md'), 'utf8');
+      const readme = await readFile(join(cwd, 'node_modules', name, 'README.md'), 'utf8');
       const [, example = ''] = /```ts\n(.+?)```/s.exec(readme) ?? [];
-      await write(`esm/${name.split('/')[1]}-readme.ts`, example);
+      await write(`large/esm/${name.split('/')[1]}-readme.ts`, example);
     }
 
     const tsc = join(root, 'node_modules/typescript/bin/tsc');
-    const compiled = await run(process.execPath, [tsc], { cwd: directory }).catch(
-      (error: unknown) => error as { stdout: string },
-    );
+    const compiled = await run(process.execPath, [tsc], { cwd }).catch((error: unknown) => error as { stdout: string });
     expect(compiled.stdout).to.equal('');
     for (const project of ['esm', 'commonjs']) {
-      await run(process.execPath, ['entries.js'], { cwd: join(directory, project) });
-      const { stdout } = await run(process.execPath, ['program.js'], { cwd: join(directory, project), timeout: 20_000 });
+      await run(process.execPath, ['entries.js'], { cwd: join(cwd, project) });
+      const { stdout } = await run(process.execPath, ['program.js'], { cwd: join(cwd, project), timeout: 20_000 });
       expect(stdout).to.equal('{"total":"207.00"}\n');
     }
   });
