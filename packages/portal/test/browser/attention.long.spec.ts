@@ -7,7 +7,7 @@ import { expect } from 'chai';
 import { signIn, skipWithoutBrowser, type Visit, visit } from '../support/browser.js';
 import { apiOf, customerOf } from '../support/customer.js';
 import { judge } from '../support/judge.js';
-import { openShop, type Shop } from '../support/shop.js';
+import { closeShops, openShop, type Shop } from '../support/shop.js';
 import { connectTo } from '../support/shop-database.js';
 
 describe('What needs an operator in a shop without a broker @long', () => {
@@ -31,6 +31,7 @@ describe('What needs an operator in a shop without a broker @long', () => {
     expect(seen.complaints).to.deep.equal([]);
     await seen.leave();
   });
+  after(closeShops);
   after(() => void receiver.close());
 
   /** Resolves with the number of rows. */

@@ -4,7 +4,7 @@ import { orderName } from '../../src/format/words.js';
 import { signIn, skipWithoutBrowser, visit } from '../support/browser.js';
 import { apiOf } from '../support/customer.js';
 import { judge } from '../support/judge.js';
-import { openShop } from '../support/shop.js';
+import { closeShops, openShop } from '../support/shop.js';
 import { confirm, openTab, panel, press, timeZoneAtNoon } from '../support/staff.js';
 import { startStripe, type Stripe } from '../support/stripe.js';
 
@@ -13,6 +13,7 @@ const look = { screen: 'phone', scheme: 'light' } as const;
 describe('The books in the back office @long', function () {
   this.timeout(300_000);
   let stripe: Stripe | undefined;
+  after(closeShops);
   after(() => stripe?.close());
   before(function () {
     skipWithoutBrowser(this);

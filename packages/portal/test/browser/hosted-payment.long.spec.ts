@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { signIn, skipWithoutBrowser, visit } from '../support/browser.js';
 import { apiOf, customerOf } from '../support/customer.js';
 import { judge } from '../support/judge.js';
-import { openShop } from '../support/shop.js';
+import { closeShops, openShop } from '../support/shop.js';
 
 const phone = { screen: 'phone', scheme: 'dark' } as const;
 const desktop = { screen: 'desktop', scheme: 'light' } as const;
@@ -16,6 +16,7 @@ describe('Hosted payment, stopped refunds and disputes in the portal @long', () 
     skipWithoutBrowser(this);
     ({ url } = await openShop({ CARD_ENTRY: 'hosted', FULFILMENT: 'manual' }));
   });
+  after(closeShops);
 
   const place = async (): Promise<PaymentResponse> => {
     const { id } = await customerOf(url).place({ amount: '310.00', description: 'Barista course', paymentMode: 'manual' });

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
-import { signIn, visitEachTime } from '../support/browser.js';
+import { screens, signIn, visitEachTime } from '../support/browser.js';
 import { customerOf } from '../support/customer.js';
-import { judge, looks, visitIn } from '../support/judge.js';
+import { allScreens, judgeBothSchemes } from '../support/judge.js';
 import { addressOf, lettersOf, poison } from '../support/operator.js';
 import { theShop } from '../support/shop.js';
 import { connectTo, holdView } from '../support/shop-database.js';
@@ -11,42 +11,42 @@ describe('The operations pages of the portal @long', () => {
 
   const confirm = (name: string | RegExp) => seen.page.getByRole('dialog').getByRole('button', { name }).click();
 
-  for (const look of looks)
-    it(`are accessible on a ${look.screen} in ${look.scheme}`, async () => {
+  for (const screen of allScreens)
+    it(`are accessible on a ${screen}, light and dark`, async () => {
       const { order, letter } = await poison('Espresso machine, paid in cash');
-      await visitIn(look, async (page) => {
-        await signIn(page, 'admin', '/ops');
-        const pages = {
-          '/ops': 'Running',
-          '/ops/dead-letters': 'the order costs 310.00 EUR',
-          [`/ops/dead-letters?subject=${order.id}`]: 'payment.confirmed',
-          [addressOf(letter)]: 'Stack trace',
-          '/ops/activity?minutes=15': 'Messages waiting',
-          [`/ops/journeys/${order.id}`]: 'payment.confirmed',
-          '/ops/archive': 'order.created',
-          '/ops/queues': 'Up to date',
-          '/ops/consumers': 'order.created',
-          '/ops/timers': 'payment.expiry-due',
-          '/ops/projections': 'View of the order service',
-          '/ops/audit': 'Service',
-        };
-        for (const [address, text] of Object.entries(pages)) {
-          await page.goto(address);
-          await page.getByRole('main').getByText(text).first().waitFor();
-          await judge(
-            page,
-            `ops${address
-              .replace('/ops', '')
-              .replaceAll(/\/|\?.*/g, '-')
-              .slice(0, 15)}`,
-            look,
-          );
-        }
-        await page.goto(addressOf(letter));
-        await page.getByRole('button', { name: 'Edit…' }).click();
-        await page.getByRole('textbox', { name: 'Event' }).waitFor();
-        await judge(page, 'ops-dialog', look, false);
-      });
+      const { page } = seen;
+      await page.setViewportSize(screens[screen]);
+      await signIn(page, 'admin', '/ops');
+      const pages = {
+        '/ops': 'Running',
+        '/ops/dead-letters': 'the order costs 310.00 EUR',
+        [`/ops/dead-letters?subject=${order.id}`]: 'payment.confirmed',
+        [addressOf(letter)]: 'Stack trace',
+        '/ops/activity?minutes=15': 'Messages waiting',
+        [`/ops/journeys/${order.id}`]: 'payment.confirmed',
+        '/ops/archive': 'order.created',
+        '/ops/queues': 'Up to date',
+        '/ops/consumers': 'order.created',
+        '/ops/timers': 'payment.expiry-due',
+        '/ops/projections': 'View of the order service',
+        '/ops/audit': 'Service',
+      };
+      for (const [address, text] of Object.entries(pages)) {
+        await page.goto(address);
+        await page.getByRole('main').getByText(text).first().waitFor();
+        await judgeBothSchemes(
+          page,
+          `ops${address
+            .replace('/ops', '')
+            .replaceAll(/\/|\?.*/g, '-')
+            .slice(0, 15)}`,
+          screen,
+        );
+      }
+      await page.goto(addressOf(letter));
+      await page.getByRole('button', { name: 'Edit…' }).click();
+      await page.getByRole('textbox', { name: 'Event' }).waitFor();
+      await judgeBothSchemes(page, 'ops-dialog', screen, false);
     });
 
   it('are refused to customers', async () => {

@@ -3,10 +3,10 @@ import type { OrderResponse } from '@ordermill/contracts';
 import { expect } from 'chai';
 import type { Page } from 'playwright-core';
 import { orderName } from '../../src/format/words.js';
-import { type Look, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
+import { type Screen, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
 import { apiOf } from '../support/customer.js';
-import { judge, looks, screenshots } from '../support/judge.js';
-import { openShop } from '../support/shop.js';
+import { allScreens, judgeBothSchemes, screenshots } from '../support/judge.js';
+import { closeShops, openShop } from '../support/shop.js';
 import { confirm, openTab, panel, press, timeZoneAtNoon } from '../support/staff.js';
 
 const settings = {
@@ -49,8 +49,13 @@ const startShop = async () => {
 
 type Shop = Awaited<ReturnType<typeof startShop>>;
 
-const visitAs = async ({ url }: Shop, account: 'admin' | 'packer' | 'demo', look: Look) => {
-  const seen = await visit(url, look, 'en-GB', timeZoneAtNoon);
+let started: Promise<Shop> | undefined;
+
+/** Both suites use this shop. The day comes first, because it needs empty books. */
+const sharedShop = (): Promise<Shop> => (started ??= startShop());
+
+const visitAs = async ({ url }: Shop, account: 'admin' | 'packer' | 'demo', screen: Screen) => {
+  const seen = await visit(url, { screen, scheme: 'light' }, 'en-GB', timeZoneAtNoon);
   await signIn(seen.page, account);
   const leave = async (): Promise<void> => {
     expect(seen.complaints).to.deep.equal([]);
@@ -89,11 +94,11 @@ describe('A day with a sold-out item, two parcels and a return @long', function 
   });
 
   it('ends with a ledger export that matches the total of the day', async () => {
-    const shop = await startShop();
+    const shop = await sharedShop();
     const order = await shop.place({ notes: { text: note } });
     const other = await shop.place();
-    const admin = await visitAs(shop, 'admin', { screen: 'desktop', scheme: 'light' });
-    const packer = await visitAs(shop, 'packer', { screen: 'phone', scheme: 'light' });
+    const admin = await visitAs(shop, 'admin', 'desktop');
+    const packer = await visitAs(shop, 'packer', 'phone');
     const day = { shop, order, other, admin: admin.page, packer: packer.page };
 
     await correctAddress(day);
@@ -103,7 +108,7 @@ describe('A day with a sold-out item, two parcels and a return @long', function 
     await takeTeaBack(day);
     await exportLedger(day);
 
-    const customer = await visitAs(shop, 'demo', { screen: 'desktop', scheme: 'light' });
+    const customer = await visitAs(shop, 'demo', 'desktop');
     await readAsCustomer(customer.page, order);
     for (const { leave } of [admin, packer, customer]) await leave();
   });
@@ -279,7 +284,7 @@ describe('The pages for parcels and returns @long', function () {
 
   before(async function () {
     skipWithoutBrowser(this);
-    shop = await startShop();
+    shop = await sharedShop();
     const tea = [{ line: 1, quantity: 2 }];
     partlySent = await shop.place({
       notes: { text: note },
@@ -291,57 +296,58 @@ describe('The pages for parcels and returns @long', function () {
     await shop.call(`/api/payments/${unsent.id}/refunds`, { amount: '9.00' });
     await shop.reaching(unsent.id, ({ payment }) => payment?.refunded === '9.00');
   });
+  after(closeShops);
 
-  const judgeDialog = async (page: Page, name: string, look: Look): Promise<void> => {
+  const judgeDialog = async (page: Page, name: string, screen: Screen): Promise<void> => {
     await dialog(page).waitFor();
-    await judge(page, name, look, false);
+    await judgeBothSchemes(page, name, screen, false);
     await page.keyboard.press('Escape');
     await dialog(page).waitFor({ state: 'hidden' });
   };
 
-  for (const look of looks)
-    describe(`on a ${look.screen}, ${look.scheme}`, () => {
+  for (const screen of allScreens)
+    describe(`on a ${screen}, light and dark`, () => {
       it('are accessible for the warehouse', async () => {
-        const { page, leave } = await visitAs(shop, 'packer', look);
+        const { page, leave } = await visitAs(shop, 'packer', screen);
         await rowOf(page, unsent).getByText('Has a refund').waitFor();
         await rowOf(page, partlySent).getByText('2 × Mug · 1 × Teapot').waitFor();
-        await judge(page, 'parcels-to-send', look);
+        await judgeBothSchemes(page, 'parcels-to-send', screen);
         await openTab(page, 'On the way');
         await rowOf(page, partlySent).getByText('PX1').waitFor();
-        await judge(page, 'parcels-on-the-way', look);
+        await judgeBothSchemes(page, 'parcels-on-the-way', screen);
         await rowOf(page, partlySent).getByRole('link').click();
         await panel(page, 'Parcels').waitFor();
-        await judge(page, 'parcels-warehouse-order', look);
+        await judgeBothSchemes(page, 'parcels-warehouse-order', screen);
         await press(page, 'Send parcel…');
         await dialog(page).getByLabel('Mug').fill('3');
         await dialog(page).getByText('Enter a whole number from 0 to 2').waitFor();
-        await judgeDialog(page, 'parcels-send', look);
+        await judgeDialog(page, 'parcels-send', screen);
         await leave();
       });
 
       it('are accessible for admins', async () => {
-        const { page, leave } = await visitAs(shop, 'admin', look);
+        const { page, leave } = await visitAs(shop, 'admin', screen);
         await page.goto(`/shop/orders/${partlySent.id}`);
         await panel(page, 'What happened').getByText('Return 1 opened').waitFor();
-        await judge(page, 'parcels-admin-order', look);
+        await judgeBothSchemes(page, 'parcels-admin-order', screen);
         await press(page, 'Receive…');
-        await judgeDialog(page, 'parcels-receive', look);
+        await judgeDialog(page, 'parcels-receive', screen);
         await page.goto(`/shop/orders/${unsent.id}`);
         await press(page, 'Cancel items…');
         await press(page, 'Choose all');
         await dialog(page).getByRole('button', { name: 'Cancel the whole order' }).waitFor();
         await dialog(page).getByLabel('Teapot').fill('0');
         await dialog(page).getByText('€9.00 went back to the customer earlier').waitFor();
-        await judgeDialog(page, 'parcels-cancel-items', look);
+        await judgeDialog(page, 'parcels-cancel-items', screen);
         await leave();
       });
 
       it('are accessible for the customer', async () => {
-        const { page, leave } = await visitAs(shop, 'demo', look);
+        const { page, leave } = await visitAs(shop, 'demo', screen);
         await page.goto(`/orders/${partlySent.id}`);
         await panel(page, 'Parcels').getByText('Still to send').waitFor();
         await panel(page, 'What happened').getByText('Return 1 opened').waitFor();
-        await judge(page, 'parcels-customer-order', look);
+        await judgeBothSchemes(page, 'parcels-customer-order', screen);
         await leave();
       });
     });

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import type { Page } from 'playwright-core';
 import { skipWithoutBrowser, visit, type Visit } from '../support/browser.js';
 import { startIdentityProvider } from '../support/identity-provider.js';
-import { openShop, type Shop } from '../support/shop.js';
+import { closeShops, openShop, type Shop } from '../support/shop.js';
 
 describe('Signing in to the portal at an OpenID provider @long', () => {
   let provider: Awaited<ReturnType<typeof startIdentityProvider>>;
@@ -18,6 +18,7 @@ describe('Signing in to the portal at an OpenID provider @long', () => {
     seen = await visit(shop.url);
   });
   afterEach(() => seen.leave());
+  after(closeShops);
 
   const begin = (page: Page) => page.getByRole('link', { name: 'Continue to sign in' }).click();
 

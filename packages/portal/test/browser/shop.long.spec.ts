@@ -6,7 +6,7 @@ import { orderName } from '../../src/format/words.js';
 import { type Look, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
 import { apiOf } from '../support/customer.js';
 import { judge, screenshots } from '../support/judge.js';
-import { openShop } from '../support/shop.js';
+import { closeShops, openShop } from '../support/shop.js';
 import { confirm, openTab, panel, press, timeZoneAtNoon as timeZone } from '../support/staff.js';
 import { startStripe, type Stripe } from '../support/stripe.js';
 
@@ -34,6 +34,7 @@ describe('A day in the back office @long', function () {
     stripe = await startStripe();
     ({ url } = await openShop({ FULFILMENT: 'manual', PAYMENT_POLICY: 'always', ...stripe.settings }));
   });
+  after(closeShops);
   after(() => stripe?.close());
 
   for (const { look, lastName, withLabels } of days)

@@ -2,12 +2,14 @@ import { expect } from 'chai';
 import { signIn, visit } from '../support/browser.js';
 import { customerOf } from '../support/customer.js';
 import { judge } from '../support/judge.js';
-import { openShop } from '../support/shop.js';
+import { closeShops, openShop } from '../support/shop.js';
 
 const desktop = { screen: 'desktop', scheme: 'light' } as const;
 const phone = { screen: 'phone', scheme: 'dark' } as const;
 
 describe('The portal of a shop with a storefront and a warehouse @long', () => {
+  after(closeShops);
+
   it('lets an admin send and deliver an order, and its customer follow it', async () => {
     const { url } = await openShop({ ORDER_PLACEMENT: 'storefront', FULFILMENT: 'manual' });
     const { place } = customerOf(url, 'thisisanadmintoken');

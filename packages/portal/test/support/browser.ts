@@ -3,11 +3,12 @@ import { type Browser, chromium, type Page } from 'playwright-core';
 import { theShop } from './shop.js';
 
 export const screens = { phone: { width: 360, height: 780 }, desktop: { width: 1280, height: 800 } } as const;
-export const schemes = ['light', 'dark'] as const;
+
+export type Screen = keyof typeof screens;
 
 export interface Look {
-  readonly screen: keyof typeof screens;
-  readonly scheme: (typeof schemes)[number];
+  readonly screen: Screen;
+  readonly scheme: 'light' | 'dark';
 }
 
 const executablePath = process.env['TEST_CHROMIUM_PATH'];

@@ -29,10 +29,12 @@ const run = async (env: Environment) => {
   return { url: ready.exec(output)?.[1] ?? '', end };
 };
 
-const ends: (() => Promise<void>)[] = [];
+type Ends = (() => Promise<void>)[];
 
-/** Starts Ordermill with the portal in its own process. It stops after the last test. */
-export const openShop = async (more: Environment = {}) => {
+const ownEnds: Ends = [];
+const sharedEnds: Ends = [];
+
+const start = async (more: Environment, ends: Ends) => {
   const dataDir = await mkdtemp(join(tmpdir(), 'ordermill-portal-'));
   await chmod(dataDir, 0o711); // for the user that runs PostgreSQL when the tests run as root
   const fixed = { PATH: process.env['PATH'] ?? '', DATA_DIR: dataDir, DISPATCH_DELAY_MS: '400', DELIVERY_DELAY_MS: '600' };
@@ -54,7 +56,15 @@ export const openShop = async (more: Environment = {}) => {
   };
 };
 
-export type Shop = Awaited<ReturnType<typeof openShop>>;
+export type Shop = Awaited<ReturnType<typeof start>>;
+
+const endAll = async (ends: Ends): Promise<void> => void (await Promise.all(ends.splice(0).map((end) => end())));
+
+/** Starts Ordermill with the portal in its own process. */
+export const openShop = (more: Environment): Promise<Shop> => start(more, ownEnds);
+
+/** Stops the shops of `openShop`. Call it in `after`, because an idle shop still polls its database. */
+export const closeShops = (): Promise<void> => endAll(ownEnds);
 
 let shop: Promise<Shop> | undefined;
 
@@ -62,8 +72,8 @@ let shop: Promise<Shop> | undefined;
 const AUTH_STATIC_TOKENS = 'thisisajwttoken=demo,thisisanadmintoken=admin:admin,token-of-ann=ann,token-of-ben=ben';
 
 /** The shop that all tests share. */
-export const theShop = (): Promise<Shop> => (shop ??= openShop({ AUTH_STATIC_TOKENS }));
+export const theShop = (): Promise<Shop> => (shop ??= start({ AUTH_STATIC_TOKENS }, sharedEnds));
 
 after('close the shops', async () => {
-  await Promise.all(ends.map((end) => end()));
+  await Promise.all([closeShops(), endAll(sharedEnds)]);
 });
