@@ -9,7 +9,7 @@ import { type CloudEvent, createEventing, InvalidValue, PermanentError, Transact
 import type { EventToHandle, EventToPublish } from '../src/index.js';
 import { fromPg } from '../src/clients/pg.js';
 import { testServerUrl } from '../src/testing/index.js';
-import { privateRabbitmq } from './support/rabbitmq.js';
+import { sharedRabbitmqUrl } from './support/rabbitmq.js';
 
 /** Creates an empty database. */
 const openPool = async (): Promise<pg.Pool> => {
@@ -49,7 +49,7 @@ for (const transport of ['within a process', 'on RabbitMQ']) {
     const arrivals = new EventEmitter().setMaxListeners(0);
 
     before(async function () {
-      if (transport === 'on RabbitMQ') broker = (await privateRabbitmq(this)).url;
+      if (transport === 'on RabbitMQ') broker = await sharedRabbitmqUrl(this);
     });
     beforeEach(async () => {
       pool = await openPool();
@@ -62,11 +62,14 @@ for (const transport of ['within a process', 'on RabbitMQ']) {
     });
 
     const unique = randomUUID().slice(0, 8);
+    // Other jobs use the same broker. Only the default namespace reserves the types of the shop.
+    const namespace = transport === 'on RabbitMQ' ? `test-${unique}` : 'ordermill';
     const open = (service = 'billing') => {
       const eventing = createEventing({
         service: `${service}-${unique}`,
         database: fromPg(pool),
         broker,
+        namespace,
         onError: (error) => errors.push(error),
       });
       opened.push(eventing);
@@ -173,57 +176,6 @@ for (const transport of ['within a process', 'on RabbitMQ']) {
       expect(handled).to.have.length(1);
     });
 
-    it('stops a timer after a PermanentError, also if its text contains NUL', async () => {
-      const eventing = open().on(`invoice-${unique}.due`, () => {
-        throw new PermanentError('no such \0customer');
-      });
-      await eventing.start();
-      const timer = { key: 'a\n"b"', at: new Date(), type: `invoice-${unique}.due`, subject: 'a', data: {} };
-      await inTransaction(pool, (tx) => eventing.schedule(tx, timer));
-      const stopped = `select error from eventing.timers where due = 'infinity'`;
-      while ((await pool.query(stopped)).rowCount === 0) await new Promise((resolve) => setTimeout(resolve, 10));
-      expect((await pool.query(stopped)).rows).to.deep.equal([{ error: 'PermanentError: no such \uFFFDcustomer' }]);
-    });
-
-    it('fires a timer once, at the time that was set last, and never after its cancellation', async () => {
-      const eventing = open().on(`invoice-${unique}.due`, record);
-      await eventing.start();
-      const timer = (key: string, ms: number) => ({
-        key,
-        at: new Date(Date.now() + ms),
-        type: `invoice-${unique}.due`,
-        subject: key,
-        data: { key },
-      });
-      await inTransaction(pool, async (tx) => {
-        for (const key of ['cancelled', 'moved']) await eventing.schedule(tx, timer(key, 3_600_000));
-        for (const key of ['moved', 'kept']) await eventing.schedule(tx, timer(key, 0));
-      });
-      expect(await inTransaction(pool, (tx) => eventing.cancel(tx, 'cancelled'))).to.equal(true);
-      const fired = (await count(2)).map(({ subject, data }) => [subject, data['key']]);
-      expect(fired).to.have.deep.members([
-        ['kept', 'kept'],
-        ['moved', 'moved'],
-      ]);
-      for (const gone of ['cancelled', 'kept'])
-        expect(await inTransaction(pool, (tx) => eventing.cancel(tx, gone)), gone).to.equal(false);
-    });
-
-    it('fires a timer once when transactions default to REPEATABLE READ and its claim is renewed meanwhile', async () => {
-      const strict = new pg.Pool({ ...pool.options, options: '-c default_transaction_isolation=repeatable\\ read' });
-      const eventing = createEventing({ service: `billing-${unique}`, database: fromPg(strict), broker });
-      opened.push({ stop: () => eventing.stop().then(() => strict.end()) });
-      eventing.on(`invoice-${unique}.due`, async (each: CloudEvent<Record<string, unknown>>) => {
-        await pool.query(`update eventing.timers set claimed_until = now() + interval '5 seconds'`);
-        await record(each);
-      });
-      await eventing.start();
-      const timer = { key: 'a', at: new Date(), type: `invoice-${unique}.due`, subject: 'a', data: {} };
-      await inTransaction(pool, (tx) => eventing.schedule(tx, timer));
-      while ((await pool.query('select 1 from eventing.timers')).rowCount !== 0) await new Promise(setImmediate);
-      expect(handled).to.have.length(1);
-    });
-
     it('reads only columns of types that all database clients know', async () => {
       const { BOOL, FLOAT8, INT4, TEXT } = pg.types.builtins;
       const unknown = new Set<number>();
@@ -232,7 +184,7 @@ for (const transport of ['within a process', 'on RabbitMQ']) {
         return pg.types.getTypeParser(type, 'text');
       };
       const plain = new pg.Pool({ ...pool.options, types: { getTypeParser } });
-      const eventing = createEventing({ service: `billing-${unique}`, database: fromPg(plain), broker });
+      const eventing = createEventing({ service: `billing-${unique}`, database: fromPg(plain), broker, namespace });
       opened.push({ stop: () => eventing.stop().then(() => plain.end()) });
       eventing.on(`invoice-${unique}.*`, record);
       await eventing.start();
@@ -243,50 +195,6 @@ for (const transport of ['within a process', 'on RabbitMQ']) {
       });
       await count(3);
       expect([...unknown]).to.deep.equal([]);
-    });
-
-    it('rolls back the handler of a timer that is cancelled meanwhile, and lets a handler set its own timer again', async () => {
-      let runs = 0;
-      const type = `invoice-${unique}.due`;
-      const again = (ms: number) => ({ key: 'again', at: new Date(Date.now() + ms), type, subject: 'again', data: {} });
-      const eventing = open().on(type, async (each: CloudEvent<Record<string, unknown>>, tx) => {
-        await tx.query('insert into invoice (id) values ($1)', [`${each.subject} ${(runs += 1)}`]);
-        if (each.subject === 'cancelled') await inTransaction(pool, (other) => eventing.cancel(other, 'cancelled'));
-        else if (runs < 4) await eventing.schedule(tx, again(1));
-        await record(each);
-      });
-      await eventing.start();
-      await inTransaction(pool, (tx) => eventing.schedule(tx, { ...again(0), key: 'cancelled', subject: 'cancelled' }));
-      await count(1);
-      await inTransaction(pool, (tx) => eventing.schedule(tx, again(0)));
-      await count(4);
-      await eventing.stop();
-      expect(await invoices()).to.deep.equal(['again 2', 'again 3', 'again 4']);
-      expect((await pool.query('select 1 from eventing.timers')).rowCount).to.equal(0);
-    });
-
-    it('writes nothing when there is no transaction or an event is not valid', async () => {
-      const eventing = open();
-      await eventing.start();
-      const client = await pool.connect();
-      const refusal = await eventing.publish(client, event('a')).catch((error: unknown) => error);
-      client.release();
-      expect(refusal).to.be.instanceOf(TransactionRequiredError);
-      const invalid = {
-        type: { ...event('a'), type: '' },
-        subject: { ...event('a'), subject: 'x'.repeat(256) },
-        data: { ...event('a'), data: [] },
-        'JSON object': { ...event('a'), data: new Date() },
-        NUL: { ...event('a'), data: { text: 'a\0b' } },
-        'order.': { ...event('a'), type: 'order.created' },
-        JSON: { ...event('a'), data: { big: 1n } },
-        levels: { ...event('a'), data: JSON.parse(`${'{"a":'.repeat(1_100)}1${'}'.repeat(1_100)}`) as object },
-      };
-      for (const [field, wrong] of Object.entries(invalid)) {
-        const error = await inTransaction(pool, (tx) => eventing.publish(tx, wrong)).catch((reason: unknown) => reason);
-        expect(error, field).to.be.instanceOf(InvalidValue).with.property('message').that.includes(field);
-      }
-      expect((await pool.query('select 1 from eventing.event_log')).rowCount).to.equal(0);
     });
 
     it('stops without handling events that have not begun, and handles them after the next start', async () => {
@@ -337,7 +245,7 @@ for (const transport of ['within a process', 'on RabbitMQ']) {
         const onError = () => {
           throw new Error('the log is full');
         };
-        const eventing = createEventing({ service: `${name}-${unique}`, database: fromPg(small), broker, onError });
+        const eventing = createEventing({ service: `${name}-${unique}`, database: fromPg(small), broker, namespace, onError });
         opened.push({ stop: () => eventing.stop().then(() => small.end()) });
         let failures = 1;
         return eventing.on(`invoice-${unique}.due`, async (each: CloudEvent<Record<string, unknown>>) => {
@@ -383,6 +291,104 @@ for (const transport of ['within a process', 'on RabbitMQ']) {
       await count(1);
     });
 
+    // Timers and the checks of events do not depend on the broker.
+    if (transport === 'on RabbitMQ') return;
+
+    it('stops a timer after a PermanentError, also if its text contains NUL', async () => {
+      const eventing = open().on(`invoice-${unique}.due`, () => {
+        throw new PermanentError('no such \0customer');
+      });
+      await eventing.start();
+      const timer = { key: 'a\n"b"', at: new Date(), type: `invoice-${unique}.due`, subject: 'a', data: {} };
+      await inTransaction(pool, (tx) => eventing.schedule(tx, timer));
+      const stopped = `select error from eventing.timers where due = 'infinity'`;
+      while ((await pool.query(stopped)).rowCount === 0) await new Promise((resolve) => setTimeout(resolve, 10));
+      expect((await pool.query(stopped)).rows).to.deep.equal([{ error: 'PermanentError: no such \uFFFDcustomer' }]);
+    });
+
+    it('fires a timer once, at the time that was set last, and never after its cancellation', async () => {
+      const eventing = open().on(`invoice-${unique}.due`, record);
+      await eventing.start();
+      const timer = (key: string, ms: number) => ({
+        key,
+        at: new Date(Date.now() + ms),
+        type: `invoice-${unique}.due`,
+        subject: key,
+        data: { key },
+      });
+      await inTransaction(pool, async (tx) => {
+        for (const key of ['cancelled', 'moved']) await eventing.schedule(tx, timer(key, 3_600_000));
+        for (const key of ['moved', 'kept']) await eventing.schedule(tx, timer(key, 0));
+      });
+      expect(await inTransaction(pool, (tx) => eventing.cancel(tx, 'cancelled'))).to.equal(true);
+      const fired = (await count(2)).map(({ subject, data }) => [subject, data['key']]);
+      expect(fired).to.have.deep.members([
+        ['kept', 'kept'],
+        ['moved', 'moved'],
+      ]);
+      for (const gone of ['cancelled', 'kept'])
+        expect(await inTransaction(pool, (tx) => eventing.cancel(tx, gone)), gone).to.equal(false);
+    });
+
+    it('fires a timer once when transactions default to REPEATABLE READ and its claim is renewed meanwhile', async () => {
+      const strict = new pg.Pool({ ...pool.options, options: '-c default_transaction_isolation=repeatable\\ read' });
+      const eventing = createEventing({ service: `billing-${unique}`, database: fromPg(strict), broker, namespace });
+      opened.push({ stop: () => eventing.stop().then(() => strict.end()) });
+      eventing.on(`invoice-${unique}.due`, async (each: CloudEvent<Record<string, unknown>>) => {
+        await pool.query(`update eventing.timers set claimed_until = now() + interval '5 seconds'`);
+        await record(each);
+      });
+      await eventing.start();
+      const timer = { key: 'a', at: new Date(), type: `invoice-${unique}.due`, subject: 'a', data: {} };
+      await inTransaction(pool, (tx) => eventing.schedule(tx, timer));
+      while ((await pool.query('select 1 from eventing.timers')).rowCount !== 0) await new Promise(setImmediate);
+      expect(handled).to.have.length(1);
+    });
+
+    it('rolls back the handler of a timer that is cancelled meanwhile, and lets a handler set its own timer again', async () => {
+      let runs = 0;
+      const type = `invoice-${unique}.due`;
+      const again = (ms: number) => ({ key: 'again', at: new Date(Date.now() + ms), type, subject: 'again', data: {} });
+      const eventing = open().on(type, async (each: CloudEvent<Record<string, unknown>>, tx) => {
+        await tx.query('insert into invoice (id) values ($1)', [`${each.subject} ${(runs += 1)}`]);
+        if (each.subject === 'cancelled') await inTransaction(pool, (other) => eventing.cancel(other, 'cancelled'));
+        else if (runs < 4) await eventing.schedule(tx, again(1));
+        await record(each);
+      });
+      await eventing.start();
+      await inTransaction(pool, (tx) => eventing.schedule(tx, { ...again(0), key: 'cancelled', subject: 'cancelled' }));
+      await count(1);
+      await inTransaction(pool, (tx) => eventing.schedule(tx, again(0)));
+      await count(4);
+      await eventing.stop();
+      expect(await invoices()).to.deep.equal(['again 2', 'again 3', 'again 4']);
+      expect((await pool.query('select 1 from eventing.timers')).rowCount).to.equal(0);
+    });
+
+    it('writes nothing when there is no transaction or an event is not valid', async () => {
+      const eventing = open();
+      await eventing.start();
+      const client = await pool.connect();
+      const refusal = await eventing.publish(client, event('a')).catch((error: unknown) => error);
+      client.release();
+      expect(refusal).to.be.instanceOf(TransactionRequiredError);
+      const invalid = {
+        type: { ...event('a'), type: '' },
+        subject: { ...event('a'), subject: 'x'.repeat(256) },
+        data: { ...event('a'), data: [] },
+        'JSON object': { ...event('a'), data: new Date() },
+        NUL: { ...event('a'), data: { text: 'a\0b' } },
+        'order.': { ...event('a'), type: 'order.created' },
+        JSON: { ...event('a'), data: { big: 1n } },
+        levels: { ...event('a'), data: JSON.parse(`${'{"a":'.repeat(1_100)}1${'}'.repeat(1_100)}`) as object },
+      };
+      for (const [field, wrong] of Object.entries(invalid)) {
+        const error = await inTransaction(pool, (tx) => eventing.publish(tx, wrong)).catch((reason: unknown) => reason);
+        expect(error, field).to.be.instanceOf(InvalidValue).with.property('message').that.includes(field);
+      }
+      expect((await pool.query('select 1 from eventing.event_log')).rowCount).to.equal(0);
+    });
+
     it('checks and types data with its schemas', async () => {
       const type = `price-${unique}.set` as const;
       const schema = z.object({ cents: z.int(), at: z.iso.datetime().transform((text) => new Date(text)) });
@@ -390,6 +396,7 @@ for (const transport of ['within a process', 'on RabbitMQ']) {
         service: `prices-${unique}`,
         database: fromPg(pool),
         broker,
+        namespace,
         events: { [type]: schema },
       });
       opened.push(eventing);
