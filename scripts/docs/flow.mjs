@@ -22,7 +22,7 @@ export const updateFlow = (page) => {
     consumers.join(', ') || 'no service',
   ]);
   return withBlocks(page, {
-    diagram: codeBlock('mermaid', ['flowchart LR', ...diagram].join('\n')),
+    diagram: codeBlock('mermaid', ['flowchart TB', ...diagram].join('\n')),
     events: table(['event', 'what happened', 'published by', 'handled by'], rows),
   });
 };
