@@ -7,7 +7,7 @@ const usage = `Starts the whole system in one process, with a PostgreSQL of its 
 Usage: npm start             in a checkout
        npx ordermill start   where the package is installed
 
-It takes no options. Environment variables change it, such as PORT=9000 for another port, and DATA_DIR for another directory of its data.`;
+It takes no options. Configure it with environment variables, such as PORT=9000 for another port, or DATA_DIR for another data directory.`;
 
 const options = process.argv.slice(2);
 if (options.length > 0) {

@@ -51,7 +51,7 @@ const publish = async (options) => {
     for (const [name, tarball] of tarballs) {
       // The registry refuses a provenance whose repository is not that of the manifest.
       const provenance = manifestOf(name.slice(scope.length)).repository ? ['--provenance'] : [];
-      if (isPublished(name, version)) console.log(`${name} ${version} is on npm already`);
+      if (isPublished(name, version)) console.log(`${name} ${version} is already on npm`);
       else execFileSync('npm', ['publish', tarball, '--access', 'public', ...provenance, ...options], { stdio: 'inherit' });
     }
   } finally {

@@ -85,7 +85,7 @@ const refuseTakenPorts = async (planned) => {
   const taken = (await Promise.all(planned.map(async (entry) => ((await isTaken(entry)) ? [entry] : [])))).flat();
   if (taken.length === 0) return;
   const list = taken.map(({ name, port }) => `${port} (${name})`).join(', ');
-  console.error(`ordermill: another program uses port ${list}. Stop it, or choose other ports with PORT and --first-port`);
+  console.error(`ordermill: another program is using port ${list}. Stop it, or choose other ports with PORT and --first-port`);
   process.exit(1);
 };
 

@@ -46,7 +46,7 @@ const readGroups = () => {
   for (const [name, group] of Object.entries(parsed)) {
     if (!isObject(group)) return fail(`${file}: ${name} must be inside a group, ${example}`);
     for (const [variable, value] of Object.entries(group))
-      if (typeof value === 'object') fail(`${file}: ${variable} in "${name}" must be a text in double quotes`);
+      if (typeof value === 'object') fail(`${file}: ${variable} in "${name}" must be a string in double quotes`);
   }
   return parsed;
 };

@@ -22,7 +22,7 @@ describe('the connection to the API', () => {
       code: 1,
       stderr: 'ordermill: There is no token. Pass the token of an admin with --token or ORDERMILL_TOKEN.\n',
     });
-    expect((await api.ordermill(['orders', '--token', 'abc…'])).stderr).to.match(/^ordermill: The token has a character/);
+    expect((await api.ordermill(['orders', '--token', 'abc…'])).stderr).to.match(/^ordermill: The token contains an invalid/);
     for (const url of ['localhost:8000', 'http://ann:hunter2@localhost:8000'])
       expect((await api.ordermill(['orders', '--url', url])).stderr)
         .to.match(/--url must be a URL/)

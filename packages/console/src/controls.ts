@@ -135,7 +135,7 @@ export class Controls {
     const names = [...new Set(known)];
     const consumer = findByName(names, name, String);
     if (consumer !== undefined) return { database, consumer };
-    throw new DomainError('not-found', 'consumer_not_found', `There is no consumer ${name}. There are: ${names.join(', ')}.`);
+    throw new DomainError('not-found', 'consumer_not_found', `There is no consumer ${name}. Consumers: ${names.join(', ')}.`);
   }
 }
 

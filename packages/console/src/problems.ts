@@ -32,7 +32,7 @@ const problemsOfConsumers = async (database: ServiceDatabase, namespace: string)
   for (const { consumer } of consumers) {
     const { subjects, events, parked } = await countHeld(database, consumer);
     if (subjects === 0) continue;
-    const advice = parked > 0 ? `Redrive or discard ${counted(parked, 'dead letter')}.` : 'The consumer tries again.';
+    const advice = parked > 0 ? `Redrive or discard ${counted(parked, 'dead letter')}.` : 'The consumer will retry.';
     const message = `Failures hold back ${counted(subjects, 'subject')} with ${counted(events, 'event')}. ${advice}`;
     found.push({ service: consumer, code: 'subjects_held', severity: parked > 0 ? 'error' : 'warning', message });
   }
@@ -52,7 +52,7 @@ const pausedConsumers = async (database: ServiceDatabase): Promise<readonly Syst
     service: consumer,
     code: 'consumer_paused',
     severity: 'warning',
-    message: `Its events, timers and schedules wait, because it is paused until ${until ? `${until.toISOString().slice(0, 19).replace('T', ' ')} UTC` : 'it is resumed'}.`,
+    message: `Its events, timers and schedules are waiting, because it is paused until ${until ? `${until.toISOString().slice(0, 19).replace('T', ' ')} UTC` : 'it is resumed'}.`,
   }));
 
 /** Only a warning: a service may publish types that no other service needs. */

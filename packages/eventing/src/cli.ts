@@ -140,8 +140,7 @@ interface EraseArguments {
 /** Resolves with the exit code. */
 const erase = async (database: DatabaseClient, { service: only, subject, extension = [] }: EraseArguments): Promise<number> => {
   if (!only) throw new Error('Name the service whose data is to be erased, for example: --service billing');
-  if (subject === undefined && extension.length === 0)
-    throw new Error('Pass --subject or --extension, so that not everything is erased');
+  if (subject === undefined && extension.length === 0) throw new Error('Pass --subject or --extension to say what to erase');
   if (extension.length > 1) throw new Error('Pass --extension only once');
   const [, name, text = ''] = /^([^=]+)=(.*)$/s.exec(extension[0] ?? '') ?? [];
   if (extension.length > 0 && !name) throw new Error('--extension must be NAME=VALUE, for example tenant=acme');
@@ -189,7 +188,7 @@ const printProgress = async (database: DatabaseClient, first: Replay): Promise<v
     print(line);
   });
   const sent = `${replay.sent} of ${eventsText(replay.total)}`;
-  if (replay.status === 'failed') throw new Error(`The replay has failed after ${sent}: ${replay.error}`);
+  if (replay.status === 'failed') throw new Error(`The replay failed after ${sent}: ${replay.error}`);
   if (replay.status === 'cancelled') throw new Error(`The replay was stopped after ${sent}`);
   printOutcome(replay);
 };

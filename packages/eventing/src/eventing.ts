@@ -460,7 +460,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     const fullName = `${this.options.service}.${name}`;
     if (this.consumers.some((other) => other.name === fullName))
       throw new InvalidValue(
-        `name: the consumer "${name}" exists already; add handlers to the object that the first call returned`,
+        `name: the consumer "${name}" already exists; add handlers to the object that the first call returned`,
       );
     return fullName;
   }

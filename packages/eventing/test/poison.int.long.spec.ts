@@ -126,7 +126,7 @@ describe('A message that crashes the process', () => {
     const crashes = await runUntil(async () => (await timers()).every(({ parked }) => parked) && (await allCopied()));
     expect(crashes).to.equal(5);
     expect(await timers()).to.deep.equal([
-      { key: 'timer-of-poison', parked: true, error: 'the process has crashed at least 4 times while it handled this message' },
+      { key: 'timer-of-poison', parked: true, error: 'the process crashed at least 4 times while handling this message' },
     ]);
     expect(await copies()).to.deep.equal(copiesOf('account.reminder-due', others));
   });

@@ -45,7 +45,7 @@ describe('checkEvent', () => {
     const data = wrapped(998, (inner) => ({ sibling: {}, inner }));
     expect(await check(data)).to.equal('valid');
     expect(() => decodeEnvelope({}, encodeEvent({ ...testEvent('stock.moved', 's', 1), data }))).not.to.throw();
-    expect(await check({ data })).to.equal('InvalidValue: data: has too many levels');
+    expect(await check({ data })).to.equal('InvalidValue: data: is nested too deeply');
   });
 
   it('names a field that is a BigInt', async () => {

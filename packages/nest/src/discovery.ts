@@ -32,7 +32,7 @@ export const findHandlerClasses = (modules: ModulesContainer, logger: LoggerServ
     if (!first) found.set(prototype, { name, instance, methods, consumer: consumerOf(prototype) });
     else if (first.instance !== instance && !instancesOfClasses.has(instance))
       logger.warn(
-        `The handlers of ${name} run on its first object, not on that of ${nameOf(wrapper)}. To run both, make a subclass.`,
+        `The handlers of ${name} run on its first instance, not on the one provided as ${nameOf(wrapper)}. To run both, make a subclass.`,
       );
   }
   return [...found.values()];

@@ -60,7 +60,7 @@ const addMethod = (target: Target, marks: readonly Mark[], call: Handler): void 
   const takesBatches = marks.some(({ kind }) => kind === 'onBatch');
   if (takesBatches && marks.some(({ kind }) => kind !== 'onBatch'))
     throw new InvalidValue(
-      'a method with @HandleBatch gets lists, so it cannot have @Handle or @Recurring, nor @HandleDeadLetter',
+      'a method with @HandleBatch receives batches, so it cannot have @Handle, @Recurring or @HandleDeadLetter',
     );
   if (takesBatches && !target.onBatch) throw new InvalidValue('@HandleBatch needs @Consumer on its class');
   const handlerOf = patterns.length > 1 ? oncePerEvent(patterns, call) : () => call;

@@ -49,7 +49,7 @@ describe('Decorated methods', () => {
     await apps.handle(await apps.start({ providers }), 'order.sent');
     expect(calls).to.deep.equal(['Invoices order.sent']);
     expect(apps.logged).to.have.length(1);
-    expect(apps.logged[0]).to.contain('Invoices run on its first object, not on that of second');
+    expect(apps.logged[0]).to.contain('Invoices run on its first instance, not on the one provided as second');
   });
 
   it('are inherited, also by an override without decorators', async () => {
@@ -225,7 +225,7 @@ describe('Decorated methods', () => {
       @Handle('order.paid')
       index(): void {}
     }
-    refuses('for batches and single events', { providers: [Mixed] }, 'Mixed.index: a method with @HandleBatch gets lists');
+    refuses('for batches and single events', { providers: [Mixed] }, 'Mixed.index: a method with @HandleBatch receives batches');
   });
 
   it('cannot be static', () => {

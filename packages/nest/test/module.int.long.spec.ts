@@ -82,7 +82,7 @@ describe('EventingModule', () => {
     await apps.publish(app, 'order.sent');
     await until('begins');
     await app.close();
-    expect(apps.errors.join()).to.contain('has waited 1 ms');
+    expect(apps.errors.join()).to.contain('timed out after 1 ms');
   });
 
   it('fails the start of the application when the schema is not there', async () => {

@@ -7,7 +7,7 @@ import { type Command, InvalidArgumentError } from 'commander';
 export const addKeyCommands = (program: Command, { stdout }: Terminal): void => {
   program
     .command('keys')
-    .description('Make API keys for a storefront, a warehouse or an admin.')
+    .description('Create API keys for a storefront, a warehouse or an admin.')
     .command('new')
     .description('Print a new key and its entry for API_KEYS. Nothing is stored.')
     .argument('<name>', 'name of the key; histories show it as key:NAME', parseName)

@@ -77,7 +77,7 @@ const rebuild = async (session: Session, name: string, options: RebuildOptions):
   const input = { params: { name }, query: { service: options.service }, body: {} };
   const requested = await client.call(systemOperations.rebuildProjection, projectionResponse, input);
   const { service, rebuild: first } = requested;
-  if (!options.follow || !first) return printResult(session, requested, [`The ${service} service rebuilds ${name}.`]);
+  if (!options.follow || !first) return printResult(session, requested, [`The ${service} service is rebuilding ${name}.`]);
 
   const last = await follow(session, first, {
     load: async () => {
@@ -105,5 +105,5 @@ const speedOf = ({ eventsPerSecond }: Rebuild): string => `${numberText(eventsPe
 const cancel = async (session: Session, name: string, { service }: ProjectionOptions): Promise<void> => {
   const input = { params: { name }, query: { service } };
   const cancelled = await session.client.call(systemOperations.cancelRebuild, projectionResponse, input);
-  printResult(session, cancelled, [`The ${cancelled.service} service cancels the rebuild of ${name}.`]);
+  printResult(session, cancelled, [`The ${cancelled.service} service is cancelling the rebuild of ${name}.`]);
 };

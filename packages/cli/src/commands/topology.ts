@@ -49,14 +49,14 @@ export const addTopologyCommands = (program: Command, terminal: Terminal): void 
     .action(async ({ yes }: { readonly yes?: true }) => {
       if (!yes) {
         terminal.stderr.write(`${planLines(await call('planTopology')).join('\n')}\n`);
-        if (!(await confirm(terminal, 'Go on?'))) return;
+        if (!(await confirm(terminal, 'Continue?'))) return;
       }
       const items = await call('applyTopology');
       const created = items.filter(({ state }) => state === 'create').map(({ name }) => `${name}: created`);
       const left = items.filter(({ state }) => state === 'differs').length;
       print(items, [...created, ...(left > 0 ? differenceLines(items) : ['The broker has what the code needs.'])]);
       if (left > 0)
-        throw new CommandFailure(`Did not change ${count(left, 'queue')} with other arguments. Follow the steps above.`);
+        throw new CommandFailure(`Did not change ${count(left, 'queue')} with different arguments. Follow the steps above.`);
     });
 };
 

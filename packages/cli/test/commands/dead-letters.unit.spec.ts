@@ -165,7 +165,7 @@ describe('ordermill dead-letters', () => {
       expect(await deadLetters(['redrive', '--all'])).to.include({
         code: 0,
         stdout: 'Sent 83 of 83 dead letters, 0 failed again.\nRetries can take minutes: list the dead letters again later.\n',
-        stderr: 'ordermill: The redrive waits: No instance runs the consumer.\n',
+        stderr: 'ordermill: The redrive is waiting: No instance runs the consumer.\n',
       });
     });
 

@@ -39,7 +39,7 @@ describe('ordermill projections', () => {
     api.answerWith([202, order(rebuildOf('waiting', 0))]);
     expect(await projections(['rebuild', 'order', '--service', 'order'])).to.include({
       code: 0,
-      stdout: 'The order service rebuilds order.\n',
+      stdout: 'The order service is rebuilding order.\n',
     });
     expect(api.lines).to.deep.equal(['POST /api/ops/projections/order/rebuild?service=order']);
   });
@@ -87,7 +87,7 @@ describe('ordermill projections', () => {
     api.answerWith([200, order(rebuildOf('cancelling', 1_000))]);
     expect(await projections(['cancel', 'order'])).to.include({
       code: 0,
-      stdout: 'The order service cancels the rebuild of order.\n',
+      stdout: 'The order service is cancelling the rebuild of order.\n',
     });
     expect(api.lines).to.deep.equal(['DELETE /api/ops/projections/order/rebuild']);
   });

@@ -19,7 +19,7 @@ describe('ordermill republish and ordermill replays', () => {
 
   it('names the cause of a failed replay', async () => {
     api.answerWith([202, replay], [200, { ...replay, status: 'failed', error: 'no consumer', finishedAt: later }]);
-    expect((await api.ordermill([...args, '--follow'])).stderr).to.include('The replay has failed: no consumer');
+    expect((await api.ordermill([...args, '--follow'])).stderr).to.include('The replay failed: no consumer');
   });
 
   it('lists replays and stops one', async () => {

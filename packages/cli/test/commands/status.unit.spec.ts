@@ -66,7 +66,7 @@ describe('ordermill status', () => {
       'shop: not running. Start the service.',
       'order: an event has waited 42 s to be published. Check the service and RabbitMQ.',
       'order: 1 dead letter. See: ordermill dead-letters groups --service order',
-      'payment: no instance receives events. Start the service.',
+      'payment: no instance is receiving events. Start the service.',
       'payment: 2 timers failed. See: ordermill timers --failing --service payment',
       'voucher: its database cannot be reached.',
       '',

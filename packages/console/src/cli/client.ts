@@ -28,7 +28,7 @@ export const connect = (program: Command, terminal: Terminal): Session => {
     throw new CommandFailure('--url must be a URL such as http://localhost:8000, without a user and password.');
   const token = firstSet(options.token, env['ORDERMILL_TOKEN'], adminToken(env['AUTH_STATIC_TOKENS']));
   if (token === undefined) throw new CommandFailure(`There is no token. ${passToken}`);
-  if (!/^[!-~]+$/.test(token)) throw new CommandFailure(`The token has a character that no token can have. ${passToken}`);
+  if (!/^[!-~]+$/.test(token)) throw new CommandFailure(`The token contains an invalid character. ${passToken}`);
   const client = new Client(url, token, interrupted, options.namespace);
   return { ...terminal, client, json: options.json === true, programName: program.name() };
 };

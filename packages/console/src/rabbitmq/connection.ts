@@ -77,7 +77,7 @@ export const unavailable = (cause: unknown): DomainError =>
   new DomainError(
     'unavailable',
     'broker_unavailable',
-    `RabbitMQ ${hasReplyCode(cause, replyCodes.accessRefused) ? 'refuses' : 'cannot be reached'}: ${describe(cause)}`,
+    `RabbitMQ ${hasReplyCode(cause, replyCodes.accessRefused) ? 'denied access' : 'cannot be reached'}: ${describe(cause)}`,
     { cause },
   );
 

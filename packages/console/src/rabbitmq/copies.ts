@@ -30,16 +30,14 @@ export const sendCopies = <Item extends Copy>(
         const { body, options } = one;
         channel.publish('', queue, body, { ...options, mandatory: true }, (error: unknown) => {
           if (error)
-            return reject(
-              refusal instanceof Error ? refusal : new Error('RabbitMQ has not confirmed the copy', { cause: error }),
-            );
+            return reject(refusal instanceof Error ? refusal : new Error('RabbitMQ did not confirm the copy', { cause: error }));
           if (isReturned) return reject(new Error(`RabbitMQ has no queue "${queue}"`));
           onConfirmed(one);
           resolve();
         });
       });
     const late = once(AbortSignal.timeout(longestConfirmMs), 'abort').then(() => {
-      throw new Error('RabbitMQ has not confirmed every copy in time');
+      throw new Error('RabbitMQ did not confirm every copy in time');
     });
     const sendAll = async (copies: readonly Item[]): Promise<void> => {
       const sent = copies.map(send);

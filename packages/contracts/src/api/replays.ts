@@ -35,7 +35,7 @@ export const consumerReplay = z.object({
   deletedUntil: timestamp
     .nullable()
     .meta({ description: 'Retention has deleted events of the service from `since` up to this time.' }),
-  error: textLike('Events wait in the queue of search.index. Check that it runs and is not paused')
+  error: textLike('Events are waiting in the queue of search.index. Check that it runs and is not paused')
     .nullable()
     .meta({ description: 'Why it has failed. With another status: why it waits. Then it continues by itself.' }),
   actor: textLike('admin'),

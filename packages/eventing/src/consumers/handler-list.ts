@@ -114,7 +114,7 @@ export class HandlerList<Tx> {
     const { namespace, onError } = this.shared;
     // A timer or a run of a schedule only arrives here when its dead letter was redriven.
     if (message.envelope?.kind === 'timer') return timersWork.decode(message);
-    if (message.envelope?.kind === 'schedule') throw new UnreadableMessage('invalid', 'this is no run of a schedule that exists');
+    if (message.envelope?.kind === 'schedule') throw new UnreadableMessage('invalid', 'this run belongs to a schedule that does not exist');
     const event = decode ? decodeWith(decode, message, exchange ?? `${namespace}.events`) : decodeEnvelope({}, message.body);
     const { type, id, source } = event;
     const owner = exchange === undefined || exchange === `${namespace}.events` ? reservedFor(type, namespace) : undefined;

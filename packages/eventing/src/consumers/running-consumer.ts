@@ -303,7 +303,7 @@ export class RunningConsumer {
     const detached = watchdog.isSuspended
       ? watchdog.suspension
       : (this.refusal?.message ?? `${name} is not connected to its queue, and receives no events.`);
-    const heldBack = `${name} takes no work in this instance, because an event that was running during a crash has to run alone to find out whether it caused the crash. Other instances continue.`;
+    const heldBack = `${name} is not taking work in this instance, because an event that was running during a crash has to run alone to find out whether it caused the crash. Other instances continue.`;
     // The receiver and the readers can all report refused copies. The receiver comes first, because it also stores the readers' dead
     // letters and its message names the queue.
     const refusals = [this.receiver, ...this.readers.values()].map((reader) => reader?.problems?.() ?? []);

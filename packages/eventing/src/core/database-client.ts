@@ -141,7 +141,7 @@ export const longestStatementMs = 20_000;
 
 export const noAnswer = (): DatabaseUnavailable =>
   new DatabaseUnavailable(
-    `the database has not answered within ${longestStatementMs / 1_000} seconds: a connection is silent, a row is locked, or the pool has no free connection`,
+    `the database did not answer within ${longestStatementMs / 1_000} seconds: a connection is silent, a row is locked, or the pool has no free connection`,
   );
 
 /**
@@ -228,7 +228,7 @@ export class ConnectionLost extends DatabaseUnavailable {
     readonly handlerMs: number,
     cause: unknown,
   ) {
-    super(`the connection was lost under a handler that ran for ${Math.round(handlerMs)} ms: ${messageOf(cause)}`, { cause });
+    super(`the connection was lost during a handler that ran for ${Math.round(handlerMs)} ms: ${messageOf(cause)}`, { cause });
   }
 }
 

@@ -155,7 +155,7 @@ const withinLimits = () => {
     if (typeof value !== 'object' || value === null) return value;
     while (parents.length > 0 && parents.at(-1) !== this) parents.pop();
     // The envelope is one more level.
-    if (parents.push(value) >= maxNesting) throw new InvalidValue('data: has too many levels');
+    if (parents.push(value) >= maxNesting) throw new InvalidValue('data: is nested too deeply');
     return value;
   };
 };

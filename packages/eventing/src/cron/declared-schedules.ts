@@ -27,7 +27,7 @@ export class DeclaredSchedules<Tx> {
     const { pattern, timeZone = 'UTC', missed = 'latest' } = options;
     const definition = { pattern, timeZone, missed };
     checkTimes(definition);
-    if (this.schedules.has(name)) throw new InvalidValue(`name: ${consumer.name} has a schedule "${name}" already`);
+    if (this.schedules.has(name)) throw new InvalidValue(`name: ${consumer.name} already has a schedule "${name}"`);
     // The handler gets a list of its own, so that no pattern of the consumer matches a run, and no schema applies.
     const handlers = new HandlerList(consumer.name, consumer.options, { ...shared, types: new EventTypes(undefined) }).on(
       '#',

@@ -113,7 +113,7 @@ export class Attempt {
     return new Promise((resolve, reject) => {
       this.check();
       const now = performance.now();
-      if (this.events.length > 1 && this.isLate) throw new Error('the delivery takes too long');
+      if (this.events.length > 1 && this.isLate) throw new Error('the delivery took too long');
       this.begunAt ??= now;
       this.calls += 1;
       this.startClock(now + (this.options.timeoutMs ?? Infinity), now);

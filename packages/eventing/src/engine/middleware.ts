@@ -69,8 +69,8 @@ export const throughMiddleware = async <Tx>(
     new Error(`${middleware.name ? `The middleware ${middleware.name}` : 'A middleware'} of ${call.consumer} ${what}`);
   const state: { running?: Promise<void>; refused?: Promise<never>; hasEnded?: true } = {};
   const next = (): Promise<void> => {
-    if (state.hasEnded) return owned(Promise.reject(misuse('has called next() after it had ended')));
-    if (state.running) return (state.refused = owned(Promise.reject(misuse('has called next() twice'))));
+    if (state.hasEnded) return owned(Promise.reject(misuse('called next() after it had returned')));
+    if (state.running) return (state.refused = owned(Promise.reject(misuse('called next() twice'))));
     return (state.running = owned(throughMiddleware(inner, call, handle)));
   };
   try {
@@ -79,7 +79,7 @@ export const throughMiddleware = async <Tx>(
     state.hasEnded = true;
     await state.running?.catch(() => undefined); // the error of the middleware comes first
   }
-  if (!state.running) throw misuse('has ended without calling next()');
+  if (!state.running) throw misuse('returned without calling next()');
   await state.running;
   await state.refused;
 };

@@ -97,7 +97,7 @@ export const afterRetryAfter = (policy: RetryPolicy, error: RetryAfter, failed: 
   const isCounted = times >= mostPostponements;
   const tries = triesOf(message) + failed + Number(isCounted);
   if (isCounted && tries >= policy.immediateTries) {
-    const cause = new Error(`the handler has thrown RetryAfter ${mostPostponements} times in a row`, { cause: error });
+    const cause = new Error(`the handler threw RetryAfter ${mostPostponements} times in a row`, { cause: error });
     return afterError(policy, cause, tries, message);
   }
   const postponed = { tries, times: isCounted ? 0 : times };
@@ -135,7 +135,7 @@ export const crashed: Failed = {
   type: 'park',
   failure: {
     reason: 'crashed',
-    error: `the process has crashed at least ${crashesBeforeParking} times while it handled this message`,
+    error: `the process crashed at least ${crashesBeforeParking} times while handling this message`,
     stack: '',
     tries: crashesBeforeParking,
   },

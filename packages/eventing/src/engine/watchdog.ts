@@ -105,7 +105,7 @@ export class Watchdog {
   }
 
   get suspension(): string {
-    return `${this.options.name} cannot use the database. It has given back its events, and takes no more until the database works again. ${this.lastError}`;
+    return `${this.options.name} cannot use the database. It has released its events, and will take no more until the database works again. ${this.lastError}`;
   }
 
   /** Call it only while no handler runs. */

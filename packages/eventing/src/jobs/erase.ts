@@ -118,7 +118,7 @@ export const eraseEvents = async (database: Queryable, service: string, given: E
   const missing = Object.keys(given.extensions ?? {}).find((name) => extensions?.[name] === undefined);
   if (missing) throw new InvalidValue(`extensions.${missing}: must have a value`);
   if (given.subject === undefined && !extensions)
-    throw new InvalidValue('subject: give a subject or extensions, so that not everything is erased');
+    throw new InvalidValue('subject: pass a subject or extensions to say what to erase');
   const filter = { service, subject: given.subject, extensions: extensions && Object.entries(extensions).map(spellingsOf) };
   let [deleted, matching] = [0, 0];
   for (const target of targetsOf(service))

@@ -88,7 +88,7 @@ export const noticesOf = (
         onSettled: ({ message }, outcome) => {
           if (outcome.type !== 'retry') return;
           const event = outcome.failure.event && work.decode(message as Message);
-          const text = `onDeadLetter of ${consumer} failed, and is tried again in ${outcome.delay.ms} ms: ${outcome.failure.error}`;
+          const text = `onDeadLetter of ${consumer} failed, and will be retried in ${outcome.delay.ms} ms: ${outcome.failure.error}`;
           onError(new Error(text), { part: 'handler', consumer, ...(event && contextOf(event)) });
         },
       },

@@ -64,7 +64,7 @@ export const expectKnown = async (database: Queryable, service: string, consumer
   });
   if (others.length > 0)
     throw new InvalidValue(
-      `consumer: there is no consumer ${consumer}. These track their jobs: ${others.map((row) => row.consumer).join(', ')}`,
+      `consumer: there is no consumer ${consumer}. Consumers that track jobs: ${others.map((row) => row.consumer).join(', ')}`,
     );
 };
 

@@ -33,7 +33,7 @@ export const endLostTransactions = async (database: Queryable, service: string):
     return [];
   } catch (error) {
     const pids = held.map(({ pid }) => pid).join(', ');
-    const message = `An instance of ${service} has been silent for over a minute, and its transactions still hold locks. They cannot be ended from here: ${messageOf(error)}. As a role with that right, run: select pg_terminate_backend(pid) from unnest(array[${pids}]) pid`;
+    const message = `An instance of ${service} has been silent for over a minute, and its transactions still hold locks. They cannot be ended from here: ${messageOf(error)}. As a role with that privilege, run: select pg_terminate_backend(pid) from unnest(array[${pids}]) pid`;
     return [{ code: 'lost_transactions', message }];
   }
 };

@@ -49,6 +49,6 @@ const problemOf = ({ pid, seconds, dead, application, role, database, hidden }: 
   const who = `pid ${pid}, application ${JSON.stringify(application)}, role ${role}, database ${database}`;
   return {
     code: 'old_transaction',
-    message: `A transaction has been open for ${age}: ${who}. It keeps VACUUM from removing ${dead} finished rows, which slows queues and timers. Let it end, or run: select pg_terminate_backend(${pid})`,
+    message: `A transaction has been open for ${age}: ${who}. It prevents VACUUM from removing ${dead} finished rows, which slows queues and timers. Let it end, or run: select pg_terminate_backend(${pid})`,
   };
 };

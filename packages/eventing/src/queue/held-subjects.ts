@@ -97,8 +97,8 @@ export const readHeldProblems = async (database: Queryable, consumer: string): P
   const { subjects } = await countHeld(database, consumer);
   const { subject, type, eventId, error, nextAttemptAt } = first;
   const others = subjects > 1 ? ` and ${subjects === mostSubjects ? 'at least ' : ''}${subjects - 1} more` : '';
-  const next = nextAttemptAt ? `It is tried again at ${nextAttemptAt.toISOString()}.` : 'Redrive or discard its dead letter.';
-  const message = `${consumer} holds the subject ${subject}${others}, because ${type} ${eventId} has failed (${error}). ${next}`;
+  const next = nextAttemptAt ? `It will be retried at ${nextAttemptAt.toISOString()}.` : 'Redrive or discard its dead letter.';
+  const message = `${consumer} holds the subject ${subject}${others}, because ${type} ${eventId} failed (${error}). ${next}`;
   return [{ code: 'held_subjects', message }];
 };
 

@@ -35,11 +35,11 @@ export const checkRemembered = (consumer: string, { deletedUntil, retentionMs }:
   if (retentionMs !== undefined && time < Date.now() - retentionMs)
     throw new InvalidValue(
       `since: the inbox of ${consumer} forgets events after ${Number((retentionMs / dayMs).toPrecision(3))} days, so older ones could take effect twice. ` +
-        'Choose a later time. If the consumer is new, or repeats do no harm, use force',
+        'Choose a later time. If the consumer is new, or duplicates do no harm, use force',
     );
   if (deletedUntil !== null && time <= deletedUntil)
     throw new InvalidValue(
       `since: the inbox of ${consumer} has forgotten events up to ${new Date(deletedUntil).toISOString()}, so they could take effect twice. ` +
-        'Choose a later time. If repeats do no harm, use force',
+        'Choose a later time. If duplicates do no harm, use force',
     );
 };

@@ -73,7 +73,7 @@ export const planReplay = async (database: Queryable, publisher: Publisher, opti
 const checked = (options: ReplayOptions, now: number): Required<ReplayOptions> => {
   const { to, since, types, force = false, ...others }: Partial<Record<keyof ReplayOptions, unknown>> = { ...options };
   const [unknown] = Object.keys(others);
-  if (unknown !== undefined) throw new InvalidValue(`${unknown}: is no option of a replay. It takes to, since, types and force`);
+  if (unknown !== undefined) throw new InvalidValue(`${unknown}: is not an option of a replay. It takes to, since, types and force`);
   if (typeof to !== 'string' || !/^[a-z\d][\w-]{0,62}(\.[\w-]{1,63})?$/i.test(to))
     throw new InvalidValue('to: must be the name of one consumer: SERVICE or SERVICE.NAME');
   if (!(since instanceof Date && since.getTime() >= 0)) throw new InvalidValue('since: must be a Date from the year 1970 on');
@@ -152,12 +152,12 @@ export const replayEvents = async (
     if (instance ? instance.hasStopped() : cause !== undefined)
       throw new Error(
         `This instance no longer waits for the replay to ${replay.to}, which has sent ${replay.sent} of ${replay.total} events. ` +
-          `It goes on when an instance of ${service} runs`,
+          `The replay continues when an instance of ${service} runs`,
         { cause },
       );
   });
   if (status === 'failed') throw new InvalidValue(error ?? '');
-  if (status === 'cancelled') throw new Error(`An operator has stopped the replay to ${to} after ${sent} of ${total} events`);
+  if (status === 'cancelled') throw new Error(`An operator stopped the replay to ${to} after ${sent} of ${total} events`);
   return {
     sent,
     oldest: oldest === null ? null : new Date(oldest),

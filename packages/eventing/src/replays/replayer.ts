@@ -243,7 +243,7 @@ class RunningReplay {
     const route = await this.findRoute();
     const window = this.windowAt(route.waiting);
     if (route.waiting <= Math.min(window, this.previous?.window ?? window) / 2) return { route, window };
-    return new Obstacle(route.waiting, `Events wait in the queue of ${to}. Check that it runs and is not paused`);
+    return new Obstacle(route.waiting, `Events are waiting in the queue of ${to}. Check that it runs and is not paused`);
   }
 
   /** How many events may wait, by what the consumer has taken since the last page. */

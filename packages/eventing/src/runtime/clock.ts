@@ -150,7 +150,7 @@ const advance = async (member: Member, ms: number): Promise<void> => {
   const reachable = new Set(await checkGroup(member));
   /** Services can start and stop meanwhile. */
   const group = (): readonly Member[] => {
-    if (!running.has(member)) throw new Error(`${member.service} has stopped during advance()`);
+    if (!running.has(member)) throw new Error(`${member.service} stopped during advance()`);
     return groupOf(member).filter((one) => reachable.has(one) || !known.has(one));
   };
   await checkNoneOutside(group());

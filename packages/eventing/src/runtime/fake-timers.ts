@@ -9,7 +9,7 @@ const [waits, waitMs] = [10, 300];
 export const unlessTimersAreFake = async (call: 'idle' | 'advance', work: Promise<unknown>): Promise<void> => {
   let real: NodeJS.Timeout | undefined;
   const standing = new Promise<never>((_resolve, reject) => {
-    const message = `${call}() cannot resolve while fake timers stand still. Let them advance, or do not fake setTimeout and setImmediate`;
+    const message = `${call}() cannot resolve while fake timers are frozen. Let them advance, or do not fake setTimeout and setImmediate`;
     // Several short waits, so that a single long block of the event loop is not mistaken for fake timers.
     const wait = (left: number): void => {
       real = setRealTimeout(() => (left > 0 ? wait(left - 1) : reject(new Error(message))), waitMs);

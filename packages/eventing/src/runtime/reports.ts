@@ -35,7 +35,7 @@ export class Reports {
     const context = event && contextOf(event);
     const what = context ? `${context.event.type} ${context.event.id}` : 'a message';
     const where = consumer === this.service ? '' : ` in ${consumer}`;
-    const next = outcome.type === 'retry' ? `it is tried again in ${outcome.delay.ms} ms` : 'it is a dead letter now';
+    const next = outcome.type === 'retry' ? `it will be retried in ${outcome.delay.ms} ms` : 'it is a dead letter now';
     this.reportFailure(`${what} failed${where}, ${next}`, outcome.failure, consumer, context);
   };
 

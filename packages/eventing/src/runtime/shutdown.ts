@@ -27,7 +27,7 @@ export const shutDown = async (
     const aborted = runtime.abandon();
     if (aborted > 0)
       onError(
-        new Error(`stop() has waited ${timeoutMs} ms, and aborts handlers: ${aborted}. Their events will be delivered again.`),
+        new Error(`stop() timed out after ${timeoutMs} ms. Aborted handlers: ${aborted}. Their events will be delivered again.`),
       );
   });
   await withDeadline(finished, milliseconds.cleanUp, () => undefined);

@@ -96,7 +96,7 @@ const checkUnused = async (
 ): Promise<void> => {
   if (waiting > 0)
     throw new Error(
-      `Events or timers wait for ${consumer}: ${waiting}. Run an instance that has their handler. With --force, they ${pattern === undefined ? 'are deleted' : 'stay, and become dead letters without a handler'}.`,
+      `Events or timers are waiting for ${consumer}: ${waiting}. Run an instance that has their handler. With --force, they ${pattern === undefined ? 'are deleted' : 'stay, and become dead letters without a handler'}.`,
     );
   const running = (await readInstances(database)).flatMap(({ consumers }) => Object.entries(consumers));
   if (running.some(([name, patterns]) => name === consumer && (pattern === undefined || patterns.includes(pattern))))

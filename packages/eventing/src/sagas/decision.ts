@@ -193,6 +193,6 @@ const checkState = async (schema: Schema, state: object): Promise<void> => {
   // A schema can return new functions, which are equal only as text.
   if (isDeepStrictEqual(first, second) || inspect(first, { depth: null }) === inspect(second, { depth: null })) return;
   throw new InvalidValue(
-    'state: its schema gives another value at each read. Pass values such as a new id or the current time to begin() or goTo(), instead of using a default',
+    'state: its schema returns a different value on each read. Pass values such as a new id or the current time to begin() or goTo(), instead of using a default',
   );
 };

@@ -90,7 +90,7 @@ export class DeclaredSaga<Tx> {
     this.service.checkStopped();
     checkFunction('handler', handler);
     if (this.definition.onDeadline !== failAtDeadline)
-      throw new InvalidValue(`onDeadline: ${this.definition.consumer} has one already`);
+      throw new InvalidValue(`onDeadline: ${this.definition.consumer} already has one`);
     this.definition.onDeadline = handler;
     return this;
   }
@@ -128,7 +128,7 @@ export class DeclaredSaga<Tx> {
     checkText('type', pattern);
     if (declared.some((other) => other.step === step && other.pattern === pattern))
       throw new InvalidValue(
-        `type: ${name} has a handler for "${pattern}" ${step === notStarted ? 'as a start' : `in "${step}"`} already`,
+        `type: ${name} already has a handler for "${pattern}" ${step === notStarted ? 'as a start' : `in "${step}"`}`,
       );
     const bindings = this.service.types.bindingsOf(pattern);
     declared.push({ step, pattern, bindings, handle });

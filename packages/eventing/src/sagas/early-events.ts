@@ -82,7 +82,7 @@ export class EarlyEvents {
   async add(event: CloudEvent): Promise<void> {
     const { consumer, subject } = this.saga;
     if (this.events.length >= mostEvents)
-      throw new Error(`${mostEvents} early events wait for the saga ${consumer} of "${subject}", and it can store no more`);
+      throw new Error(`${mostEvents} early events are waiting for the saga ${consumer} of "${subject}", and it can store no more`);
     const [id, type] = [earlyIdOf(event), storable(event.type)];
     await this.run(
       `insert into eventing.saga_events (consumer, subject, id, event_id, type, body)

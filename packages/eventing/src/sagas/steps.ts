@@ -103,7 +103,7 @@ class Step<Tx> {
     const isSecondStart = !saga.awaits(event.type);
     if (isSecondStart)
       this.service.onError(
-        new Error(`${event.type} ${event.id} is ignored: the saga ${saga.consumer} of "${row.subject}" has started already`),
+        new Error(`${event.type} ${event.id} is ignored: the saga ${saga.consumer} of "${row.subject}" has already started`),
         { part: 'handler', consumer: saga.consumer, ...contextOf(event) },
       );
     if (isSecondStart || (!handler && isEnd(row.step))) return this.save({ ignored: 1 });

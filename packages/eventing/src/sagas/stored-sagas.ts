@@ -233,7 +233,7 @@ export const removeSagas = async (database: Queryable, consumer: string, force =
   });
   if (!force && Number(row?.open) > 0)
     throw new Error(
-      `Sagas of ${consumer} run, or wait for their start: ${row?.open}. Let them end, or fail them in the console. With --force, they are deleted and nothing is undone.`,
+      `Sagas of ${consumer} are running, or waiting to start: ${row?.open}. Let them end, or fail them in the console. With --force, they are deleted and nothing is undone.`,
     );
   return Number(row?.deleted) > 0;
 };

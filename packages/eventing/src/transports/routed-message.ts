@@ -28,6 +28,6 @@ export const routedMessageOf = (
       },
     };
   } catch (error) {
-    return new RefusedEvent(`encode has failed: ${String(error)}`, { cause: error });
+    return new RefusedEvent(`encode failed: ${String(error)}`, { cause: error });
   }
 };

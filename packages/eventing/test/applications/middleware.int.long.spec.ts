@@ -54,17 +54,17 @@ describe('A chain of middleware', () => {
 
   it('runs the handler once and fails when next is called twice', async () => {
     const twice: Middleware<never> = (_, next) => next().finally(() => void next());
-    expect(await run(twice)).to.deep.equal(['Error: The middleware twice of shop has called next() twice', 1]);
+    expect(await run(twice)).to.deep.equal(['Error: The middleware twice of shop called next() twice', 1]);
     expect(await run(twice, failing('no'))).to.deep.equal(['Error: no', 1]);
   });
 
   it('fails without next, and runs no handler for a late call', async () => {
     const kept: (() => Promise<void>)[] = [];
     expect(await run((_, next) => kept.push(next))).to.deep.equal([
-      'Error: A middleware of shop has ended without calling next()',
+      'Error: A middleware of shop returned without calling next()',
       0,
     ]);
-    expect(await kept[0]?.().catch(String)).to.include('after it had ended');
+    expect(await kept[0]?.().catch(String)).to.include('after it had returned');
   });
 });
 

@@ -61,7 +61,7 @@ const outages: Record<string, (services: Services) => Promise<void>> = {
     await services.publish(eventing, ['a']);
     const stall = await problemOf(eventing, 'stalled');
     expect(stall, stall).to.include('"closed"');
-    expect(services.errors.all.join()).to.include('it is tried again in');
+    expect(services.errors.all.join()).to.include('it will be retried in');
     await services.pool.query('alter table eventing.inbox drop constraint closed');
     await services.effects(1);
     expect(attempts).to.deep.equal([1]);
@@ -142,7 +142,7 @@ const outages: Record<string, (services: Services) => Promise<void>> = {
     });
     await eventing.start();
     await services.publish(eventing, ['a']);
-    await problemOf(eventing, 'consumer_detached', 'has given back');
+    await problemOf(eventing, 'consumer_detached', 'has released');
     await eventing.stop({ timeoutMs: 1_000 });
     expect(signals.map(({ aborted }) => aborted)).to.deep.equal([true]);
   },

@@ -179,7 +179,9 @@ describe('A tracked job', () => {
       worker.consumer('work', { trackJobs: { keepMs: 1 } }).on('thing.made', () => undefined);
       await worker.start();
       const cancel = (consumer: string) => services.database.transaction((tx) => web.cancelJob(tx, { consumer, eventId: 'a' }));
-      expect(await cancel('wrok').catch(String)).to.include('there is no consumer shop.wrok. These track their jobs: shop.work');
+      expect(await cancel('wrok').catch(String)).to.include(
+        'there is no consumer shop.wrok. Consumers that track jobs: shop.work',
+      );
       expect(await cancel('work')).to.equal(true);
       await services.pool.query(`update eventing.job_results set ended_at = now() - interval '1 minute'`);
       expect(await web.getJob({ consumer: 'work', eventId: 'a' })).to.include({ state: 'cancelled' });

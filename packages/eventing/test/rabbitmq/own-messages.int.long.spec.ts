@@ -104,7 +104,7 @@ describe('Messages in a format of your own', () => {
     const encode: RabbitMqOptions['encode'] = ({ subject }) => ({ body: '', properties: all[Number(subject)] });
     const outcomes = await outcomesOf(await openBus(this, { encode, onError: (error) => errors.push(error) }), eventsFor(all));
     expect(outcomes.map((outcome) => outcome.split(': ', 2).join(': '))).to.deep.equal([
-      ...bad.map(() => 'RefusedEvent: encode has failed'),
+      ...bad.map(() => 'RefusedEvent: encode failed'),
       ...good.map(() => 'published'),
     ]);
     expect(errors).to.deep.equal([]);

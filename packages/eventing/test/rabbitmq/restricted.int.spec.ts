@@ -145,7 +145,7 @@ describe('RabbitMqEventBus on a broker with restrictions', () => {
 
     it('blames no event when the account may not write to the exchange', async () => {
       const { bus, errors } = await openWith('.*', 'one|default', '.*');
-      expect(await outcomesOf(bus, [event()])).to.deep.equal(['Error: RabbitMQ has not confirmed the publication']);
+      expect(await outcomesOf(bus, [event()])).to.deep.equal(['Error: RabbitMQ did not confirm the publication']);
       expect(errors.all[0]).to.include(`access to exchange '${namespace}.events'`);
       expect(bus.problems().map(({ code }) => code)).to.deep.equal(['exchange_forbidden']);
     });

@@ -60,7 +60,7 @@ describe('Routing on RabbitMQ', () => {
   });
 
   for (const [reason, encode] of Object.entries<() => unknown>({
-    'encode has failed: SyntaxError': () => JSON.parse('{') as unknown,
+    'encode failed: SyntaxError': () => JSON.parse('{') as unknown,
     'text or bytes': () => ({ body: {} }),
     'must not be async': () => Promise.reject(new Error('late')),
     'routingKey: must be text of at most 255 bytes': () => ({ body: '', routingKey: 'x'.repeat(256) }),

@@ -39,7 +39,9 @@ describe('RabbitMqEventBus with existing queues that have other arguments', () =
   };
 
   const expectReported = (errors: readonly string[], queue: string, argument: string): void => {
-    const reports = errors.filter((error) => error.includes(`queue "${queue}" exists with other arguments and is used as it is`));
+    const reports = errors.filter((error) =>
+      error.includes(`queue "${queue}" exists with different arguments and is used as it is`),
+    );
     expect(reports).to.have.length(2);
     for (const report of reports) expect(report).to.include(`arg '${argument}'`);
   };

@@ -115,12 +115,12 @@ describe('replay @long', () => {
         const search = await startSearch(services);
         await search.pause('index');
         const stopped = errorOf(shop.replay(request));
-        const [replay] = await untilReplay(services, /Events wait in the queue of search.index/);
+        const [replay] = await untilReplay(services, /Events are waiting in the queue of search.index/);
         expect(replay).to.include({ status: 'running', sent: 100, total: 120 });
         await services.publish(shop, ['new1']);
         await until(async () => (await shop.status()).pending === 0);
         await shop.stop();
-        expect(await stopped).to.include('of 120 events. It goes on when an instance of shop runs');
+        expect(await stopped).to.include('of 120 events. The replay continues when an instance of shop runs');
 
         await services.open().start();
         await search.resume('index');
@@ -213,7 +213,7 @@ describe('replay @long', () => {
       [{ types: ['thing.*'] }, /no handler for "thing.\*"/],
       [{ since: 'yesterday' }, /since: must be a Date/],
       [{ since: ago(-day) }, /since: is in the future/],
-      [{ until: new Date() }, /until: is no option/],
+      [{ until: new Date() }, /until: is not an option/],
     ];
     for (const [change, message] of bad)
       expect(await errorOf(shop.replay({ ...request, ...change })))
@@ -286,7 +286,7 @@ describe('replay @long', () => {
     await until(async () => (await countOf(services, 'jobs')) === 100);
     await removeConsumer(services.database, 'search.index', { force: true });
     expect(await countOf(services, 'replays where outcome is null')).to.equal(0);
-    expect(await replaying).to.include('An operator has stopped the replay to search.index');
+    expect(await replaying).to.include('An operator stopped the replay to search.index');
   });
 
   it('looks at the queue of its consumer without reading the timers that are only set', async function () {

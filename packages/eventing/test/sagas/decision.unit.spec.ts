@@ -36,7 +36,7 @@ describe('the state of a saga', () => {
   it('refuses a default that differs at each read, unless the field is given', async () => {
     const schema = z.object({ key: z.string().default(() => randomUUID()) }).transform((state) => ({ ...state, get: () => 1 }));
     const store = (change: object) => Decision.gather(decisionWith(schema), (saga) => saga.goTo('one', change));
-    expect(String(await failureOf(store({})))).to.include('state: its schema gives another value at each read');
+    expect(String(await failureOf(store({})))).to.include('state: its schema returns a different value on each read');
     expect((await store({ key: 'k' })).state).to.deep.equal({ key: 'k' });
   });
 });

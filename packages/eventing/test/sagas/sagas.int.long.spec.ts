@@ -84,7 +84,7 @@ describe('sagas', () => {
     await play('card.charged', 'card.declined');
     expect(await signup.get('a')).to.deep.equal({ step: 'done', state: { cents: 900 }, deadline: null, reason: null });
     expect(await published(services)).to.deep.equal(['seat.reserve', 'card.charge', 'account.activate']);
-    expect(errors.join()).to.match(/^Error: signup.requested \S+ is ignored: the saga shop.signup of "a" has started already$/);
+    expect(errors.join()).to.match(/^Error: signup.requested \S+ is ignored: the saga shop.signup of "a" has already started$/);
     const { history, ignored } = (await details()) ?? {};
     expect(history?.map(({ step, type }) => `${type} ${step}`)).to.deep.equal([
       'signup.requested reserving',
@@ -273,7 +273,7 @@ describe('sagas', () => {
       await services.pool.query(`insert into eventing.saga_events (consumer, subject, id, event_id, type, body)
         select consumer, subject, gen_random_uuid(), n, type, body from eventing.saga_events, generate_series(1, 999) n`);
       await play('card.charged');
-      expect((await letters()).join()).to.include('1000 early events wait for the saga shop.signup of "a"');
+      expect((await letters()).join()).to.include('1000 early events are waiting for the saga shop.signup of "a"');
     });
   });
 
@@ -380,7 +380,7 @@ describe('sagas', () => {
         const timer = { consumer: 'signup', key: 'k', inMs: 0, type: 'card.charged', subject: 'a', data: {} };
         await services.database.transaction((tx) => eventing.schedule(tx, timer));
         await until(() => errors.length > 0 || letters().then(({ length }) => length > 0));
-        expect(errors.join()).to.include('it is tried again').and.to.include(error);
+        expect(errors.join()).to.include('it will be retried').and.to.include(error);
         await eventing.stop();
         await requestSagaFailure(services.database, 'shop.signup', 'a', 'stuck');
         await eventing.start();
@@ -544,7 +544,7 @@ describe('sagas', () => {
     await eventing.stop();
     const remove = (force: boolean) =>
       removeSubscription(services.database, 'shop.signup', { force, also: (tx) => removeSagas(tx, 'shop.signup', force) });
-    expect(String(await failureOf(remove(false)))).to.include('Sagas of shop.signup run, or wait for their start: 1');
+    expect(String(await failureOf(remove(false)))).to.include('Sagas of shop.signup are running, or waiting to start: 1');
     expect((await details())?.waiting).to.have.length(1);
     await remove(true);
     expect([await details(), await countOf(services, 'saga_events'), await countOf(services, 'jobs')]).to.deep.equal([
@@ -576,9 +576,9 @@ describe('sagas', () => {
     expect(declare({ steps: ['a'], state: {} })).to.throw(InvalidValue, 'state: must be a Standard Schema');
     expect(declare({ steps: ['a'], transaction: false })).to.throw(InvalidValue, 'transaction: is not an option');
     const signup = declareSignup(eventing);
-    expect(() => eventing.consumer('signup')).to.throw(InvalidValue, 'exists already');
+    expect(() => eventing.consumer('signup')).to.throw(InvalidValue, 'already exists');
     expect(() => signup.on('charging', 'card.charged', () => undefined)).to.throw(InvalidValue, 'in "charging" already');
     expect(() => signup.on('chraging' as never, 'card.charged', () => undefined)).to.throw(InvalidValue, 'step: "chraging"');
-    expect(() => signup.onDeadline(() => undefined)).to.throw(InvalidValue, 'has one already');
+    expect(() => signup.onDeadline(() => undefined)).to.throw(InvalidValue, 'already has one');
   });
 });

@@ -323,7 +323,7 @@ describe('advance', () => {
 
     const timers = sinon.useFakeTimers({ toFake: ['setImmediate'] });
     await services.publish(shop, ['b1'], 'mail.due');
-    expect(String(await failureOf(shop.advance(day)))).to.include('advance() cannot resolve while fake timers stand still');
+    expect(String(await failureOf(shop.advance(day)))).to.include('advance() cannot resolve while fake timers are frozen');
     timers.runAll();
     timers.restore();
   });
@@ -336,7 +336,7 @@ describe('advance', () => {
     const advancing = failureOf(shop.advance(day));
     await begun.opened;
     const stopping = shop.stop();
-    expect(String(await advancing)).to.equal('Error: shop has stopped during advance()');
+    expect(String(await advancing)).to.equal('Error: shop stopped during advance()');
     finished.open();
     await stopping;
   });

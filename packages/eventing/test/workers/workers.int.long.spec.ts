@@ -73,7 +73,7 @@ describe("Workers with broker: 'postgres'", () => {
     await web.idle();
     expect(await command('consumers')).to.match(/^0 shop: .*"patterns":\["thing.made","thing.sold"\].*"instances":0,"waiting":1/);
     expect(await command('consumers', 'remove', 'shop', '--pattern', 'thing.sold')).to.match(
-      /^1 Events or timers wait for shop: 1/,
+      /^1 Events or timers are waiting for shop: 1/,
     );
     expect(await command('consumers', 'remove', 'shop', '--pattern', 'thing.*')).to.match(/^1 shop has no pattern/);
     expect(await command('consumers', 'remove', 'shpo')).to.match(/^1 There is no consumer "shpo". Consumers: shop/);
@@ -81,7 +81,7 @@ describe("Workers with broker: 'postgres'", () => {
     await services.publish(web, ['b']);
     await web.idle();
     expect(services.errors.all.join()).to.match(/thing.made \S+ reached no queue/);
-    expect(await command('consumers', 'remove', 'shop')).to.match(/^1 Events or timers wait/);
+    expect(await command('consumers', 'remove', 'shop')).to.match(/^1 Events or timers are waiting/);
     await web.pause();
     expect(await command('consumers', 'remove', 'shop', '--force')).to.match(/^0 shop is removed. Deleted events: 1/);
     expect([await countOf(services, 'jobs'), await countOf(services, 'queues'), await countOf(services, 'pauses')]).to.deep.equal(

@@ -38,7 +38,7 @@ describe('.env-cmdrc', () => {
     ['typographic quotes', clean.replace('"Müller"', '“Müller”'), ', line 3: not valid JSON'],
     ['another encoding', Buffer.from(clean, 'latin1'), ', line 3: not UTF-8, probably Windows-1252'],
     ['a setting outside of the groups', '{ "PORT": "9000" }', ': PORT must be inside a group'],
-    ['a list as a value', '{ "local": { "AMQP_URL": [] } }', ': AMQP_URL in "local" must be a text'],
+    ['a list as a value', '{ "local": { "AMQP_URL": [] } }', ': AMQP_URL in "local" must be a string'],
   ] as const)
     it(`is refused in one line for ${mistake}`, async () => {
       const { code, stderr } = await read(content);

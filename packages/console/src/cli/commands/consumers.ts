@@ -49,7 +49,7 @@ export const addConsumerCommands = (program: Command, connect: () => Session): v
     .action(async (consumer: string) => {
       const session = connect();
       await session.client.call(controlOperations.resumeConsumer, z.unknown(), { params: { consumer }, body: {} });
-      printResult(session, { consumer, status: 'resumed' }, [`${consumer} is not paused any more.`]);
+      printResult(session, { consumer, status: 'resumed' }, [`${consumer} is no longer paused.`]);
     });
 
   const refused = program.command('refused').description('List or discard events that RabbitMQ refuses.');
@@ -66,7 +66,7 @@ export const addConsumerCommands = (program: Command, connect: () => Session): v
     .option('--yes', 'do not ask for confirmation')
     .action(async (service: string, eventId: string, { yes }: { readonly yes?: true }) => {
       const session = connect();
-      if (!yes && !(await confirm(session, `Discard the event ${eventId} of ${service}? It is not tried again.`))) return;
+      if (!yes && !(await confirm(session, `Discard the event ${eventId} of ${service}? It will not be retried.`))) return;
       await session.client.call(consumerOperations.discardRefusedEvent, z.unknown(), { params: { service, eventId } });
       printResult(session, { service, eventId, status: 'discarded' }, [`Discarded ${eventId}.`]);
     });

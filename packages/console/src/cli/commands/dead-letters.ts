@@ -64,7 +64,7 @@ export const addDeadLetterCommands = (program: Command, connect: () => Session):
     .argument('[id]', 'id of one dead letter; without it, pass conditions or --all', code)
     .summary('Send dead letters back to their services.')
     .description(
-      'Send dead letters back to their services, which try them again. Services ignore events that they have handled. ' +
+      'Send dead letters back to their services, which retry them. Services ignore events that they have already handled. ' +
         'Press Ctrl-C to stop, and run the same command again to send the rest.',
     )
     .option('--all', 'all dead letters')
@@ -244,7 +244,7 @@ const redriveAll = async (session: Session, body: z.input<typeof redriveJobBody>
       done: sent,
       total,
     }),
-    warningOf: ({ status, error }) => (status === 'running' && error !== null ? `The redrive waits: ${error}` : undefined),
+    warningOf: ({ status, error }) => (status === 'running' && error !== null ? `The redrive is waiting: ${error}` : undefined),
   });
   if (interrupted.aborted) job = await client.call(operations.stopRedrive, redriveJob, { params });
   const mayFailLater = job.status === 'done' && job.failedAgain < job.sent;

@@ -20,7 +20,7 @@ export const addReplayCommands = (program: Command, connect: () => Session): voi
     .description(
       'Replay stored events of a service to one consumer. The consumer skips events that it has already handled. The replay continues after this command ends.',
     )
-    .requiredOption('--service <name>', 'the service that has published the events', code)
+    .requiredOption('--service <name>', 'the service that published the events', code)
     .requiredOption('--to <consumer>', 'SERVICE or SERVICE.NAME', code)
     .requiredOption('--type <type>', 'a type, or a pattern such as product.*; can be repeated', append)
     .requiredOption('--since <time>', 'time of the first event, or an age such as 12h or 7d', time)
@@ -62,7 +62,7 @@ const republish = async (session: Session, { type: types, follow: isFollowing, .
         load: () => client.call(consumerReplayOperations.getConsumerReplay, consumerReplay, { params: { id } }),
         isOver: ({ finishedAt }) => finishedAt !== null,
         progressOf: ({ status, sent, total, error }) => ({
-          label: error ?? (status === 'waiting' ? `waits for an instance of ${service}, or an earlier replay` : 'sent'),
+          label: error ?? (status === 'waiting' ? `waiting for an instance of ${service}, or an earlier replay` : 'sent'),
           done: sent,
           total,
         }),
@@ -75,7 +75,7 @@ const republish = async (session: Session, { type: types, follow: isFollowing, .
   if (last.deletedUntil !== null)
     warn(session, `Retention has deleted events of ${service} up to ${timeText(last.deletedUntil)}. They are not sent.`);
   if (interrupted.aborted) warn(session, `The replay continues. To stop it: ${session.programName} replays stop ${id}`);
-  else if (last.status === 'failed') throw new CommandFailure(`The replay has failed: ${last.error}`);
+  else if (last.status === 'failed') throw new CommandFailure(`The replay failed: ${last.error}`);
   else if (last.status === 'cancelled') throw new CommandFailure('The replay was cancelled.');
 };
 

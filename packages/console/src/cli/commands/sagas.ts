@@ -41,7 +41,7 @@ export const addSagaCommands = (program: Command, connect: () => Session): void 
       if (!yes && !(await confirm(session, question))) return;
       await session.client.call(sagaOperations.failSaga, z.unknown(), { params: { consumer }, body: { subject, reason } });
       printResult(session, { consumer, subject, status: 'requested' }, [
-        `The saga ${subject} fails as soon as its service runs, unless it has ended by then.`,
+        `The saga ${subject} will fail as soon as its service runs, unless it has ended by then.`,
       ]);
     });
 };
@@ -83,7 +83,7 @@ const showSaga = async (session: Session, consumer: string, subject: string): Pr
     rows.length === 0 ? [] : ['', ...tableOf(head, rows)];
   printResult(session, saga, [
     `${saga.subject} of ${saga.consumer}: ${step} since ${timeText(since)}`,
-    ...(isFailRequested ? ['A request to fail it waits for the service.'] : []),
+    ...(isFailRequested ? ['A request to fail it is waiting for the service.'] : []),
     ...(reason === null ? [] : [`Reason: ${reason}`]),
     `Deadline: ${deadline === null ? 'none' : timeText(deadline)}`,
     `State: ${JSON.stringify(state)}`,

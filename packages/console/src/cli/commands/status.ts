@@ -147,7 +147,7 @@ const problemsOf = (status: ServiceStatus, isUnavailable: boolean, programName: 
   const { service, consumers, lagSeconds, deadLetters, failingTimers } = status;
   const found: string[] = [];
   if (isUnavailable) found.push('its database cannot be reached.');
-  if (consumers === 0 && !status.paused) found.push('no instance receives events. Start the service.');
+  if (consumers === 0 && !status.paused) found.push('no instance is receiving events. Start the service.');
   if (lagSeconds !== null && lagSeconds >= longestLagSeconds)
     found.push(`an event has waited ${Math.round(lagSeconds)} s to be published. Check the service and RabbitMQ.`);
   if (deadLetters)

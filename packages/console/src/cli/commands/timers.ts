@@ -37,7 +37,7 @@ export const addTimerCommands = (program: Command, connect: () => Session): void
     .option('--yes', 'do not ask for confirmation')
     .action(async (consumer: string, key: string, { yes }: { readonly yes?: true }) => {
       const session = connect();
-      if (!yes && !(await confirm(session, `Cancel the timer ${key} of ${consumer}? It never fires.`))) return;
+      if (!yes && !(await confirm(session, `Cancel the timer ${key} of ${consumer}? It will never fire.`))) return;
       await session.client.call(controlOperations.cancelTimer, z.unknown(), { body: { consumer, key } });
       printResult(session, { consumer, key, status: 'cancelled' }, [`Cancelled the timer ${key}.`]);
     });

@@ -86,7 +86,7 @@ export class RabbitMqEventBus extends EventBus {
   override problems(): readonly Problem[] {
     const failure = this.publishing.failure ?? this.consuming?.failure;
     const blocked = 'RabbitMQ is short of memory or disk space, and accepts no events until that ends';
-    const forbidden = `No event can be published: give the account the write right for the exchange "${this.declaration.exchange}"`;
+    const forbidden = `No event can be published: give the account write permission for the exchange "${this.declaration.exchange}"`;
     return [
       failure === undefined ? [] : { code: 'broker_disconnected', message: failure },
       this.publishing.blocked ? { code: 'broker_blocked', message: blocked } : [],
@@ -202,7 +202,7 @@ export class RabbitMqEventBus extends EventBus {
         onUnrouted,
       };
     } catch (error) {
-      const fault = new RefusedEvent(`encode has failed: ${String(error)}`, { cause: error });
+      const fault = new RefusedEvent(`encode failed: ${String(error)}`, { cause: error });
       return { exchange, routingKey, body: Buffer.alloc(0), options, subject, fault };
     }
   }

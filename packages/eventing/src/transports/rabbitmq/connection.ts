@@ -128,7 +128,7 @@ export class Connection {
     let cause: Error | undefined;
     model.on('error', (error) => (cause = error));
     return new Promise((resolve) => {
-      model.on('close', (error) => resolve(new Error('the connection to RabbitMQ is lost', { cause: error ?? cause })));
+      model.on('close', (error) => resolve(new Error('the connection to RabbitMQ was lost', { cause: error ?? cause })));
     });
   }
 }

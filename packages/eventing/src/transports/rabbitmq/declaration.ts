@@ -144,7 +144,7 @@ export class Declaration {
     const mayBeLost = recovery.hasSeen(exchange) || recovery.isSpreading;
     if (mayBeLost && !(await this.findExchange(channel, exchange)) && recovery.isSpreading) return false;
     if ((await this.createExchange(channel, exchange, 'topic')) || (await this.findExchange(channel, exchange))) return true;
-    throw new Error(`the exchange "${exchange}" does not exist. Create it, or give the account the configure right for it`);
+    throw new Error(`the exchange "${exchange}" does not exist. Create it, or give the account configure permission for it`);
   }
 
   private async createExchange(channel: RenewableChannel, name: string, type: string): Promise<boolean> {
@@ -174,7 +174,7 @@ export class Declaration {
       if (difference === undefined) continue;
       // RabbitMQ names only the first difference, so any difference may hide a missing single active consumer.
       if (needsOrder && queue.role === 'events') return new UnorderedQueue(queue.name, difference);
-      this.reportOnce(channel, `queue "${queue.name}" exists with other arguments and is used as it is: ${difference}`);
+      this.reportOnce(channel, `queue "${queue.name}" exists with different arguments and is used as it is: ${difference}`);
     }
     return undefined;
   }
@@ -239,7 +239,7 @@ export class Declaration {
       if (!hasReplyCode(error, replyCodes.notFound)) throw error;
       const advice = String(error).includes('no exchange')
         ? 'the exchange does not exist. Create it, or correct its name'
-        : 'the queue is not available. If the account lacks the configure right, an administrator must create it';
+        : 'the queue is not available. If the account lacks configure permission, an administrator must create it';
       throw new Error(`cannot ${step}: ${advice}`, { cause: error });
     }
   }

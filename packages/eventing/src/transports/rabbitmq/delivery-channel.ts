@@ -183,5 +183,5 @@ export class DeliveryChannel {
 }
 
 const cancelled = (): never => {
-  throw new Error('RabbitMQ has cancelled the consumer: its queue is gone, or a handler took longer than the consumer timeout');
+  throw new Error('RabbitMQ cancelled the consumer: its queue is gone, or a handler took longer than the consumer timeout');
 };

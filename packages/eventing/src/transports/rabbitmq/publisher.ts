@@ -189,7 +189,7 @@ export class Publisher {
     const [first] = lost;
     if (first && lost.length === 1) {
       this.suspects.refused(first.publication, reason);
-      this.fail(first, new RefusedEvent(`RabbitMQ has refused the message: ${reason.message}`, { cause: reason }));
+      this.fail(first, new RefusedEvent(`RabbitMQ refused the message: ${reason.message}`, { cause: reason }));
     } else if (this.closing) {
       for (const pending of lost) this.fail(pending, closedError());
     } else {
@@ -229,7 +229,7 @@ export class Publisher {
     if (this.alone === pending && !failure) this.suspects.accepted(publication);
     this.forget(pending);
     if (isNack(failure)) this.failNacked(pending);
-    else if (failure) this.fail(pending, new Error('RabbitMQ has not confirmed the publication', { cause: failure }));
+    else if (failure) this.fail(pending, new Error('RabbitMQ did not confirm the publication', { cause: failure }));
     else if (returned && !publication.onUnrouted)
       this.fail(pending, new Unroutable(`RabbitMQ has no queue "${publication.routingKey}"`));
     else {
@@ -244,7 +244,7 @@ export class Publisher {
     const { routingKey } = pending.publication;
     this.fail(
       pending,
-      new RefusedEvent(`RabbitMQ has refused the message: a queue for "${routingKey}" is full or not available`),
+      new RefusedEvent(`RabbitMQ refused the message: a queue for "${routingKey}" is full or not available`),
     );
     if (performance.now() - this.renewedAt < msBetweenRenewals) return;
     this.renewedAt = performance.now();
@@ -270,7 +270,7 @@ export class Publisher {
     if (subject !== undefined) {
       const Failure = error instanceof RefusedEvent ? RefusedEvent : Error;
       for (const follower of this.followers.get(subject) ?? [])
-        follower.reject(new Failure('an earlier publication of the same subject has failed', { cause: error }));
+        follower.reject(new Failure('an earlier publication of the same subject failed', { cause: error }));
       this.followers.delete(subject);
     }
     // Pump later, because a closing channel rejects every publication before it emits `close`.
