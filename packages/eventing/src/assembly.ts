@@ -26,7 +26,7 @@ import { RabbitMqEventBus, type RabbitMqOptions } from './transports/rabbitmq/bu
 
 export type BusOptions = Pick<RabbitMqOptions, 'encode' | 'onUnrouted'> & { readonly onError: (error: unknown) => void };
 
-/** What `createEventing` has gathered before it starts. */
+/** What `createEventing` has collected before it starts. */
 interface Setup<Tx> {
   readonly options: EventingOptions<Tx, EventSchemas | undefined>;
   readonly namespace: string;
@@ -146,7 +146,7 @@ const definitionOf = <Tx>(
     ...(isDefault ? { timers } : { namedTimers: timers }),
     deadlineTypes,
     schedules: schedules.withWork(inbox),
-    places: { concurrency, batchSize, prefetch },
+    slotOptions: { concurrency, batchSize, prefetch },
     batchBy: group && batchSize > 1 ? [...(batchBy ?? []), group.by] : batchBy,
     ordered,
     exchange,

@@ -148,7 +148,7 @@ export const readHistory = async (
     ...committed,
     ...(hasSchedule ? plannedTimesIn(load).filter(({ at }) => !mayBeSkipped(at, faults, effects)) : []),
   ];
-  // Releases up to dc502a1 lack this table.
+  // The 0.1.0 releases lack this table.
   const [jobs] = await rowsOf("select from pg_tables where schemaname = 'eventing' and tablename = 'jobs'");
   const held = await rowsOf<{ consumer: string }>(
     `select distinct consumer from eventing.held_subjects ${jobs ? 'union select consumer from eventing.jobs' : ''}`,

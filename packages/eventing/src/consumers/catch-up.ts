@@ -52,7 +52,7 @@ export class CatchUp {
     this.wasReceiving = isReceiving;
   }
 
-  /** Call it when timers were claimed, with how long the first had been due. */
+  /** Call it when timers were claimed, with how overdue the first timer was. */
   noteOverdue(ms: number): void {
     if (ms > milliseconds.overdue && performance.now() - ms > this.until) this.fallBehind();
   }

@@ -47,7 +47,7 @@ export interface TimersOptions {
 /** The options for timers that the caller's own processor handles and deletes. */
 interface ProcessedTimersOptions extends Omit<TimersOptions, 'inbox' | 'begin' | 'handle'> {
   readonly process: Processor;
-  /** The most timers that are handled at the same time. */
+  /** The maximum number of timers handled at the same time. */
   readonly maxSlow: number;
 }
 

@@ -69,7 +69,7 @@ export class HandlerList<Tx> {
     return this;
   }
 
-  /** The most events for one call. */
+  /** The maximum number of events per call. */
   get batchSize(): number {
     return this.calls.takesBatches ? (this.options.batchSize ?? defaults.batchSize) : 1;
   }
@@ -114,7 +114,8 @@ export class HandlerList<Tx> {
     const { namespace, onError } = this.shared;
     // A timer or a run of a schedule only arrives here when its dead letter was redriven.
     if (message.envelope?.kind === 'timer') return timersWork.decode(message);
-    if (message.envelope?.kind === 'schedule') throw new UnreadableMessage('invalid', 'this run belongs to a schedule that does not exist');
+    if (message.envelope?.kind === 'schedule')
+      throw new UnreadableMessage('invalid', 'this run belongs to a schedule that does not exist');
     const event = decode ? decodeWith(decode, message, exchange ?? `${namespace}.events`) : decodeEnvelope({}, message.body);
     const { type, id, source } = event;
     const owner = exchange === undefined || exchange === `${namespace}.events` ? reservedFor(type, namespace) : undefined;
@@ -167,7 +168,7 @@ export class HandlerList<Tx> {
   }
 }
 
-/** Each event has a span until it is committed. The spans of the library's statements and of a batch belong to the first one. */
+/** Each event has a span until it is committed. The spans of the library's statements and of a batch belong to the first event. */
 const inSpans =
   (run: Work['run']): Work['run'] =>
   (attempt) => {

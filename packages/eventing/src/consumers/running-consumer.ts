@@ -87,7 +87,7 @@ export class RunningConsumer {
   ) {
     const {
       name: consumer,
-      places,
+      slotOptions,
       policy,
       batchBy,
       rateLimit,
@@ -97,7 +97,7 @@ export class RunningConsumer {
     const { log, namespace, loop, offsetMs, onTimerFailure, onError } = dependencies;
     const { service, database } = log;
     const onChange = this.applyLimits;
-    const concurrency = places?.concurrency ?? 1;
+    const concurrency = slotOptions?.concurrency ?? 1;
     const turns = new Turns(concurrency * policy.immediateTries);
     this.labels = consumer === service ? { service } : { service, consumer };
     const onOutcome = this.outcomeListener();
@@ -118,7 +118,7 @@ export class RunningConsumer {
       turns,
       decode: events.decode,
       slots: () => this.slots,
-      sharesWork: places?.prefetch === undefined,
+      sharesWork: slotOptions?.prefetch === undefined,
       events: () => this.readerOf(eventsTable),
       isInMemory: () => this.receiver?.isInMemory === true,
       storesAll: definition.lanes !== undefined,
@@ -135,9 +135,11 @@ export class RunningConsumer {
       turns,
       onAttempt: this.onAttempt,
     }));
-    const prefetch = (this.prefetch = places && new Prefetch(places, onChange));
+    const prefetch = (this.prefetch = slotOptions && new Prefetch(slotOptions, onChange));
     const slots = (this.slots =
-      places && prefetch && new Slots({ ...places, batchBy, scheduler, prefetch, turns, onSaturation: onChange, onError }));
+      slotOptions &&
+      prefetch &&
+      new Slots({ ...slotOptions, batchBy, scheduler, prefetch, turns, onSaturation: onChange, onError }));
     const isOpen = (): boolean => !watchdog.isSuspended && !pause.isPaused && !this.flow.isHeldBack;
     const catchUp = (this.catchUp =
       deadlineTypes.length > 0
@@ -153,7 +155,7 @@ export class RunningConsumer {
           })
         : undefined);
 
-    // Work that is retried forever reports its failures as those of timers, once they are stored.
+    // Work that is retried forever reports its failures as timer failures, once they are stored.
     const processorOf = (work: Work): Processor => {
       const counted = { ...work, onOutcome: work.finalReasons ? this.outcomeListener(false) : onOutcome };
       return slots?.processorOf(counted) ?? processorOfBatches(scheduler, counted);
@@ -270,7 +272,7 @@ export class RunningConsumer {
   }
 
   /** For `advance`, which can move only the times in the database. */
-  async lookAhead(): Promise<NextDue> {
+  async readNextDue(): Promise<NextDue> {
     const { name: consumer, policy } = this.definition;
     const { log, loop } = this.dependencies;
     await this.storeRetries();

@@ -143,7 +143,7 @@ const hasLongDigits = (body: Uint8Array): boolean => {
   return false;
 };
 
-/** Null where the body has no such text. */
+/** A field is null if the body has no string for it. */
 interface MessageIdentity {
   readonly type: string | null;
   readonly subject: string | null;

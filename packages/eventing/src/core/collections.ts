@@ -43,7 +43,7 @@ export const groupBy = <Item, Key>(items: readonly Item[], keyOf: (item: Item) =
   return groups;
 };
 
-/** Splits items into lists that end once they have `mostBytes`, so that no statement grows without a limit. */
+/** Splits items into chunks of about `mostBytes`, so that no statement grows without a limit. */
 export const inChunks = <Item>(
   items: readonly Item[],
   bytesOf: (item: Item) => number,

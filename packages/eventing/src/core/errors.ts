@@ -26,5 +26,5 @@ export const contextOf = (event: CloudEvent): Pick<ErrorContext, 'extensions'> &
   return { event: { id, type, source, subject }, ...(Object.keys(extensions).length > 0 && { extensions }) };
 };
 
-/** The message of a stored error, whose text begins with the name of its class. */
+/** Removes the class name from the start of a stored error's text. */
 export const withoutErrorName = (text: string): string => text.replace(/^\w*(?:error|exception|timeout|message): /i, '');

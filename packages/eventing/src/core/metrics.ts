@@ -42,7 +42,7 @@ const sources = new Set<() => Promise<readonly Reading[]>>();
 const listeners: ((labels: Labels, seconds: number) => void)[] = [];
 let bound: { readonly provider: unknown; readonly durations: { record(seconds: number, labels: Labels): void } } | undefined;
 
-/** A counter of the process. It shows from now on, because Prometheus sees only the growth of a counter that it has read before. */
+/** A counter of the process. It is exported from now on, because Prometheus only sees increases after its first scrape. */
 export const counterOf = (name: CounterName, labels: Labels): Reading => {
   const key = JSON.stringify([name, labels]);
   const counter = counters.get(key) ?? { name, labels, value: 0 };
@@ -69,7 +69,7 @@ export const readMetrics = async (): Promise<readonly Reading[]> => [
   ...counters.values(),
 ];
 
-/** Gives the metrics to the current provider of OpenTelemetry. Call it from time to time: the API does not pass them on to a later one. */
+/** Gives the metrics to the current provider of OpenTelemetry. Call it from time to time: the API does not pass them on to a provider that is registered later. */
 export const exportMetrics = (): void => {
   const provider = findOpenTelemetry()?.metrics.getMeterProvider();
   if (!provider || provider === bound?.provider) return;

@@ -132,7 +132,7 @@ export interface Subscription {
   /** Event types or topic patterns (`order.*`, `#`). */
   readonly patterns: readonly string[];
   readonly process: Processor;
-  /** The most messages handed to `process` at once. */
+  /** The maximum number of messages passed to `process` at once. */
   readonly batchSize: number;
   /** If set, `process` gets each message as it arrives, with up to this many in flight. Otherwise it gets one batch after another. */
   readonly prefetch?: number;

@@ -17,7 +17,7 @@ export interface Plan {
 }
 
 const mostMissed = 100;
-/** With `skip`, a single missed time still runs if it is less late than this, so that a restart loses no run. */
+/** With `skip`, a single missed time still runs if it is late by less than this, so that a restart loses no run. */
 const toleratedMs = 60_000;
 
 /** Returns a function for the first planned time after a time. That is Infinity when there is none. */

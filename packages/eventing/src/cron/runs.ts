@@ -68,7 +68,7 @@ interface PlanningOptions {
   readonly consumer: string;
   /** The schedules that this instance declares. */
   readonly names: readonly string[];
-  /** How far tests have moved the time. Patterns and events have the moved time, and rows that of the database. */
+  /** How far tests have moved the time. Patterns and events use the moved time, while rows use the database's time. */
   readonly offsetMs: number;
   /** Called for a definition that this instance cannot read, such as a zone that only a newer Node.js knows. */
   readonly onUnreadable: (error: Error) => void;

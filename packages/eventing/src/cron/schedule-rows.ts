@@ -18,11 +18,11 @@ export interface StoredSchedule extends NamedSchedule {
   readonly consumer: string;
   /** `dormant`: no running instance declares it. `due`: a run waits for an instance or a slot. */
   readonly state: 'waiting' | 'due' | 'running' | 'retrying' | 'dormant';
-  /** When a handler is next due, also for a retry. Null when the pattern matches no more. */
+  /** When a handler is next due, also for a retry. Null when the pattern matches no future time. */
   readonly nextRun: string | null;
   /** The planned time of the run that is due, running or retrying. */
   readonly currentRun: string | null;
-  /** Why the current run has failed. */
+  /** Why the current run failed. */
   readonly error: string | null;
   /** The planned time of the last run that has ended. */
   readonly lastRun: string | null;

@@ -64,7 +64,7 @@ export const isolate = (suspect: Suspect, signal: AbortSignal): Promise<void> =>
   });
 
 const runSuspects = async (): Promise<void> => {
-  // The suspects of a batch arrive one after another, so only the first waits for more to gather.
+  // The suspects of a batch arrive one after another, so only the first waits for the others.
   const followsAnother = Math.abs(performance.now() - endedAt) < gatherMs;
   await new Promise((resolve) => setTimeout(resolve, followsAnother ? 0 : gatherMs));
   for (let suspect = firstSuspect(); suspect; suspect = firstSuspect()) {

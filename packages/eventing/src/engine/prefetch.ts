@@ -17,7 +17,7 @@ export interface Load {
   readonly bytesOfOthers?: number;
 }
 
-const aheadMs = 2_000;
+const windowMs = 2_000;
 const limits = { usual: 200, highest: 20_000, bytes: 64 * 1024 * 1024 };
 
 /**
@@ -69,14 +69,14 @@ export class Prefetch {
   /** Call it every second. */
   review(load: Load): void {
     this.fillEmptySlots(load);
-    if (performance.now() - this.since < aheadMs) return;
+    if (performance.now() - this.since < windowMs) return;
     const needed = this.measured + 2 * load.following;
     if (needed <= this.value / 2) this.change(needed);
     this.finished = 0;
   }
 
   private get measured(): number {
-    return (this.finished * aheadMs) / Math.max(1, performance.now() - this.since);
+    return (this.finished * windowMs) / Math.max(1, performance.now() - this.since);
   }
 
   private get fitting(): number {

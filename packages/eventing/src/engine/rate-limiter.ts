@@ -53,7 +53,7 @@ const milliseconds = { lease: 3_000, longestWait: 4_000, shared: 250, report: 10
  *
  * - There are `max` slots. A slot is taken from before its call begins until `perMs` after that, however late the call begins.
  * - An instance holds a slot by a lease, and reports when it has used it. Without a report, the slot counts as used at the end of the lease.
- * - Only durations pass between the clock of an instance and that of the database. A delay on the way makes a slot count for longer.
+ * - Only durations pass between an instance and the database, so their clocks may differ. Latency only makes a slot count for longer.
  */
 export class RateLimiter<Work> {
   private readonly waiters: Waiter<Work>[] = [];

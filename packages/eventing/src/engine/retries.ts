@@ -129,7 +129,7 @@ export const afterLock = (policy: RetryPolicy, error: unknown): Outcome => {
   return { ...afterOutage(policy, error), ...(delay && delay.ms <= short.most && { delay }) };
 };
 
-// Crashes are only counted for redelivered messages, so the first crash comes on top of this number.
+// Crashes are only counted for redelivered messages, so this number does not include the first crash.
 export const crashesBeforeParking = 4;
 export const crashed: Failed = {
   type: 'park',

@@ -76,7 +76,7 @@ export interface DecodedTask {
   wasTried?: true;
 }
 
-/** The most bytes of the messages of one attempt, unless it has only one. */
+/** The maximum total size of the messages in a batch. A single message may be larger. */
 export const mostBatchBytes = 8 * 1024 * 1024;
 
 const slowMs = 60_000;
@@ -87,8 +87,8 @@ export const longestWaitForSlotMs = 10_000;
 /**
  * Decides what happens to messages, for the shop and for `createEventing`.
  *
- * - A batch is tried together, and split when it fails. Only attempts of an event alone count.
- * - A failed event is tried again at once, then after each delay. Then it becomes a dead letter.
+ * - A batch is attempted as a whole, and split when it fails. Only attempts of a single event count.
+ * - A failed event is retried at once, then after each delay. Then it becomes a dead letter.
  * - Only a handler's own failure counts. During an outage the work is repeated.
  * - A message is postponed after RetryAfter, during a pause, and when it has waited for too long. A batch is postponed as a whole.
  * - An attempt begins when it has a slot of the rate limit.
@@ -137,7 +137,7 @@ export class Scheduler {
     });
   }
 
-  /** Returns undefined when that has settled the message: it cannot be read, or cannot be handled now. */
+  /** Returns undefined if the message was settled instead, because it cannot be read or cannot be handled now. */
   read(task: Task): DecodedTask | undefined {
     let outcome: Outcome;
     try {
@@ -172,7 +172,7 @@ export class Scheduler {
   /** The outcome of a message that this instance stops handling after `failed` attempts. It returns to the bus only if it cannot be stored. */
   returned({ message, deadline }: Task, failed = 0): Outcome {
     const { pause, watchdog } = this.options;
-    // During a stop it is worth a statement only to keep the count of failed attempts.
+    // During a stop, the message is stored only if there are failed attempts to remember.
     return !pause || (deadline.signal.aborted && failed === 0) || watchdog?.isSuspended ? release : requeued(message, failed);
   }
 
@@ -267,7 +267,7 @@ export class Scheduler {
       one.isSuspect = true;
       const alone = isAlone ? await this.count(task, () => crashes.countAlone(event.id, body)) : 0;
       if (typeof alone !== 'number') return this.finish([one], alone);
-      // The first counted crash was not alone. The counts stay, because the process may end before the dead letter is stored.
+      // The first counted crash happened among other handlers. The counts stay, because the process may end before the dead letter is stored.
       return alone >= crashesBeforeParking ? this.settle(task, crashed, event) : this.handle([one], false, permit);
     };
     // A suspect that waits long for its turn is released like other work, so that another instance can take it.
@@ -347,7 +347,7 @@ export class Scheduler {
           outcome = this.withFailed(afterLock(policy, error), task, number - 1);
         } else if (await this.isOutage(error, attempt, (outage ??= new Outage(watchdog, began)))) {
           outcome = await this.waitOut(outage, error, task);
-          // Each gets a delay of its own, so that they do not gather again.
+          // Each event gets its own delay, so that they do not form the same batch again.
           if (outcome) return this.finishEach(tasks, (one) => this.withFailed(afterOutage(policy, error), one, number - 1));
         }
         // Each half with the bad event would cost another timeout.
@@ -387,9 +387,9 @@ export class Scheduler {
     const events = tasks.map(({ event }) => event);
     const attempt = new Attempt(events, (event) => numbers?.get(event) ?? numberOf(message), deadline, this.options);
     const { delays, immediateTries } = this.options.policy;
-    const isLastRound = message.failedDeliveries >= delays.length && !work.finalReasons;
+    const isLastDelivery = message.failedDeliveries >= delays.length && !work.finalReasons;
     attempt.progress = {
-      isLastAttempt: isLastRound && triesOf(message) + number >= immediateTries,
+      isLastAttempt: isLastDelivery && triesOf(message) + number >= immediateTries,
       postponements: number === 1 ? (message.postponed?.times ?? 0) : 0,
     };
     this.attempts.set(attempt, tasks);

@@ -12,7 +12,7 @@ interface SlotsOptions {
   readonly turns: Turns;
   /** The number of slots. */
   readonly concurrency: number;
-  /** The most events in one slot. */
+  /** The maximum number of events in one slot. */
   readonly batchSize: number;
   /** The events in a slot have equal values for these extensions. */
   readonly batchBy?: readonly string[] | undefined;
@@ -166,7 +166,7 @@ export class Slots implements Load {
       if (!earlier) {
         this.subjects.set(subject, [waiting]);
         this.lineUp(subject);
-        this.gather();
+        this.scheduleFill();
       }
       prefetch.arrived(length, this);
     }
@@ -186,7 +186,7 @@ export class Slots implements Load {
   }
 
   /** Messages that arrive in one turn of the event loop share a batch. */
-  private gather(): void {
+  private scheduleFill(): void {
     if (this.options.batchSize === 1) return this.fill();
     if (!this.isFillPending) setImmediate(this.fillNow);
     this.isFillPending = true;
@@ -225,7 +225,7 @@ export class Slots implements Load {
       const hasMemory = runningBytes.used + bytes <= mostBatchBytes || this.bytes.running.bytes + bytes <= smallBytes;
       return taken.tasks.length < batchSize && task.work === taken.tasks[0]?.task.work && hasMemory;
     };
-    // Subjects of other groups are passed over, and keep their turn.
+    // Subjects of other groups are skipped, and keep their turn.
     for (let passed = 0; ;) {
       const subject = ready[passed];
       const list = subject === undefined ? undefined : this.subjects.get(subject);

@@ -24,7 +24,7 @@ const milliseconds = { quiet: 5_000, stalled: 30_000 };
  */
 export class Watchdog {
   isSuspended = false;
-  /** Since when work has waited. All times are by the clock of `performance.now()`. */
+  /** When work began to wait. All times are by the clock of `performance.now()`. */
   private waitingSince = performance.now();
   private progressAt = performance.now();
   /** When the database was last known to work. */

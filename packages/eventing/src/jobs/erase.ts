@@ -4,7 +4,7 @@ import { addExtensions, type NewExtensions } from '../core/extensions.js';
 import { checkText, InvalidValue } from '../core/validation.js';
 import { publishedEvents } from '../outbox/retention.js';
 import { firstRows, isUnclaimed, literalOf, type Parameter, statementOf } from '../postgres/sql.js';
-import { afresh } from '../queue/ordered.js';
+import { resetSubject } from '../queue/ordered.js';
 import { repeats } from '../queue/timers.js';
 
 /** Which events `erase` is about. If you give both fields, an event must match both. */
@@ -144,7 +144,7 @@ const hasAll = ({ extensions = [] }: Filter, parameter: Parameter, has: Target['
 
 type Step = Readonly<Record<'deleted' | 'matching', number | string>>;
 
-/** SQL: the name of a consumer is that of its service, followed by a dot or a space if there is more. */
+/** SQL: a consumer's name is its service's name, followed by a dot or a space if there is more. */
 const isOwn = (owner: string, { service }: Filter): string => `substring(${owner} from '^[^. ]*') = ${literalOf(service)}`;
 
 const hasSubject = ({ subject }: Filter, parameter: Parameter): string =>
@@ -180,7 +180,7 @@ async function* eraseRows(database: Queryable, target: Target, filter: Filter): 
   }
 }
 
-/** The events of ordered consumers. The others of a subject get new positions, because its positions must have no gaps. */
+/** The events of ordered consumers. A subject's remaining events get new positions, because its positions must have no gaps. */
 async function* eraseOrdered(database: Queryable, filter: Filter): AsyncGenerator<Step> {
   for (let last: string | null | undefined = '00000000-0000-0000-0000-000000000000'; last;) {
     const after: string = last;
@@ -212,7 +212,7 @@ async function* eraseOrdered(database: Queryable, filter: Filter): AsyncGenerato
                 where subject_id = any (array(select id from locked)) and subject_id = id and held_events.position = change.position and not is_match),
               emptied as (delete from eventing.held_subjects where id = any (array(select key from subject where kept = 0))),
               restarted as (
-                update eventing.held_subjects set head = tail + 1, tail = tail + kept, ${afresh} from subject
+                update eventing.held_subjects set head = tail + 1, tail = tail + kept, ${resetSubject} from subject
                 where id = key and kept > 0 and loses_first),
               shortened as (
                 update eventing.held_subjects set head = tail + 1, tail = tail + kept from subject where id = key and kept > 0 and not loses_first)

@@ -131,7 +131,7 @@ const readStatus = async (database: Queryable, job: JobKey, first: Ended | undef
   const queued = await readQueued(database, job);
   // The job may have ended between the two statements.
   const ended = queued ? first : await readEnded(database, job);
-  // The row of a failed job stays until its dead letter is stored, or for as long as that holds its subject. A redriven job has no earlier failure.
+  // The row of a failed job stays until its dead letter is stored, or while the dead letter holds its subject. A redriven job has no earlier failure.
   const hasFailed = ended?.state === 'failed' && (queued?.firstFailedAt ?? Infinity) <= ended.endedAt;
   if (!queued || hasFailed) return ended && statusOf(ended);
   const { isRunning, counts, error } = queued;

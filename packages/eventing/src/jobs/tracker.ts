@@ -75,7 +75,7 @@ export class Tracker {
       if ((await this.findCancelled(attempt)).length > 0 && this.running.has(attempt)) attempt.abandon(new JobCancelled());
     };
     await Promise.all([...this.running].map(abort));
-    // A job that is being settled is passed over, so a cancellation is applied several times.
+    // A job that is being settled is skipped, so a cancellation is applied several times.
     await database.query({
       text: `with fresh as (
                update eventing.job_results set is_new_cancellation = ended_at > now() - interval '5 seconds' where ctid = any (array(
@@ -134,12 +134,12 @@ export class Tracker {
                  where event_id = job.id and source = job.source and consumer = $1::text and state = 'cancelled' offset 0)`,
         values: [
           consumer,
-          JSON.stringify(events.map(({ source, id }, place) => ({ place, source: storable(source), id: storable(id) }))),
+          JSON.stringify(events.map(({ source, id }, index) => ({ place: index, source: storable(source), id: storable(id) }))),
         ],
       })
       .catch(throwOutage);
-    const places = new Set(rows.map(({ place }) => Number(place)));
-    return events.map((_, place) => places.has(place));
+    const cancelled = new Set(rows.map(({ place }) => Number(place)));
+    return events.map((_, index) => cancelled.has(index));
   });
 
   /** The statement returns a row for each job that it has recorded. */

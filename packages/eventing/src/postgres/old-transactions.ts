@@ -1,7 +1,7 @@
 import type { Queryable } from '../core/database-client.js';
 import type { Problem } from '../core/ports.js';
 
-/** Fewer finished rows cost a poll only milliseconds. */
+/** Below this many finished rows, a poll is only milliseconds slower. */
 const harmfulRows = 10_000;
 
 interface Row extends Record<'pid' | 'seconds' | 'dead', number | string> {
@@ -17,7 +17,7 @@ interface Row extends Record<'pid' | 'seconds' | 'dead', number | string> {
  * tolerates a fifth of a table. A transaction in another database counts once it has written.
  *
  * PostgreSQL hides the times of other roles' transactions, but not their ids. Samples are written every 15 seconds, so the first sample that is
- * newer than such an id tells its least age.
+ * newer than such an id gives its minimum age.
  */
 export const readOldTransactionProblems = async (database: Queryable, oldSeconds = 300): Promise<readonly Problem[]> => {
   const rows = await database.query<Row>({

@@ -1,7 +1,7 @@
 import type { Queryable } from '../core/database-client.js';
 import { after } from './sql.js';
 
-// `consumer` is SERVICE or SERVICE.NAME. A pause holds for its events, timers and schedules.
+// `consumer` is SERVICE or SERVICE.NAME. A pause applies to its events, timers and schedules.
 
 export interface Pause {
   readonly consumer: string;
@@ -54,7 +54,7 @@ export const resumeConsumer = async (database: Queryable, consumer: string): Pro
   return (await database.query({ text, values: [consumer] })).length > 0;
 };
 
-/** The pauses that hold now, of one service or of all. */
+/** The active pauses, of one service or of all. */
 export const listPauses = async (database: Queryable, service?: string): Promise<readonly Pause[]> => {
   const rows = await database.query<{ consumer: string; since: number | string; until: number | string | null }>({
     text: `select consumer, (extract(epoch from since) * 1000)::float8 as since,

@@ -21,7 +21,7 @@ const parts = 50;
 const now = '(extract(epoch from now()) * 1000)::float8';
 const serializationFailure = '40001';
 
-/** When `for update` has waited for another instance, it returns the row as that one has left it. A subquery of `set` could see the older one. */
+/** When `for update` has waited for another instance, it returns the row as that instance left it. A subquery of `set` could see the older one. */
 const textOf = ({ perMs }: RateLimit): string => `
   with locked as materialized (select slots from eventing.rates where consumer = $1::text for update),
   kept as (
@@ -57,7 +57,7 @@ export const slotsOf = (database: Queryable, consumer: string, holder: string, l
           values: [consumer],
         });
       } catch (error) {
-        // Where REPEATABLE READ is the default, another instance was first.
+        // Where REPEATABLE READ is the default, this means that another instance inserted the row first.
         if (sqlStateOf(error) !== serializationFailure) throw error;
       }
     }

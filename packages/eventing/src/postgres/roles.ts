@@ -14,7 +14,7 @@ export const withRole = async <Tx>(
   if (ofHandler !== role) await switchRole(transaction, ofHandler);
 };
 
-/** Takes a role until the transaction ends. Resolves with the earlier one. */
+/** Switches to a role until the transaction ends. Resolves with the previous role. */
 const switchRole = async <Tx>(transaction: HandlerTransaction<Tx>, role: string): Promise<string> => {
   const [row] = await transaction.query<{ earlier: string }>({
     name: 'switch-role',

@@ -10,7 +10,7 @@ export interface Source {
   readonly claimMs: number;
   /** While it is false, `claim` is not called. Call `wake` of the loop when it turns true. */
   readonly hasRoom: boolean;
-  /** Whether it is storing the outcome of work. */
+  /** Whether the source is storing the outcome of work. */
   readonly isSettling?: boolean;
   /** SQL: a query for the time when the first unclaimed work is due. Unless `isThorough`, it may leave out work that is long overdue. */
   firstDue(parameter: Parameter, isThorough: boolean): string;
@@ -18,7 +18,7 @@ export interface Source {
   found?(due: number, inMs: number): void;
   /** Claims due work and begins it. Resolves with the milliseconds until more is due, or Infinity. Calls do not overlap. */
   claim(): Promise<number>;
-  /** Extends the claims that it has in hand. */
+  /** Extends the claims of its jobs in flight. */
   renew(): Promise<unknown>;
   readonly onError: (error: unknown) => void;
 }
@@ -34,14 +34,14 @@ interface State {
 export const claimMark = '/* eventing claims */';
 
 const pollMs = 1_000;
-/** A thorough poll passes over finished rows that an old transaction keeps. It gets one part in this many of the time. */
+/** A thorough poll also scans the finished rows that an old transaction retains, so it may take only 1/20 of the time. */
 const thoroughShare = 20;
-/** Only a thorough poll finds expired claims. One that has waited for a connection must not put off the next for minutes. */
+/** Only a thorough poll finds expired claims. If it had to wait for a connection, that must not delay the next one for minutes. */
 const longestThoroughPauseMs = 3_000;
-/** A claim whose result has not arrived after this many times its duration is ended. By default, its process has given it up by then. */
+/** A claim statement is terminated if it hangs for this many times `claimMs`. By default, its process has given up on it by then. */
 const silentAfterClaims = 6;
 
-/** Tells all sources of a service when to claim, and renews their claims. One statement a second finds the due work of all. */
+/** Tells all sources of a service when to claim, and renews their claims. One statement per second finds the due work of all sources. */
 export class ClaimLoop {
   private readonly sources = new Map<Source, State>();
   private readonly signal = new Signal();
@@ -98,14 +98,14 @@ export class ClaimLoop {
     return [...this.sources.keys()].some(({ isSettling }) => isSettling);
   }
 
-  /** Neither claims nor polls until `goOn`. Resolves when those that run have ended. */
+  /** Neither claims nor polls until `resume`. Resolves when running claims and polls have ended. */
   async hold(): Promise<void> {
     this.holds += 1;
     await Promise.all([this.polling, ...[...this.sources.values()].map(async ({ claiming }) => claiming)]);
   }
 
   /** Due times may have changed in any way since `hold`. */
-  goOn(): void {
+  resume(): void {
     this.holds -= 1;
     this.pollAt = this.thoroughAt = 0;
     this.wake();
@@ -114,7 +114,7 @@ export class ClaimLoop {
   private async run(): Promise<void> {
     this.isRunning = true;
     this.pollAt = performance.now() + pollMs;
-    // Sources that are added together, and places that become free together, share a turn.
+    // Sources that are added together, and slots that become free together, share one pass of the loop.
     for (await nextTurn(); this.sources.size > 0; await nextTurn()) {
       if (this.holds > 0) {
         await this.signal.wait(pollMs);
@@ -171,7 +171,7 @@ export class ClaimLoop {
     await this.endSilentClaims(silentAfterClaims * Math.min(...sources.map(({ claimMs }) => claimMs)));
   }
 
-  /** A claim that waits for its process locks its rows, and all other claims skip them. */
+  /** A claim statement whose client hangs keeps its rows locked, so all other claims would skip them. */
   private async endSilentClaims(ms: number): Promise<void> {
     if (performance.now() - this.checkedClaimsAt < ms) return;
     this.checkedClaimsAt = performance.now();

@@ -24,7 +24,7 @@ export const jobsColumns = {
   afterLastFailure: 'dead-letter',
 } as const satisfies Partial<QueueTable>;
 
-/** The events of a consumer without `ordered`. Events and timers have an index each, so that a search for one kind passes no backlog of the other. */
+/** The events of a consumer without `ordered`. Events and timers have an index each, so that a search for one kind never scans a backlog of the other. */
 export const eventsTable: QueueTable = {
   ...jobsColumns,
   kind: 'events',

@@ -1,27 +1,27 @@
 const longestMs = 20;
 
 /**
- * Lets finished jobs wait for each other, so that one statement completes many. The wait grows with the number of jobs that the last one
- * gathered, so it is short at low rates. It ends early when half of the jobs in flight have finished, because their room is needed for the next
+ * Lets finished jobs wait for each other, so that one statement completes many. The wait grows with the number of jobs in the previous
+ * batch, so it is short at low rates. It ends early when half of the jobs in flight have finished, because their slots are needed for the next
  * claim, and later jobs of their subjects or groups may be waiting for them.
  */
 export class Gathering {
   private readonly waiting: (() => void)[] = [];
   private timer: NodeJS.Timeout | undefined;
-  private gathered = 1;
+  private lastSize = 1;
 
   /** `unfinished` is the number of jobs that may still join. */
   join(unfinished: number): Promise<void> {
     return new Promise((resolve) => {
       if (this.waiting.push(resolve) >= unfinished) this.release();
-      else this.timer ??= setTimeout(this.release, Math.min(2 * this.gathered - 1, longestMs));
+      else this.timer ??= setTimeout(this.release, Math.min(2 * this.lastSize - 1, longestMs));
     });
   }
 
   private readonly release = (): void => {
     clearTimeout(this.timer);
     this.timer = undefined;
-    this.gathered = this.waiting.length;
+    this.lastSize = this.waiting.length;
     for (const resolve of this.waiting.splice(0)) resolve();
   };
 }

@@ -29,7 +29,7 @@ export interface HeldCounts {
 type Row = Record<'source' | 'subject' | 'events' | 'event' | 'type' | 'error' | 'failed', string> &
   Record<'next' | 'letter', string | null>;
 
-/** The most held subjects of a consumer that are counted, or looked at for a list. */
+/** The maximum number of a consumer's held subjects that a count or a list reads. */
 const mostSubjects = 5_000;
 
 /** SQL: held subjects of the consumer $1, in the order of an index: those that a dead letter holds come first. */
@@ -114,10 +114,10 @@ export const keepRecordsOfHeld = async (
   cutoff: string,
   signal: AbortSignal,
 ): Promise<void> => {
-  type Place = Record<'subject' | 'position', string>;
-  let after: Place | undefined = { subject: '00000000-0000-0000-0000-000000000000', position: '0' };
+  type Cursor = Record<'subject' | 'position', string>;
+  let after: Cursor | undefined = { subject: '00000000-0000-0000-0000-000000000000', position: '0' };
   while (after && !signal.aborted) {
-    const edges: readonly Place[] = await database.query<Place>({
+    const edges: readonly Cursor[] = await database.query<Cursor>({
       text: `with event as (
                ${firstRows(
                  `select subject_id, position, event_id from eventing.held_events

@@ -33,7 +33,7 @@ import type { Job } from './table.js';
 export interface LaneOptions {
   readonly group: GroupOptions | undefined;
   readonly priorityBy: string | undefined;
-  /** The most jobs of one handler call. */
+  /** The maximum number of jobs per handler call. */
   readonly batchSize: number;
   readonly isTimers: boolean;
   readonly decode: (message: Message) => CloudEvent;
@@ -57,7 +57,7 @@ interface NewRow extends MessageRow, Record<'due' | 'now' | 'found', number | st
 }
 
 const timerPriority = 10;
-/** One statement sorts at most `rows`, and passes at most `passed`. Claims wait `longestMs` for a large backlog to be sorted. */
+/** One statement sorts at most `rows`, and scans at most `passed`. Claims wait `longestMs` for a large backlog to be sorted. */
 const sorting = { rows: 500, passed: 10_000, bytes: 4 * 1024 * 1024, longestMs: 5_000, pauseMs: 100 };
 const serializationFailure = '40001';
 /** How far thorough polls look back for new events, and how often they look at all of them. */

@@ -15,7 +15,7 @@ export interface Arrival {
 }
 
 /** SQL: the assignments for a subject whose first event has changed. */
-export const afresh =
+export const resetSubject =
   'due = now(), claim = null, rounds = 0, error = null, first_failed_at = null, letter_id = null, postponed = null';
 
 /** The JSON for `holdRows`. It has each message once, however many consumers get it. */
@@ -70,7 +70,7 @@ const removeFirst = (condition: string): string => `
       select (select ctid from eventing.held_events where subject_id = finished.id and position = finished.head) from finished))),
   emptied as (delete from eventing.held_subjects where id = any (array(select id from finished where head = tail))),
   advanced as (
-    update eventing.held_subjects set head = head + 1, ${afresh} where id = any (array(select id from finished where head < tail)))`;
+    update eventing.held_subjects set head = head + 1, ${resetSubject} where id = any (array(select id from finished where head < tail)))`;
 
 /** SQL: a value of the first event of a subject. It is null if that event was added after the statement had begun. */
 const ofFirstEvent = (value: string): string =>
@@ -121,7 +121,7 @@ export const retryHeldEvent = async (
 ): Promise<boolean> => {
   if (!isUuid(letterId)) return false;
   const rows = await database.query({
-    text: `with freed as (update eventing.held_subjects set ${afresh} where ${isHeldByLetter} returning id, head),
+    text: `with freed as (update eventing.held_subjects set ${resetSubject} where ${isHeldByLetter} returning id, head),
            replaced as (
              update eventing.held_events set body = coalesce(decode($3::text, 'base64'), body), envelope = coalesce($4::text, envelope)
              from freed where subject_id = freed.id and position = freed.head)
@@ -132,7 +132,7 @@ export const retryHeldEvent = async (
 };
 
 /**
- * Deletes the event of a dead letter, so that later events of its subject go on. Resolves with false when the letter holds no subject.
+ * Deletes the event of a dead letter, so that later events of its subject can run. Resolves with false when the letter holds no subject.
  * An inbox record without tries keeps a repeat of the event from taking effect after them.
  */
 export const discardHeldEvent = async (database: Queryable, consumer: string, letterId: string): Promise<boolean> => {

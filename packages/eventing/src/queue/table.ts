@@ -16,7 +16,7 @@ export interface QueueTable {
   readonly keyType: 'uuid' | 'text';
   /** The condition for the rows whose keys are in an array, if `key = any (…)` does not reliably use the right index. */
   readonly hasKeyIn?: (keys: string) => string;
-  /** Text that changes when the row goes on to hold another job. */
+  /** Text that changes when the row is reused for another job. */
   readonly jobId: string;
   /** When the job is due. */
   readonly due: string;
@@ -83,7 +83,7 @@ export interface Job {
   readonly due: number;
   /** The key of its group, if its consumer claims from lanes. */
   readonly group?: string | undefined;
-  /** Rounds of attempts that had failed when it was claimed. */
+  /** The number of deliveries that had failed when the job was claimed. */
   readonly rounds: number;
   /** Undefined when there is nothing to handle yet. The job is then released. */
   readonly message: Message | undefined;

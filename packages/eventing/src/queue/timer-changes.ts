@@ -37,7 +37,7 @@ const takeKey = (...tables: readonly QueueTable[]): string =>
 const due = `to_timestamp(coalesce(floor(extract(epoch from statement_timestamp()) * 1000) + ceil($5::text::float8), $4::text::float8) / 1000)`;
 
 // A timer that replaces a running one can inherit its claim, and then waits for that handler. It notes that claim in its JSON, because it
-// could not be told from a running timer otherwise. With `ifExists: 'keep'`, the note continues with the id of the claimed timer, because that
+// would otherwise look like a running timer. With `ifExists: 'keep'`, the note continues with the id of the claimed timer, because that
 // timer must still run even if it has only been prefetched. Otherwise constant calls could postpone a timer forever.
 const underClaim = (envelope: string, keepsExisting = false): string =>
   `coalesce(left(${envelope}, -1) || ',"under":"' || jobs.claim || ${keepsExisting ? `' ' || jobs.id` : `''`} || '"}', ${envelope})`;

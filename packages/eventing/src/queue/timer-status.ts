@@ -11,7 +11,7 @@ export interface TimersStatus {
 }
 
 export const readTimersStatus = async ({ database, service }: ServiceLog, { delays }: RetryPolicy): Promise<TimersStatus> => {
-  // A timer that has failed is due again within twice its delay. A later limit would read the many timers that are only set.
+  // A timer that has failed is due again within twice its delay. A later limit would read the many timers that have never run.
   // PostgreSQL before 17 cannot subtract the time of a stopped timer.
   const first = (condition: string): string =>
     `(select error from eventing.timers where service = $1::text and ${condition} order by due limit ${mostCounted})`;

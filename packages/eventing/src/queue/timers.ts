@@ -7,7 +7,7 @@ import { envelopeOf } from './stored-messages.js';
 import type { QueueTable } from './table.js';
 
 // The timers of the default consumer are rows of eventing.timers. Those of named consumers are rows of eventing.jobs with `service` and `key`. A
-// key is unique within its service over both tables. A timer's `id` is that of its event, and a key that is set again gets another id.
+// key is unique within its service over both tables. A timer's `id` is its event's id, and a key that is set again gets another id.
 
 /** A key that is set again gets another id. */
 export interface TimerId {
@@ -61,7 +61,7 @@ export const recordFired = (rows: string, consumer: 'service' | 'consumer'): str
   `insert into eventing.fired_timers (subject, id, consumer, key, type)
    select subject, id, ${consumer}, key, type from ${rows} on conflict do nothing`;
 
-/** A timer that is set again keeps the claim of the one that it replaces, so it waits for a handler that is still running. */
+/** A timer that is set again keeps the claim of the timer that it replaces, so it waits for a handler that is still running. */
 export const namedTimersTable: QueueTable = {
   ...jobsColumns,
   kind: 'named-timers',

@@ -15,7 +15,7 @@ interface SurveyRow extends Record<'first' | 'last' | 'oldest' | 'edge' | 'delet
   readonly count: number | string;
 }
 
-/** Counts the events that are committed now, and finds where they are. */
+/** Counts the events that are committed now, and finds their first and last position. */
 export const surveyLog = async (database: Queryable, selection: Selection): Promise<Survey> => {
   const { newest } = await readMark(database);
   const plan: Survey = { ...selection, total: 0, oldest: null, deletedUntil: null, position: '0', last: '0' };

@@ -38,7 +38,7 @@ export interface ReplayResult {
 /** The service whose events are replayed. When an operator requests the replay, only its name is known. */
 interface Publisher {
   readonly service: string;
-  /** The database that knows the consumer. Default: that of the service. */
+  /** The database that knows the consumer. Default: the service's database. */
   readonly consumers?: Queryable;
   /** The inbox retention to assume for a consumer whose own setting is unknown. */
   readonly inboxMs?: number | undefined;
@@ -73,7 +73,8 @@ export const planReplay = async (database: Queryable, publisher: Publisher, opti
 const checked = (options: ReplayOptions, now: number): Required<ReplayOptions> => {
   const { to, since, types, force = false, ...others }: Partial<Record<keyof ReplayOptions, unknown>> = { ...options };
   const [unknown] = Object.keys(others);
-  if (unknown !== undefined) throw new InvalidValue(`${unknown}: is not an option of a replay. It takes to, since, types and force`);
+  if (unknown !== undefined)
+    throw new InvalidValue(`${unknown}: is not an option of a replay. It takes to, since, types and force`);
   if (typeof to !== 'string' || !/^[a-z\d][\w-]{0,62}(\.[\w-]{1,63})?$/i.test(to))
     throw new InvalidValue('to: must be the name of one consumer: SERVICE or SERVICE.NAME');
   if (!(since instanceof Date && since.getTime() >= 0)) throw new InvalidValue('since: must be a Date from the year 1970 on');

@@ -157,10 +157,10 @@ class RunningReplay {
       const page = await readReplayPage(database, this.replay, this.read.position, window - route.waiting);
       await this.checkInbox(page);
       await this.save();
-      this.checkGoing();
+      this.throwIfStopped();
       const confirms = this.send(route, page);
       if (!('confirmsWhenHandled' in bus)) await confirms;
-      this.checkGoing();
+      this.throwIfStopped();
       const { length } = page.entries;
       if (length === 0) continue;
       this.reason = null;
@@ -246,7 +246,7 @@ class RunningReplay {
     return new Obstacle(route.waiting, `Events are waiting in the queue of ${to}. Check that it runs and is not paused`);
   }
 
-  /** How many events may wait, by what the consumer has taken since the last page. */
+  /** How many events may wait, based on what the consumer has taken since the last page. */
   private windowAt(waiting: number): number {
     const { previous } = this;
     if (!previous) return this.replay.error === null ? windows.first : windows.smallest;
@@ -254,12 +254,12 @@ class RunningReplay {
     return Math.max(windows.smallest, Math.min(handled, 2 * previous.window, windows.largest));
   }
 
-  /** Polls `look` until it finds no obstacle. An obstacle that does not shrink is shown to operators, and later reported to `onError`. */
-  private async waitFor<Result>(look: () => Promise<Result | Obstacle>): Promise<Result> {
+  /** Polls `check` until it finds no obstacle. An obstacle that does not shrink is shown to operators, and later reported to `onError`. */
+  private async waitFor<Result>(check: () => Promise<Result | Obstacle>): Promise<Result> {
     let smallest = { size: Infinity, at: 0, isReported: false };
-    for (let looks = 0; ; looks += 1) {
-      this.checkGoing();
-      const found = await look();
+    for (let polls = 0; ; polls += 1) {
+      this.throwIfStopped();
+      const found = await check();
       if (!(found instanceof Obstacle)) return found;
       if (found.size < smallest.size) smallest = { size: found.size, at: performance.now(), isReported: false };
       const ms = performance.now() - smallest.at;
@@ -268,12 +268,12 @@ class RunningReplay {
         smallest.isReported = true;
         this.report(found.reason);
       }
-      await pausedFor(pauseBefore(looks, 1, lookMs), this.stopping.signal);
+      await pausedFor(pauseBefore(polls, 1, lookMs), this.stopping.signal);
     }
   }
 
-  /** After a failure, no later event may be sent: it could overtake one of its subject. */
-  private checkGoing(): void {
+  /** After a failure, no later event may be sent: it could overtake an earlier event of its subject. */
+  private throwIfStopped(): void {
     this.stopping.signal.throwIfAborted();
     if (this.failures.length > 0) throw this.failures[0];
   }

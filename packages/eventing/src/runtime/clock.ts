@@ -35,8 +35,8 @@ const longestLookMs = 1_000;
 /**
  * The time of a service, which tests can move forward.
  *
- * - The offset is stored in the database. So it lasts over a restart, and ends with the schema.
- * - Services of this process move together when they share a database, or hear each other without a broker.
+ * - The offset is stored in the database. So it survives a restart, and ends with the schema.
+ * - Services of this process move together when they share a database, or exchange events without a broker.
  * - An instance that does not run follows the time of its database.
  * - Time moves in steps, from one due time to the next, and only while no work is due or running.
  */
@@ -155,7 +155,7 @@ const advance = async (member: Member, ms: number): Promise<void> => {
   };
   await checkNoneOutside(group());
   for (let left = ms; ;) {
-    const { nextMs } = await untilQuiet(() => lookAt(group()), 2);
+    const { nextMs } = await untilQuiet(() => readNextDueOf(group()), 2);
     if (left === 0) return;
     const step = Math.min(left, Math.ceil(nextMs));
     await move(group(), step);
@@ -174,10 +174,10 @@ const checkNoneOutside = async (group: readonly Member[]): Promise<void> => {
 };
 
 /** `nextMs` is the time until work is due. The instances of a consumer share its rate limit, so if one of them must wait, all do. */
-const lookAt = async (group: readonly Member[]) => {
-  const looks = await Promise.all(group.map(({ runtime }) => runtime.lookAhead()));
+const readNextDueOf = async (group: readonly Member[]) => {
+  const states = await Promise.all(group.map(({ runtime }) => runtime.readNextDue()));
   const consumers = groupBy(
-    looks.flatMap((look) => look.consumers),
+    states.flatMap((state) => state.consumers),
     ({ consumer }) => consumer,
   );
   const waits = [...consumers.values()].map((instances) => {
@@ -185,7 +185,7 @@ const lookAt = async (group: readonly Member[]) => {
     return Math.max(Math.min(...instances.map(({ dueMs }) => dueMs)), ...instances.map(({ limitedMs }) => limitedMs));
   });
   const nextMs = Math.min(...waits);
-  const isIdle = nextMs > 0 && looks.every(({ isPublishing }) => !isPublishing);
+  const isIdle = nextMs > 0 && states.every(({ isPublishing }) => !isPublishing);
   return { isIdle, nextMs, revision: group.map(({ runtime }) => runtime.revision).join() };
 };
 
@@ -203,6 +203,6 @@ const move = async (group: readonly Member[], ms: number): Promise<void> => {
       for (const member of members) member.offsetMs = offsetMs;
     }
   } finally {
-    for (const { runtime } of group) runtime.loop.goOn();
+    for (const { runtime } of group) runtime.loop.resume();
   }
 };

@@ -114,7 +114,7 @@ export class Presence {
   }
 }
 
-/** Without a broker, events reach only the handlers of the process that publishes them. Takes the instances of one service. */
+/** Without a broker, events reach only the handlers of the process that publishes them. Expects the instances of one service. */
 export const problemsWithoutBroker = (instances: readonly Instance[]): readonly Problem[] => {
   const leader = instances.find(({ isLeader }) => isLeader);
   if (leader?.transport !== 'process') return [];

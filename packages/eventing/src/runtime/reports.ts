@@ -48,19 +48,19 @@ export class Reports {
     if (this.unrouted.has(type) || this.unrouted.size >= mostUnroutedTypes) return;
     this.unrouted.add(type);
     const since = new Date(Date.parse(time) - republishMarginMs).toISOString();
-    const cure = hasBroker
+    const advice = hasBroker
       ? 'no queue. Start its subscriber, or list it in `subscribers`'
       : 'no handler in this process. Add one, or set `broker`';
     const command = `npx @ordermill/eventing republish --service ${this.service} --since ${since}`;
     this.report(
       new Error(
-        `${type} ${id} reached ${cure}. If no service needs it, set reportUnrouted: false. To send it again, run: ${command}`,
+        `${type} ${id} reached ${advice}. If no service needs it, set reportUnrouted: false. To send it again, run: ${command}`,
       ),
       { part: 'relay', ...contextOf(event) },
     );
   }
 
-  /** An attempt that an outage has prevented has no number. */
+  /** An attempt that was prevented by an outage has no number. */
   private reportFailure(what: string, failure: Failure, consumer: string, about: Partial<ErrorContext> | undefined): void {
     const known = { ...(failure.tries > 0 && { attempt: failure.tries }), ...about };
     this.report(new Error(`${what}: ${failure.error}`, { cause: errorOf(failure) }), { part: 'handler', consumer, ...known });

@@ -52,7 +52,7 @@ export interface RuntimeOptions {
   readonly longestConfirmMs: number;
   readonly onFailure: (outcome: Failed, event: CloudEvent | undefined, consumer: string) => void;
   readonly onTimerFailure: NonNullable<TimersOptions['onFailure']>;
-  /** Called with every other error. The part continues. */
+  /** Called with every other error. The part that failed keeps running. */
   readonly onError: (error: unknown, part: 'relay' | 'consumer' | 'timers' | 'retention' | 'samples', consumer?: string) => void;
 }
 
@@ -284,10 +284,10 @@ export class Runtime {
   }
 
   /** For `advance`: whether events of this service are on their way, and when its consumers have work. */
-  async lookAhead(): Promise<{ readonly isPublishing: boolean; readonly consumers: readonly NextDue[] }> {
+  async readNextDue(): Promise<{ readonly isPublishing: boolean; readonly consumers: readonly NextDue[] }> {
     const isPublishing = await hasPendingEvents(this.log.database, this.log.service);
     if (isPublishing) this.relay.wake();
-    return { isPublishing, consumers: await Promise.all(this.consumers.map((consumer) => consumer.lookAhead())) };
+    return { isPublishing, consumers: await Promise.all(this.consumers.map((consumer) => consumer.readNextDue())) };
   }
 
   /** Called when the relay has filled these consumers' tables. Also wakes other instances, which may have free slots even if this one is running. */

@@ -25,7 +25,7 @@ interface Decided {
 const mostUndoBytes = 8 * 1024 * 1024;
 const longestDeadlineMs = 36_500 * 86_400_000;
 
-/** The `saga` that a handler gets. It gathers the handler's calls, and writes nothing. */
+/** The `saga` that a handler gets. It records the handler's calls, and writes nothing. */
 export class Decision<Tx> {
   readonly subject: string;
   readonly attempt: number;

@@ -65,7 +65,7 @@ export class EarlyEvents {
     return this.events.find((event) => event.id === id);
   }
 
-  /** The number of events whose turn comes before that of `own`, or before that of a new event. */
+  /** The number of events that are ahead of `own`, or ahead of a new event. */
   countAhead(own?: EarlyEvent): number {
     return this.events.slice(0, own && this.events.indexOf(own)).filter(({ status }) => status === 'offered').length;
   }
@@ -82,7 +82,9 @@ export class EarlyEvents {
   async add(event: CloudEvent): Promise<void> {
     const { consumer, subject } = this.saga;
     if (this.events.length >= mostEvents)
-      throw new Error(`${mostEvents} early events are waiting for the saga ${consumer} of "${subject}", and it can store no more`);
+      throw new Error(
+        `${mostEvents} early events are waiting for the saga ${consumer} of "${subject}", and it can store no more`,
+      );
     const [id, type] = [earlyIdOf(event), storable(event.type)];
     await this.run(
       `insert into eventing.saga_events (consumer, subject, id, event_id, type, body)
@@ -115,8 +117,8 @@ export class EarlyEvents {
   /** Offers the first events that the current step handles. `hasMoved` means that an event has taken effect, so the next one is due now. */
   async offerNext(takes: (type: string) => boolean, hasMoved: boolean): Promise<void> {
     const next = this.events.filter(({ type, status }) => status !== 'failed' && takes(type)).slice(0, offeredAhead);
-    for (const [place, event] of next.entries())
-      if (event.status === 'waiting' || (place === 0 && hasMoved)) await this.offer(event, place);
+    for (const [index, event] of next.entries())
+      if (event.status === 'waiting' || (index === 0 && hasMoved)) await this.offer(event, index);
   }
 
   async offer(early: EarlyEvent, ahead: number): Promise<void> {

@@ -130,7 +130,7 @@ class Step<Tx> {
     const ahead = early.countAhead(stored);
     if (ahead > 0) return early.offer(stored, ahead);
     const event = await early.read(stored);
-    // An operator can have corrected the data of its dead letter.
+    // An operator may have corrected the data of its dead letter.
     if (event) await this.handle({ ...event, data: timer.data }, handler, stored);
   }
 

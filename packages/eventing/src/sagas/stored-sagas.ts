@@ -28,7 +28,7 @@ export interface StoredSaga {
   readonly since: string;
   readonly startedAt: string | null;
   readonly deadline: string | null;
-  /** Why it has failed. */
+  /** Why the saga failed. */
   readonly reason: string | null;
   /** Only with `withState`. */
   readonly state?: object;
@@ -40,7 +40,7 @@ export interface SagaFilter {
   readonly step?: string | undefined;
   /** Leaves out `done` and `failed`. */
   readonly onlyRunning?: boolean | undefined;
-  /** The least time in the present step. */
+  /** The minimum time in the current step. */
   readonly olderThanMs?: number | undefined;
   /** 1 to 1,000. Default 100. */
   readonly limit?: number | undefined;
@@ -137,7 +137,7 @@ export const listSagas = async (
       consumer,
       step === undefined ? null : storable(step),
       olderThanMs === undefined ? null : `${olderThanMs}`,
-      ...placeOf(cursor),
+      ...parseCursor(cursor),
       limit,
     ],
   );
@@ -148,7 +148,7 @@ export const listSagas = async (
   };
 };
 
-const placeOf = (cursor: unknown): readonly [since: string, subject: string] => {
+const parseCursor = (cursor: unknown): readonly [since: string, subject: string] => {
   if (cursor === undefined || cursor === null) return ['-infinity', ''];
   const text = typeof cursor === 'string' ? Buffer.from(cursor, 'base64url').toString() : '';
   const since = text.slice(0, 24);

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-// dc502a1 lacks some exports, which a named import would not survive.
+// The third 0.1.0 lacks some exports, which a named import would not survive.
 import * as library from '@ordermill/eventing';
 import type { Client } from './clients.js';
 import type { Journal } from './journal.js';

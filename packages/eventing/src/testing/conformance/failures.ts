@@ -34,7 +34,7 @@ export const failure = (open: OpenBus): void => {
     deepStrictEqual(service.failures.all[0]?.failure.tries, testPolicy.immediateTries);
   });
 
-  it('retries at once, then after each delay with jitter, then parks the message with its error', async () => {
+  it('retries at once, then after each delay with jitter, then dead-letters the message with its error', async () => {
     const { bus, parked } = await open({ one: ['#'] });
     const { tries, failures } = await serve(bus, { handle: () => Promise.reject(new Error('never')) });
     const event = testEvent('stock.moved', 'one', 1);
@@ -66,7 +66,7 @@ export const failure = (open: OpenBus): void => {
     }
   });
 
-  it('retries after an outage, and parks nothing once the handler succeeds', async () => {
+  it('retries after an outage, and dead-letters nothing once the handler succeeds', async () => {
     const { bus, parked } = await open({ one: ['#'] });
     let left = 3;
     const unavailable = new DomainError('unavailable', 'gateway_unavailable', 'not now');
@@ -77,7 +77,7 @@ export const failure = (open: OpenBus): void => {
     deepStrictEqual(await parked('one', 0), []);
   });
 
-  it('parks a message at once after a DomainError', async () => {
+  it('dead-letters a message at once after a DomainError', async () => {
     const { bus, parked } = await open({ one: ['#'] });
     const { tries } = await serve(bus, { handle: () => Promise.reject(new DomainError('conflict', 'closed', 'it is closed')) });
     await publishSurely(bus, [testEvent('stock.moved', 'one', 1)]);
@@ -86,7 +86,7 @@ export const failure = (open: OpenBus): void => {
     strictEqual(tries.all.length, 1);
   });
 
-  it('parks a message with a very long error', async () => {
+  it('dead-letters a message with a very long error', async () => {
     const { bus, parked } = await open({ one: ['#'] });
     const handle = () => Promise.reject(new DomainError('conflict', 'long', 'é\0'.repeat(500_000)));
     await serve(bus, { handle });
@@ -107,7 +107,7 @@ export const poison = (open: OpenBus): void => {
     'an event from another source': [encodeEvent({ ...good, source: '/nobody' }), 'invalid'],
   };
   for (const [what, [body, reason]] of Object.entries(bodies)) {
-    it(`parks ${what} at once, and handles other messages`, async () => {
+    it(`dead-letters ${what} at once, and handles other messages`, async () => {
       const { bus, inject, parked } = await open({ one: ['#'] });
       const { handled } = await serve(bus);
       const [before, after] = [testEvent('stock.moved', 'two', 1), testEvent('stock.moved', 'two', 2)];

@@ -66,7 +66,7 @@ export const serve = async (bus: EventBus, options: ServiceOptions = {}): Promis
   const tries: TestService['tries'] = new Arrivals();
   const failures: TestService['failures'] = new Arrivals();
   const batches = new Arrivals<number>();
-  const inHand = { now: 0, most: 0 };
+  const inFlight = { now: 0, most: 0 };
 
   const run = async (event: CloudEvent): Promise<void> => {
     tries.add({ event, at: performance.now() });
@@ -81,14 +81,14 @@ export const serve = async (bus: EventBus, options: ServiceOptions = {}): Promis
   });
   const process: Processor = async (messages, signal) => {
     batches.add(messages.length);
-    inHand.now += 1;
-    inHand.most = Math.max(inHand.most, inHand.now);
+    inFlight.now += 1;
+    inFlight.most = Math.max(inFlight.most, inFlight.now);
     const outcomes = await processor(messages, signal);
-    inHand.now -= 1;
+    inFlight.now -= 1;
     return outcomes;
   };
   const consumer = await bus.subscribe({ service, patterns, process, batchSize });
-  return { consumer, handled: inbox.handled, tries, failures, batches, concurrency: () => inHand.most };
+  return { consumer, handled: inbox.handled, tries, failures, batches, concurrency: () => inFlight.most };
 };
 
 /** Blocks callers until it is opened. */

@@ -22,7 +22,7 @@ const absent = new Map<LocalService, Absence>();
 let change: Promise<void> | undefined;
 let resolveChange = (): void => undefined;
 
-/** Resolves when waiting events should look again. */
+/** Resolves when waiting events should check again. */
 export const nextChange = (): Promise<void> => (change ??= new Promise((resolve) => (resolveChange = resolve)));
 
 export const announceChange = (): void => {

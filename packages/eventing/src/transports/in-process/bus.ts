@@ -117,7 +117,7 @@ class InProcessReceiver implements Receiver, QueueListener {
   private readonly refused = new RefusedCopies();
   /** As with a broker, handlers run in the asynchronous context of their subscription, not in that of the publisher. */
   private readonly context = new AsyncResource('eventing');
-  private isGathering = false;
+  private isBatchScheduled = false;
   private prefetch: number;
 
   constructor(
@@ -153,8 +153,8 @@ class InProcessReceiver implements Receiver, QueueListener {
 
   /** Waits one turn of the event loop, so that events that are published together are handled together. */
   notify(): void {
-    if (this.isGathering || this.options.queue.length === 0) return;
-    this.isGathering = true;
+    if (this.isBatchScheduled || this.options.queue.length === 0) return;
+    this.isBatchScheduled = true;
     setImmediate(() => this.context.runInAsyncScope(() => this.take()));
   }
 
@@ -180,7 +180,7 @@ class InProcessReceiver implements Receiver, QueueListener {
   private take(): void {
     const { queue } = this.options;
     const { prefetch, batchSize, ordered } = this.subscription;
-    this.isGathering = false;
+    this.isBatchScheduled = false;
     if (!this.attached || (ordered && !queue.isFirst(this))) return;
     while (queue.length > 0 && this.working.size < this.prefetch) {
       const working: Promise<void> = this.handle(queue.take(prefetch === undefined ? batchSize : 1)).then(() => {
@@ -219,11 +219,11 @@ class InProcessReceiver implements Receiver, QueueListener {
         outcome.failure.error,
         attemptsAfter(delivery, outcome),
       );
-    if (outcome?.type === 'park') await this.parkOrRequeue(delivery, outcome.failure);
+    if (outcome?.type === 'park') await this.deadLetterOrRequeue(delivery, outcome.failure);
   }
 
   /** Retries until the dead letter is stored or the consumer is drained. */
-  private async parkOrRequeue(delivery: Delivery, failure: Failure): Promise<void> {
+  private async deadLetterOrRequeue(delivery: Delivery, failure: Failure): Promise<void> {
     const { queue, onError } = this.options;
     const { signal } = this.draining;
     for (let attempt = 0; ; attempt += 1) {

@@ -18,7 +18,7 @@ const restartMs = 2_000;
 
 /** The queues of `createEventing`, by namespace. Instances of a service share them. */
 const namespaces = new Map<string, Map<string, InProcessQueue>>();
-/** The queues of each shop. Two shops in one process have the same names, and must not hear each other. */
+/** The queues of each shop. Two shops in one process have the same names, and must not receive each other's events. */
 const shops = new Set<Map<string, InProcessQueue>>();
 
 /** A connection to the bus of the process. It routes as RabbitMQ does, by exchange and routing key. */
@@ -47,7 +47,7 @@ export class LocalBus extends InProcessEventBus {
     awaitService(service, Infinity);
   }
 
-  /** Events of one subject wait for each other, which keeps their order. When one is refused, those that wait for it are too. */
+  /** Events of one subject wait for each other, which keeps their order. If an event is refused, the events behind it are refused too. */
   override publish(event: CloudEvent, again = false): Promise<void> {
     return this.publishInTurn(withoutData(event), routedMessageOf(event, this.exchange, this.local.encode), again);
   }

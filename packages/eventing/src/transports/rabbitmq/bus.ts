@@ -97,8 +97,8 @@ export class RabbitMqEventBus extends EventBus {
   }
 
   /**
-   * Waits for a connection and for room in the window. Rejects with RefusedEvent when the broker or `encode` refuses the event, or an earlier one of
-   * its subject that is still here. Rejects with another error when the confirm is lost.
+   * Waits for a connection and for room in the window. Rejects with RefusedEvent when the broker or `encode` refuses the event, or an earlier pending
+   * event of its subject. Rejects with another error when the confirm is lost.
    */
   override publish(event: CloudEvent, _again?: boolean, copiedTo: readonly string[] = []): Promise<void> {
     const attributes = withoutData(event);
@@ -236,7 +236,7 @@ export class RabbitMqEventBus extends EventBus {
   private async restore(session: Session, isSettled: boolean): Promise<void> {
     const errors = await this.declaration.restore(session.model, { isSettled }).catch((error: unknown) => [error]);
     this.publisher.pump();
-    // A lost connection is reported by itself.
+    // A lost connection is reported separately.
     await setImmediate();
     if (session !== this.unblockedSession || this.closing.signal.aborted) return;
     for (const error of errors) if (!this.undeclared.includes(messageOf(error))) this.onError(error);

@@ -97,7 +97,7 @@ export const messageOf = (error: unknown): string => {
 const explain = (error: unknown, address: BrokerAddress): string => {
   const message = messageOf(error);
   const user = mechanismOf(address) === 'external' ? 'the user of the client certificate' : `the user "${address.username}"`;
-  // amqplib drops the broker's reason for this one.
+  // amqplib drops the broker's reason for this error.
   if (message.includes('Expected ConnectionOpenOk'))
     return `the virtual host "${address.vhost}" does not exist, ${user} has no permissions in it, or a limit of connections is reached`;
   if (message.includes('ACCESS_REFUSED')) return `${user} does not exist, or the password is wrong (${message})`;

@@ -20,7 +20,7 @@ export interface Session {
   readonly lost: Promise<Error>;
 }
 
-// A cluster answers no declaration until it has given up a silent node, which takes up to 75 seconds.
+// A cluster answers no declaration until it has given up on a silent node, which takes up to 75 seconds.
 const milliseconds = { close: 3_000, answer: 90_000 };
 
 /** A connection that is restored after every loss, until it is closed. */

@@ -5,7 +5,7 @@ import { closeChannel, type Session } from './connection.js';
 interface DeliveryChannelOptions {
   readonly session: Session;
   readonly queue: string;
-  /** The most unsettled messages. */
+  /** The maximum number of unsettled messages. */
   readonly prefetch: number;
   /** Whether a message may come from a series of crashes. Without it the channel starts with its full prefetch. */
   readonly isSuspect: ((message: ConsumeMessage) => boolean) | undefined;
@@ -23,7 +23,7 @@ const gatherAcksMs = 25;
  * whereas with a larger prefetch the innocent ones would reach the delivery limit too.
  */
 export class DeliveryChannel {
-  /** Settles when no more messages can arrive: resolves when the connection is lost, rejects when the channel or the queue is. */
+  /** Settles when no more messages can arrive: resolves when the connection is lost, rejects when the channel or the queue is lost. */
   readonly ended: Promise<unknown>;
   private readonly closing = new AbortController();
   /** The consumer at the broker. Its prefetch cannot change, so a change replaces it. */
@@ -46,7 +46,7 @@ export class DeliveryChannel {
     const { session } = options;
     this.wanted = options.prefetch;
     this.isCautious = options.isSuspect !== undefined;
-    setMaxListeners(0, this.closing.signal); // each message that is retried or parked adds a listener
+    setMaxListeners(0, this.closing.signal); // each message that is retried or dead-lettered adds a listener
     channel.on('error', () => undefined);
     channel.on('close', () => this.closing.abort());
     void session.lost.then(() => this.closing.abort());
@@ -77,7 +77,7 @@ export class DeliveryChannel {
     return this.options.session.model;
   }
 
-  /** RabbitMQ writes each acknowledgement to disk. So those of 25 ms are sent together, but at most a quarter of the prefetch. */
+  /** RabbitMQ writes each acknowledgement to disk. So they are batched for 25 ms, up to a quarter of the prefetch. */
   ack(message: ConsumeMessage): void {
     this.unsettled.delete(message.fields.deliveryTag);
     if (this.handled.push(message) >= this.wanted / 4) this.sendAcks();

@@ -124,7 +124,7 @@ export const historyOf = ({ fields, properties }: ConsumeMessage, now: Date): Hi
 };
 
 /** By default, RabbitMQ closes a channel whose message is not acknowledged within 30 minutes. */
-const longestInHandMs = 20 * 60_000;
+const longestInFlightMs = 20 * 60_000;
 const uuidPattern = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
 
 export const toMessage = (message: ConsumeMessage): Message => {
@@ -149,7 +149,7 @@ export const toMessage = (message: ConsumeMessage): Message => {
     ...(attempts > 0 && { attempts }),
     firstFailedAt,
     redelivered: fields.redelivered,
-    releaseAt: performance.now() + longestInHandMs,
+    releaseAt: performance.now() + longestInFlightMs,
     envelope,
     earlier,
   };

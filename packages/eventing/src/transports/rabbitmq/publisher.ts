@@ -27,7 +27,7 @@ interface Pending {
 
 export interface PublisherOptions {
   readonly connection: Pick<Connection, 'blocked' | 'onUnblocked' | 'open'>;
-  /** The most publications that wait for their confirm. */
+  /** The maximum number of unconfirmed publications. */
   readonly window: number;
   /** Nothing is sent while this is true. Call `pump` afterwards. */
   readonly isPaused?: () => boolean;
@@ -242,10 +242,7 @@ export class Publisher {
 
   private failNacked(pending: Pending): void {
     const { routingKey } = pending.publication;
-    this.fail(
-      pending,
-      new RefusedEvent(`RabbitMQ refused the message: a queue for "${routingKey}" is full or not available`),
-    );
+    this.fail(pending, new RefusedEvent(`RabbitMQ refused the message: a queue for "${routingKey}" is full or not available`));
     if (performance.now() - this.renewedAt < msBetweenRenewals) return;
     this.renewedAt = performance.now();
     this.renew();
