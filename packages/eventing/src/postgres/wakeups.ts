@@ -2,6 +2,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { keepRunning, pausedFor, Signal, withDeadline } from '../core/background.js';
 import { messageOf } from '../core/database-client.js';
 import { type Connect, Listening } from './listening.js';
+import type { Parameter } from './sql.js';
 
 /** There is work: in the log or the timers of a service, or in the tables of a consumer. */
 export interface Wakeup {
@@ -81,6 +82,19 @@ export class Wakeups {
     this.signal.notify();
   }
 
+  /**
+   * SQL that wakes the other instances of these consumers when its statement commits, which saves a round trip. It sends nothing
+   * unless NOTIFY works on the dedicated connection and the server's queue has room, because a failure would undo the statement.
+   */
+  readonly ofQueues = (consumers: readonly string[], parameter: Parameter): string => {
+    const rows =
+      this.connection && this.failures === 0 ? consumers.map((name) => this.rowOf({ kind: 'queue', name, due: 0 })) : undefined;
+    return rows
+      ? `(select count(pg_notify(channel, payload)::text)::integer from json_to_recordset(${parameter(JSON.stringify(rows))}::text::json)
+            as wakeup (payload text, channel text) where pg_notification_queue_usage() < 0.5)`
+      : '0';
+  };
+
   /** Sends what is left, and closes the connection. */
   async drain(): Promise<void> {
     this.stopping.abort();
@@ -132,12 +146,7 @@ export class Wakeups {
     const { merged } = this;
     const taken = [...this.unsent];
     this.unsent.clear();
-    const rows = taken.map(([key, { kind, name, due, after }]) => {
-      const [service = name] = name.split('.');
-      // Clocks differ between machines, so the due time is sent as a delay.
-      const payload = `${this.id} ${kind} ${name} ${Math.max(0, Math.ceil(due - Date.now()))}`;
-      return { key, after, payload, channel: channelOf(kind === 'log' ? kind : 'work', service) };
-    });
+    const rows = taken.map(([key, wakeup]) => ({ key, after: wakeup.after, ...this.rowOf(wakeup) }));
     const sent = await connection.query<{ key: string }>({
       text: `select key, pg_notify(channel, payload)::text as sent
              from json_to_recordset($1::text::json) as wakeup (key text, after xid8, payload text, channel text)
@@ -153,6 +162,13 @@ export class Wakeups {
     if (keys.size === 0) return;
     this.merged -= merged;
     await pausedFor(Math.min(gap.longest, Math.max(gap.shortest, 2 * merged)), this.stopping.signal);
+  }
+
+  private rowOf({ kind, name, due }: Wakeup): { readonly payload: string; readonly channel: string } {
+    const [service = name] = name.split('.');
+    // Clocks differ between machines, so the due time is sent as a delay.
+    const payload = `${this.id} ${kind} ${name} ${Math.max(0, Math.ceil(due - Date.now()))}`;
+    return { payload, channel: channelOf(kind === 'log' ? kind : 'work', service) };
   }
 
   /** Any role of the database can notify, and later releases may send other kinds. */

@@ -128,7 +128,8 @@ export class Runtime {
       const onError = (error: unknown): void => options.onError(error, 'consumer', definition.name);
       return new RunningConsumer(definition, { ...shared, queueId, onFailure, onError });
     });
-    if (tables) tables.onCopied = (names) => this.expect(names);
+    if (tables) tables.onCopied = (names) => names.forEach((name) => this.wake({ kind: 'queue', name, due: Date.now() }));
+    if (tables) tables.wakeOthers = this.wakeups?.ofQueues;
     this.presence =
       options.presence &&
       new Presence({
@@ -288,15 +289,6 @@ export class Runtime {
     const isPublishing = await hasPendingEvents(this.log.database, this.log.service);
     if (isPublishing) this.relay.wake();
     return { isPublishing, consumers: await Promise.all(this.consumers.map((consumer) => consumer.readNextDue())) };
-  }
-
-  /** Called when the relay has filled these consumers' tables. Also wakes other instances, which may have free slots even if this one is running. */
-  private expect(names: ReadonlySet<string>): void {
-    for (const name of names) {
-      const wakeup = { kind: 'queue', name, due: Date.now() } as const;
-      this.wake(wakeup);
-      this.wakeups?.send(wakeup);
-    }
   }
 
   /** Tells other instances about a commit. If this instance leads, it only needs a wake-up to learn when an open transaction has ended. */

@@ -11,7 +11,7 @@ import { eventsTable } from '../../queue/events.js';
 import { QueueReader } from '../../queue/reader.js';
 import type { RabbitMqOptions } from '../rabbitmq/bus.js';
 import { type RoutedMessage, routedMessageOf } from '../routed-message.js';
-import { type Copy, storeCopies } from './copies.js';
+import { type Copy, storeCopies, type WakeOthers } from './copies.js';
 import { bindQueues, type Queue, readQueues, revisionOfQueues } from './queues.js';
 
 interface PostgresBusOptions extends Pick<RabbitMqOptions, 'encode' | 'onUnrouted'> {
@@ -26,6 +26,8 @@ interface PostgresBusOptions extends Pick<RabbitMqOptions, 'encode' | 'onUnroute
 export class PostgresBus extends EventBus implements TableBus {
   /** Called with the consumers that have got messages. */
   onCopied: ((consumers: ReadonlySet<string>) => void) | undefined;
+  /** Other instances may have free slots even if this one handles the same consumers. */
+  wakeOthers: WakeOthers | undefined;
   private readonly exchange: string;
   private known: { readonly revision: string | undefined; readonly queues: readonly Queue[] } | undefined;
   private readonly receivers = new Map<QueueReader, string>();
@@ -63,7 +65,7 @@ export class PostgresBus extends EventBus implements TableBus {
     });
     const copies = routed.filter((copy): copy is Exclude<typeof copy, RefusedEvent> => !(copy instanceof RefusedEvent));
     const isNeeded = !isBesideBroker || copies.some((copy) => copy.queues.length > 0);
-    if (isNeeded && !(await storeCopies(database, copies, fenceOf?.(refusals.size === 0)))) return undefined;
+    if (isNeeded && !(await storeCopies(database, copies, fenceOf?.(refusals.size === 0), this.wakeOthers))) return undefined;
     this.announce(copies);
     if (!isBesideBroker) for (const copy of copies) if (copy.queues.length === 0) onUnrouted?.(copy.event);
     return routed.map((copy) => (copy instanceof RefusedEvent ? copy : copy.queues.map(({ id }) => id)));
@@ -82,7 +84,7 @@ export class PostgresBus extends EventBus implements TableBus {
 
   /** Adds messages to the queues that the caller has chosen. */
   async store(copies: readonly Copy[]): Promise<void> {
-    if (copies.length > 0) await storeCopies(this.options.database, copies);
+    if (copies.length > 0) await storeCopies(this.options.database, copies, undefined, this.wakeOthers);
     this.announce(copies);
   }
 

@@ -2,7 +2,7 @@ import { nameOf, type Queryable } from '../../core/database-client.js';
 import type { CloudEvent } from '../../core/event.js';
 import type { Message } from '../../core/ports.js';
 import type { Fence } from '../../outbox/table-bus.js';
-import { statementOf, storable } from '../../postgres/sql.js';
+import { type Parameter, statementOf, storable } from '../../postgres/sql.js';
 import { heldRowsOf, holdRows } from '../../queue/ordered.js';
 import { base64Of, envelopeOf } from '../../queue/stored-messages.js';
 import type { Queue } from './queues.js';
@@ -14,8 +14,16 @@ export interface Copy {
   readonly queues: readonly Pick<Queue, 'consumer' | 'ordered'>[];
 }
 
+/** SQL: an expression that wakes the instances of these consumers when the statement commits. */
+export type WakeOthers = (consumers: readonly string[], parameter: Parameter) => string;
+
 /** Adds messages to their queues, in their order and in one statement. Leaves out removed queues. Resolves with false when the fence has failed. */
-export const storeCopies = async (database: Queryable, copies: readonly Copy[], fence?: Fence): Promise<boolean> => {
+export const storeCopies = async (
+  database: Queryable,
+  copies: readonly Copy[],
+  fence?: Fence,
+  wake?: WakeOthers,
+): Promise<boolean> => {
   const jobs = copies.flatMap(({ event: { id, type, source, subject }, message, queues }) => {
     const consumers = queues.flatMap(({ consumer, ordered }) => (ordered ? [] : consumer));
     if (consumers.length === 0) return [];
@@ -26,14 +34,14 @@ export const storeCopies = async (database: Queryable, copies: readonly Copy[], 
     const consumers = queues.flatMap(({ consumer, ordered }) => (ordered ? consumer : []));
     return consumers.length > 0 ? { consumers, event, message } : [];
   });
-  const consumers = new Set(copies.flatMap(({ queues }) => queues.map(({ consumer }) => consumer)));
+  const consumers = [...new Set(copies.flatMap(({ queues }) => queues.map(({ consumer }) => consumer)))];
   const { text, values } = statementOf((parameter) => {
     const steps = [
       `fence as (${fence ? `${fence(parameter)} returning 1` : 'select 1'})`,
       // The lock makes the removal of a queue wait, so that it leaves no message behind.
       `queue as (
          select consumer from eventing.queues
-         where consumer in (select json_array_elements_text(${parameter(JSON.stringify([...consumers]))}::text::json))
+         where consumer in (select json_array_elements_text(${parameter(JSON.stringify(consumers))}::text::json))
            and exists (select from fence) order by consumer for key share)`,
     ];
     // A microsecond for each row keeps their order. `service` is the publisher, whose status shows it when nobody reads the queue.
@@ -46,7 +54,7 @@ export const storeCopies = async (database: Queryable, copies: readonly Copy[], 
           with ordinality job (consumers, id, type, subject, service, body, envelope, place), unnest(consumers) consumer
         where consumer = any (array(select consumer from queue)))`);
     if (held.length > 0) steps.push(holdRows(parameter(heldRowsOf(held)), 'consumer = any (array(select consumer from queue))'));
-    return `with ${steps.join(', ')} select count(*)::integer as passed from fence`;
+    return `with ${steps.join(', ')} select count(*)::integer as passed, ${wake?.(consumers, parameter) ?? 0} as woken from fence`;
   });
   const [row] = await database.query<{ passed: number | string }>({ name: nameOf('copy', text), text, values });
   return Number(row?.passed) > 0;
