@@ -24,21 +24,31 @@ type Result = QueryResult<{ readonly pid?: unknown }>;
 type Answer = (error: Error | null, results: Result | readonly Result[]) => void;
 type QueryClass = new (text: string, values: unknown, answer: Answer) => Submittable & { prepare(connection: Connection): void };
 
+interface Plan {
+  /** The name of the prepared statement on the server. */
+  readonly id: string;
+  /** Undefined while it is not certain that the server has the plan. */
+  text?: string | undefined;
+}
+
+/** Undefined unless the statement is a frequent one. */
+export const planKeyOf = ({ name, planKey }: Statement): string | undefined => planKey ?? name;
+
 const planners = new WeakMap<object, PgPlans>();
 
 /** Sends several statements in one round trip, and keeps the plans of named ones if the connection is direct. */
 export class PgPlans {
   /** Undefined until the first answer has told. */
   isDirect: boolean | undefined;
-  /** The names on the server, by the text of their statements. */
-  private readonly names = new Map<string, string>();
+  /** The plans on the server, by `planKeyOf` their statements. */
+  private readonly plans = new Map<string, Plan>();
 
   private constructor(
     connection: Connection,
     private readonly Query: QueryClass,
   ) {
     connection.prependListener('commandComplete', ({ text }: { readonly text: string }) => {
-      if (text.startsWith('DISCARD') || text.startsWith('DEALLOCATE')) this.names.clear();
+      if (text.startsWith('DISCARD') || text.startsWith('DEALLOCATE')) this.plans.clear();
     });
   }
 
@@ -58,24 +68,22 @@ export class PgPlans {
    */
   send(client: Pick<Client, 'query'>, statement: Statement, before: readonly Statement[] = []): Promise<never[]> {
     // In pipeline mode, a statement is sent before the answer to a DISCARD has arrived.
-    const isCheckDue = this.isDirect === undefined && statement.name !== undefined && !('pipeline' in client && client.pipeline);
+    const isCheckDue =
+      this.isDirect === undefined && planKeyOf(statement) !== undefined && !('pipeline' in client && client.pipeline);
     const steps = [...before, ...(isCheckDue ? [readBackend] : []), statement];
-    const added = new Map<string, string>();
+    const used = new Map<Plan, string>();
     return new Promise((resolve, reject) => {
       const query = new this.Query(statement.text, [null], (error, answer) => {
-        if (error) {
-          // The cause may be a plan that is gone, although no command of this connection said so.
-          for (const { text } of steps) this.names.delete(text);
-          return reject(error);
-        }
+        // The cause of an error may be a plan that is gone, although no command of this connection said so.
+        for (const [plan, text] of used) plan.text = error ? undefined : text;
+        if (error) return reject(error);
         const results = [answer].flat();
         if (isCheckDue) this.isDirect = Number(results.at(-2)?.rows[0]?.pid) === (client as { processID?: number }).processID;
-        for (const [text, name] of added) this.names.set(text, name);
         resolve((results.at(-1)?.rows ?? []) as never[]);
       });
       query.prepare = (connection) => {
         for (const step of steps) {
-          const name = this.names.get(step.text) ?? this.parse(connection, step, added);
+          const name = this.parse(connection, step, used);
           connection.bind({ statement: name, values: (step.values ?? []).map((value) => value?.toString() ?? null) }, true);
           if (!before.includes(step)) connection.describe({ type: 'P', name: '' }, true);
           connection.execute({}, true);
@@ -86,16 +94,23 @@ export class PgPlans {
     });
   }
 
-  /** Returns the statement's name on the server, which is empty unless its plan is kept. */
-  private parse(connection: Connection, { name: label, text }: Statement, added: Map<string, string>): string {
-    const isKept = label !== undefined && this.isDirect === true && this.names.size < mostPlans;
-    const name = isKept ? `eventing_${createHash('sha256').update(text).digest('hex').slice(0, 32)}` : '';
-    if (isKept) {
-      // A statement that failed may have left the name behind.
-      connection.close({ type: 'S', name }, true);
-      added.set(text, name);
+  /** Sends the statement's text unless the server has its plan. Returns its name on the server, which is empty if the plan is not kept. */
+  private parse(connection: Connection, statement: Statement, used: Map<Plan, string>): string {
+    const [key, text] = [planKeyOf(statement), statement.text];
+    let plan = key === undefined ? undefined : this.plans.get(key);
+    if (plan?.text !== text) {
+      if (plan) connection.close({ type: 'S', name: plan.id }, true);
+      if (key !== undefined && this.isDirect && (plan || this.plans.size < mostPlans)) {
+        this.plans.set(
+          key,
+          (plan = { id: `eventing_${createHash('sha256').update(`${key} ${text}`).digest('hex').slice(0, 32)}` }),
+        );
+        // Another copy of the library may have prepared the same statement.
+        connection.close({ type: 'S', name: plan.id }, true);
+      }
+      connection.parse({ text, name: plan?.id ?? '', types: [] }, true);
     }
-    connection.parse({ text, name, types: [] }, true);
-    return name;
+    if (plan) used.set(plan, text);
+    return plan?.id ?? '';
   }
 }

@@ -3,7 +3,7 @@ import { type DatabaseClient, longestStatementMs, type Statement, TransactionReq
 import { ignore, rolledBack } from './failures.js';
 import { connectionOf } from './pg-connection.js';
 import { PgLoan } from './pg-loan.js';
-import { PgPlans, planForLargeTables } from './pg-plans.js';
+import { PgPlans, planForLargeTables, planKeyOf } from './pg-plans.js';
 import { abandonConnection, listenForErrors, PgSession } from './pg-session.js';
 
 /** Adapts a `pg` pool. As `tx`, pass a client of the pool on which you have run BEGIN. */
@@ -83,7 +83,7 @@ const sendAlone = (client: PoolClient, statement: Statement): Promise<never[]> =
   send(client, statement, PgPlans.of(client)?.isDirect ? [planForLargeTables] : []);
 
 const send = async (client: PoolClient, statement: Statement, before?: readonly Statement[]): Promise<never[]> => {
-  const plans = statement.name === undefined ? undefined : PgPlans.of(client);
+  const plans = planKeyOf(statement) === undefined ? undefined : PgPlans.of(client);
   if (plans && plans.isDirect !== false) return plans.send(client, statement, before);
   // `pg` only reads the values.
   return (await client.query(statement.text, statement.values as unknown[])).rows as never[];

@@ -78,6 +78,8 @@ export interface Statement {
   readonly values?: readonly (string | number | null)[];
   /** Marks a frequent statement. `fromPg` has PostgreSQL keep its plan if the connection is direct. The other adapters ignore the name. */
   readonly name?: string;
+  /** Like `name`, for a statement whose text changes now and then. Only the plan of the latest text is kept. */
+  readonly planKey?: string | undefined;
   /** How many milliseconds the library waits for the result. After that, the adapter may close the connection. */
   readonly timeoutMs?: number;
 }

@@ -3,6 +3,7 @@ import {
   DatabaseUnavailable,
   isLocked,
   lockTimeout,
+  nameOf,
   type Queryable,
   readCommitted,
   sqlStateOf,
@@ -111,11 +112,9 @@ export class TransactionInbox<Tx> {
   );
 
   private insert(records: readonly InboxRecord[], attempt?: Attempt): Statement {
-    return {
-      text: `select added_source as source, added_id as id, current_setting('role') as role, pg_current_xact_id()::text as xid${limitsOf(attempt?.options.timeoutMs)}
-             from eventing.add_to_inbox($1::text, $2::text, $3::text::json)`,
-      values: [this.consumer, this.instanceId(), JSON.stringify(records)],
-    };
+    const text = `select added_source as source, added_id as id, current_setting('role') as role, pg_current_xact_id()::text as xid${limitsOf(attempt?.options.timeoutMs)}
+             from eventing.add_to_inbox($1::text, $2::text, $3::text::json)`;
+    return { name: nameOf('add-to-inbox', text), text, values: [this.consumer, this.instanceId(), JSON.stringify(records)] };
   }
 }
 

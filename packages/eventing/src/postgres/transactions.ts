@@ -141,6 +141,12 @@ export class Transactions<Tx> {
 /** A comment by which `pg_stat_activity` shows the connection of a statement. */
 const newMark = (): string => `/* eventing ${randomUUID()} */`;
 
+/**
+ * A mark for each `tx` that is not in a transaction now. With `pg`, a `tx` is a connection, which can keep the plan of a marked statement only
+ * if its mark stays the same. Other clients never pass the same `tx` twice.
+ */
+const ownMarks = new WeakMap<object, string>();
+
 const inFailedTransaction = '25P02';
 
 /** The settings by which PostgreSQL ends a slow transaction, by the SQLSTATE that it sends then. */
@@ -182,7 +188,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   constructor(
     private readonly client: DatabaseClient<Tx>,
     private readonly database: Queryable,
-    private readonly mark: string,
+    private mark: string,
     private readonly attempt: Attempt,
     private readonly onError: (error: unknown, attempt: Attempt) => void,
   ) {}
@@ -218,9 +224,10 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   }
 
   async query<Row extends object>(statement: Statement): Promise<Row[]> {
-    const { text, values = [] } = statement;
-    // Once its id is known, the transaction is found by that. A marked text has too many variants to keep its plan.
-    const sent = this.xid === '0' ? { text: `${this.mark} ${text}`, values } : { ...statement, values };
+    const { name, text, values = [] } = statement;
+    // Until its id is known, the transaction can only be found by its mark.
+    const sent =
+      this.xid === '0' ? { planKey: name && `marked-${name}`, text: `${this.mark} ${text}`, values } : { ...statement, values };
     const rows = await this.client.queryIn<Row & { xid?: string }>(this.tx, sent);
     if (this.isGivenUp) throw noAnswer();
     this.xid = rows[0]?.xid ?? this.xid;
@@ -268,7 +275,8 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
       text: `select pg_${action}_backend(pid) as ended from pg_catalog.pg_stat_activity
              where state <> 'idle' and (starts_with(query, $1::text) or backend_xid::text::bigint = $2::text::bigint % 4294967296)
                and ${action === 'cancel' ? '' : 'not'} (${isRunning})`,
-      values: [this.mark, this.xid],
+      // The connection may have begun another transaction with this mark.
+      values: [this.xid === '0' ? this.mark : null, this.xid],
     };
   }
 
@@ -276,8 +284,13 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
     if (this.isGivenUp) throw noAnswer();
     this.tx = tx;
     this.isOpen = true;
+    const key = Object(tx) as object;
+    const ownMark = ownMarks.get(key);
+    ownMarks.delete(key);
+    this.mark = ownMark ?? this.mark;
     try {
       const result = await work(this);
+      if (this.xid !== '0') ownMarks.set(key, ownMark ?? newMark());
       if (this.phase === 'after') this.phase = 'commit';
       return result;
     } catch (error) {

@@ -63,6 +63,39 @@ describe('The plans that fromPg keeps', () => {
     ),
   );
 
+  it(
+    'replace each other if their statements have the same key',
+    withServices(({ url }) =>
+      withConnection(url, async (database, pool) => {
+        for (const n of [1, 2, 2, 3, 1])
+          expect(await database.query({ planKey: 'sum', text: `select 12 + ${n} as sum` })).to.deep.equal([{ sum: 12 + n }]);
+        expect(await keptPlans(pool)).to.equal(1);
+      }),
+    ),
+  );
+
+  it(
+    'include one for the inbox record on each connection, which concurrent handlers reuse',
+    withServices(async (services) => {
+      const pool = new pg.Pool({ connectionString: services.url, max: 6, idleTimeoutMillis: 0 });
+      const shop = services.open({ database: fromPg(pool), maxTransactions: 4 });
+      const seen: { pid: number; name: string }[][] = [];
+      shop.on('thing.made', async (event, tx) => {
+        const text = `select pg_backend_pid() as pid, name from pg_prepared_statements where statement ~ '^/[*].*add_to_inbox'`;
+        seen.push((await tx.query<{ pid: number; name: string }>(text)).rows);
+        await writeEffect(event, tx);
+      });
+      await shop.start();
+      await services.publish(shop, subjects(200));
+      await services.effects(200);
+      await shop.stop();
+      await pool.end();
+      expect(Math.max(...seen.map((plans) => plans.length))).to.equal(1);
+      // The first transaction of a connection borrows its mark.
+      expect(new Set(seen.flat().map(({ pid, name }) => `${pid} ${name}`)).size).to.be.within(1, 2 * 6);
+    }),
+  );
+
   it('do not exist behind PgBouncer @long', async function () {
     // Skipped where apt cannot install PgBouncer. With CI=true, the test fails instead.
     if (!pgbouncerProgram && process.env['CI'] !== 'true') this.skip();
