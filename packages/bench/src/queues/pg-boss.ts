@@ -6,7 +6,7 @@ import { batchSize, concurrency, type Contender, handleOnce, type Message, poolS
 const workers = {
   batch: { localConcurrency: 2, batchSize },
   single: { localConcurrency: 1, batchSize: 10 },
-  io: { localConcurrency: 10, batchSize: concurrency / 10 },
+  io: { localConcurrency: 4, batchSize: concurrency / 4 },
   tail: { localConcurrency: 20, batchSize: concurrency / 20 },
 };
 

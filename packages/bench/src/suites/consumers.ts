@@ -5,7 +5,8 @@ import { measureTraffic, type Traffic, withTrial } from '../queues/trial.js';
 import { type Bench, compare, type Suite } from '../run.js';
 import { atLeast, atMost, figure, ratios } from '../statistics.js';
 
-const warmUpCount = 2_000;
+/** V8 needs about 10,000 messages to optimize the larger libraries. The second step is shorter for a slow contender. */
+const warmUp = { first: 2_000, second: 8_000, seconds: 12 };
 const measuredSeconds = 6;
 
 /** Sends traffic through each contender. Without a count, each gets as many messages as its warm-up suggests for `measuredSeconds`. */
@@ -22,8 +23,10 @@ const race = async <Name extends ContenderName>(
   try {
     const contenders = {} as Record<Name, () => ReturnType<typeof measure>>;
     for (const consumer of consumers) {
-      const warm = await measure(consumer, { count: Math.min(warmUpCount, bench.size ?? Infinity) });
-      let rate = warm['messages/s'];
+      const warm = async (count: number): Promise<number> =>
+        (await measure(consumer, { count: Math.min(Math.ceil(count), bench.size ?? Infinity) }))['messages/s'];
+      let rate = await warm(warmUp.first);
+      if (bench.size === undefined) rate = await warm(Math.min(warmUp.second, rate * warmUp.seconds));
       contenders[consumer.name as Name] = async () => {
         const result = await measure(consumer, { ...traffic, count: traffic.count ?? Math.ceil(rate * measuredSeconds) });
         rate = Math.max(rate, result['messages/s']);
@@ -37,7 +40,7 @@ const race = async <Name extends ContenderName>(
 };
 
 const throughput =
-  (handler: Workload['handler']): Suite =>
+  (handler: Workload['handler'], aim: number): Suite =>
   async (bench) => {
     const results = await race(bench, contenderNames, { handler }, { count: bench.size });
     const rateOf = (name: ContenderName): number[] => results[name]['messages/s'];
@@ -45,7 +48,13 @@ const throughput =
     return [
       ...contenderNames.map((name) => figure(`messages/s, ${name}`, rateOf(name), 0)),
       atLeast(1, '× the better of pg-boss and graphile-worker', ratios(rateOf('Ordermill'), better)),
-      atLeast(1, "× the same, with `broker: 'postgres'`", ratios(rateOf('Ordermill on PostgreSQL'), better)),
+      atLeast(1, "× the better of both, with `broker: 'postgres'`", ratios(rateOf('Ordermill on PostgreSQL'), better)),
+      atLeast(1, '× graphile-worker', ratios(rateOf('Ordermill'), rateOf('graphile-worker'))),
+      atLeast(
+        aim,
+        "× graphile-worker, with `broker: 'postgres'`",
+        ratios(rateOf('Ordermill on PostgreSQL'), rateOf('graphile-worker')),
+      ),
     ];
   };
 
@@ -59,7 +68,7 @@ const delay =
         contenderNames.map((name) => figure(`${unit}, ${name}`, results[name][unit], 1)),
       ),
       atMost(2, "× graphile-worker's p50", medianRatios('Ordermill')),
-      atMost(1.7, "× the same, with `broker: 'postgres'`", medianRatios('Ordermill on PostgreSQL')),
+      atMost(1.7, "× graphile-worker's p50, with `broker: 'postgres'`", medianRatios('Ordermill on PostgreSQL')),
       atMost(most, '× the p99 of amqplib by hand', ratios(results.Ordermill['ms p99'], results['amqplib by hand']['ms p99'])),
     ];
   };
@@ -75,10 +84,10 @@ const ordered: Suite = async (bench) => {
 
 /** From the transactions of 16 producers to a handler in another process. */
 export const consumerSuites = {
-  fast: throughput('batch'),
-  plain: throughput('single'),
-  io: throughput('io'),
-  tail: throughput('tail'),
+  fast: throughput('batch', 1),
+  plain: throughput('single', 1.3),
+  io: throughput('io', 1.1),
+  tail: throughput('tail', 1.1),
   'tail-delay': delay('tail', 40, 3),
   delay: delay('single', 20, 1.5),
   ordered,

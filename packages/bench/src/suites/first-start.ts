@@ -7,18 +7,18 @@ import { type Bench, compare } from '../run.js';
 import { atMost, type Check, figure, ratios } from '../statistics.js';
 
 /** The last release that installs and checks everything before it starts. */
-const release = 'dc502a1';
+const release = { name: 'the third 0.1.0', commit: 'dc502a1' };
 
 /** The first `npm start` of the last commit, and of a release. Needs the history of Git, and the npm registry. */
 export const firstStart = async (bench: Bench): Promise<readonly Check[]> => {
   const { now, before } = await compare(bench, {
     now: () => startNew(bench, 'HEAD'),
-    before: () => startNew(bench, release),
+    before: () => startNew(bench, release.commit),
   });
   return [
     figure('s', now.s, 0),
-    figure(`s with ${release}`, before.s, 0),
-    atMost(0.4, `× the time of ${release}`, ratios(now.s, before.s)),
+    figure(`s with ${release.name}`, before.s, 0),
+    atMost(0.4, `× the time of ${release.name}`, ratios(now.s, before.s)),
   ];
 };
 

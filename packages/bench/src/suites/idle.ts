@@ -10,7 +10,8 @@ import { cpuSeconds, memoryMb } from '../usage.js';
 const script = fileURLToPath(new URL('../../../../../scripts/start.mjs', import.meta.url));
 // PostgreSQL reports the statements of a connection up to 10 seconds late.
 const settlingMs = 12_000;
-const seconds = 5;
+// Long enough to include the work that a service does every 15 seconds.
+const seconds = 15;
 
 /** Services without work, and the standalone: its second start and its memory. */
 export const idle = async (bench: Bench): Promise<readonly Check[]> => {
@@ -21,7 +22,7 @@ export const idle = async (bench: Bench): Promise<readonly Check[]> => {
   await startStandalone(bench, 0); // creates the database
   const standalone = await compare(bench, { standalone: () => startStandalone(bench, 2_000) });
   return [
-    atMost(1, '% of a core per service', results.services['% CPU']),
+    atMost(0.5, '% of a core per service', results.services['% CPU']),
     atMost(5, 'statements per second per service', results.services['statements/s'], 1),
     atMost(5, 's to start', standalone.standalone['s to start'], 1),
     atMost(300, 'MB with PostgreSQL, 2 s after the start', standalone.standalone.MB, 0),
