@@ -48,7 +48,8 @@ export class PgPlans {
     private readonly Query: QueryClass,
   ) {
     connection.prependListener('commandComplete', ({ text }: { readonly text: string }) => {
-      if (text.startsWith('DISCARD') || text.startsWith('DEALLOCATE')) this.plans.clear();
+      if (text.startsWith('DISCARD') || text.startsWith('DEALLOCATE'))
+        for (const plan of this.plans.values()) plan.text = undefined;
     });
   }
 

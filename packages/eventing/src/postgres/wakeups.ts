@@ -83,16 +83,13 @@ export class Wakeups {
   }
 
   /**
-   * SQL that wakes the other instances of these consumers when its statement commits, which saves a round trip. It sends nothing
-   * unless NOTIFY works on the dedicated connection and the server's queue has room, because a failure would undo the statement.
+   * SQL that wakes the other instances of these consumers when its statement commits, which saves a round trip. That commit needs a lock
+   * of the whole server, which another program's commit may hold for long, so it fails instead of waiting.
    */
   readonly ofQueues = (consumers: readonly string[], parameter: Parameter): string => {
-    const rows =
-      this.connection && this.failures === 0 ? consumers.map((name) => this.rowOf({ kind: 'queue', name, due: 0 })) : undefined;
-    return rows
-      ? `(select count(pg_notify(channel, payload)::text)::integer from json_to_recordset(${parameter(JSON.stringify(rows))}::text::json)
-            as wakeup (payload text, channel text) where pg_notification_queue_usage() < 0.5)`
-      : '0';
+    const rows = JSON.stringify(consumers.map((name) => this.rowOf({ kind: 'queue', name, due: 0 })));
+    return `(select concat(count(pg_notify(channel, payload)::text), set_config('lock_timeout', '100ms', true))
+             from json_to_recordset(${parameter(rows)}::text::json) as wakeup (payload text, channel text))`;
   };
 
   /** Sends what is left, and closes the connection. */

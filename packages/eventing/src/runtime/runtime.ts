@@ -128,7 +128,7 @@ export class Runtime {
       const onError = (error: unknown): void => options.onError(error, 'consumer', definition.name);
       return new RunningConsumer(definition, { ...shared, queueId, onFailure, onError });
     });
-    if (tables) tables.onCopied = (names) => names.forEach((name) => this.wake({ kind: 'queue', name, due: Date.now() }));
+    if (tables) tables.onCopied = (names, hasWokenOthers) => this.expect(names, hasWokenOthers);
     if (tables) tables.wakeOthers = this.wakeups?.ofQueues;
     this.presence =
       options.presence &&
@@ -289,6 +289,15 @@ export class Runtime {
     const isPublishing = await hasPendingEvents(this.log.database, this.log.service);
     if (isPublishing) this.relay.wake();
     return { isPublishing, consumers: await Promise.all(this.consumers.map((consumer) => consumer.readNextDue())) };
+  }
+
+  /** Called when the relay has filled these consumers' tables. Other instances need a wake-up too, because they may have free slots. */
+  private expect(names: ReadonlySet<string>, hasWokenOthers: boolean): void {
+    for (const name of names) {
+      const wakeup = { kind: 'queue', name, due: Date.now() } as const;
+      this.wake(wakeup);
+      if (!hasWokenOthers) this.wakeups?.send(wakeup);
+    }
   }
 
   /** Tells other instances about a commit. If this instance leads, it only needs a wake-up to learn when an open transaction has ended. */

@@ -1,5 +1,5 @@
 import { batched } from '../../core/collections.js';
-import type { Queryable } from '../../core/database-client.js';
+import { lockTimeout, type Queryable, sqlStateOf } from '../../core/database-client.js';
 import type { CloudEvent } from '../../core/event.js';
 import { EventBus, type Receiver, RefusedEvent, type Subscription } from '../../core/ports.js';
 import { matchesTopic } from '../../core/topics.js';
@@ -22,16 +22,21 @@ interface PostgresBusOptions extends Pick<RabbitMqOptions, 'encode' | 'onUnroute
   readonly onError: (error: unknown) => void;
 }
 
+/** The SQLSTATEs with which NOTIFY fails: its lock is taken, the role may not call it, or the server's queue is full. */
+const failuresOfNotify = new Set([lockTimeout, '42501', '54000']);
+const withoutNotifyMs = 60_000;
+
 /** The bus in the tables of one database. An event is copied to the queue of each consumer whose patterns match. */
 export class PostgresBus extends EventBus implements TableBus {
-  /** Called with the consumers that have got messages. */
-  onCopied: ((consumers: ReadonlySet<string>) => void) | undefined;
-  /** Other instances may have free slots even if this one handles the same consumers. */
+  /** Called with the consumers that received messages. */
+  onCopied: ((consumers: ReadonlySet<string>, hasWokenOthers: boolean) => void) | undefined;
   wakeOthers: WakeOthers | undefined;
   private readonly exchange: string;
   private known: { readonly revision: string | undefined; readonly queues: readonly Queue[] } | undefined;
   private readonly receivers = new Map<QueueReader, string>();
   private readonly loop: ClaimLoop;
+  /** By the clock of `performance.now()`. */
+  private mayNotifyAt = 0;
   private isClosed = false;
 
   constructor(readonly options: PostgresBusOptions) {
@@ -53,7 +58,7 @@ export class PostgresBus extends EventBus implements TableBus {
     revision?: string,
     fenceOf?: (isWhole: boolean) => Fence,
   ): Promise<readonly Copied[] | undefined> {
-    const { database, isBesideBroker = false, encode, onUnrouted } = this.options;
+    const { isBesideBroker = false, encode, onUnrouted } = this.options;
     const queues = (await this.queuesAt(revision)).filter(({ hasBroker }) => !(isBesideBroker && hasBroker));
     if (isBesideBroker && queues.length === 0) return [];
     const refusals = new Map<string, RefusedEvent>();
@@ -65,8 +70,7 @@ export class PostgresBus extends EventBus implements TableBus {
     });
     const copies = routed.filter((copy): copy is Exclude<typeof copy, RefusedEvent> => !(copy instanceof RefusedEvent));
     const isNeeded = !isBesideBroker || copies.some((copy) => copy.queues.length > 0);
-    if (isNeeded && !(await storeCopies(database, copies, fenceOf?.(refusals.size === 0), this.wakeOthers))) return undefined;
-    this.announce(copies);
+    if (isNeeded && !(await this.storeAndAnnounce(copies, fenceOf?.(refusals.size === 0)))) return undefined;
     if (!isBesideBroker) for (const copy of copies) if (copy.queues.length === 0) onUnrouted?.(copy.event);
     return routed.map((copy) => (copy instanceof RefusedEvent ? copy : copy.queues.map(({ id }) => id)));
   }
@@ -84,8 +88,7 @@ export class PostgresBus extends EventBus implements TableBus {
 
   /** Adds messages to the queues that the caller has chosen. */
   async store(copies: readonly Copy[]): Promise<void> {
-    if (copies.length > 0) await storeCopies(this.options.database, copies, undefined, this.wakeOthers);
-    this.announce(copies);
+    if (copies.length > 0) await this.storeAndAnnounce(copies);
   }
 
   override async waiting(service: string): Promise<number> {
@@ -144,10 +147,20 @@ export class PostgresBus extends EventBus implements TableBus {
     return queues.filter(({ patterns }) => patterns.some((pattern) => matchesTopic(pattern, routingKey)));
   }
 
-  private announce(copies: readonly Copy[]): void {
+  /** A failed NOTIFY undoes the whole statement, so the statement is repeated without it. */
+  private async storeAndAnnounce(copies: readonly Copy[], fence?: Fence): Promise<boolean> {
+    const wake = performance.now() >= this.mayNotifyAt ? this.wakeOthers : undefined;
+    try {
+      if (!(await storeCopies(this.options.database, copies, fence, wake))) return false;
+    } catch (error) {
+      if (!wake || !failuresOfNotify.has(sqlStateOf(error))) throw error;
+      this.mayNotifyAt = performance.now() + withoutNotifyMs;
+      return this.storeAndAnnounce(copies, fence);
+    }
     const consumers = new Set(copies.flatMap(({ queues }) => queues.map(({ consumer }) => consumer)));
     for (const [queue, consumer] of this.receivers) if (consumers.has(consumer)) queue.expect();
-    if (consumers.size > 0) this.onCopied?.(consumers);
+    if (consumers.size > 0) this.onCopied?.(consumers, wake !== undefined);
+    return true;
   }
 
   private checkOpen(): void {
