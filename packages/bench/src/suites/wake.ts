@@ -48,7 +48,7 @@ export const wake: Suite = (bench) =>
     ];
     return [
       ...checksOf(
-        'at 20 a second',
+        'at 20 per second',
         each((name) => steady[name].ms),
       ),
       ...checksOf('after 5 idle seconds', idle),

@@ -98,7 +98,7 @@ export class Relay {
       this.lastError === undefined
         ? 'It is waiting for the database or the broker to respond.'
         : `Last error: ${messageOf(this.lastError)}`;
-    const message = `The publishing of ${log.service} has made no progress for ${Math.round(ms / 1_000)} seconds. ${why}`;
+    const message = `Publishing for ${log.service} has made no progress for ${Math.round(ms / 1_000)} seconds. ${why}`;
     return [{ code: 'stalled', message }];
   }
 

@@ -99,7 +99,7 @@ export class Transactions<Tx> {
     attempt.hasFailedByItself = true;
     // Drizzle has only the SQL in its message.
     const hidesReason = phase === 'commit' && !isLost && !String(own).includes(messageOf(own));
-    return hidesReason ? new Error(`COMMIT has failed: ${messageOf(own)}`, { cause: own }) : own;
+    return hidesReason ? new Error(`COMMIT failed: ${messageOf(own)}`, { cause: own }) : own;
   }
 
   /** Returns an error if the handler exceeded one of PostgreSQL's transaction timeouts. Not all clients pass on the server's reason. */

@@ -179,7 +179,7 @@ export class Wakeups {
   private report(cause: unknown): void {
     this.failures += 1;
     if (this.failures !== reportedFailure) return;
-    const message = `The connection for wake-ups has failed: ${messageOf(cause)}. Until it is back, events wait up to a second for a poll. To do without this connection, set listen: false.`;
+    const message = `The connection for wake-ups failed: ${messageOf(cause)}. Until it is back, events wait up to a second for a poll. To do without this connection, set listen: false.`;
     this.options.onError(new Error(message, { cause }));
   }
 

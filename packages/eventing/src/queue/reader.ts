@@ -17,7 +17,7 @@ import type { Job } from './table.js';
 export interface QueueReaderOptions extends JobStoreOptions {
   readonly loop: ClaimLoop;
   readonly process: Processor;
-  /** The most jobs that this instance may have in flight now. */
+  /** The maximum number of jobs that this instance may have in flight now. */
   readonly capacity: () => number;
   /** With it, `process` gets each job by itself. Without it, one batch follows the other. */
   readonly hasFreeSlot?: (() => boolean) | undefined;
@@ -35,11 +35,11 @@ export interface QueueReaderOptions extends JobStoreOptions {
   readonly onError: (error: unknown) => void;
 }
 
-/** More work usually follows after some. The pause between these extra claims doubles until the poll of the loop takes over. */
+/** Work tends to arrive in bursts, so extra claims follow. The pause between them doubles until the poll of the loop takes over. */
 const followUpMs = { first: 50, longest: 1_000 };
 const lockedPauseMs = { first: 20, longest: 1_000 };
 const afterFailureMs = 1_000;
-/** The most jobs that do not count towards the capacity while they wait to be settled. */
+/** The maximum number of jobs that do not count towards the capacity while they wait to be settled. */
 const mostExcluded = 1_000;
 
 const mebibyte = 1024 * 1024;

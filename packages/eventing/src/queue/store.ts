@@ -78,7 +78,7 @@ interface Row extends JobRow, Record<'now' | 'found', number | string> {
   readonly next: number | string | null;
 }
 
-/** A row becomes visible a little after the time that it has as `due`. A poll finds rows that are later still. */
+/** A row becomes visible a little after the time that it has as `due`. A poll finds rows that appear even later. */
 export const lateMicroseconds = 1_000_000;
 export const firstId = '00000000-0000-0000-0000-000000000000';
 /** SQL: the next poll finds the jobs that are due after this time. */

@@ -10,6 +10,7 @@ import { LogSignal } from '../../src/outbox/log-signal.js';
 import { TcpProxy } from '../../src/testing/index.js';
 import { onKnex } from '../support/client-services.js';
 import { pgbouncerProgram, startPgbouncer } from '../support/pgbouncer.js';
+import { PostgresCluster, postgresPrograms } from '../support/postgres-cluster.js';
 import { Services, subjects, transports, writeEffect } from '../support/services.js';
 import { until } from '../support/test-log.js';
 
@@ -138,6 +139,46 @@ describe('wake-ups @long', () => {
     expect(seen).to.include({ opened: 1, closed: 1 });
   });
 
+  it("use their own connection if the pool's role may not notify", async function () {
+    services = await Services.create(this, 'on PostgreSQL');
+    await startWorker();
+    const role = services.namespace;
+    await services.pool.query(`create role ${role}; grant usage on schema eventing to ${role};
+      grant all on all tables in schema eventing to ${role}; revoke execute on function pg_notify from public`);
+    const database = fromPg(poolOf({ connectionString: services.url, options: `-c role=${role}` }));
+    const shop = services.open({ database, listen: services.url });
+    await shop.start();
+    await services.publish(shop, ['a1']);
+    expect(await services.effects(1)).to.deep.equal(['a1']);
+    expect(services.errors.all).to.deep.equal([]);
+  });
+
+  it("do not stop publishing while another program's notifying commit is stuck", async function () {
+    // Without the programs of PostgreSQL, no cluster can be created. With CI=true the test fails instead.
+    if (!postgresPrograms && process.env['CI'] !== 'true') this.skip();
+    services = await Services.create(this, 'on PostgreSQL');
+    const cluster = await PostgresCluster.create();
+    ends.push(() => cluster.remove());
+    await cluster.configure({ synchronous_standby_names: 'absent', synchronous_commit: 'local' });
+    const pool = poolOf({ connectionString: (await cluster.start()).url });
+    await pool.query('create table other (n integer)');
+    const database = fromPg(pool);
+    let handled = 0;
+    const shop = services.open({ database }).on(type, () => void (handled += 1));
+    await shop.start();
+    const stuck = pool.query('begin; set local synchronous_commit = on; insert into other values (1); notify other; commit');
+    const waiting = `from pg_stat_activity where wait_event = 'SyncRep'`;
+    try {
+      await until(async () => (await pool.query(`select ${waiting}`)).rowCount === 1);
+      await database.transaction((tx) => shop.publish(tx, { type, subject: 'a', data: {} }));
+      await until(() => handled > 0);
+    } finally {
+      await pool.query(`select pg_cancel_backend(pid) ${waiting}`);
+      await stuck;
+    }
+    expect(handled).to.equal(1);
+  });
+
   it('open no connection with `listen: false`, and refuse an invalid URL', async function () {
     services = await Services.create(this, 'on PostgreSQL');
     const { seen, database } = recording(services.database);
@@ -194,7 +235,7 @@ describe('wake-ups @long', () => {
       proxy.accept();
       await until(async () => (await listeners()).length === 1);
       expect(services.errors.all).to.have.length(1);
-      expect(services.errors.all[0]).to.contain('The connection for wake-ups has failed');
+      expect(services.errors.all[0]).to.contain('The connection for wake-ups failed');
     });
 
     it('replace it when it is silent, and stop while the next one hangs', async function () {
