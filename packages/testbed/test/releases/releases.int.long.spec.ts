@@ -50,8 +50,8 @@ describe('This version', () => {
     ]);
   });
 
-  it('exports the names of c1d40ef, but those that docs/changes-from-c1d40ef.md replaces @long', () => {
-    const guide = readFileSync(join(repository, 'docs/changes-from-c1d40ef.md'), 'utf8');
+  it('exports the names of c1d40ef, but those that docs/changes-from-the-first-release.md replaces @long', () => {
+    const guide = readFileSync(join(repository, 'docs/changes-from-the-first-release.md'), 'utf8');
     const table = /These have no alias:\n\n(.+?)\n\n/s.exec(guide)?.[1] ?? '';
     const replaced = table.split('\n').flatMap((row) => {
       const [, entry = '', names = ''] = row.split('|');
