@@ -380,7 +380,7 @@ for (const transport of ['within a process', 'on RabbitMQ']) {
         NUL: { ...event('a'), data: { text: 'a\0b' } },
         'order.': { ...event('a'), type: 'order.created' },
         JSON: { ...event('a'), data: { big: 1n } },
-        levels: { ...event('a'), data: JSON.parse(`${'{"a":'.repeat(1_100)}1${'}'.repeat(1_100)}`) as object },
+        nested: { ...event('a'), data: JSON.parse(`${'{"a":'.repeat(1_100)}1${'}'.repeat(1_100)}`) as object },
       };
       for (const [field, wrong] of Object.entries(invalid)) {
         const error = await inTransaction(pool, (tx) => eventing.publish(tx, wrong)).catch((reason: unknown) => reason);

@@ -577,7 +577,10 @@ describe('sagas', () => {
     expect(declare({ steps: ['a'], transaction: false })).to.throw(InvalidValue, 'transaction: is not an option');
     const signup = declareSignup(eventing);
     expect(() => eventing.consumer('signup')).to.throw(InvalidValue, 'already exists');
-    expect(() => signup.on('charging', 'card.charged', () => undefined)).to.throw(InvalidValue, 'in "charging" already');
+    expect(() => signup.on('charging', 'card.charged', () => undefined)).to.throw(
+      InvalidValue,
+      'already has a handler for "card.charged" in "charging"',
+    );
     expect(() => signup.on('chraging' as never, 'card.charged', () => undefined)).to.throw(InvalidValue, 'step: "chraging"');
     expect(() => signup.onDeadline(() => undefined)).to.throw(InvalidValue, 'already has one');
   });
