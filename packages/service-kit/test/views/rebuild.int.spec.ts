@@ -102,8 +102,11 @@ describe('A rebuild', () => {
   it('fails when a migration changes the table meanwhile', async () => {
     await fillLog(service, 2, 1);
     let migrated: Promise<unknown> | undefined;
-    const text = 'alter table accounts add column name text';
-    start(() => void (migrated ??= service.database.query({ text })));
+    // The lock keeps the rebuild from ending before the migration has committed.
+    const migration = await service.database.pool.connect();
+    await migration.query('begin; lock table accounts in access share mode');
+    const text = 'alter table accounts add column name text; commit';
+    start(() => void (migrated ??= migration.query(text).finally(() => migration.release())));
     await requestRebuild(service);
     const { error } = await reaching(service, 'failed', 'done');
     await migrated;
