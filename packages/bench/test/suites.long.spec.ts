@@ -9,7 +9,7 @@ describe('yarn bench @long', () => {
     const options = { rounds: 1, size: 40, print: (line: string) => lines.push(line), signal: new AbortController().signal };
     const { results } = await runSuites({ lifecycle: suites.lifecycle, fast: suites.fast }, options);
     const values = results.flatMap(({ checks }) => checks.flatMap((check) => check.values));
-    expect(values, lines.join('\n')).to.have.length(14);
+    expect(values, lines.join('\n')).to.have.length(16);
     for (const value of values) expect(value, lines.join('\n')).to.be.greaterThan(0);
   });
 });
