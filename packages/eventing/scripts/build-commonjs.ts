@@ -9,10 +9,10 @@ const modules = resolve('dist/src');
 const commonjs = resolve('dist/commonjs');
 const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2023 };
 
-/** Leaves out comments and white space, because every user downloads this second copy. Names stay, for stack traces. */
+/** Drops comments and white space and shortens local variables, because every user downloads this second copy. Function names stay, for stack traces. */
 const toCommonjs = (name: string, source: string): string => {
   const { outputText } = ts.transpileModule(source, { compilerOptions });
-  const { code, errors } = minifySync(name, outputText, { compress: false, mangle: false });
+  const { code, errors } = minifySync(name, outputText, { compress: false, mangle: { toplevel: false, keepNames: true } });
   if (errors.length > 0) throw new Error(`${name} could not be converted: ${errors.map(({ message }) => message).join(' ')}`);
   return code;
 };

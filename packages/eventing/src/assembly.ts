@@ -146,7 +146,7 @@ const definitionOf = <Tx>(
     ...(isDefault ? { timers } : { namedTimers: timers }),
     deadlineTypes,
     schedules: schedules.withWork(inbox),
-    slotOptions: { concurrency, batchSize, prefetch },
+    places: { concurrency, batchSize, prefetch },
     batchBy: group && batchSize > 1 ? [...(batchBy ?? []), group.by] : batchBy,
     ordered,
     exchange,

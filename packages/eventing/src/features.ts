@@ -15,7 +15,7 @@ import type { PostgresBus } from './transports/postgres/bus.js';
 // The one place that registers the features with the runtime.
 
 export interface ServiceRuntimeOptions extends Omit<RuntimeOptions, 'consumers'> {
-  /** `schedules` need `slotOptions`. */
+  /** `schedules` need `places`. */
   readonly consumers: readonly (ConsumerShape & JobsOfConsumer & { readonly schedules?: readonly DeclaredSchedule[] })[];
   /** The function with which the bus encodes events. Replays use it too. */
   readonly encode?: PostgresBus['options']['encode'];

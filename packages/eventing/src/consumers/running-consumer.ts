@@ -87,7 +87,7 @@ export class RunningConsumer {
   ) {
     const {
       name: consumer,
-      slotOptions,
+      places,
       policy,
       batchBy,
       rateLimit,
@@ -97,7 +97,7 @@ export class RunningConsumer {
     const { log, namespace, loop, offsetMs, onTimerFailure, onError } = dependencies;
     const { service, database } = log;
     const onChange = this.applyLimits;
-    const concurrency = slotOptions?.concurrency ?? 1;
+    const concurrency = places?.concurrency ?? 1;
     const turns = new Turns(concurrency * policy.immediateTries);
     this.labels = consumer === service ? { service } : { service, consumer };
     const onOutcome = this.outcomeListener();
@@ -118,7 +118,7 @@ export class RunningConsumer {
       turns,
       decode: events.decode,
       slots: () => this.slots,
-      sharesWork: slotOptions?.prefetch === undefined,
+      sharesWork: places?.prefetch === undefined,
       events: () => this.readerOf(eventsTable),
       isInMemory: () => this.receiver?.isInMemory === true,
       storesAll: definition.lanes !== undefined,
@@ -135,11 +135,9 @@ export class RunningConsumer {
       turns,
       onAttempt: this.onAttempt,
     }));
-    const prefetch = (this.prefetch = slotOptions && new Prefetch(slotOptions, onChange));
+    const prefetch = (this.prefetch = places && new Prefetch(places, onChange));
     const slots = (this.slots =
-      slotOptions &&
-      prefetch &&
-      new Slots({ ...slotOptions, batchBy, scheduler, prefetch, turns, onSaturation: onChange, onError }));
+      places && prefetch && new Slots({ ...places, batchBy, scheduler, prefetch, turns, onSaturation: onChange, onError }));
     const isOpen = (): boolean => !watchdog.isSuspended && !pause.isPaused && !this.flow.isHeldBack;
     const catchUp = (this.catchUp =
       deadlineTypes.length > 0
@@ -272,7 +270,7 @@ export class RunningConsumer {
   }
 
   /** For `advance`, which can move only the times in the database. */
-  async readNextDue(): Promise<NextDue> {
+  async lookAhead(): Promise<NextDue> {
     const { name: consumer, policy } = this.definition;
     const { log, loop } = this.dependencies;
     await this.storeRetries();

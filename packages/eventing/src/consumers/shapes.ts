@@ -37,7 +37,7 @@ export const definitionOf = (shape: ConsumerShape): ConsumerDefinition => {
     (attempt) =>
       released(asReleased(attempt)).then(() => undefined);
   const timers = fire && { ...timersWork, run: runOf(fire) };
-  return { ...shape, ...scheduling, slotOptions: scheduling, events: { decode, run: runOf(run) }, timers };
+  return { ...shape, ...scheduling, places: scheduling, events: { decode, run: runOf(run) }, timers };
 };
 
 const asReleased = (attempt: Attempt) =>

@@ -22,23 +22,23 @@ export interface ConsumerDefinition {
   readonly policy: RetryPolicy;
   readonly inbox: Pick<Inbox, 'countTry' | 'forgetTries'>;
   readonly events: Work;
-  /** Handles a timer and deletes it. Needs `slotOptions`. */
+  /** Handles a timer and deletes it. Needs `places`. */
   readonly timers?: Work | undefined;
   /** Like `timers`, for a named consumer. */
   readonly namedTimers?: Work | undefined;
   /** The types of the named timers that are deadlines for events. See `CatchUp`. */
   readonly deadlineTypes?: readonly string[];
   /** The consumer's slots, for handlers that can be slow. Without slots, one batch runs after another, as the shop's event store requires. */
-  readonly slotOptions?: PrefetchOptions;
-  /** Needs `slotOptions`. */
+  readonly places?: PrefetchOptions;
+  /** Needs `places`. */
   readonly batchBy?: readonly string[] | undefined;
   readonly ordered?: boolean;
   readonly exchange?: string | undefined;
   readonly timeoutMs?: number | undefined;
   readonly throttleAfter?: number;
-  /** Needs `slotOptions`. */
+  /** Needs `places`. */
   readonly rateLimit?: RateLimit | undefined;
-  /** If present, all messages wait in eventing.jobs and are claimed from lanes. Needs `slotOptions`. */
+  /** If present, all messages wait in eventing.jobs and are claimed from lanes. Needs `places`. */
   readonly lanes?: Pick<ConsumerOptions, 'group' | 'priorityBy'> | undefined;
 }
 
@@ -93,14 +93,14 @@ export const sourcesOf = (
   { definition, process, processorOf, expect }: ConsumerContext,
   { extensions, readsOrdered, overflow, catchUp, onTimerFailure }: SourcesOptions,
 ): readonly WorkSource[] => {
-  const { patterns, ordered, timers, namedTimers, lanes, slotOptions } = definition;
+  const { patterns, ordered, timers, namedTimers, lanes, places } = definition;
   const storeOf = ({ decode }: Work, isTimers: boolean): WorkSource['createStore'] =>
     lanes &&
     ((options) =>
       new LaneStore(options, {
         group: lanes.group,
         priorityBy: lanes.priorityBy,
-        batchSize: slotOptions?.batchSize ?? 1,
+        batchSize: places?.batchSize ?? 1,
         isTimers,
         decode,
         onYield: () => expect(namedTimersTable),

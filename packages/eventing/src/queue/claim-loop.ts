@@ -98,14 +98,14 @@ export class ClaimLoop {
     return [...this.sources.keys()].some(({ isSettling }) => isSettling);
   }
 
-  /** Neither claims nor polls until `resume`. Resolves when running claims and polls have ended. */
+  /** Neither claims nor polls until `goOn`. Resolves when running claims and polls have ended. */
   async hold(): Promise<void> {
     this.holds += 1;
     await Promise.all([this.polling, ...[...this.sources.values()].map(async ({ claiming }) => claiming)]);
   }
 
   /** Due times may have changed in any way since `hold`. */
-  resume(): void {
+  goOn(): void {
     this.holds -= 1;
     this.pollAt = this.thoroughAt = 0;
     this.wake();

@@ -175,7 +175,7 @@ const checkNoneOutside = async (group: readonly Member[]): Promise<void> => {
 
 /** `nextMs` is the time until work is due. The instances of a consumer share its rate limit, so if one of them must wait, all do. */
 const readNextDueOf = async (group: readonly Member[]) => {
-  const states = await Promise.all(group.map(({ runtime }) => runtime.readNextDue()));
+  const states = await Promise.all(group.map(({ runtime }) => runtime.lookAhead()));
   const consumers = groupBy(
     states.flatMap((state) => state.consumers),
     ({ consumer }) => consumer,
@@ -203,6 +203,6 @@ const move = async (group: readonly Member[], ms: number): Promise<void> => {
       for (const member of members) member.offsetMs = offsetMs;
     }
   } finally {
-    for (const { runtime } of group) runtime.loop.resume();
+    for (const { runtime } of group) runtime.loop.goOn();
   }
 };

@@ -285,14 +285,14 @@ export class Runtime {
   }
 
   /** For `advance`: whether events of this service are on their way, and when its consumers have work. */
-  async readNextDue(): Promise<{ readonly isPublishing: boolean; readonly consumers: readonly NextDue[] }> {
+  async lookAhead(): Promise<{ readonly isPublishing: boolean; readonly consumers: readonly NextDue[] }> {
     const isPublishing = await hasPendingEvents(this.log.database, this.log.service);
     if (isPublishing) this.relay.wake();
-    return { isPublishing, consumers: await Promise.all(this.consumers.map((consumer) => consumer.readNextDue())) };
+    return { isPublishing, consumers: await Promise.all(this.consumers.map((consumer) => consumer.lookAhead())) };
   }
 
   /** Called when the relay has filled these consumers' tables. Other instances need a wake-up too, because they may have free slots. */
-  private expect(names: ReadonlySet<string>, hasWokenOthers: boolean): void {
+  private expect(names: ReadonlySet<string>, hasWokenOthers = false): void {
     for (const name of names) {
       const wakeup = { kind: 'queue', name, due: Date.now() } as const;
       this.wake(wakeup);

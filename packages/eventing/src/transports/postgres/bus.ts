@@ -29,7 +29,7 @@ const withoutNotifyMs = 60_000;
 /** The bus in the tables of one database. An event is copied to the queue of each consumer whose patterns match. */
 export class PostgresBus extends EventBus implements TableBus {
   /** Called with the consumers that received messages. */
-  onCopied: ((consumers: ReadonlySet<string>, hasWokenOthers: boolean) => void) | undefined;
+  onCopied: ((consumers: ReadonlySet<string>, hasWokenOthers?: boolean) => void) | undefined;
   wakeOthers: WakeOthers | undefined;
   private readonly exchange: string;
   private known: { readonly revision: string | undefined; readonly queues: readonly Queue[] } | undefined;
