@@ -6,7 +6,7 @@ import { repository, ShellCommand } from '@ordermill/testbed';
 import { type Bench, compare } from '../run.js';
 import { atMost, type Check, figure, ratios } from '../statistics.js';
 
-/** The last release that installs and checks everything before it starts. */
+/** The last release that installs and checks everything before it starts. Users see its name; only `git archive` needs its commit. */
 const release = { name: 'the third 0.1.0', commit: 'dc502a1' };
 
 /** The first `npm start` of the last commit, and of a release. Needs the history of Git, and the npm registry. */
