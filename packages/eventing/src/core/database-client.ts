@@ -141,6 +141,8 @@ export const nameOf = (prefix: string, text: string): string => {
 /** How long eventing waits for one of its own statements. */
 export const longestStatementMs = 20_000;
 
+const serializationFailure = '40001';
+
 export const noAnswer = (): DatabaseUnavailable =>
   new DatabaseUnavailable(
     `the database did not answer within ${longestStatementMs / 1_000} seconds: a connection is silent, a row is locked, or the pool has no free connection`,
@@ -149,12 +151,24 @@ export const noAnswer = (): DatabaseUnavailable =>
 /**
  * For the library's own statements. Rejects with DatabaseUnavailable when one gets no answer in time, or its connection fails. The statement may
  * still take effect.
+ *
+ * The statements are written for READ COMMITTED. If the database has a stricter default, one that meets a concurrent change is rolled back with
+ * a serialization failure. It is then repeated until the deadline, and sees the change.
  */
 export const withDeadlines = (database: Queryable): Queryable => ({
   query: (statement) =>
     new Promise((resolve, reject) => {
-      const answer = database.query<never>({ timeoutMs: longestStatementMs, ...statement });
-      const timeout = setTimeout(() => reject(noAnswer()), longestStatementMs);
+      let isLate = false;
+      const send = (): Promise<never[]> =>
+        database.query<never>({ timeoutMs: longestStatementMs, ...statement }).catch((error: unknown) => {
+          if (isLate || sqlStateOf(error) !== serializationFailure) throw error;
+          return send();
+        });
+      const answer = send();
+      const timeout = setTimeout(() => {
+        isLate = true;
+        reject(noAnswer());
+      }, longestStatementMs);
       answer
         .then(resolve, (error: unknown) => reject(isConnectionError(error) ? asOutage(error) : (error as Error)))
         .finally(() => clearTimeout(timeout));

@@ -1,4 +1,4 @@
-import { type Queryable, sqlStateOf } from '../core/database-client.js';
+import type { Queryable } from '../core/database-client.js';
 import type { RateLimit } from '../engine/consumer-types.js';
 import type { RequestSlots, SlotsRequest } from '../engine/rate-limiter.js';
 import { unflushed } from './sql.js';
@@ -19,7 +19,6 @@ interface Entry {
 /** The window `perMs` is divided into this many parts. Calls in the same part share an entry, so that the row stays small. */
 const parts = 50;
 const now = '(extract(epoch from now()) * 1000)::float8';
-const serializationFailure = '40001';
 
 /** When `for update` has waited for another instance, it returns the row as that instance left it. A subquery of `set` could see the older one. */
 const textOf = ({ perMs }: RateLimit): string => `
@@ -49,17 +48,12 @@ export const slotsOf = (database: Queryable, consumer: string, holder: string, l
   const update = async ({ agoMs, begun, wanted, held, leaseMs, least }: SlotsRequest) => {
     const values = [consumer, holder, agoMs, begun, limit.perMs, wanted, limit.max, held, leaseMs, least].map(String);
     for (;;) {
-      try {
-        const [row] = await database.query<{ slots: string; now: number | string }>({ text, values });
-        if (row) return row;
-        await database.query({
-          text: `insert into eventing.rates (consumer, slots) values ($1::text, '[]') on conflict do nothing`,
-          values: [consumer],
-        });
-      } catch (error) {
-        // Where REPEATABLE READ is the default, this means that another instance inserted the row first.
-        if (sqlStateOf(error) !== serializationFailure) throw error;
-      }
+      const [row] = await database.query<{ slots: string; now: number | string }>({ text, values });
+      if (row) return row;
+      await database.query({
+        text: `insert into eventing.rates (consumer, slots) values ($1::text, '[]') on conflict do nothing`,
+        values: [consumer],
+      });
     }
   };
   return async (request) => {

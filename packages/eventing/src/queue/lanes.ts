@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto';
 import { withDeadline } from '../core/background.js';
-import { sqlStateOf } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import type { Message, Outcome } from '../core/ports.js';
 import type { GroupOptions } from '../engine/consumer-types.js';
@@ -59,7 +58,6 @@ interface NewRow extends MessageRow, Record<'due' | 'now' | 'found', number | st
 const timerPriority = 10;
 /** One statement sorts at most `rows`, and scans at most `passed`. Claims wait `longestMs` for a large backlog to be sorted. */
 const sorting = { rows: 500, passed: 10_000, bytes: 4 * 1024 * 1024, longestMs: 5_000, pauseMs: 100 };
-const serializationFailure = '40001';
 /** How far thorough polls look back for new events, and how often they look at all of them. */
 const lookBack = { microseconds: 60_000_000, whollyEveryMs: 300_000 };
 /** How long freed groups wait for this instance's next claim, before other instances are told. */
@@ -150,7 +148,7 @@ export class LaneStore extends JobStore {
     clearTimeout(this.waking);
     this.waking = undefined;
     const spacingMs = group?.rateLimit && group.rateLimit.perMs / group.rateLimit.max;
-    const [row] = await this.change<{ claimed: string }>(
+    const [row] = await this.query<{ claimed: string }>(
       'claim-lanes',
       (parameter) => `select ${unflushed} as setting, eventing.claim_from_lanes(${parameter(consumer)}::text, ${this.priorities},
         ${parameter(woken)}::text::text[], ${parameter(claim)}::text::uuid, ${table.claimMs}, ${parameter(limit)}::integer,
@@ -160,20 +158,6 @@ export class LaneStore extends JobStore {
     const claimed = JSON.parse(row?.claimed ?? '') as Claimed;
     if (claimed.hasYielded) onYield();
     return claimed;
-  }
-
-  /**
-   * Repeats a statement on lanes after a conflict. If REPEATABLE READ is the database's default, the statement cannot see what others did
-   * while it waited for the lock.
-   */
-  private async change<Row extends object>(step: string, build: (parameter: Parameter) => string): Promise<Row[]> {
-    for (let attempt = 1; ; attempt += 1) {
-      try {
-        return await this.query<Row>(step, build);
-      } catch (error) {
-        if (sqlStateOf(error) !== serializationFailure || attempt === 100) throw error;
-      }
-    }
   }
 
   /** Resolves with the milliseconds until there are more new jobs. Sorting a large backlog continues beside the claims. */
@@ -189,7 +173,7 @@ export class LaneStore extends JobStore {
       this.rewind();
       const all = await this.query<NewRow>('find-new', (parameter) => this.findNew(parameter));
       const rows = all.filter(({ id }) => id !== null);
-      if (rows.length > 0) await this.change('sort', (parameter) => this.moveToLanes(parameter, rows));
+      if (rows.length > 0) await this.query('sort', (parameter) => this.moveToLanes(parameter, rows));
       const [summary, last] = [all[0], rows.at(-1)];
       if (last?.id && (rows.length === sorting.rows || rows.length < Number(summary?.found)))
         this.cursor = { due: Number(last.due), id: last.id };

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
+import { withDeadlines } from '../../src/core/database-client.js';
 import { InvalidValue } from '../../src/index.js';
 import { RateLimiter } from '../../src/engine/rate-limiter.js';
 import { slotsOf } from '../../src/postgres/rates.js';
@@ -89,7 +90,7 @@ describe('a consumer with a rate limit', () => {
       const pool = new pg.Pool({ connectionString: services.url, options, max: 6 });
       const request = { begun: 0, agoMs: 0, held: 0, wanted: 2, least: 1, leaseMs: 1 };
       const answers = await Promise.all(
-        subjects(30).map((holder) => slotsOf(fromPg(pool), 'shop', holder, { ...hourly, max: 41 })(request)),
+        subjects(30).map((holder) => slotsOf(withDeadlines(fromPg(pool)), 'shop', holder, { ...hourly, max: 41 })(request)),
       );
       await pool.end();
       expect(answers.reduce((sum, { granted }) => sum + granted, 0)).to.equal(41);

@@ -1,0 +1,63 @@
+import { expect } from 'chai';
+import { sqlStateOf } from '../../src/core/database-client.js';
+import { countOf, Services, subjects, writeEffect } from '../support/services.js';
+import { until } from '../support/test-log.js';
+
+for (const isolation of ['repeatable read', 'serializable'])
+  describe(`A database whose transactions default to ${isolation}`, () => {
+    let services: Services;
+    beforeEach(async function () {
+      services = await Services.create(this, 'on PostgreSQL');
+      await services.pool.query(`alter database ${services.namespace} set default_transaction_isolation = '${isolation}'`);
+      (await services.pool.connect()).release(true);
+    });
+    afterEach(() => services.close());
+
+    const retry = { delays: [0, 10, 20, 50, 100, 200] };
+    const instance = () => {
+      const eventing = services.open().cron('collect', { pattern: '0 1 1 1 *' }, () => undefined);
+      eventing.consumer('stock', { retry, rateLimit: { max: 1_000, perMs: 100 } }).on('thing.made', writeEffect);
+      eventing.consumer('history', { retry, ordered: true }).on('thing.made', writeEffect);
+      return eventing;
+    };
+
+    /** Runs `work` while another transaction changes the rows of a table, and commits that change once `work` waits for it. */
+    const duringChange = async (table: string, column: string, work: () => Promise<unknown>) => {
+      const other = await services.pool.connect();
+      await other.query(`begin isolation level read committed; update eventing.${table} set ${column} = ${column}`);
+      const working = work();
+      const blocked = 'select from pg_locks where not granted and pg_backend_pid() = any (pg_blocking_pids(pid))';
+      await until(async () => (await other.query(blocked)).rowCount !== 0);
+      await other.query('commit');
+      other.release();
+      await working;
+    };
+
+    it('starts an instance while another one registers', async () => {
+      await instance().start();
+      await duringChange('consumers', 'started_at', () => instance().start());
+      expect(services.errors.all).to.deep.equal([]);
+    });
+
+    it('pauses a consumer while another instance does', async () => {
+      const eventing = instance();
+      await eventing.start();
+      await eventing.pause('stock');
+      await duringChange('pauses', 'consumer', () => eventing.pause('stock'));
+      expect(await countOf(services, 'pauses')).to.equal(1);
+    });
+
+    it('handles each event once on instances that start together', async () => {
+      const [first, others] = [instance(), [instance(), instance()]];
+      await Promise.all([first, ...others].map((eventing) => eventing.start()));
+      // Under SERIALIZABLE, any transaction of an application can fail with a conflict, and the application must repeat it.
+      const publish = (): Promise<void> =>
+        services.publish(first, subjects(20)).catch((error: unknown) => {
+          if (sqlStateOf(error) !== '40001') throw error;
+          return publish();
+        });
+      await publish();
+      await first.idle();
+      expect(await services.effects(40)).to.have.members([...subjects(20), ...subjects(20)]);
+    });
+  });
