@@ -1,20 +1,18 @@
 import { createHash } from 'node:crypto';
 import type { Client, Connection, QueryResult, Submittable } from 'pg';
-import type { Statement } from '../core/database-client.js';
+import { settingsForKeptPlans, type Statement } from '../core/database-client.js';
 
 // PostgreSQL takes longer to plan the library's frequent statements than to run them, so a direct connection keeps their plans.
 
 /** A pooler invents the process id that it sends at login, and may run the next statement on a connection that lacks the plan. */
 const readBackend: Statement = { text: 'select pg_backend_pid() as pid' };
 
-/**
- * A plan that is made while a table is empty must still work when a backlog arrives, so it has to use the indexes. The settings end with the
- * statement that they are sent with.
- */
+const planSettings = settingsForKeptPlans.map(([name, value]) => `set_config('${name}', '${value}', true)`);
+
+/** The settings end with the statement that they are sent with. */
 export const planForLargeTables: Statement = {
   name: 'plan-for-large-tables',
-  text: `select where concat(set_config('plan_cache_mode', 'force_generic_plan', true), set_config('enable_seqscan', 'off', true),
-           set_config('enable_mergejoin', 'off', true), set_config('jit', 'off', true)) is null`,
+  text: `select where concat(${planSettings.join(', ')}) is null`,
 };
 
 /** Limits the memory that the plans take on the server. */

@@ -126,6 +126,14 @@ export const writeIn = async <Row extends object, Tx>(
  */
 export const readCommitted: Statement = { text: 'set transaction isolation level read committed' };
 
+/** Planner settings for statements that keep their plan. A plan that is made while a table is empty must still use the indexes under a backlog. */
+export const settingsForKeptPlans: readonly (readonly [name: string, value: string])[] = [
+  ['plan_cache_mode', 'force_generic_plan'],
+  ['enable_seqscan', 'off'],
+  ['enable_mergejoin', 'off'],
+  ['jit', 'off'],
+];
+
 /** Whether the server accepts no changes, as after a failover. A new connection may reach another server. */
 export const isReadOnly = (error: unknown): boolean => sqlStateOf(error) === '25006';
 

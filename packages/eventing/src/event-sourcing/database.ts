@@ -1,6 +1,6 @@
 import pg from 'pg';
 import { DataSource, type EntitySchema, type FindOptionsWhere } from 'typeorm';
-import { isReadOnly, type Statement } from '../core/database-client.js';
+import { isReadOnly, settingsForKeptPlans, type Statement } from '../core/database-client.js';
 import { migrateSchema, readSchemaVersion, type Execute, schemaVersions } from '../postgres/schema.js';
 import { longestQuery, translateError, unreachable } from './database-errors.js';
 import {
@@ -37,10 +37,8 @@ export interface DatabaseStatement {
 
 /** With these, a connection notices within seconds that its server no longer answers. */
 const connectionLimits = { connectionTimeoutMillis: 5_000, keepAlive: true, keepAliveInitialDelayMillis: 5_000 };
-// Named statements keep their first plan, made when the tables were empty, so these settings force the plan for large tables. A
-// change that waits for a lock delays the other changes in its statement, so it waits for at most 2 seconds.
-const sessionSettings =
-  '-c enable_seqscan=off -c enable_mergejoin=off -c jit=off -c plan_cache_mode=force_generic_plan -c lock_timeout=2s';
+// A change that waits for a lock delays the other changes in its statement, so it waits for at most 2 seconds.
+const sessionSettings = [...settingsForKeptPlans, ['lock_timeout', '2s']].map(([name, value]) => `-c ${name}=${value}`).join(' ');
 // An application that embeds a service may have changed the parsers of the whole process.
 const { INT8, NUMERIC, TIMESTAMPTZ } = pg.types.builtins;
 const parsers = new Map<number, (text: string) => unknown>([
