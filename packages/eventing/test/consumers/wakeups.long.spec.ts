@@ -67,12 +67,12 @@ describe('wake-ups @long', () => {
   };
 
   /** Starts the leader of `shop`, which reads its log only when it is woken, and resolves when it waits. */
-  const startLeader = async (): Promise<void> => {
+  const startLeader = async (options: Parameters<Services['open']>[0] = {}): Promise<void> => {
     const waits = sinon.stub(LogSignal.prototype, 'wait').callsFake(function (this: LogSignal) {
       return Signal.prototype.wait.call(this, 3_600_000);
     });
     const before = await listeners();
-    await services.open().start();
+    await services.open(options).start();
     await until(async () => waits.called && (await listeners()).length > before.length);
   };
 
@@ -85,13 +85,16 @@ describe('wake-ups @long', () => {
   for (const transport of transports.slice(1))
     it(`take an event from a follower to the leader and to a handler, ${transport}`, async function () {
       services = await Services.create(this, transport);
-      await startLeader();
+      const { seen, database } = recording(services.database);
+      await startLeader({ database });
       await startWorker();
       const follower = services.open({ database: withoutPolls(services.database, 'follower') });
       await follower.start();
       await services.publish(follower, ['a1']);
       expect(await services.effects(1)).to.deep.equal(['a1']);
       expect(services.errors.all).to.deep.equal([]);
+      const wakeups = seen.statements.filter((text) => text.includes('pg_notify') && text.includes('wakeup'));
+      expect(wakeups, 'the statement that copies the event also notifies').to.deep.equal([]);
     });
 
   it('wait for the commit of a client that cannot tell it, with `listen`', async function () {
