@@ -76,7 +76,7 @@ export const expectAllHandled = async (orderIds: readonly string[], { databases,
         .map(({ type, subject }) => `${type} of ${subject}`);
       if (waiting.length > 0)
         throw blocked(
-          `${consumer} has not handled these events, or only just now: ${listOf(waiting)}. Try again in two minutes. If it got a handler for them only later, replay them to it.`,
+          `The consumer "${consumer}" has not handled these events, or only just now: ${listOf(waiting)}. Try again in two minutes. If its handler was added after the events were published, replay them to that consumer.`,
         );
     }
   }
