@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { expect } from 'chai';
 import { Stripe } from 'stripe';
 import type { FakeStripe } from '../support/fake-stripe.js';
@@ -70,6 +71,22 @@ describe('Payments through Stripe', () => {
     for (const object of [{ metadata: {} }, { metadata: { orderId: 'x', attemptId: 'y' } }, {}])
       expect((await sendEvent('payment_intent.succeeded', object)).status).to.equal(200);
     expect((await sendEvent('customer.created', { metadata: {} })).status).to.equal(200);
+  });
+
+  it('logs an error for money that belongs to no order, and refunds nothing', async () => {
+    const known = await placeWithLostAnswer();
+    const [charged, paidOnPage, unpaid] = [randomUUID(), randomUUID(), randomUUID()];
+    const [attemptId, checkoutId] = [randomUUID(), randomUUID()];
+    for (const [type, object] of [
+      ['payment_intent.succeeded', intentOf(known)],
+      ['payment_intent.succeeded', { id: 'pi_1', status: 'succeeded', metadata: { orderId: charged, attemptId } }],
+      ['checkout.session.completed', { id: 'cs_1', payment_status: 'paid', metadata: { orderId: paidOnPage, checkoutId } }],
+      ['checkout.session.expired', { id: 'cs_2', payment_status: 'unpaid', metadata: { orderId: unpaid, checkoutId } }],
+    ] as const)
+      expect((await sendEvent(type, object)).status).to.equal(200);
+    const reported = service.output().flatMap((line) => /has received money for the order (\S+ \S+),/.exec(line)?.[1] ?? []);
+    expect(reported).to.deep.equal([`${charged} (pi_1)`, `${paidOnPage} (cs_1)`]);
+    expect(stripe.objects.refunds).to.have.property('size', 0);
   });
 
   it('completes a pending refund when Stripe sends an event', async () => {

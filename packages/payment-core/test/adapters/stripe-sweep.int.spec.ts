@@ -1,3 +1,5 @@
+import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { sweepEveryMs } from '../../src/adapters/stripe/sweep.js';
@@ -29,6 +31,16 @@ describe('The sweep of Stripe', () => {
     while ((await news(refunded)).length === 0) elapse();
     expect(await news(refunded)).to.deep.equal(['payment.refunded', 'payment.reversed']);
     expect(await news(disputed)).to.deep.equal(['payment.disputed']);
+  });
+
+  it('reports a paid page whose order is missing, as after a restore', async () => {
+    const orderId = randomUUID();
+    const page = { id: 'cs_lost', payment_status: 'paid', metadata: { orderId, checkoutId: randomUUID() } };
+    stripe.webhooks.announce('checkout.session.completed', page);
+    const reports = (): readonly string[] => service.output().filter((line) => line.includes(`money for the order ${orderId}`));
+    for (; reports().length === 0; await sleep(10)) elapse();
+    expect(reports()).to.have.length(1);
+    expect(reports()[0]).to.contain('cs_lost');
   });
 
   it('returns money that arrived on a closed page without a webhook', async () => {

@@ -23,6 +23,9 @@ const types: readonly Stripe.Event.Type[] = [
 
 type OnError = (error: unknown) => void;
 
+/** Rejects if the event must be handled again, and calls `report` for a problem that only a person can solve. */
+export type HandleEvent = (event: Stripe.Event, report: OnError) => Promise<void>;
+
 /**
  * Finds refunds, disputes and payments on closed pages whose webhook was lost. It lists events, because other lists are sorted by creation and would
  * hide the change of an old object. Each instance sweeps: handling an event again changes nothing.
@@ -37,7 +40,7 @@ export class StripeSweep {
   constructor(
     private readonly stripe: Stripe,
     private readonly clock: Clock,
-    private readonly handle: (event: Stripe.Event) => Promise<void>,
+    private readonly handle: HandleEvent,
   ) {
     this.since = this.secondsAgo(seconds.beforeStart);
   }
@@ -63,7 +66,7 @@ export class StripeSweep {
     for await (const event of this.stripe.events.list({ types: [...types], created: { gte: this.since }, limit: 100 })) {
       if (this.isStopping) return;
       try {
-        if (!this.handled.has(event.id)) await this.handle(event);
+        if (!this.handled.has(event.id)) await this.handle(event, onError);
         handled.add(event.id);
       } catch (error) {
         next = Math.min(next, event.created);
