@@ -255,6 +255,7 @@ const run = async (): Promise<number> => {
       print(
         `The schema eventing has version ${version}${isBehind ? `, ${newest} is needed. Run: npx @ordermill/eventing migrate` : '.'}`,
       );
+      if (version === 0) print("If the service has already run, first check that the URL names the service's own database.");
       return isBehind ? 1 : 0;
     }
     case 'sql': {

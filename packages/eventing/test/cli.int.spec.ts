@@ -44,6 +44,12 @@ describe('The command line of eventing', () => {
     expect(idsOf(bus.published)).to.deep.equal(['recent']);
   });
 
+  it('suggests that an empty database may be the wrong one', async () => {
+    expect(await run('status')).to.match(/^1 The schema eventing has version 0,.*\n.*check that the URL names/);
+    await log.migrate();
+    expect(await run('status')).to.match(/^0 The schema eventing has version \d+\.\n$/);
+  });
+
   it('names what a damaged schema lacks, as the relay does', async () => {
     await log.migrate();
     await log.sql(

@@ -47,9 +47,11 @@ export const authSettings = variables.transform((values, context): AuthSettings 
 });
 
 const staticAuth = ({ NODE_ENV, HOST, ALLOW_STATIC_AUTH, AUTH_STATIC_TOKENS }: Variables, refuse: Refuse): StaticAuth => {
-  if (NODE_ENV === 'production')
+  if (NODE_ENV === 'production') {
     refuse('AUTH_MODE', 'must not be static, which is for development, while NODE_ENV is production');
-  else if (!isLoopback(HOST) && ALLOW_STATIC_AUTH !== 'true')
+    return z.NEVER; // Asking for tokens as well would suggest that they help.
+  }
+  if (!isLoopback(HOST) && ALLOW_STATIC_AUTH !== 'true')
     refuse(
       'AUTH_MODE',
       `must not be static, which is for development, while HOST is ${HOST}, where other machines can connect: set HOST=127.0.0.1, or ALLOW_STATIC_AUTH=true in a network that you trust`,

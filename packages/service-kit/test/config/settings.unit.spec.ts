@@ -154,6 +154,7 @@ describe('authSettings', () => {
 
   it('requires a token, and rejects static tokens in production', () => {
     expect(problemsOf({}, authSettings)[0]).to.match(/^AUTH_STATIC_TOKENS: must be token=user/);
+    expect(problemsOf({ NODE_ENV: 'production' }, authSettings)).to.have.length(1);
     expect(problemsOf({ NODE_ENV: 'production', AUTH_STATIC_TOKENS: 't=u' }, authSettings)[0]).to.match(
       /^AUTH_MODE: must not be static.*NODE_ENV is production/,
     );
