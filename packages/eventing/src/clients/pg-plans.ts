@@ -7,7 +7,10 @@ import { settingsForKeptPlans, type Statement } from '../core/database-client.js
 /** A pooler invents the process id that it sends at login, and may run the next statement on a connection that lacks the plan. */
 const readBackend: Statement = { text: 'select pg_backend_pid() as pid' };
 
-const planSettings = settingsForKeptPlans.map(([name, value]) => `set_config('${name}', '${value}', true)`);
+// If a table was analyzed just after its queue had drained, sorting all due rows looks cheaper than reading the first ones in index order.
+const planSettings = [...settingsForKeptPlans, ['enable_sort', 'off']].map(
+  ([name, value]) => `set_config('${name}', '${value}', true)`,
+);
 
 /** The settings end with the statement that they are sent with. */
 export const planForLargeTables: Statement = {

@@ -116,7 +116,8 @@ export const beforeNew = async (
 
 /**
  * SQL: the rows at an array of `positions`, up to the size of a page, and at least one. The sum stops at the row that fills the page, so later
- * rows are not unpacked. PostgreSQL looks up the rows of an array by the primary key. Without `offset 0`, it would sum again for each row.
+ * rows are not unpacked. Ordering by the primary key makes PostgreSQL look the rows up by that key, even in a plan for a tiny log. Without
+ * `offset 0`, it would sum again for each row.
  */
 export const pageAt = (positions: string): string => `
   select transaction_id::text as transaction_id, position::text as position, internal::integer as internal, ${eventColumns}
@@ -124,7 +125,7 @@ export const pageAt = (positions: string): string => `
     select position from (
       select position, sum(${sizeOf('data')} + ${sizeOf('metadata')}) over (order by position rows unbounded preceding) as bytes
       from eventing.event_log where position = any (${positions})) sized
-    where bytes >= ${pageBytes} limit 1), true) offset 0`;
+    where bytes >= ${pageBytes} limit 1), true) order by event_log.position offset 0`;
 
 /** SQL: about the bytes of JSON as text. The empty path unpacks a compressed value. For small values that is much faster than writing the text. */
 const sizeOf = (json: string): string =>

@@ -1,6 +1,8 @@
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
+import { planForLargeTables } from '../../src/clients/pg-plans.js';
+import { pageAt } from '../../src/outbox/log-scan.js';
 import { withServices } from '../jobs/support.js';
 import { pgbouncerProgram, startPgbouncer } from '../support/pgbouncer.js';
 import { subjects, writeEffect } from '../support/services.js';
@@ -96,6 +98,21 @@ describe('The plans that fromPg keeps', () => {
     }),
   );
 
+  it(
+    'read a page of the log by its primary key, even if the log was analyzed while it was tiny',
+    withServices(async (services) => {
+      const shop = services.open();
+      await shop.start();
+      for (const subject of subjects(3)) await services.publish(shop, [subject]);
+      await withConnection(services.url, async (_, pool) => {
+        await pool.query('vacuum analyze eventing.event_log');
+        await pool.query(`begin; ${planForLargeTables.text}; prepare page as ${pageAt('$1::bigint[]')}`);
+        const plan = JSON.stringify((await pool.query(`explain execute page('{1}')`)).rows);
+        expect(plan.match(/(?<=using |Index Scan on )\w+/g)).to.deep.equal(['event_log_pkey', 'event_log_pkey']);
+      });
+    }),
+  );
+
   it('do not exist behind PgBouncer @long', async function () {
     // Skipped where apt cannot install PgBouncer. With CI=true, the test fails instead.
     if (!pgbouncerProgram && process.env['CI'] !== 'true') this.skip();
@@ -115,14 +132,28 @@ describe('The plans that fromPg keeps', () => {
 
   const backlog = 10_000;
   const series = `from generate_series(1, ${backlog}) n`;
-  for (const [kind, options] of Object.entries({
+  /** Statements that leave the statistics from which the plans are made. */
+  const histories = {
+    new: ['analyze'],
+    drained: [
+      `insert into eventing.jobs (consumer, event_id, type, subject, body, envelope)
+       select 'shop.old', n, 't', n, '', repeat(' ', 500) from generate_series(1, 1000) n`,
+      'analyze',
+      'delete from eventing.jobs',
+      'vacuum (analyze, truncate false) eventing.jobs',
+    ],
+  };
+  const kinds = Object.entries({
     events: {},
     'ordered events': { ordered: true },
     'tracked jobs in groups': { group: { by: 'subject', concurrency: 1 }, trackJobs: true },
     'jobs without a transaction': { transaction: false },
-  }))
+  });
+  for (const [age, history, kind, options] of Object.entries(histories).flatMap((one) =>
+    kinds.map((other) => [...one, ...other] as const),
+  ))
     it(
-      `read few rows when a backlog of ${kind} and timers arrives after them @long`,
+      `read few rows when a backlog of ${kind} and timers arrives in ${age} tables @long`,
       withServices(async (services) => {
         const pool = new pg.Pool({ connectionString: services.url, max: 3, idleTimeoutMillis: 0 });
         const shop = services.open({ database: fromPg(pool), maxTransactions: 1 });
@@ -134,7 +165,8 @@ describe('The plans that fromPg keeps', () => {
         // An analysis would replace the plans.
         await services.pool.query(`do $$ declare name text; begin
           for name in select tablename from pg_tables where schemaname = 'eventing' loop
-            execute format('alter table eventing.%I set (autovacuum_enabled = off)', name); end loop; end $$; analyze`);
+            execute format('alter table eventing.%I set (autovacuum_enabled = off)', name); end loop; end $$`);
+        for (const statement of history) await services.pool.query(statement);
         for (const [index, subject] of subjects(10).entries()) {
           await services.publish(shop, [subject]);
           await services.database.transaction(async (tx) => {
