@@ -1,3 +1,6 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { pauseBefore } from './background.js';
+
 /**
  * The adapter through which the library uses your database client. `fromPg` and the other `from…` functions return one; implement
  * it to support another client.
@@ -161,18 +164,20 @@ export const noAnswer = (): DatabaseUnavailable =>
  * still take effect.
  *
  * The statements are written for READ COMMITTED. If the database has a stricter default, one that meets a concurrent change is rolled back with
- * a serialization failure. It is then repeated until the deadline, and sees the change.
+ * a serialization failure. It is then repeated with growing pauses until the deadline, and sees the change.
  */
 export const withDeadlines = (database: Queryable): Queryable => ({
   query: (statement) =>
     new Promise((resolve, reject) => {
       let isLate = false;
-      const send = (): Promise<never[]> =>
-        database.query<never>({ timeoutMs: longestStatementMs, ...statement }).catch((error: unknown) => {
-          if (isLate || sqlStateOf(error) !== serializationFailure) throw error;
-          return send();
+      const send = (attempt: number): Promise<never[]> =>
+        database.query<never>({ timeoutMs: longestStatementMs, ...statement }).catch(async (error: unknown) => {
+          if (sqlStateOf(error) !== serializationFailure) throw error;
+          if (attempt > 0) await sleep(pauseBefore(attempt, Math.random(), { first: 1, longest: 100 }));
+          if (isLate) throw error;
+          return send(attempt + 1);
         });
-      const answer = send();
+      const answer = send(0);
       const timeout = setTimeout(() => {
         isLate = true;
         reject(noAnswer());

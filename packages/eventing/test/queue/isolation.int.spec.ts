@@ -1,7 +1,19 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect } from 'chai';
-import { sqlStateOf } from '../../src/core/database-client.js';
+import sinon from 'sinon';
+import { sqlStateOf, withDeadlines } from '../../src/core/database-client.js';
 import { countOf, Services, subjects, writeEffect } from '../support/services.js';
 import { until } from '../support/test-log.js';
+
+describe('A statement that keeps meeting concurrent changes', () => {
+  it('is repeated at once the first time, and then lets the event loop run between its tries', async () => {
+    const query = sinon.stub().rejects(Object.assign(new Error('could not serialize access'), { code: '40001' }));
+    query.onCall(9).resolves([{ n: 1 }]);
+    const answer = withDeadlines({ query }).query({ text: 'select 1 as n' });
+    expect(await nextTurn().then(() => query.callCount)).to.be.within(2, 9);
+    expect(await answer).to.deep.equal([{ n: 1 }]);
+  });
+});
 
 for (const isolation of ['repeatable read', 'serializable'])
   describe(`A database whose transactions default to ${isolation}`, () => {
