@@ -206,7 +206,10 @@ export class LaneStore extends JobStore {
             ) sized on coalesce(earlier, 0) < ${sorting.bytes} order by sized.due, sized.id`;
   }
 
-  /** The lock keeps a claim from deleting a lane as empty while this statement adds jobs to it. */
+  /**
+   * The lock keeps a claim from deleting a lane as empty while this statement adds jobs to it. The lane is written even if its time stays the same,
+   * so that a claim under REPEATABLE READ, which cannot see the new jobs, fails and is repeated.
+   */
   private moveToLanes(parameter: Parameter, rows: readonly NewRow[]): string {
     const consumer = `${parameter(this.options.consumer)}::text`;
     const lanes = JSON.stringify(Object.fromEntries(rows.map((row) => [row.id, this.laneOf(row)])));
