@@ -1,4 +1,4 @@
-import { catalog, type ReplayBody, type ReplayResponse } from '@ordermill/contracts';
+import { catalog, type ReplayBody, type ReplayResponse, serviceNames } from '@ordermill/contracts';
 import { invalidField } from '@ordermill/kernel';
 
 export type Replay = ReplayResponse;
@@ -9,18 +9,16 @@ export type ReplayRange = Pick<Replay, 'service' | 'types' | 'subject' | 'from' 
 /** `head` is the newest position of the archive. Throws `invalid_request` for events that the service does not handle. */
 export const rangeOf = ({ service, types, subject, from = 0, to }: ReplayBody, head: number): ReplayRange => {
   const handled = typesHandledBy(service);
-  if (handled.length === 0)
-    throw invalidField('service', `must be one of the services that accept replays: ${servicesWithHandlers().join(', ')}`);
+  if (handled.length === 0) {
+    const accepting = serviceNames.filter((name) => typesHandledBy(name).length > 0);
+    throw invalidField('service', `must be one of the services that accept replays: ${accepting.join(', ')}`);
+  }
   types?.forEach((type, index) => {
     if (!handled.includes(type)) throw invalidField(`types.${index}`, `must be a type that the service ${service} handles`);
   });
   if (to !== undefined && to < from) throw invalidField('to', 'must not be before "from"');
   return { service, types: types ?? handled, subject, from, to: Math.min(to ?? head, head) };
 };
-
-const servicesWithHandlers = (): readonly string[] => [
-  ...new Set(Object.values(catalog).flatMap(({ consumers }): readonly string[] => consumers)),
-];
 
 const typesHandledBy = (service: string): readonly string[] =>
   Object.values(catalog).flatMap(({ type, consumers }) => ((consumers as readonly string[]).includes(service) ? [type] : []));

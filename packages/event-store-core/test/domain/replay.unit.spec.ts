@@ -27,6 +27,13 @@ describe('rangeOf', () => {
     expect(rangeOf({ ...asked, from: head + 7 }, head)).to.deep.equal({ ...asked, from: head + 7, to: head });
   });
 
+  it('lists the services that accept replays when it refuses another', () => {
+    const fault = faultOf(() => rangeOf({ service: 'webhook', subject: null }, head));
+    expect(fault)
+      .to.have.nested.property('errors[0].message')
+      .that.matches(/: order, payment, voucher$/);
+  });
+
   for (const [path, body] of [
     ['service', { service: 'event-store' }],
     ['service', { service: 'unknown' }],

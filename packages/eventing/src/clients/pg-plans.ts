@@ -8,6 +8,7 @@ import { settingsForKeptPlans, type Statement } from '../core/database-client.js
 const readBackend: Statement = { text: 'select pg_backend_pid() as pid' };
 
 // If a table was analyzed just after its queue had drained, sorting all due rows looks cheaper than reading the first ones in index order.
+// Event-sourced services do not share this setting, because theirs last for the session and so reach the application's queries too.
 const planSettings = [...settingsForKeptPlans, ['enable_sort', 'off']].map(
   ([name, value]) => `set_config('${name}', '${value}', true)`,
 );

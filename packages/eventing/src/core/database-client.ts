@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { pauseBefore } from './background.js';
+import { pauseBefore, withDeadline } from './background.js';
 
 /**
  * The adapter through which the library uses your database client. `fromPg` and the other `from…` functions return one; implement
@@ -167,25 +167,20 @@ export const noAnswer = (): DatabaseUnavailable =>
  * a serialization failure. It is then repeated with growing pauses until the deadline, and sees the change.
  */
 export const withDeadlines = (database: Queryable): Queryable => ({
-  query: (statement) =>
-    new Promise((resolve, reject) => {
-      let isLate = false;
-      const send = (attempt: number): Promise<never[]> =>
-        database.query<never>({ timeoutMs: longestStatementMs, ...statement }).catch(async (error: unknown) => {
-          if (sqlStateOf(error) !== serializationFailure) throw error;
-          if (attempt > 0) await sleep(pauseBefore(attempt, Math.random(), { first: 1, longest: 100 }));
-          if (isLate) throw error;
-          return send(attempt + 1);
-        });
-      const answer = send(0);
-      const timeout = setTimeout(() => {
-        isLate = true;
-        reject(noAnswer());
-      }, longestStatementMs);
-      answer
-        .then(resolve, (error: unknown) => reject(isConnectionError(error) ? asOutage(error) : (error as Error)))
-        .finally(() => clearTimeout(timeout));
-    }),
+  query: (statement) => {
+    let isLate = false;
+    const send = (attempt: number): Promise<never[]> =>
+      database.query<never>({ timeoutMs: longestStatementMs, ...statement }).catch(async (error: unknown) => {
+        if (sqlStateOf(error) !== serializationFailure) throw isConnectionError(error) ? asOutage(error) : error;
+        if (attempt > 0) await sleep(pauseBefore(attempt, Math.random(), { first: 1, longest: 100 }));
+        if (isLate) throw error;
+        return send(attempt + 1);
+      });
+    return withDeadline(send(0), longestStatementMs, () => {
+      isLate = true;
+      throw noAnswer();
+    });
+  },
 });
 
 /** After `close`, pending and new statements reject, so that an unresponsive database cannot hold up a stop. */

@@ -1,7 +1,7 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import sinon from 'sinon';
-import { sqlStateOf, withDeadlines } from '../../src/core/database-client.js';
+import { longestStatementMs, type Queryable, sqlStateOf, withDeadlines } from '../../src/core/database-client.js';
 import { countOf, Services, subjects, writeEffect } from '../support/services.js';
 import { until } from '../support/test-log.js';
 
@@ -12,6 +12,47 @@ describe('A statement that keeps meeting concurrent changes', () => {
     const answer = withDeadlines({ query }).query({ text: 'select 1 as n' });
     expect(await nextTurn().then(() => query.callCount)).to.be.within(2, 9);
     expect(await answer).to.deep.equal([{ n: 1 }]);
+  });
+
+  it('is not repeated after its deadline', async () => {
+    const query = sinon.stub().rejects(Object.assign(new Error('could not serialize access'), { code: '40001' }));
+    const clock = sinon.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    const answer = withDeadlines({ query }).query({ text: 'select 1' }).catch(String);
+    clock.tick(longestStatementMs);
+    clock.restore();
+    expect(await answer).to.contain('did not answer');
+    const tries = query.callCount;
+    await sleep(20);
+    expect(query.callCount).to.equal(tries);
+  });
+});
+
+describe('A claim under repeatable read', () => {
+  it('cannot delete a lane as empty that has received a job since its snapshot', async function () {
+    const services = await Services.create(this, 'on PostgreSQL');
+    const claimer = await services.pool.connect();
+    const claim = `select eventing.claim_from_lanes('shop.work', array[0], '{}', gen_random_uuid(), 6000, 1, 1000, 1, null, null)`;
+    const outcomes: unknown[] = [];
+    const query: Queryable['query'] = async (statement) => {
+      if (!statement.name?.startsWith('sort-')) return services.database.query(statement);
+      await claimer.query(`insert into eventing.lanes values ('shop.work', 'a', 0, now())`);
+      await claimer.query('begin isolation level repeatable read; select from eventing.lanes');
+      await services.database.query(statement);
+      outcomes.push(await claimer.query(claim).then(() => 'claimed', sqlStateOf));
+      await claimer.query('rollback');
+      return [];
+    };
+    try {
+      const eventing = services.open({ database: { ...services.database, query } });
+      eventing.consumer('work', { group: { by: 'subject' } }).on('thing.made', writeEffect);
+      await eventing.start();
+      await services.publish(eventing, ['a1']);
+      expect(await services.effects(1)).to.deep.equal(['a1']);
+      expect(outcomes).to.deep.equal(['40001']);
+    } finally {
+      claimer.release();
+      await services.close();
+    }
   });
 });
 
