@@ -8,12 +8,12 @@ import { notice, withJson } from './files.mjs';
 /** @type {(services: readonly string[]) => import('./files.mjs').DerivedFiles} */
 export const workspaceFiles = (services) => {
   const cores = services.map((name) => `${name}-core`);
-  const ranges = Object.fromEntries(cores.map((name) => [scope + name, `^${manifestOf(name).version}`]));
+  const versions = Object.fromEntries(cores.map((name) => [scope + name, manifestOf(name).version]));
   return {
     'tsconfig.json': withReferences(services.map((name) => `packages/${name}-service`)),
     'packages/standalone/tsconfig.json': withReferences(cores.map((name) => `../${name}`)),
     'packages/standalone/package.json': withJson(['dependencies'], (/** @type {Dependencies} */ present) =>
-      sorted({ ...present, ...ranges }),
+      sorted({ ...present, ...versions }),
     ),
     'packages/standalone/src/modules.ts': () => modulesOf(services),
     // Last, because it reads the manifest of the standalone.

@@ -1,3 +1,4 @@
+#!/usr/bin/env node
 import { eventStoreModule } from '@ordermill/event-store-core';
 import { runService } from '@ordermill/service-kit';
 

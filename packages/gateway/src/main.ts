@@ -1,3 +1,4 @@
+#!/usr/bin/env node
 import { runGateway } from './run-gateway.js';
 
 await runGateway();

@@ -10,7 +10,10 @@ interface Manifest {
   readonly name: string;
   readonly version: string;
   readonly private?: boolean;
-  readonly exports: Readonly<Record<string, string | object>>;
+  /** Programs, such as the command line, export nothing. */
+  readonly exports?: Readonly<Record<string, string | object>>;
+  readonly bin?: Readonly<Record<string, string>>;
+  readonly dependencies?: Readonly<Record<string, string>>;
 }
 
 export const publishedPackages = (): readonly Manifest[] => {

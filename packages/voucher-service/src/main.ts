@@ -1,3 +1,4 @@
+#!/usr/bin/env node
 import { voucherModule } from '@ordermill/voucher-core';
 import { runService } from '@ordermill/service-kit';
 

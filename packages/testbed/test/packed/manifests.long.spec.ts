@@ -7,7 +7,7 @@ import { publishedPackages } from '../../src/pack.js';
 import { tarballOf } from './support.js';
 
 describe('The tarball', () => {
-  for (const { name, exports } of publishedPackages())
+  for (const { name, exports = {} } of publishedPackages())
     describe(`of ${name}`, () => {
       let tarball: string;
       before(async () => {

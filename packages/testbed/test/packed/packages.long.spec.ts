@@ -8,6 +8,7 @@ import { createEmptyDatabase } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
 import pg from 'pg';
 import { freePorts, ShellCommand, startProgram } from '../../src/index.js';
+import { publishedPackages } from '../../src/pack.js';
 import { sharedBroker, sharedTarballs, tarballOf } from './support.js';
 
 const run = promisify(execFile);
@@ -227,7 +228,7 @@ describe('the published packages, installed outside of the repository', () => {
       await write('esm/package.json', { type: 'module' });
       await write('commonjs/package.json', { type: 'commonjs' });
       const entries = [
-        ...Object.keys(tarballs).filter((name) => name !== '@ordermill/portal'), // has only web pages
+        ...publishedPackages().flatMap(({ name, exports }) => (exports?.['.'] ? [name] : [])),
         '@ordermill/eventing/event-sourcing',
         '@ordermill/eventing/internal',
         '@ordermill/eventing/testing',
