@@ -1,72 +1,9 @@
-import { DomainError, type FieldError } from '@ordermill/kernel';
+import { parseInput as parseWithSchema } from '@ordermill/kernel';
 import type { z } from 'zod';
 
 /** Parses input of a request, such as a body or a query. Throws `invalid_request` with every invalid field, at most 20. */
-export const parseInput = <Schema extends z.ZodType>(schema: Schema, value: unknown): z.output<Schema> => {
-  const parsed = schema.safeParse(value, { error: messageOf });
-  if (!parsed.success) throw invalid(parsed.error.issues.flatMap(fieldErrors));
-  const unstorable = unstorableStrings(parsed.data);
-  if (unstorable.length > 0) throw invalid(unstorable);
-  return parsed.data;
-};
+export const parseInput: <Schema extends z.ZodType>(schema: Schema, value: unknown) => z.output<Schema> = parseWithSchema;
 
 /** Parses the body of a request as `parseInput` does. */
 export const parseRequestBody = <Schema extends z.ZodType>(schema: Schema, ctx: { readonly request: object }): z.output<Schema> =>
   parseInput(schema, 'body' in ctx.request ? ctx.request.body : undefined);
-
-const invalid = (all: readonly FieldError[]): DomainError => {
-  const errors = all.slice(0, 20);
-  const message = errors.map((error) => `${error.path}: ${error.message}`).join('; ');
-  return new DomainError('invalid', 'invalid_request', message, { errors });
-};
-
-const fieldErrors = (issue: z.core.$ZodIssue): FieldError[] =>
-  issue.code === 'unrecognized_keys'
-    ? issue.keys.map((key) => ({ path: pathOf([...issue.path, withoutCardNumber(key)]), message: 'is not a known field' }))
-    : [{ path: pathOf(issue.path), message: issue.message }];
-
-const pathOf = (keys: readonly PropertyKey[]): string => keys.map(String).join('.').slice(0, 200) || 'body';
-
-/** A client may send a card number as the name of a field. */
-const withoutCardNumber = (key: string): string => key.replaceAll(/\d(?:[ -]?\d){11,}/g, '…');
-
-/** PostgreSQL cannot store NUL and unpaired surrogates. */
-const unstorableStrings = (value: unknown, path: readonly PropertyKey[] = []): FieldError[] => {
-  if (typeof value === 'string')
-    return /[\0\p{Surrogate}]/u.test(value)
-      ? [{ path: pathOf(path), message: 'must not contain NUL or an unpaired surrogate' }]
-      : [];
-  if (typeof value !== 'object' || value === null) return [];
-  return Object.entries(value).flatMap(([key, child]) => [
-    ...unstorableStrings(key, path),
-    ...unstorableStrings(child, [...path, key]),
-  ]);
-};
-
-/** Messages for schemas that define none. */
-const messageOf: z.core.$ZodErrorMap = (issue) => {
-  if (issue.code === 'invalid_type')
-    return issue.input === undefined ? 'is required' : `must be of type ${issue.expected === 'int' ? 'integer' : issue.expected}`;
-  if (issue.code === 'invalid_value')
-    return `must be ${issue.values.length > 1 ? 'one of ' : ''}${issue.values.map(String).join(', ')}`;
-  if (issue.code === 'too_small') return limit(issue.inclusive === false ? 'more than' : 'at least', issue.minimum, issue.origin);
-  if (issue.code === 'too_big') return limit(issue.inclusive === false ? 'less than' : 'at most', issue.maximum, issue.origin);
-  return issue.code === 'invalid_format' ? formats[issue.format] : undefined;
-};
-
-/** `must have at least 2 characters`, `must be at most 10`. */
-const limit = (comparison: string, amount: number | bigint, origin: string): string => {
-  const unit = units[origin];
-  return unit ? `must have ${comparison} ${amount} ${unit[Number(amount) === 1 ? 0 : 1]}` : `must be ${comparison} ${amount}`;
-};
-
-const units: Readonly<Record<string, readonly [one: string, many: string]>> = {
-  string: ['character', 'characters'],
-  array: ['entry', 'entries'],
-};
-
-const formats: Readonly<Record<string, string>> = {
-  uuid: 'must be a UUID',
-  datetime: 'must be a time with its offset, such as 2026-11-21T05:53:17Z',
-  date: 'must be a date, such as 2026-11-21',
-};
