@@ -1,6 +1,22 @@
-export { CreditRepository, PaymentGateway, PaymentQueries, PaymentRepository } from './application/ports.js';
+export {
+  CreditRepository,
+  type GatewayCharge,
+  type GatewayCheckout,
+  type GatewayRefund,
+  gatewayUnavailable,
+  PaymentGateway,
+  type PaymentPages,
+  PaymentQueries,
+  PaymentRepository,
+  type RefundOutcome,
+} from './application/ports.js';
+export { SyncPayment, type SyncPaymentInput } from './application/sync-payment.js';
+export { Card, type CardDetails, type CardInput, type CardSummary } from './domain/card.js';
+export type { PageState } from './domain/checkout.js';
 export { type Credit, type CreditEvent, evolveCredit } from './domain/credit.js';
-export { decide, type PaymentCommand } from './domain/decide.js';
-export { evolve, type Payment, type PaymentEvent, type PaymentState } from './domain/payment.js';
+export { type ChargeOutcome, decide, type PaymentCommand } from './domain/decide.js';
+export type { OrderLabel } from './domain/events.js';
+export { type Capture, evolve, type Payment, type PaymentEvent, type PaymentState } from './domain/payment.js';
 export { policies, type PaymentPolicy, type Verdict } from './domain/policy.js';
+export type { GatewayReport, ReportedDispute, ReportedRefund } from './domain/report.js';
 export { paymentModule } from './payment.module.js';

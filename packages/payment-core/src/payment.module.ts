@@ -1,10 +1,10 @@
 import { catalog } from '@ordermill/contracts';
 import { Database, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
 import { Clock, IdGenerator } from '@ordermill/kernel';
-import { type Background, defineService, type Resolve } from '@ordermill/service-kit';
-import { Stripe } from 'stripe';
+import { defineService } from '@ordermill/service-kit';
 import { PostgresBackOffice } from './adapters/back-office.js';
 import { GatewayPolls } from './adapters/gateway-polls.js';
+import { gatewayAdapters, wireGateway } from './adapters/gateways.js';
 import { PaymentHttpSettings, paymentRoutes } from './adapters/http.js';
 import { Payments1764000200000 } from './adapters/migrations/1764000200000-payments.js';
 import { SimulatedGateway1764000200001 } from './adapters/migrations/1764000200001-simulated-gateway.js';
@@ -19,12 +19,6 @@ import {
   PostgresPaymentRepository,
 } from './adapters/postgres.js';
 import { paymentSettings } from './adapters/settings.js';
-import { SimulatedGateway, SimulatedGatewaySettings } from './adapters/simulated/gateway.js';
-import { simulatedPageRoutes } from './adapters/simulated/page-routes.js';
-import { stripeClient, StripeGateway } from './adapters/stripe/gateway.js';
-import { StripeKeyWatch } from './adapters/stripe/key-watch.js';
-import { StripeSweep } from './adapters/stripe/sweep.js';
-import { eventHandler, stripeWebhook, StripeWebhookSettings } from './adapters/stripe/webhook.js';
 import { paymentSubscriptions, paymentTimers } from './adapters/subscriptions.js';
 import { CarryOutRefunds } from './application/carry-out-refunds.js';
 import { CloseCase } from './application/close-case.js';
@@ -36,6 +30,7 @@ import { ReadPayments } from './application/read-payments.js';
 import { RefundItems } from './application/refund-items.js';
 import { RefundPayment, ResolveStoppedRefund } from './application/refund-payment.js';
 import { FreeCredit, PaymentSettings, RequestPayment } from './application/request-payment.js';
+import { SyncPayment } from './application/sync-payment.js';
 
 export const paymentModule = defineService({
   name: 'payment',
@@ -50,17 +45,12 @@ export const paymentModule = defineService({
     Ledger1764000200004,
   ],
 
-  wire: ({ use, provide, value }, { payment, http, simulation, stripe }) => {
+  wire: (wiring, settings) => {
+    const { use, provide, value } = wiring;
+    const { payment, http, stripe } = settings;
     value(PaymentSettings, payment);
     value(PaymentHttpSettings, http ?? { cardEntry: 'direct', publicUrl: undefined, trustsHost: !stripe });
-    value(StripeWebhookSettings, { secret: stripe?.webhookSecret });
-    if (stripe) {
-      value(Stripe, stripeClient(stripe));
-      provide(PaymentGateway, StripeGateway, Stripe, Clock);
-    } else {
-      value(SimulatedGatewaySettings, simulation);
-      provide(PaymentGateway, SimulatedGateway, Database, Clock, SimulatedGatewaySettings);
-    }
+    wireGateway(wiring, settings);
     provide(PaymentRepository, PostgresPaymentRepository, PostgresUnitOfWork);
     provide(CreditRepository, PostgresCreditRepository, PostgresUnitOfWork);
     provide(PaymentQueries, PostgresPaymentQueries, Database);
@@ -76,29 +66,17 @@ export const paymentModule = defineService({
     use(CloseCase, PaymentRepository, Clock);
     use(CarryOutRefunds, PaymentRepository, PaymentGateway, Clock);
     use(ResolveStoppedRefund, PaymentRepository, CarryOutRefunds, Clock);
+    use(SyncPayment, PaymentRepository, ResolveAttempt, PayOnPage, CarryOutRefunds, PostgresUnitOfWork);
     use(GatewayPolls, PostgresUnitOfWork, Clock);
     use(EndPayment, PaymentRepository, CreditRepository, IdGenerator, Clock);
     use(ReadPayments, PaymentQueries);
   },
 
   adapters: (get) => ({
+    ...gatewayAdapters(get),
     router: paymentRoutes(get),
-    openRouter: stripeWebhook(get).use(simulatedPageRoutes(get).routes()),
     handlers: paymentSubscriptions(get),
     timers: paymentTimers(get),
     slowTimers: ['payment.attempt-due', 'payment.checkout-due', 'payment.refund-due'],
-    ...(get(PaymentGateway) instanceof StripeGateway && { background: stripeBackground(get) }),
   }),
 });
-
-const stripeBackground = (get: Resolve): Background => {
-  const sweep = new StripeSweep(get(Stripe), get(Clock), eventHandler(get));
-  const keyWatch = new StripeKeyWatch(get(Stripe), get(Database), get(Clock));
-  return {
-    start: (onError) => {
-      keyWatch.start(onError);
-      sweep.start(onError);
-    },
-    drain: () => sweep.drain().then(() => keyWatch.drain()),
-  };
-};

@@ -8,7 +8,7 @@ import type { PaymentHttpSettings } from './http.js';
 const developmentPolicies = ['description', 'parity', 'random', 'always'] as const;
 const productionPolicies = ['card', 'credit-limit'] as const;
 const policyNames = [...developmentPolicies, ...productionPolicies];
-const gateways = ['simulated', 'stripe'] as const;
+const gateways = ['simulated', 'stripe', 'custom'] as const;
 
 const apiUrl = 'must be the URL of a server with Stripe’s API, without a path, such as http://localhost:12111';
 
@@ -35,7 +35,7 @@ export const paymentSettings = z
       .toUpperCase()
       .refine((code) => currencyDecimals.has(code), 'must be an active ISO 4217 code')
       .default('EUR'),
-    PAYMENT_GATEWAY: z.enum(gateways, `must be one of ${gateways.join(', ')}`).default('simulated'),
+    PAYMENT_GATEWAY: z.enum(gateways, `must be one of ${gateways.join(', ')}`).optional(),
     GATEWAY_DELAY_MS: millisecondsSetting(0),
     GATEWAY_FAILURE_RATE: z
       .string()
@@ -69,14 +69,15 @@ export const paymentSettings = z
     path: ['PAYMENT_POLICY'],
     message: `must be ${productionPolicies.join(' or ')} while NODE_ENV is production`,
   })
-  .refine(({ NODE_ENV, PAYMENT_GATEWAY }) => NODE_ENV !== 'production' || PAYMENT_GATEWAY !== 'simulated', {
+  .refine(({ NODE_ENV, PAYMENT_GATEWAY = 'simulated' }) => NODE_ENV !== 'production' || PAYMENT_GATEWAY !== 'simulated', {
     path: ['PAYMENT_GATEWAY'],
-    message: 'must be stripe while NODE_ENV is production',
+    message: 'must be stripe while NODE_ENV is production, or custom if you bind your own PaymentGateway',
   })
   .transform(({ NODE_ENV, PAYMENT_POLICY = NODE_ENV === 'production' ? 'card' : 'description', ...env }) => {
     const credit = { amount: env.CREDIT_LIMIT, currency: env.CREDIT_CURRENCY };
     // Programs that pass their own settings to `wire` may leave these out.
-    const optional: { readonly http?: PaymentHttpSettings } = {
+    const optional: { readonly http?: PaymentHttpSettings; readonly gateway?: (typeof gateways)[number] | undefined } = {
+      gateway: env.PAYMENT_GATEWAY,
       http: { cardEntry: env.CARD_ENTRY, publicUrl: env.PUBLIC_URL, trustsHost: NODE_ENV !== 'production' },
     };
     return {

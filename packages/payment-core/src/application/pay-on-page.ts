@@ -86,7 +86,10 @@ export class PayOnPage {
     const { orderId, amount, currency } = payment;
     const state = await (page ? pages.read(page.pageId) : pages.open({ ...checkout, orderId, amount, currency }));
     const mustClose = state.status === 'open' && payableForMs(payment, this.clock.now().getTime()) === 0;
-    return mustClose ? pages.close(state.pageId) : state;
+    if (!mustClose) return state;
+    const closed = await pages.close(state.pageId);
+    // Some providers cannot close a page. Its timer would then be due again at once, until the page expires by itself.
+    return closed.status === 'open' ? { status: 'processing' } : closed;
   }
 
   private record(checkoutId: string, state: PageState): (payment: PaymentState) => readonly PaymentEvent[] {

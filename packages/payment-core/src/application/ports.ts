@@ -50,16 +50,42 @@ export abstract class RefundNotes {
   abstract add(orderId: string, note: RefundNote): Promise<void>;
 }
 
-/** Moves money. All methods are idempotent, across processes too. They reject with DomainError `unavailable` if the outcome is unknown. */
+/** Commits all changes of `work` together, or joins the current transaction of this service. After a conflict, `work` runs again. */
+export interface UnitOfWork {
+  run<Result>(work: () => Promise<Result>): Promise<Result>;
+}
+
+/**
+ * Moves money. All methods are idempotent, across processes too. They reject with `gatewayUnavailable()` if the outcome is unknown.
+ * A provider with payment pages implements only `pages` and `refund`. Bind your class with `extendService`, and set `PAYMENT_GATEWAY=custom`.
+ *
+ * @example
+ * class PaywellGateway extends PaymentGateway {
+ *   override readonly pages: PaymentPages = {
+ *     open: async (checkout) => stateOf(await paywell.createPayment(checkout, { idempotencyKey: checkout.checkoutId })),
+ *     read: async (pageId) => stateOf(await paywell.getPayment(pageId)),
+ *     close: async (pageId) => stateOf(await paywell.cancelPayment(pageId)),
+ *   };
+ *
+ *   override refund({ reference, amount, refundId, refusals }: GatewayRefund): Promise<RefundOutcome> {
+ *     return paywell.refund(reference, amount, { idempotencyKey: `${refundId}-${refusals}` });
+ *   }
+ * }
+ */
 export abstract class PaymentGateway {
   /** Absent if the gateway has no payment pages. */
   declare readonly pages?: PaymentPages;
-  /** Charges the card once for each attempt. */
-  abstract charge(charge: GatewayCharge, card: Card): Promise<ChargeOutcome>;
+  /** Charges the card once for each attempt. Only `CARD_ENTRY=direct` needs it, together with `resolve`. The default declines every card. */
+  charge(_charge: GatewayCharge, _card: Card): Promise<ChargeOutcome> {
+    return Promise.resolve({ status: 'declined', code: 'not_processed' });
+  }
   /** Finds out the outcome of an attempt. An attempt that has not reached the gateway is declined, and can never be charged later. */
-  abstract resolve(charge: GatewayCharge): Promise<ChargeOutcome>;
+  resolve(_charge: GatewayCharge): Promise<ChargeOutcome> {
+    return Promise.resolve({ status: 'declined', code: 'not_processed' });
+  }
+  /** Returns money once for each `refundId` and `refusals`, however much later the request is repeated. */
   abstract refund(refund: GatewayRefund): Promise<RefundOutcome>;
-  /** All refunds and disputes of a charge. Absent if only Ordermill can change a charge. */
+  /** All refunds and disputes of a charge. Without it, chargebacks and refunds in the provider's dashboard are invisible. */
   report?(capture: Capture): Promise<GatewayReport>;
   /** Whether the gateway can charge and refund exactly this amount. */
   supportsAmount(_charge: Pick<GatewayCharge, 'amount' | 'currency'>): boolean {
@@ -72,7 +98,7 @@ export interface PaymentPages {
   /** Opens one page for each checkout. */
   open(checkout: GatewayCheckout): Promise<PageState>;
   read(pageId: string): Promise<PageState>;
-  /** Afterwards the page takes no payment. It may have been paid before. */
+  /** Resolves with `expired` if the page can no longer be paid, `paid` if it was paid first, and `processing` if money may still arrive. */
   close(pageId: string): Promise<PageState>;
 }
 

@@ -1,22 +1,34 @@
+import type { Database } from '@ordermill/eventing/event-sourcing';
 import { openTestDatabase } from '@ordermill/eventing/testing';
 import { SystemClock } from '@ordermill/kernel';
-import { SimulatedGateway1764000200001 } from '../../src/adapters/migrations/1764000200001-simulated-gateway.js';
 import { SimulatedGateway } from '../../src/adapters/simulated/gateway.js';
-import { paymentGatewaySuite } from '../support/gateway-suite.js';
+import { Card, paymentModule } from '../../src/index.js';
+import { gatewaySuite } from '../../src/testing/index.js';
+import { cards, itKnowsTheTestCards } from '../support/test-cards.js';
 
 describe('SimulatedGateway', () => {
-  paymentGatewaySuite(async () => {
-    const schema = { catalog: {}, projections: [], migrations: [SimulatedGateway1764000200001] };
-    const { database } = await openTestDatabase(schema);
-    const chances: number[] = [];
-    const random = (): number => chances.shift() ?? 1;
-    const count = async (text: string, value: string) => (await database.query({ text, values: [value] })).length;
-    return {
-      gateway: new SimulatedGateway(database, new SystemClock(), { delayMs: 0, failureRate: 1 }, random),
-      charges: (orderId) => count('select from simulated_charges where order_id = $1 and code is null', orderId),
-      refunds: (reference) => count('select from simulated_refunds where reference = $1', reference),
-      failNext: (when) => void chances.push(when === 'before' ? 0 : 0.5),
-      close: () => database.close(),
-    };
+  let database: Database;
+  before(async () => {
+    ({ database } = await openTestDatabase(paymentModule));
   });
+  after(() => database.close());
+
+  const chances: number[] = [];
+  const random = (): number => chances.shift() ?? 1;
+  const createGateway = () => new SimulatedGateway(database, new SystemClock(), { delayMs: 0, failureRate: 1 }, random);
+  const selectAmounts = async (text: string, value: string): Promise<readonly string[]> =>
+    (await database.query<{ amount: string }>({ text, values: [value] })).map(({ amount }) => amount);
+
+  const checks = gatewaySuite({
+    createGateway,
+    cards,
+    payOnPage: ({ pageId }) => createGateway().pages.pay(pageId, new Card(cards.accepted)),
+    chargesOf: (orderId) =>
+      selectAmounts('select amount::text from simulated_charges where order_id = $1 and code is null', orderId),
+    refundsOf: (reference) => selectAmounts('select amount::text from simulated_refunds where reference = $1', reference),
+    failNext: (when) => chances.push(when === 'before' ? 0 : 0.5),
+  });
+  for (const { title, run } of checks) it(title, run);
+
+  itKnowsTheTestCards(createGateway);
 });

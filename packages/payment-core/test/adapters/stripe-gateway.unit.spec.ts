@@ -2,26 +2,18 @@ import { randomUUID } from 'node:crypto';
 import { inspect } from 'node:util';
 import { SystemClock } from '@ordermill/kernel';
 import { expect } from 'chai';
-import { fromStripeAmount } from '../../src/adapters/stripe/amounts.js';
+import { fromStripeAmount, stripeAmount } from '../../src/adapters/stripe/amounts.js';
 import { stripeClient, StripeGateway } from '../../src/adapters/stripe/gateway.js';
 import { Card } from '../../src/domain/card.js';
+import { gatewaySuite } from '../../src/testing/index.js';
 import { FakeStripe, secretKey } from '../support/fake-stripe.js';
-import { errorOf, type GatewayUnderTest, paymentGatewaySuite } from '../support/gateway-suite.js';
+import { cards, itKnowsTheTestCards } from '../support/test-cards.js';
 
-const openStripe = async (): Promise<GatewayUnderTest & { readonly stripe: FakeStripe }> => {
-  const stripe = await FakeStripe.listen();
-  const { intents, refunds } = stripe.objects;
-  return {
-    stripe,
-    gateway: new StripeGateway(stripeClient({ secretKey, url: stripe.url, timeoutMs: 1_000 }), new SystemClock()),
-    charges: async (orderId) =>
-      [...intents.values()].filter(({ status, metadata }) => status === 'succeeded' && metadata['orderId'] === orderId).length,
-    refunds: async (reference) =>
-      [...refunds.values()].filter((refund) => refund.payment_intent === reference && refund.status === 'succeeded').length,
-    failNext: (when) => stripe.failNext(/^POST .*(confirm|refunds)$/, when, 'disconnect'),
-    close: () => stripe.close(),
-  };
-};
+const errorOf = (work: Promise<unknown>): Promise<unknown> =>
+  work.then(
+    () => expect.fail('it did not fail'),
+    (error: unknown) => error,
+  );
 
 const cvt = '0987';
 const card = (number = '4242424242424242'): Card => new Card({ number, cvt, expiry: '12/34' });
@@ -41,18 +33,43 @@ const newRefund = (reference: string) => ({
   currency: 'EUR',
 });
 
-describe('StripeGateway', () => paymentGatewaySuite(openStripe));
+const inEuros = ({ amount }: { readonly amount: number }): string => fromStripeAmount(amount, 'EUR');
 
-describe('StripeGateway, where Stripe differs from other gateways', () => {
-  let opened: Awaited<ReturnType<typeof openStripe>>;
-  let gateway: GatewayUnderTest['gateway'];
+describe('StripeGateway', () => {
+  let gateway: StripeGateway;
   let stripe: FakeStripe;
 
+  const createGateway = () =>
+    new StripeGateway(stripeClient({ secretKey, url: stripe.url, timeoutMs: 1_000 }), new SystemClock());
+  const chargesOf = (orderId: string): readonly string[] => stripe.objects.chargesFor(orderId).map(inEuros);
+  const refundsOf = (reference: string): readonly string[] =>
+    [...stripe.objects.refunds.values()]
+      .filter((refund) => refund.payment_intent === reference && refund.status !== 'failed')
+      .map(inEuros);
+
   beforeEach(async () => {
-    opened = await openStripe();
-    ({ gateway, stripe } = opened);
+    stripe = await FakeStripe.listen();
+    gateway = createGateway();
   });
-  afterEach(() => opened.close());
+  afterEach(() => stripe.close());
+
+  const checks = gatewaySuite({
+    createGateway,
+    chargesOf,
+    refundsOf,
+    cards,
+    payOnPage: ({ url }) => fetch(url, { method: 'POST', body: new URLSearchParams(cards.accepted), redirect: 'manual' }),
+    refundInDashboard: ({ reference }, amount) =>
+      stripe.objects.createRefund({ payment_intent: reference, amount: String(stripeAmount(amount, 'EUR')) }),
+    openDispute: ({ reference }) =>
+      stripe.objects.dispute('', 'needs_response', undefined, stripe.objects.intents.get(reference)),
+    failNext: (when) => stripe.failNext(/^POST .*(confirm|refunds|sessions)$/, when, 'disconnect'),
+    refuseNextRefund: () => stripe.failNext(/^POST .*refunds$/, 'before', 'decline'),
+    forgetKeys: () => stripe.forgetKeys(),
+  });
+  for (const { title, run } of checks) it(title, run);
+
+  itKnowsTheTestCards(createGateway);
 
   for (const step of ['payment_intents', 'payment_methods', 'confirm'])
     for (const when of ['before', 'after'] as const)
@@ -66,7 +83,7 @@ describe('StripeGateway, where Stripe differs from other gateways', () => {
         await stripe.resume();
         await gateway.charge(charge, card());
         expect(await gateway.resolve(charge)).to.deep.equal(outcome);
-        expect(await opened.charges(charge.orderId)).to.equal(isCharged ? 1 : 0);
+        expect(chargesOf(charge.orderId)).to.have.lengthOf(isCharged ? 1 : 0);
       });
 
   it('declines a charge, and stops a refund, after an error of Stripe that it repeats for the same key', async () => {
@@ -158,7 +175,7 @@ describe('StripeGateway, where Stripe differs from other gateways', () => {
     expect(await gateway.refund(refund)).to.deep.equal({ status: 'pending' });
     stripe.objects.completeRefunds();
     expect(await gateway.refund(refund)).to.deep.equal({ status: 'succeeded' });
-    expect(await opened.refunds(reference)).to.equal(1);
+    expect(refundsOf(reference)).to.have.lengthOf(1);
     expect(stripe.objects.refunds).to.have.property('size', 1);
   });
 

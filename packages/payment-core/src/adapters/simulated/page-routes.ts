@@ -2,8 +2,8 @@ import Router, { type RouterContext } from '@koa/router';
 import { simulatedPageOperations } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
 import { type PrincipalState, readBytes, type Resolve } from '@ordermill/service-kit';
-import { PayOnPage } from '../../application/pay-on-page.js';
 import { PaymentGateway } from '../../application/ports.js';
+import { SyncPayment } from '../../application/sync-payment.js';
 import { Card } from '../../domain/card.js';
 import { type SimulatedPage, SimulatedPages } from './pages.js';
 
@@ -14,7 +14,7 @@ export const simulatedPageRoutes = (get: Resolve): Router<PrincipalState> => {
   const router = new Router<PrincipalState>({ sensitive: true });
   const { pages } = get(PaymentGateway);
   if (!(pages instanceof SimulatedPages)) return router;
-  const payOnPage = get(PayOnPage);
+  const syncPayment = get(SyncPayment);
   const path = simulatedPageOperations.showSimulatedPage.path.replace('{pageId}', ':pageId');
   const pageOf = async (ctx: Context): Promise<SimulatedPage> => {
     const page = await pages.find(ctx.params['pageId']?.toLowerCase() ?? '');
@@ -29,8 +29,8 @@ export const simulatedPageRoutes = (get: Resolve): Router<PrincipalState> => {
     const page = await pageOf(ctx);
     if (page.reference === null) return show(ctx, page, problem);
     // In place of a webhook.
-    await payOnPage
-      .follow(page.orderId, { checkoutId: pageId, pageId })
+    await syncPayment
+      .execute({ orderId: page.orderId, page: { checkoutId: pageId, pageId } })
       .catch((err: unknown) => ctx.state.log.warn({ err }, 'a paid page could not be read: a timer reads it again'));
     ctx.status = 303;
     ctx.redirect(page.returnUrl);

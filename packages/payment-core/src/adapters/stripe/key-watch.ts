@@ -1,5 +1,6 @@
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import type { Clock } from '@ordermill/kernel';
+import type { Background } from '@ordermill/service-kit';
 import type { Stripe } from 'stripe';
 
 // Another instance may have stored the opposite since.
@@ -50,3 +51,16 @@ export class StripeKeyWatch {
     this.stored.set(request, { status, at });
   }
 }
+
+/** For a shop that has left Stripe, where no accepted request will end the stored refusals. */
+export const forgetKeyRefusals = (database: Database): Background => {
+  let deleting: Promise<unknown> | undefined;
+  return {
+    start: (onError) => {
+      deleting = database.query({ text: 'delete from gateway_refusals' }).catch(onError);
+    },
+    drain: async () => {
+      await deleting;
+    },
+  };
+};

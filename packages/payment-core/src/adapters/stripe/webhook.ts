@@ -1,13 +1,9 @@
 import Router from '@koa/router';
 import { stripeOperations } from '@ordermill/contracts';
-import { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { HttpProblem, type PrincipalState, readBytes, type Resolve } from '@ordermill/service-kit';
 import { Stripe } from 'stripe';
 import { z } from 'zod';
-import { ResolveAttempt } from '../../application/pay-by-card.js';
-import { CarryOutRefunds } from '../../application/carry-out-refunds.js';
-import { PayOnPage } from '../../application/pay-on-page.js';
-import { PaymentRepository } from '../../application/ports.js';
+import { SyncPayment } from '../../application/sync-payment.js';
 import { isInvalid, withSafeErrors } from './errors.js';
 import type { HandleEvent } from './sweep.js';
 
@@ -62,11 +58,7 @@ const moneyWithoutOrder = (orderId: string, stripeId: string | undefined): Error
 /** Ignores events of other types, and payments without our metadata: another program created them. */
 export const eventHandler = (get: Resolve): HandleEvent => {
   const stripe = get(Stripe);
-  const unitOfWork = get(PostgresUnitOfWork);
-  const resolveAttempt = get(ResolveAttempt);
-  const payOnPage = get(PayOnPage);
-  const carryOutRefunds = get(CarryOutRefunds);
-  const payments = get(PaymentRepository);
+  const syncPayment = get(SyncPayment);
   return async ({ type, data: { object } }, report) => {
     const needsReport = reportEvents.test(type);
     if (!needsReport && !attemptEvents.test(type) && !checkoutEvents.test(type)) return;
@@ -75,13 +67,9 @@ export const eventHandler = (get: Resolve): HandleEvent => {
     const { orderId, attemptId, checkoutId } = ours.metadata;
     const pageId = checkoutEvents.test(type) ? ours.id : undefined;
     const isPaid = !needsReport && paidObject.safeParse(object).success;
-    await unitOfWork.run(async () => {
-      if (isPaid && !(await payments.read(orderId))) return report(moneyWithoutOrder(orderId, ours.id));
-      // A refund or dispute can be announced before its payment.
-      if (attemptId) await resolveAttempt.execute({ orderId, attemptId });
-      if (checkoutId) await payOnPage.follow(orderId, pageId === undefined ? undefined : { checkoutId, pageId });
-      if (needsReport) await carryOutRefunds.reconcile(orderId);
-    });
+    const page = checkoutId && pageId ? { checkoutId, pageId } : undefined;
+    const payment = await syncPayment.execute({ orderId, page, attemptId });
+    if (isPaid && !payment) report(moneyWithoutOrder(orderId, ours.id));
   };
 };
 

@@ -1,0 +1,162 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { inspect } from 'node:util';
+import { orderNumberOf } from '@ordermill/contracts';
+import { DomainError, formatMoney, parseMoney } from '@ordermill/kernel';
+import type { GatewayCharge, GatewayCheckout, GatewayRefund, PaymentGateway, PaymentPages } from '../application/ports.js';
+import { Card, type CardInput } from '../domain/card.js';
+import type { PageState } from '../domain/checkout.js';
+import type { Capture } from '../domain/payment.js';
+
+type Awaitable<Value> = Value | Promise<Value>;
+
+/** Your gateway, and what the suite may do and see at the provider behind it. Each optional member adds checks. */
+export interface GatewaySuiteOptions {
+  /** Called for each request. Return a new instance, because another replica may repeat the request. */
+  readonly createGateway: () => PaymentGateway;
+  /** The amounts that the provider has taken for an order, such as `['20.00']`. Ask the provider, not your gateway. */
+  readonly chargesOf: (orderId: string) => Awaitable<readonly string[]>;
+  /** The amounts of a charge's refunds at the provider, without those that failed. */
+  readonly refundsOf: (reference: string) => Awaitable<readonly string[]>;
+  /** Required with `pages`. Does what a customer does to pay. It is also called for a closed page, and must then resolve too. */
+  readonly payOnPage?: (page: { readonly pageId: string; readonly url: string }) => Awaitable<unknown>;
+  /** Required with `charge`. */
+  readonly cards?: { readonly accepted: CardInput; readonly declined: CardInput };
+  /** Required with `report`. Refunds an amount at the provider, without your gateway. */
+  readonly refundInDashboard?: (capture: Capture, amount: string) => Awaitable<unknown>;
+  /** Opens a chargeback for the whole charge. */
+  readonly openDispute?: (capture: Capture) => Awaitable<unknown>;
+  /** The provider does not answer the next request that opens a page, charges or refunds: before or after it carries the request out. */
+  readonly failNext?: (when: 'before' | 'after') => Awaitable<unknown>;
+  /** The provider refuses the next refund. */
+  readonly refuseNextRefund?: () => Awaitable<unknown>;
+  /** The provider forgets its idempotency keys, as real providers do after some hours. */
+  readonly forgetKeys?: () => Awaitable<unknown>;
+  /** Default EUR. The suite charges 2,000 of its minor units. */
+  readonly currency?: string;
+}
+
+export interface GatewayCheck {
+  readonly title: string;
+  /** Rejects if the gateway fails the check. Run one check at a time. */
+  readonly run: () => Promise<void>;
+}
+
+export type OpenPage = Extract<PageState, { status: 'open' }>;
+
+/** The requests and assertions that the checks share. */
+export class TestProvider {
+  readonly currency: string;
+  /** What each order costs. */
+  readonly price: string;
+
+  constructor(readonly options: GatewaySuiteOptions) {
+    this.currency = options.currency ?? 'EUR';
+    this.price = this.amount(2_000);
+  }
+
+  amount(minor: number): string {
+    return formatMoney({ minor, currency: this.currency });
+  }
+
+  gateway(): PaymentGateway {
+    return this.options.createGateway();
+  }
+
+  pages(): PaymentPages {
+    return this.gateway().pages ?? assert.fail('The suite was given payOnPage, but the gateway has no pages.');
+  }
+
+  newCharge(orderId: string = randomUUID()): GatewayCharge {
+    const { price: amount, currency } = this;
+    const label = { orderNumber: orderNumberOf(orderId) };
+    return { attemptId: randomUUID(), orderId, amount, currency, startedAt: new Date().toISOString(), label };
+  }
+
+  newCheckout(orderId: string = randomUUID()): GatewayCheckout {
+    const now = Date.now();
+    return {
+      checkoutId: randomUUID(),
+      orderId,
+      amount: this.price,
+      currency: this.currency,
+      returnUrl: `https://example.com/orders/${orderId}`,
+      startedAt: new Date(now).toISOString(),
+      expiresAt: new Date(now - (now % 1_000) + 3_600_000).toISOString(),
+      label: { orderNumber: orderNumberOf(orderId) },
+    };
+  }
+
+  newRefund({ orderId, reference }: PaidOrder, minor: number): GatewayRefund {
+    return { orderId, refundId: randomUUID(), refusals: 0, reference, amount: this.amount(minor), currency: this.currency };
+  }
+
+  async openPage(checkout: GatewayCheckout): Promise<OpenPage> {
+    return expectStatus(await this.pages().open(checkout), 'open', 'pages.open()');
+  }
+
+  /** Pays a new order, by card if the gateway takes cards. */
+  async payOrder(): Promise<PaidOrder> {
+    const { cards, payOnPage } = this.options;
+    const orderId = randomUUID();
+    if (cards) {
+      const outcome = await this.gateway().charge(this.newCharge(orderId), new Card(cards.accepted));
+      const { reference } = expectStatus(outcome, 'captured', 'charge()');
+      return { orderId, reference, amount: this.price, currency: this.currency };
+    }
+    const page = await this.openPage(this.newCheckout(orderId));
+    await payOnPage?.(page);
+    const { capture } = expectStatus(await this.pages().read(page.pageId), 'paid', 'pages.read() after the payment');
+    return { orderId, ...capture };
+  }
+
+  async expectCharges(orderId: string, expected: readonly string[]): Promise<void> {
+    this.expectAmounts(await this.options.chargesOf(orderId), expected, 'The charges at the provider');
+  }
+
+  async expectRefunds(reference: string, expected: readonly string[]): Promise<void> {
+    this.expectAmounts(await this.options.refundsOf(reference), expected, 'The refunds at the provider');
+  }
+
+  /** Compares amounts as the payment service reads them, and in any order. */
+  expectAmounts(actual: readonly string[], expected: readonly string[], what: string): void {
+    const normalized = actual.map((amount) => formatMoney(parseMoney(amount, this.currency)));
+    expectEqual(normalized.toSorted(), expected.toSorted(), what);
+  }
+}
+
+export interface PaidOrder extends Capture {
+  readonly orderId: string;
+}
+
+export const expectEqual = (actual: unknown, expected: unknown, what: string): void =>
+  assert.deepEqual(actual, expected, `${what} must be ${inspect(expected)}, not ${inspect(actual)}.`);
+
+export const expectStatus = <Answer extends { readonly status: string }, Status extends Answer['status']>(
+  answer: Answer,
+  status: Status,
+  call: string,
+): Extract<Answer, { status: Status }> => {
+  assert.ok(answer.status === status, `${call} must resolve with the status ${status}, not with ${inspect(answer)}.`);
+  return answer as Extract<Answer, { status: Status }>;
+};
+
+const isUnavailable = (error: unknown): boolean => error instanceof DomainError && error.kind === 'unavailable';
+
+/** Resolves with undefined if the gateway says that it does not know the outcome. */
+export const unlessUnavailable = async <Answer>(request: Promise<Answer>): Promise<Answer | undefined> => {
+  try {
+    return await request;
+  } catch (error) {
+    if (isUnavailable(error)) return undefined;
+    throw new Error(`Without an answer, the gateway must reject with gatewayUnavailable(), not with ${String(error)}`, {
+      cause: error,
+    });
+  }
+};
+
+/** Sends a request five times at once. A provider may turn some of them away while it works on the first. */
+export const sendConcurrently = async <Answer>(send: () => Promise<Answer>): Promise<readonly Answer[]> => {
+  const answers = await Promise.all(Array.from({ length: 5 }, () => unlessUnavailable(send())));
+  return answers.filter((answer) => answer !== undefined);
+};
