@@ -10,18 +10,18 @@ import { compileProduct, copyPortal, packagesToInstall, productDirectory } from 
 
 /**
  * Installs all dependencies, checks the types, and builds what has changed. With `quiet`, writes nothing to stdout.
- * With `directory`, builds only that package and the packages that it needs.
- * @type {(options?: { quiet?: boolean, directory?: string, sourceMaps?: boolean }) => Promise<void>}
+ * With `directories`, builds only those packages and the packages that they need.
+ * @type {(options?: { quiet?: boolean, directories?: readonly string[], sourceMaps?: boolean }) => Promise<void>}
  */
-export const bootstrap = async ({ quiet = false, directory = root, sourceMaps = false } = {}) => {
+export const bootstrap = async ({ quiet = false, directories = [root], sourceMaps = false } = {}) => {
   checkNode();
   await withLock(async () => {
     await install();
     if (!quiet) console.log('ordermill: building');
-    const needsPortal = directory === root || directory === join(root, 'packages/portal');
+    const needsPortal = directories.includes(root) || directories.includes(join(root, 'packages/portal'));
     // The compiler uses one core.
     const [outcome, problem] = await Promise.all([
-      compile(directory, { ...outputOf(quiet), sourceMaps }),
+      compile(directories, { ...outputOf(quiet), sourceMaps }),
       needsPortal ? buildProduct(quiet) : undefined,
     ]);
     if (outcome !== 0) fail(`the build failed (${outcome})`);

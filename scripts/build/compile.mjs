@@ -6,14 +6,14 @@ import { run } from '../shared/processes.mjs';
 import { filesIn, fingerprint } from './stamps.mjs';
 
 /**
- * Checks and builds a package and those that it needs, with `tsc -b`. Resolves with the exit code. With `sourceMaps`, the libraries
+ * Checks and builds packages and those that they need, with `tsc -b`. Resolves with the exit code. With `sourceMaps`, the libraries
  * that are published without source maps get them too, until the next build.
- * @type {(directory: string, options?: import('node:child_process').SpawnOptions & { sourceMaps?: boolean }) => Promise<number | string>}
+ * @type {(directories: readonly string[], options?: import('node:child_process').SpawnOptions & { sourceMaps?: boolean }) => Promise<number | string>}
  */
-export const compile = (directory, { sourceMaps = false, ...options } = {}) => {
+export const compile = (directories, { sourceMaps = false, ...options } = {}) => {
   for (const name of readdirSync(join(root, 'packages'))) markIfChanged(`packages/${name}`);
   const flags = sourceMaps ? ['--sourceMap'] : [];
-  return run(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-b', directory, ...flags], {
+  return run(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-b', ...directories, ...flags], {
     cwd: root,
     ...options,
   });

@@ -8,7 +8,7 @@ import { onInterrupt } from '../shared/processes.mjs';
 onInterrupt(130);
 const directory = process.cwd();
 // Checking the build takes seconds for each package, so callers that have just built everything skip it.
-if (process.env.ORDERMILL_IS_BUILT !== 'true') await bootstrap({ quiet: true, directory });
+if (process.env.ORDERMILL_IS_BUILT !== 'true') await bootstrap({ quiet: true, directories: [directory] });
 copyFileSync(join(root, 'LICENSE'), join(directory, 'LICENSE'));
 
 // tsc does not delete the output of deleted sources.

@@ -11,7 +11,7 @@ import { workspaceFiles } from './workspace.mjs';
 
 onInterrupt(130);
 const isCheck = process.argv.includes('--check');
-if (!isCheck && (await compile(join(root, 'packages/contracts'))) !== 0) fail('the build failed');
+if (!isCheck && (await compile([join(root, 'packages/contracts')])) !== 0) fail('the build failed');
 const { serviceNames } = await import('../../packages/contracts/dist/src/index.js');
 
 for (const [path, derive] of Object.entries({ ...workspaceFiles(serviceNames), ...deploymentFiles(serviceNames) })) {

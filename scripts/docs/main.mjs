@@ -11,7 +11,7 @@ import { onInterrupt } from '../shared/processes.mjs';
 
 const { values } = parseArgs({ options: { check: { type: 'boolean' }, 'no-build': { type: 'boolean' } } });
 onInterrupt(130);
-if (!values.check && !values['no-build']) await bootstrap({ directory: join(root, 'packages/cli') });
+if (!values.check && !values['no-build']) await bootstrap({ directories: [join(root, 'packages/cli')] });
 
 /** @type {Record<string, (present: string) => string | Promise<string>>} */
 const pages = {

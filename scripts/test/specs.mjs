@@ -15,11 +15,13 @@ const reporter = join(root, 'scripts/test/mocha-reporter.mjs');
 /**
  * Specs of one group share a process, and so its loaded modules and the systems that it starts. All unit specs are one group, and so are
  * the int specs of a package. The library has too many for that; like e2e and long specs, they are grouped by their folder below `test`.
+ * The specs of the example own-shop take too long to follow the other specs of packed packages.
  * @type {(level: string, path: string[]) => string}
  */
 const groupOf = (level, [name, _test, folder, ...rest]) => {
   if (level === 'unit') return 'unit';
   if (rest.length === 0 || (level === 'int' && name !== 'eventing')) return name;
+  if (folder === 'packed' && rest[0] === 'own-shop') return `${name}/own-shop`;
   return `${name}/${folder}`;
 };
 
@@ -78,24 +80,28 @@ const runSpecs = async ({ files, grep }, { node, env }, stdio) => {
 };
 
 /** Rough estimates, to start the slowest jobs first. */
-const secondsPerByte = { unit: 0.1, int: 1, e2e: 3, long: 3, versions: 1 };
+const msPerByte = { unit: 0.1, int: 1, e2e: 3, long: 3, versions: 1 };
 
-/** Jobs that take minutes, however small their specs are. */
-const slowJobs = new Set([
-  'long bench',
-  'long chaos',
-  'long chaos/library',
-  'long chaos/matrix',
-  'long chaos/releases',
-  'long payment-core',
-  'long standalone/fuzz',
-  'long standalone/webhooks',
-  'long testbed/checkout',
-  'long testbed/containers',
-  'long testbed/packed',
+/** The seconds that the slowest jobs take on two cores, which the size of their specs does not show. */
+const slowJobs = new Map([
+  ['long portal/browser', 1_135],
+  ['long testbed/packed', 1_035],
+  ['long chaos', 985],
+  ['long standalone/services', 775],
+  ['long testbed/containers', 765],
+  // These take several minutes each.
+  ['long testbed/own-shop', 600],
+  ['long bench', 400],
+  ['long chaos/library', 400],
+  ['long chaos/matrix', 400],
+  ['long chaos/releases', 400],
+  ['long payment-core', 400],
+  ['long standalone/fuzz', 400],
+  ['long standalone/webhooks', 400],
+  ['long testbed/checkout', 400],
 ]);
 
-/** The jobs of a level. `weight` estimates their duration. */
+/** The jobs of a level. `weight` estimates their duration in seconds. */
 export const specJobs = (level, { specs, grep, isNarrowed }) => {
   if (level === 'versions') console.log(`ordermill: the step "versions" runs on ${otherVersions}`);
   const groups = new Map();
@@ -103,7 +109,7 @@ export const specJobs = (level, { specs, grep, isNarrowed }) => {
     const name = groupOf(level, relative(join(root, 'packages'), file).split(sep));
     groups.set(name, [...(groups.get(name) ?? []), file]);
   }
-  const weight = (files) => files.reduce((sum, file) => sum + statSync(file).size, 0);
+  const countBytes = (files) => files.reduce((sum, file) => sum + statSync(file).size, 0);
   // Suites of one folder follow each other, because they may share a system.
   for (const files of groups.values())
     files.sort((a, b) => (dirname(a) === dirname(b) ? Number(a > b) * 2 - 1 : Number(dirname(a) > dirname(b)) * 2 - 1));
@@ -112,7 +118,7 @@ export const specJobs = (level, { specs, grep, isNarrowed }) => {
   const needsBroker = !isNarrowed || (grep === undefined && libraryJobs.length > 2);
   return [...groups].map(([name, files]) => ({
     name: name === level ? name : `${level} ${name}`,
-    weight: slowJobs.has(`${level} ${name}`) ? Number.MAX_SAFE_INTEGER : weight(files) * secondsPerByte[level],
+    weight: slowJobs.get(`${level} ${name}`) ?? (countBytes(files) * msPerByte[level]) / 1_000,
     run: async (worker, stdio) => {
       const setup = await setupFor(level, worker, needsBroker && mayShareBroker(level, name));
       return runSpecs({ files, grep }, setup, stdio);

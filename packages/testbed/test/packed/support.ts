@@ -1,9 +1,9 @@
 // The specs below this folder run in one process, and share what is slow to make: the tarballs, the installed examples and a broker.
-import { cp, mkdtemp, rm, symlink } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { type PrivateRabbitmq, repository, ShellCommand, startRabbitmq } from '../../src/index.js';
+import { type PrivateRabbitmq, repository, ShellCommand, startRabbitmq, temporaryDirectory } from '../../src/index.js';
+import { createOwnShop } from '../../src/own-shop.js';
 import { packPackages } from '../../src/pack.js';
 import { readJson } from '../../src/releases/checkout.js';
 
@@ -13,7 +13,7 @@ const made = new Map<string, Promise<unknown>>();
 
 /** Runs `make` once for all specs, with a folder that does not exist yet. */
 const once = <Result>(name: string, make: (folder: string) => Promise<Result>): Promise<Result> => {
-  directory ??= mkdtemp(join(tmpdir(), 'ordermill-packed-'));
+  directory ??= temporaryDirectory('ordermill-packed-');
   const result = made.get(name) ?? directory.then((parent) => make(join(parent, name)));
   made.set(name, result);
   return result as Promise<Result>;
@@ -54,6 +54,17 @@ export const installedExample = (name: string): Promise<string> =>
     }
     const tarballs = [await tarballOf('eventing'), ...(name === 'nest' ? [await tarballOf('nest')] : [])];
     await new ShellCommand(`npm install --no-audit --no-fund ${tarballs.join(' ')}`, { cwd }).succeeded();
+    return cwd;
+  });
+
+/**
+ * The folder of a project as `npm run new` creates it, installed and built. Specs share it, so they must leave its files as they are, and
+ * set a DATA_DIR of their own.
+ */
+export const installedOwnShop = (): Promise<string> =>
+  once('own-shop', async (cwd) => {
+    await createOwnShop(cwd, await sharedTarballs());
+    await new ShellCommand('npm install --no-audit --no-fund && npm run build', { cwd }).succeeded();
     return cwd;
   });
 
