@@ -1,7 +1,7 @@
 import { catalog } from '@ordermill/contracts';
 import { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { Clock, IdGenerator } from '@ordermill/kernel';
-import { type Background, defineService } from '@ordermill/service-kit';
+import { defineService, together } from '@ordermill/service-kit';
 import { z } from 'zod';
 import { EventBusQueues } from './adapters/event-bus-queues.js';
 import { eventStoreRoutes } from './adapters/http.js';
@@ -52,9 +52,4 @@ export const eventStoreModule = defineService({
     archive: get(ArchiveInbox),
     background: together(get(ReplayRunner), get(UnappliedEvents)),
   }),
-});
-
-const together = (...tasks: readonly Background[]): Background => ({
-  start: (onError) => tasks.forEach((task) => task.start(onError)),
-  drain: async () => void (await Promise.all(tasks.map((task) => task.drain()))),
 });

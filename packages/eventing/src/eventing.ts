@@ -59,6 +59,7 @@ import { replayEvents, type ReplayOptions, type ReplayResult } from './replays/r
 import { Clock } from './runtime/clock.js';
 import { unlessTimersAreFake } from './runtime/fake-timers.js';
 import { findConsumer } from './runtime/find-consumer.js';
+import { hosts } from './runtime/hosts.js';
 import { MissingConsumers } from './runtime/missing-consumers.js';
 import {
   checkAdvance,
@@ -480,6 +481,8 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       this.reports.onError(
         new Error('broker is empty, so events reach only services in this process. Is its environment variable set?'),
       );
+    const host = hosts.get(this);
+    host?.onConsumers(this.consumers.map(({ handlers }) => handlers));
     const listen = listenOf(this.options);
     await this.prepare();
     for (const { name, options, patterns } of this.consumers.slice(1).map(({ handlers }) => handlers))
@@ -514,7 +517,8 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
       await shutDown(running, defaults.stopMs, this.reports.onError);
       throw error;
     }
-    runtime.start();
+    if (host) host.deferStart(() => runtime.start());
+    else runtime.start();
     return running;
   }
 

@@ -1,4 +1,5 @@
 export { createAccessControl, type RunningAccessControl } from './access-control.js';
+export { gatewaySchema } from './database.js';
 export { createGateway, type GatewayOptions } from './gateway.js';
 export { accessSettings } from './settings.js';
 export * from './deprecated.js';

@@ -53,19 +53,35 @@ export interface ApiOptions extends IdempotencyOptions {
 /** Routes for users. Authenticates only requests that match a route, and reads the body only of authenticated ones. */
 export const apiRoutes = (router: Router<PrincipalState>, { authenticate, ...options }: ApiOptions): AppMiddleware => {
   const routes = router.routes();
-  return new Router<PrincipalState>()
-    .use((ctx, next) => inTrace(ctx.get('traceparent'), next))
-    .use(authenticated(authenticate), readBody, idempotent(options, routes))
-    .use(routes)
-    .routes();
+  return forUsers(authenticate).use(idempotent(options, routes)).use(routes).routes();
 };
 
-/** Routes for the Koa application of a host, with request ids and problem details. Passes on requests that match no route. */
-export const hostedRoutes = (log: Logger, routes: readonly AppMiddleware[]): AppMiddleware =>
+/** Like `apiRoutes`, but responses are not stored for an Idempotency-Key. */
+export const authenticatedRoutes = (router: Router<PrincipalState>, authenticate: Authenticate): AppMiddleware =>
+  forUsers(authenticate).use(router.routes()).routes();
+
+const forUsers = (authenticate: Authenticate): Router<PrincipalState> =>
   new Router<PrincipalState>()
-    .use(requestId(log), problems, wellFormedPath)
-    .use(...routes)
-    .routes();
+    .use((ctx, next) => inTrace(ctx.get('traceparent'), next))
+    .use(authenticated(authenticate), readBody);
+
+/** Routes for the Koa application of a host, with request ids and problem details. Passes on requests that match no route. */
+export const hostedRoutes = (log: Logger, routes: readonly AppMiddleware[]): AppMiddleware => {
+  const host = (...hosted: readonly AppMiddleware[]): Router<PrincipalState> =>
+    new Router<PrincipalState>().use(requestId(log), problems, wellFormedPath).use(...hosted);
+  // In a common router, the authentication and idempotency of one service would also apply to the routes of all later services.
+  const separate = routes.map((each) => host(each).routes());
+  const dispatch: AppMiddleware = (ctx, next) => {
+    const continueAt = async (index: number): Promise<void> => {
+      const middleware = separate[index];
+      if (middleware) await middleware(ctx, () => continueAt(index + 1));
+      else await next();
+    };
+    return continueAt(0);
+  };
+  // A host that mounts these routes in a router of its own copies them from the property `router`.
+  return Object.assign(dispatch, { router: host(...routes) });
+};
 
 const idHeader = 'x-request-id';
 

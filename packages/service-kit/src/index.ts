@@ -61,24 +61,35 @@ export {
   retentionSettings,
   runnerSettings,
 } from './config/settings.js';
+export { approvalSettings, serviceNamesSetting } from './config/service-names.js';
 export { readShopSettings, shopSettings, warnAboutShopSettings } from './config/shop.js';
-export { subscribersOf, webhookQueue } from './config/webhook.js';
+export { subscribersOf, webhookQueue } from './config/subscribers.js';
 export { preventDnsRebinding, preventDnsRebindingBehindGateway } from './http/dns-rebinding.js';
 export { sendTable } from './http/export.js';
 export type { Cell, Table } from './http/spreadsheets.js';
 export { inProcessBus, rabbitMqBus, topologyOf } from './service/bus.js';
 export { type DatabaseSchema, openDatabase } from './service/database.js';
+export { type BaseAdapters, extendService, type ExtensionAdapters, type ServiceExtension } from './service/extend-service.js';
 export {
   type Background,
   defineService,
-  type Resolve,
   type ServiceModule,
   type Subscriptions,
+  together,
   wireService,
-  type Wiring,
 } from './service/module.js';
+export type { Routers } from './service/routers.js';
+export type { Resolve, Token, Wiring } from './service/wiring.js';
 export type { ErasureSql, OperatedDatabase, PersonalData } from './service/operated.js';
-export { runProgram, runService } from './service/run-service.js';
-export { createService, type Service, type ServiceOptions } from './service/service.js';
+export { runProgram, runService, type RunServiceOptions } from './service/run-service.js';
+export { createService } from './service/create-service.js';
+export type { Service, ServiceOptions } from './service/service-parts.js';
 export { type EmbeddedServices, startServices, type StartServicesOptions } from './service/start-services.js';
+export {
+  defineTypeOrmService,
+  type ShopEventing,
+  type TypeOrmService,
+  type TypeOrmServiceDefinition,
+} from './typeorm/definition.js';
+export { TypeOrmUnitOfWork } from './typeorm/unit-of-work.js';
 export * from './deprecated.js';

@@ -1,2 +1,2 @@
 export { type EmbeddedPostgres, type EmbeddedPostgresOptions, startEmbeddedPostgres } from './embedded-postgres.js';
-export { runStandalone } from './standalone.js';
+export { runStandalone, type StandaloneOptions } from './standalone.js';

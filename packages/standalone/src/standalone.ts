@@ -1,8 +1,9 @@
 import { catalog } from '@ordermill/contracts';
 import { type Database, InProcessEventBus } from '@ordermill/eventing/event-sourcing';
-import { accessSettings, createAccessControl, createGateway, type RunningAccessControl } from '@ordermill/gateway';
+import { accessSettings, createAccessControl, createGateway, gatewaySchema, type RunningAccessControl } from '@ordermill/gateway';
 import { databasesOn, InProcessBroker, Operations, RabbitMqBroker, operationsOptions } from '@ordermill/operations';
 import {
+  approvalSettings,
   authSettings,
   authenticateByToken,
   brokerSettings,
@@ -17,24 +18,40 @@ import {
   inProcessBus,
   listenSettings,
   logSettings,
+  openDatabase,
   rabbitMqBus,
   readEnvironment,
   retentionSettings,
   runProcess,
   serve,
   subscribersOf,
-  unlessStopping,
 } from '@ordermill/service-kit';
-import { createWebhookService, type WebhookService, webhookSettings } from '@ordermill/webhook';
 import { z } from 'zod';
 import { CrashTestRunner } from './crash-test.js';
 import { type EmbeddedPostgres, startEmbeddedPostgres } from './embedded-postgres.js';
-import { modules } from './modules.js';
-import { createServices, type Services } from './services.js';
+import { checkApproversAreHere, chooseModules, createServices, extraNamesOf, type Module, type Services } from './services.js';
 
-/** Runs all services, the gateway and the operations console in one process. Never resolves: the process exits. */
-export const runStandalone = (): Promise<never> =>
-  runProcess((stopping) => runUntil(stopping, withDevelopmentTokens(cleanEnvironment(process.env))));
+export interface StandaloneOptions {
+  /** Results of `extendService` and `defineTypeOrmService`. Each replaces the built-in service of its name, or is added. */
+  readonly services?: readonly Module[];
+}
+
+/**
+ * Runs all services, the gateway and the operations console in one process. With the argument `--migrate`, it only migrates their
+ * databases. Never resolves: the process exits.
+ *
+ * @example
+ * await runStandalone({ services: [payments, inventory] });
+ */
+export const runStandalone = ({ services }: StandaloneOptions = {}): Promise<never> =>
+  runProcess((stopping) => {
+    const env = withDevelopmentTokens(cleanEnvironment(process.env));
+    const chosen = chooseModules(env, services);
+    if (process.argv.includes('--revert'))
+      throw new ExplainedError('--revert changes one database at a time. Pass it to the program that runs that service alone');
+    if (process.argv.includes('--migrate')) return migrate(stopping, env, chosen);
+    return runUntil(stopping, env, chosen);
+  });
 
 const developmentTokens = 'thisisajwttoken=demo,thisisanadmintoken=admin:admin';
 
@@ -55,25 +72,46 @@ const lagSeconds = { broker: 10, inProcess: 120 };
 
 const print = (line: string): void => void process.stdout.write(`ordermill ${line}\n`);
 
-const runUntil = async (stopping: AbortSignal, env: Environment): Promise<void> => {
-  const own = [standaloneSettings, authSettings, accessSettings, idempotencySettings, retentionSettings, webhookSettings];
-  checkEnvironment(env, [...own, ...Object.values(modules).map(({ settings }) => settings)]);
+const migrate = async (stopping: AbortSignal, env: Environment, chosen: readonly Module[]): Promise<void> => {
+  const { LOG_LEVEL, DATA_DIR, DATABASE_URL } = readEnvironment(env, standaloneSettings);
+  const log = createLogger(LOG_LEVEL);
+  const lost = new AbortController();
+  const server = await provideServer(DATABASE_URL, DATA_DIR, stopping, (error) => lost.abort(error));
+  try {
+    for (const schema of [...chosen, gatewaySchema]) {
+      const database = await openDatabase(schema, {
+        databaseUrl: server.url,
+        log,
+        stopping: AbortSignal.any([stopping, lost.signal]),
+      });
+      await database.close();
+      print(`migrated the database of ${schema.name}`);
+    }
+  } finally {
+    await server.stop();
+  }
+};
+
+const runUntil = async (stopping: AbortSignal, env: Environment, chosen: readonly Module[]): Promise<void> => {
+  const own = [standaloneSettings, authSettings, accessSettings, idempotencySettings, retentionSettings, approvalSettings];
+  checkEnvironment(env, [...own, ...chosen.map(({ settings }) => settings)]);
   const { HOST: host, PORT, LOG_LEVEL, DATA_DIR, DATABASE_URL, AMQP_URL } = readEnvironment(env, standaloneSettings);
+  if (!AMQP_URL) checkApproversAreHere(env, chosen);
   const auth = readEnvironment(env, authSettings);
   const log = createLogger(LOG_LEVEL);
 
   let postgres: Pick<EmbeddedPostgres, 'stop'> | undefined;
   let services: Services | undefined;
-  let webhook: WebhookService | undefined;
   let operations: Operations | undefined;
   let accessControl: RunningAccessControl | undefined;
   const all = () => Object.values(services ?? {});
   const databaseOf = (name: string): Database => {
-    const found = [...all(), webhook].find((service) => service?.name === name);
+    const found = all().find((service) => service.name === name);
     if (!found) throw new RangeError(`there is no service "${name}"`);
     return found.database;
   };
-  const bus = AMQP_URL ? rabbitMqBus('ordermill', catalog, AMQP_URL, log, subscribersOf(env)) : inProcessBus(databaseOf, log);
+  const subscribers = subscribersOf(env);
+  const bus = AMQP_URL ? rabbitMqBus('ordermill', catalog, AMQP_URL, log, subscribers) : inProcessBus(databaseOf, log);
   const onError = (err: unknown): void =>
     log.warn({ err }, 'a dead letter could not be sent or deleted, so it stays a dead letter');
   const broker =
@@ -94,47 +132,41 @@ const runUntil = async (stopping: AbortSignal, env: Environment): Promise<void> 
     drainMs: () => (lost.signal.aborted ? { all: 500, requests: 500 } : { all: 6_000, requests: 3_000 }),
     steps: [
       ['services', () => Promise.all(all().map((service) => service.drain()))],
-      ['webhook service', () => webhook?.drain()],
       ['bus', () => bus.close()],
       ['crash test', () => crashTest?.close()],
       ['operations', () => operations?.close()],
       ['sessions', () => accessControl?.close()],
-      ['databases', () => Promise.all([...all().map((service) => service.close()), webhook?.close()])],
+      ['databases', () => Promise.all(all().map((service) => service.close()))],
     ],
   } as const;
   try {
     await serve(options, async (answerWith, port) => {
-      let databaseUrl = DATABASE_URL;
-      if (databaseUrl === undefined) {
-        const embedded = await startPostgres(DATA_DIR, stopping, (error) => lost.abort(error));
-        postgres = embedded;
-        databaseUrl = embedded.url;
-      }
+      const server = await provideServer(DATABASE_URL, DATA_DIR, stopping, (error) => lost.abort(error));
+      postgres = server;
+      const databaseUrl = server.url;
       print('starting the services');
       const longestLagSeconds = AMQP_URL ? lagSeconds.broker : lagSeconds.inProcess;
-      services = await createServices({ env, databaseUrl, bus, log, stopping: ending, longestLagSeconds });
-      webhook = await createWebhookService({
-        env,
-        databaseUrl,
-        broker: AMQP_URL,
-        log: log.child({ service: 'webhook' }),
-        stopping: ending,
-      });
-      if (webhook) await unlessStopping(webhook.attach(), ending);
+      const common = { env, databaseUrl, bus, broker: AMQP_URL, subscribers, log, stopping: ending, longestLagSeconds };
+      services = await createServices(common, chosen);
       await Promise.all(all().map((service) => service.attach()));
       for (const service of all()) service.start();
+      const extraNames = extraNamesOf(chosen);
+      // EXTRA_SERVICES may name more services, which run elsewhere on the same servers.
+      const operationsEnv = { ...env, EXTRA_SERVICES: [env['EXTRA_SERVICES'], ...extraNames].join(',') };
       operations = new Operations({
-        databases: databasesOn(databaseUrl, env),
+        databases: databasesOn(databaseUrl, operationsEnv),
         broker,
         authenticate: authenticateByToken(createAuthenticator(auth)),
         log: log.child({ service: 'operations' }),
         ...(crashTest && { crashTest }),
-        ...operationsOptions(env),
+        ...operationsOptions(operationsEnv),
       });
       const gatewayLog = log.child({ service: 'gateway' });
       accessControl = createAccessControl({ env, databaseUrl, log: gatewayLog, stopping: ending });
       await accessControl.connected;
-      answerWith(createGateway({ upstreams: { ...services, operations }, log: gatewayLog, stopping: ending, accessControl }));
+      const upstreams = { ...services, operations };
+      const extraUpstreams = Object.fromEntries(Object.entries(services).filter(([name]) => extraNames.includes(name)));
+      answerWith(createGateway({ upstreams, ...{ extraUpstreams }, log: gatewayLog, stopping: ending, accessControl }));
       if (auth.mode === 'static') print('accepts development tokens (AUTH_MODE=static)');
       print(`ready on http://localhost:${port}`);
     });
@@ -144,12 +176,14 @@ const runUntil = async (stopping: AbortSignal, env: Environment): Promise<void> 
   }
 };
 
-/** Starts embedded PostgreSQL. Calls `onLost` if it ends before `stop` is called. */
-const startPostgres = async (
+/** The server at `databaseUrl`, or else embedded PostgreSQL. Calls `onLost` if the embedded server ends before `stop` is called. */
+const provideServer = async (
+  databaseUrl: string | undefined,
   dataDir: string,
   stopping: AbortSignal,
   onLost: (error: Error) => void,
 ): Promise<Pick<EmbeddedPostgres, 'url' | 'stop'>> => {
+  if (databaseUrl !== undefined) return { url: databaseUrl, stop: () => Promise.resolve() };
   print(`starting PostgreSQL in ${dataDir}`);
   const server = await startEmbeddedPostgres({ dataDir, log: print }).catch((error: unknown) => {
     stopping.throwIfAborted();

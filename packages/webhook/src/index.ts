@@ -1,2 +1,3 @@
 export { webhookSettings } from './settings.js';
-export { createWebhookService, type WebhookService } from './webhook-service.js';
+export { webhookService } from './webhook-service.js';
+export * from './deprecated.js';

@@ -1,34 +1,26 @@
 #!/usr/bin/env node
 import {
-  checkEnvironment,
+  cleanEnvironment,
   createApp,
   createLogger,
   readEnvironment,
-  retentionSettings,
   runChecks,
   runnerSettings,
   runProgram,
+  runService,
   serve,
-  unlessStopping,
 } from '@ordermill/service-kit';
-import { webhookSettings } from './settings.js';
-import { createWebhookService, webhookSchema, type WebhookService } from './webhook-service.js';
+import { webhookService } from './webhook-service.js';
 
-await runProgram(webhookSchema, async (env, stopping) => {
-  checkEnvironment(env, [runnerSettings, retentionSettings, webhookSettings]);
-  const { HOST: host, PORT: port, DATABASE_URL, AMQP_URL, LOG_LEVEL } = readEnvironment(env, runnerSettings);
-  const log = createLogger(LOG_LEVEL, { service: webhookSchema.name });
-  let service: WebhookService | undefined;
-  const steps = [
-    ['service', () => service?.drain()],
-    ['database', () => service?.close()],
-  ] as const;
+if (cleanEnvironment(process.env)['WEBHOOK_URL'] !== undefined) await runService(webhookService);
 
-  await serve({ host, port, log, stopping, steps }, async (answerWith) => {
-    service = await createWebhookService({ env, databaseUrl: DATABASE_URL, broker: AMQP_URL, log, stopping });
-    if (service) await unlessStopping(service.attach(), stopping);
-    // Docker Compose cannot start a container on a condition, and would restart one that ends.
-    else log.warn('WEBHOOK_URL is not set, so this program does nothing');
-    answerWith(createApp({ service: webhookSchema.name, log, ready: () => service?.ready() ?? runChecks({}), middleware: [] }));
+// Docker Compose cannot start a container on a condition, and would restart one that ends.
+await runProgram(webhookService, async (env, stopping) => {
+  const { HOST: host, PORT: port, LOG_LEVEL } = readEnvironment(env, runnerSettings);
+  const log = createLogger(LOG_LEVEL, { service: webhookService.name });
+  await serve({ host, port, log, stopping, steps: [] }, (answerWith) => {
+    log.warn('WEBHOOK_URL is not set, so this program does nothing');
+    answerWith(createApp({ service: webhookService.name, log, ready: () => runChecks({}), middleware: [] }));
+    return Promise.resolve();
   });
 });

@@ -1,34 +1,8 @@
-import { createEventing } from '@ordermill/eventing';
-import { fromPg } from '@ordermill/eventing/pg';
-import {
-  type DatabaseSchema,
-  dayMs,
-  type Environment,
-  type Logger,
-  openDatabase,
-  readEnvironment,
-  retentionSettings,
-  runChecks,
-  type Service,
-  webhookQueue,
-} from '@ordermill/service-kit';
+import { catalog } from '@ordermill/contracts';
+import { defineTypeOrmService, webhookQueue } from '@ordermill/service-kit';
+import { z } from 'zod';
 import { Receiver } from './receiver.js';
 import { webhookSettings } from './settings.js';
-
-export interface WebhookServiceOptions {
-  readonly env: Environment;
-  /** The PostgreSQL server. The service has its own database on it. */
-  readonly databaseUrl: string;
-  /** Without it, the service receives the events of this process. */
-  readonly broker: readonly string[] | undefined;
-  readonly log: Logger;
-  readonly stopping: AbortSignal;
-}
-
-/** Call `attach` before other services of this process publish. To stop it, call `drain`, then `close`. */
-export type WebhookService = Pick<Service, 'name' | 'database' | 'ready' | 'attach' | 'drain' | 'close'>;
-
-export const webhookSchema: DatabaseSchema = { name: webhookQueue.service, projections: [], migrations: [] };
 
 /** Growing pauses, then every hour. The last two hours cover the jitter of the pauses, so that retries go on for three days. */
 const delays = [1, 10, 60, 300, 900, ...Array<number>(74).fill(3_600)].map((seconds) => seconds * 1_000);
@@ -40,39 +14,32 @@ const deliveries = {
   retry: { attempts: 1, delays },
 } as const;
 
-/** A receiver that hangs must not delay the end of the process. */
-const longestDrainMs = 2_000;
+abstract class WantedTypes {
+  abstract readonly has: (type: string) => boolean;
+}
 
-/** Resolves with undefined when WEBHOOK_URL is not set. Waits for a database that cannot be reached yet. */
-export const createWebhookService = async (options: WebhookServiceOptions): Promise<WebhookService | undefined> => {
-  const { env, broker, log } = options;
-  const settings = readEnvironment(env, webhookSettings);
-  if (!settings) return undefined;
-  const receiver = new Receiver(settings.url, settings.secret);
-  const database = await openDatabase(webhookSchema, options);
+/** Posts events to WEBHOOK_URL, which must be set. */
+export const webhookService = defineTypeOrmService({
+  name: webhookQueue.service,
+  settings: webhookSettings.transform((settings, context) => {
+    if (settings) return settings;
+    context.addIssue({ code: 'custom', path: ['WEBHOOK_URL'], message: 'must be set to run the webhook service' });
+    return z.NEVER;
+  }),
+  // Events are posted as they were published. The shop's schemas would remove the fields that a newer release has added.
+  events: Object.fromEntries(Object.keys(catalog).map((type) => [type, z.unknown()])),
+  eventingOptions: { maxTransactions: 4 },
 
-  const eventing = createEventing({
-    service: webhookQueue.service,
-    database: fromPg(database.pool),
-    ...(broker && { broker }),
-    retention: { inboxMs: Math.round(readEnvironment(env, retentionSettings).INBOX_RETENTION_DAYS * dayMs) },
-    onError: (err) => log.warn({ err }, 'webhooks are delayed'),
-  });
-  eventing.consumer(webhookQueue.consumer, deliveries).on(webhookQueue.pattern, async (event, { signal }) => {
-    if (settings.isWanted(event.type)) await receiver.post(event, signal);
-  });
+  wire: ({ value }, { url, secret, isWanted }) => {
+    value(Receiver, new Receiver(url, secret));
+    value(WantedTypes, { has: isWanted });
+  },
 
-  return {
-    name: webhookQueue.service,
-    database,
-    // The receiver is no part of it: a restart would not help.
-    ready: () =>
-      runChecks({
-        database: () => database.query({ text: 'select 1' }).then(() => 'ok'),
-        consumer: async () => ((await eventing.status()).attached ? 'ok' : 'not attached'),
-      }),
-    attach: async () => void (await eventing.start()),
-    drain: () => eventing.stop({ timeoutMs: longestDrainMs }),
-    close: () => database.close(),
-  };
-};
+  adapters: (get, eventing) => {
+    const receiver = get(Receiver);
+    const wantedTypes = get(WantedTypes);
+    eventing.consumer(webhookQueue.consumer, deliveries).on(webhookQueue.pattern, async (event, { signal }) => {
+      if (wantedTypes.has(event.type)) await receiver.post(event, signal);
+    });
+  },
+});

@@ -53,7 +53,6 @@ export const applyTopology = async (urls: readonly string[], topology: Topology)
       for (const [service, patterns] of Object.entries(topology.services)) {
         const { queue } = namesOf(topology.namespace, service);
         for (const pattern of patterns) await channel.bindQueue(queue, exchange, pattern);
-        for (const pattern of topology.formerServices?.[service] ?? []) await channel.unbindQueue(queue, exchange, pattern);
       }
     }),
   );

@@ -69,6 +69,11 @@ export class HandlerList<Tx> {
     return this;
   }
 
+  /** Skips the events of this pattern that have no handler. It does not bind the pattern. */
+  ignore(pattern: string): void {
+    this.calls.ignored.push(pattern);
+  }
+
   /** The maximum number of events per call. */
   get batchSize(): number {
     return this.calls.takesBatches ? (this.options.batchSize ?? defaults.batchSize) : 1;

@@ -42,6 +42,8 @@ type Resources<Tx> = { readonly guard?: KeyGuard<Tx> | undefined } & (
 /** Calls the handlers of a consumer within its middleware. Those that match an event run in the order in which they were added. */
 export class Calls<Tx> {
   readonly handlers: Handler[] = [];
+  /** Patterns of events that count as handled if no handler matches them, instead of becoming dead letters. */
+  readonly ignored: string[] = [];
   takesBatches = false;
   readonly routingKeys = new WeakMap<CloudEvent, string>();
 
@@ -64,6 +66,7 @@ export class Calls<Tx> {
     const event = withGivenId(read);
     const { types } = this.service;
     const { type } = event;
+    if (handlers.length === 0 && this.ignored.some((pattern) => matchesTopic(pattern, type))) return { event, handlers };
     if (handlers.length === 0 || !types.allows(type))
       throw new UnreadableMessage(
         'unknown_type',

@@ -20,10 +20,15 @@ export interface DatabaseOptions {
   readonly name: string;
   /** The service that the rows of the eventing schema belong to, by default the database's name. */
   readonly service?: string;
-  readonly entities: readonly EntitySchema[];
+  readonly entities: readonly (EntitySchema | (new (...parameters: never[]) => object))[];
   readonly migrations: readonly Migration[];
   /** The maximum number of connections. Default 8. */
   readonly poolSize?: number;
+  /**
+   * Whether connections get the planner settings and the lock timeout of 2 seconds that suit the statements of event sourcing. Set it
+   * to false for ordinary queries. Default true.
+   */
+  readonly tuneSessions?: boolean;
   /** Called when an idle connection is lost; the pool replaces it. */
   readonly onError?: (error: Error) => void;
 }
@@ -69,7 +74,8 @@ export class Database {
       const url = withDatabase(options.url, options.name);
       const server = new URL(url);
       // The `options` of a URL would replace these.
-      const settings = `${sessionSettings} ${server.searchParams.get('options') ?? ''}`;
+      const ownSettings = options.tuneSessions === false ? '' : sessionSettings;
+      const settings = `${ownSettings} ${server.searchParams.get('options') ?? ''}`.trim();
       server.searchParams.delete('options');
       const dataSource = new DataSource({
         type: 'postgres',

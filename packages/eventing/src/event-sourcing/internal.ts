@@ -3,6 +3,7 @@
 export { keepRunning, pauseBefore, Signal } from '../core/background.js';
 export { matchesTopic } from '../core/topics.js';
 export { LocalBus } from '../transports/in-process/local-bus.js';
+export { type HostedConsumer, hosts } from '../runtime/hosts.js';
 export { withSubscribers } from '../runtime/options.js';
 export { discardHeldEvent, retryHeldEvent } from '../queue/ordered.js';
 export { countHeld, countWaitingEvents, type HeldCounts, type HeldSubject, listHeldSubjects } from '../queue/held-subjects.js';
@@ -23,10 +24,10 @@ export { hasReplyCode, namesOf, queuesOf } from '../transports/rabbitmq/topology
 export { moveLettersToJobs } from '../queue/dead-letters.js';
 export { countQueues, type QueueCounts } from '../queue/counts.js';
 export { readInstances } from '../postgres/instances.js';
-export { ConcurrencyConflict, longestQuery, translateError } from './database-errors.js';
+export { ConcurrencyConflict, longestQuery, translateError, unreachable } from './database-errors.js';
 export { storedColumns } from './streams.js';
 export { toRecords, upsertRows } from './views.js';
-export { DatabaseUnavailable, type Queryable, type Statement } from '../core/database-client.js';
+export { DatabaseUnavailable, isConnectionError, type Queryable, type Statement } from '../core/database-client.js';
 export { crashKeyOf, crashKeysOf } from '../engine/crashes.js';
 export { defaultRetryPolicy } from '../engine/retries.js';
 export { forgetTries } from '../postgres/inbox.js';

@@ -4,6 +4,7 @@ import { DatabaseUnavailable, pauseBefore } from '@ordermill/eventing/internal';
 import { createLogger, type Environment, ExplainedError, readEnvironment } from '@ordermill/http-kit';
 import { DomainError } from '@ordermill/kernel';
 import type { Logger } from 'pino';
+import type { EntitySchema } from 'typeorm';
 import { runnerSettings } from '../config/settings.js';
 
 /** The schema of the database `ordermill_NAME`. Every ServiceModule has these properties. */
@@ -11,7 +12,12 @@ export interface DatabaseSchema {
   readonly name: string;
   readonly projections: readonly Projection[];
   readonly migrations: readonly Migration[];
+  /** Only for a service without event sourcing. Its connections keep PostgreSQL's own planner settings and lock timeout. */
+  readonly ordinary?: { readonly entities: readonly Entity[]; readonly poolSize: number };
 }
+
+/** A TypeORM entity: a schema, or a class with decorators. */
+export type Entity = EntitySchema | (new (...parameters: never[]) => object);
 
 export interface OpenDatabaseOptions {
   readonly databaseUrl: string;
@@ -52,14 +58,14 @@ export const changeSchema = async (
 };
 
 const connectDatabase = async (
-  { name, projections, migrations }: DatabaseSchema,
+  { name, projections, migrations, ordinary }: DatabaseSchema,
   { databaseUrl, databaseName = `ordermill_${name}`, log, stopping }: OpenDatabaseOptions,
 ): Promise<Database> => {
   const onError = (err: Error): void => {
     if (!stopping.aborted) log.warn({ err }, 'a connection to the database was lost');
   };
-  const entities = projections.map(({ view }) => view);
-  const open = () => Database.open({ url: databaseUrl, name: databaseName, service: name, entities, migrations, onError });
+  const own = ordinary ? { ...ordinary, tuneSessions: false } : { entities: projections.map(({ view }) => view) };
+  const open = () => Database.open({ url: databaseUrl, name: databaseName, service: name, migrations, onError, ...own });
   try {
     return await retryWhileUnavailable(open, { log, stopping });
   } catch (error) {

@@ -1,3 +1,5 @@
+import type { Subscribers } from '@ordermill/eventing';
+import type { EventBus } from '@ordermill/eventing/event-sourcing';
 import {
   checkEnvironment,
   cleanEnvironment,
@@ -11,15 +13,23 @@ import {
 import { rabbitMqBus } from './bus.js';
 import { changeSchema, type DatabaseSchema } from './database.js';
 import type { ServiceModule } from './module.js';
-import { createService, type Service } from './service.js';
+import { createService, createTypeOrmService } from './create-service.js';
+import type { Service } from './service-parts.js';
+import { isTypeOrmService, type TypeOrmService } from '../typeorm/definition.js';
+import { approvalSettings } from '../config/service-names.js';
 import { authSettings, warnAboutStaticTokens } from '../auth/settings.js';
 import { idempotencySettings, retentionSettings, runnerSettings } from '../config/settings.js';
-import { subscribersOf } from '../config/webhook.js';
+import { subscribersOf } from '../config/subscribers.js';
 import { readShopSettings, warnAboutShopSettings } from '../config/shop.js';
 
+export interface RunServiceOptions {
+  /** Queues of other services to create before this one publishes, beyond those for WEBHOOK_URL and ORDER_APPROVALS. */
+  readonly subscribers?: Subscribers;
+}
+
 /** Runs one service as a process, configured by its environment. Never resolves: the process exits. */
-export const runService = (module: ServiceModule): Promise<never> =>
-  runProgram(module, (env, stopping) => runUntil(stopping, module, env));
+export const runService = (module: ServiceModule | TypeOrmService, options: RunServiceOptions = {}): Promise<never> =>
+  runProgram(module, (env, stopping) => runUntil(stopping, module, env, options));
 
 /** Runs a program that has a database. With `--migrate` or `--revert`, only changes the schema of the database. */
 export const runProgram = (
@@ -40,14 +50,28 @@ export const runProgram = (
     }
   });
 
-const runUntil = async (stopping: AbortSignal, module: ServiceModule, env: Environment): Promise<void> => {
-  checkEnvironment(env, [runnerSettings, authSettings, idempotencySettings, retentionSettings, module.settings]);
+const runUntil = async (
+  stopping: AbortSignal,
+  module: ServiceModule | TypeOrmService,
+  env: Environment,
+  options: RunServiceOptions,
+): Promise<void> => {
+  // An added service stores no responses, and needs the settings for authentication only if it has routes.
+  const shopSettings = isTypeOrmService(module) ? [] : [authSettings, idempotencySettings];
+  checkEnvironment(env, [runnerSettings, ...shopSettings, retentionSettings, approvalSettings, module.settings]);
   const { HOST: host, PORT: port, DATABASE_URL, AMQP_URL, LOG_LEVEL } = readEnvironment(env, runnerSettings);
   const log = createLogger(LOG_LEVEL, { service: module.name });
-  warnAboutStaticTokens(readEnvironment(env, authSettings), log);
   warnAboutShopSettings(readShopSettings(env, module.name), log);
-  const bus = rabbitMqBus(module.name, module.catalog, AMQP_URL, log, subscribersOf(env));
+  const subscribers = { ...subscribersOf(env), ...options.subscribers };
+  const common = { env, databaseUrl: DATABASE_URL, broker: AMQP_URL, subscribers, log, stopping };
+  let bus: EventBus | undefined;
   let service: Service | undefined;
+  const create = (): Promise<Service> => {
+    if (isTypeOrmService(module)) return createTypeOrmService(module, common);
+    warnAboutStaticTokens(readEnvironment(env, authSettings), log);
+    bus = rabbitMqBus(module.name, module.catalog, AMQP_URL, log, subscribers);
+    return createService(module, { ...common, bus });
+  };
   await serve(
     {
       host,
@@ -56,12 +80,12 @@ const runUntil = async (stopping: AbortSignal, module: ServiceModule, env: Envir
       stopping,
       steps: [
         ['service', () => service?.drain()],
-        ['bus', () => bus.close()],
+        ['bus', () => bus?.close()],
         ['database', () => service?.close()],
       ],
     },
     async (answerWith) => {
-      service = await createService(module, { env, databaseUrl: DATABASE_URL, bus, log, stopping });
+      service = await create();
       // Orders can be placed while the broker is away.
       answerWith(service.listener);
       await service.attach();

@@ -1,120 +1,63 @@
-import type { RequestListener } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   byType,
+  type Catalog,
   type Database,
   decodeEnvelope,
   defaultRetryPolicy,
-  type EventBus,
   IdempotentResponses,
   PostgresUnitOfWork,
 } from '@ordermill/eventing/event-sourcing';
 import { Runtime, type RuntimeOptions } from '@ordermill/eventing/internal';
-import {
-  addPoolMetrics,
-  apiRoutes,
-  type AppMiddleware,
-  type Authenticate,
-  authenticateByToken,
-  createApp,
-  type Environment,
-  readEnvironment,
-  type Readiness,
-  runChecks,
-  unlessStopping,
-} from '@ordermill/http-kit';
-import type { Logger } from 'pino';
+import { addPoolMetrics, apiRoutes, readEnvironment, type Readiness, unlessStopping } from '@ordermill/http-kit';
 import { Rebuilder } from '../views/rebuilder.js';
 import { topologyOf } from './bus.js';
-import { openDatabase, retryWhileUnavailable } from './database.js';
+import { retryWhileUnavailable } from './database.js';
 import { type ServiceAdapters, type ServiceModule, wireService } from './module.js';
-import { authSettings, createAuthenticator } from '../auth/settings.js';
+import { authenticationOf, checkReadiness, createListener, type Service, type ServiceOptions } from './service-parts.js';
 import { dayMs, idempotencySettings, retentionSettings } from '../config/settings.js';
-import { preventDnsRebindingBehindGateway } from '../http/dns-rebinding.js';
-
-export interface ServiceOptions {
-  readonly env: Environment;
-  /** The URL of the PostgreSQL server. The service has its own database on it. */
-  readonly databaseUrl: string;
-  /** Created when missing; default `ordermill_NAME`. */
-  readonly databaseName?: string;
-  /** Default: by the token in `Authorization`, as AUTH_MODE says. */
-  readonly authenticate?: Authenticate;
-  readonly bus: EventBus;
-  readonly log: Logger;
-  /** The service is not ready while its oldest unpublished event is older, default 10. */
-  readonly longestLagSeconds?: number;
-  /** Aborted when the process is asked to stop: ends the start, and the service is no longer ready. */
-  readonly stopping: AbortSignal;
-}
-
-/** A running service. Call `attach`, then `start`. To stop it, call `drain`, close the bus, and call `close`. */
-export interface Service {
-  readonly name: string;
-  readonly database: Database;
-  readonly listener: RequestListener;
-  /** Only the API routes, for the Koa application of a host. */
-  readonly routes: readonly AppMiddleware[];
-  ready(): Promise<Readiness>;
-  /** Starts to receive messages. */
-  attach(): Promise<void>;
-  /** Starts timers and publishing. Call it when all services of the process are attached. */
-  start(): void;
-  /** Finishes messages, timers and confirms in progress. */
-  drain(): Promise<void>;
-  close(): Promise<void>;
-}
 
 // Events without a confirm are published again after the next start.
 const longestConfirmMs = 2_000;
 
-/** Creates a service with a migrated database. Waits for a database that cannot be reached yet. */
-export const createService = async <Settings>(module: ServiceModule<Settings>, options: ServiceOptions): Promise<Service> => {
-  const { name, catalog, projections } = module;
-  const { env, bus, log, stopping, longestLagSeconds = 10 } = options;
+/** Creates one of the shop's event-sourced services on its open database. */
+export const assembleService = async (module: ServiceModule, database: Database, options: ServiceOptions): Promise<Service> => {
+  const { name, projections } = module;
+  const { env, bus, log, stopping } = options;
   const { INBOX_RETENTION_DAYS } = readEnvironment(env, retentionSettings);
   const { IDEMPOTENCY_SECRET } = readEnvironment(env, idempotencySettings);
-  const authenticate = options.authenticate ?? authenticateByToken(createAuthenticator(readEnvironment(env, authSettings)));
-  const database = await openDatabase(module, options);
+  const authenticate = authenticationOf(options);
+  const settings = readEnvironment(env, module.settings);
+  const catalog = { ...module.catalog, ...module.configuredEvents?.(settings) };
   const unitOfWork = new PostgresUnitOfWork(database, catalog);
-  const adapters = module.adapters(wireService(module, readEnvironment(env, module.settings), unitOfWork, bus));
+  const get = wireService(module, settings, unitOfWork, bus);
+  const adapters = module.adapters(get);
   const warn = (text: string) => (err: unknown) => log.warn({ err }, text);
 
-  const runtime = new Runtime(runtimeOptions(module, adapters, unitOfWork, INBOX_RETENTION_DAYS * dayMs, options));
+  const runtime = new Runtime(runtimeOptions({ name, catalog }, adapters, unitOfWork, INBOX_RETENTION_DAYS * dayMs, options));
   const rebuilder = new Rebuilder({ database, catalog, projections, onError: warn('a rebuild was interrupted and continues') });
   await retryWhileUnavailable(() => runtime.register(), options);
   await retryWhileUnavailable(() => registerStreams(database, module), options);
 
-  const ready = (): Promise<Readiness> => {
-    if (stopping.aborted) return Promise.resolve({ ok: false, checks: { service: 'draining' } });
-    return runChecks({
-      database: () => database.query({ text: 'select 1' }).then(() => 'ok'),
-      migrations: async () => ((await database.hasPendingMigrations()) ? 'pending' : 'ok'),
-      consumer: () => Promise.resolve(runtime.attached ? 'ok' : 'not attached'),
-      relay: async () => {
-        const { lagSeconds } = await runtime.relay.status();
-        return lagSeconds < longestLagSeconds ? 'ok' : `${Math.round(lagSeconds)} s behind`;
-      },
+  const ready = (): Promise<Readiness> =>
+    checkReadiness(database, options, {
+      isAttached: () => Promise.resolve(runtime.attached),
+      readLagSeconds: async () => (await runtime.relay.status()).lagSeconds,
     });
-  };
 
   const responses = new IdempotentResponses(unitOfWork);
   const secret = IDEMPOTENCY_SECRET ?? (await retryWhileUnavailable(() => responses.generatedSecret(), options));
-  const routes = [
-    ...(adapters.openRouter ? [adapters.openRouter.routes()] : []),
-    apiRoutes(adapters.router, { authenticate, responses, secret }),
-  ];
+  const routes = [...(adapters.addedRouters ?? []), adapters].flatMap(({ router, openRouter }) => [
+    ...(openRouter ? [openRouter.routes()] : []),
+    ...(router ? [apiRoutes(router, { authenticate, responses, secret })] : []),
+  ]);
   const removeMetrics = addPoolMetrics(name, database.pool);
 
   return {
     name,
     database,
-    listener: createApp({
-      service: name,
-      log,
-      ready,
-      middleware: [...(options.authenticate ? [] : preventDnsRebindingBehindGateway(env)), ...routes],
-    }),
+    get,
+    listener: createListener(name, routes, ready, options),
     routes,
     ready,
     attach: () => unlessStopping(runtime.attach(), stopping),
@@ -150,6 +93,7 @@ const runtimeOptions = (
   { bus, log }: ServiceOptions,
 ): RuntimeOptions => {
   const { namespace, services, formerServices } = topologyOf(catalog);
+  const patterns = [...new Set([...(services[name] ?? []), ...publishedTypes(catalog, Object.keys(handlers))])];
   // An earlier version may have left events in the queue that this version does not handle.
   const ignored = formerServices?.[name] ?? [];
   const handle = byType({ ...Object.fromEntries(ignored.map((type) => [type, () => Promise.resolve()])), ...handlers });
@@ -160,7 +104,7 @@ const runtimeOptions = (
     namespace,
     bus,
     policy,
-    consumers: [{ name, patterns: services[name] ?? [], policy, catalog, handle, ...store }],
+    consumers: [{ name, patterns, policy, catalog, handle, ...store }],
     ...(Object.keys(timers).length > 0 && {
       timers: {
         inbox: unitOfWork,
@@ -188,6 +132,9 @@ const runtimeOptions = (
     },
   };
 };
+
+const publishedTypes = (catalog: Catalog, types: readonly string[]): readonly string[] =>
+  types.filter((type) => Object.hasOwn(catalog, type) && !catalog[type]?.internal);
 
 /** Stores which streams the service has. The operations API reads this list to show journeys and to request rebuilds. */
 const registerStreams = async (

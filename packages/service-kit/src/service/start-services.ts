@@ -1,6 +1,5 @@
 import { catalog } from '@ordermill/contracts';
 import type { Subscribers } from '@ordermill/eventing';
-import type { Database } from '@ordermill/eventing/event-sourcing';
 import { parseBrokerUrls } from '@ordermill/eventing/internal';
 import {
   type AppMiddleware,
@@ -11,14 +10,17 @@ import {
   hostedRoutes,
 } from '@ordermill/http-kit';
 import type { Logger } from 'pino';
-import { subscribersOf } from '../config/webhook.js';
+import { subscribersOf } from '../config/subscribers.js';
+import type { TypeOrmService } from '../typeorm/definition.js';
 import { inProcessBus, rabbitMqBus } from './bus.js';
+import { checkDistinctNames, createService } from './create-service.js';
 import type { ServiceModule } from './module.js';
-import { createService, type Service } from './service.js';
+import type { Service } from './service-parts.js';
+import type { Token } from './wiring.js';
 
 export interface StartServicesOptions {
   /** Each with the URL of its database. The database must exist; the service migrates it. */
-  readonly services: readonly { readonly module: ServiceModule; readonly database: string }[];
+  readonly services: readonly { readonly module: ServiceModule | TypeOrmService; readonly database: string }[];
   readonly authenticate: Authenticate;
   /** URLs of RabbitMQ, with commas between them. Without it, events stay in this process. They survive a crash too. */
   readonly broker?: string;
@@ -33,6 +35,8 @@ export interface StartServicesOptions {
 export interface EmbeddedServices {
   /** Answers the routes of the services in a Koa application, and passes on all other requests. */
   readonly middleware: AppMiddleware;
+  /** Returns a service's instance of a use case or port. The module is matched by its name, so an extended service is found by its base. */
+  readonly get: <Instance>(module: { readonly name: string }, token: Token<Instance>) => Instance;
   /** Finishes the messages in progress and closes all connections, within 8 s. Stop accepting requests first. */
   stop(): Promise<void>;
 }
@@ -40,16 +44,21 @@ export interface EmbeddedServices {
 /** Runs services in another Koa application. Waits for databases that cannot be reached yet. */
 export const startServices = async (options: StartServicesOptions): Promise<EmbeddedServices> => {
   const { authenticate, broker, env = process.env, log = createLogger('warn') } = options;
+  checkDistinctNames(options.services.map(({ module }) => module));
   const stopping = new AbortController();
   const services: Service[] = [];
-  const databaseOf = (name: string): Database => {
+  const findService = (name: string): Service => {
     const service = services.find((candidate) => candidate.name === name);
-    if (!service) throw new RangeError(`there is no service "${name}"`);
-    return service.database;
+    if (!service) throw new RangeError(`there is no service "${name}". Add it to the services of startServices`);
+    return service;
   };
-  const bus = broker
-    ? rabbitMqBus('host', catalog, parseBrokerUrls(broker), log, options.subscribers ?? subscribersOf(env))
-    : inProcessBus(databaseOf, log);
+  const urls = broker ? parseBrokerUrls(broker) : undefined;
+  // A list of subscribers replaces the webhook's queue, but an approving service must never miss an order.
+  const defaults = subscribersOf(options.subscribers ? { ...env, WEBHOOK_URL: undefined } : env);
+  const subscribers = { ...defaults, ...options.subscribers };
+  const bus = urls
+    ? rabbitMqBus('host', catalog, urls, log, subscribers)
+    : inProcessBus((name) => findService(name).database, log);
   const stop = async (): Promise<void> => {
     stopping.abort();
     await drainInOrder(
@@ -66,7 +75,7 @@ export const startServices = async (options: StartServicesOptions): Promise<Embe
     for (const { module, database } of options.services) {
       const databaseName = decodeURIComponent(new URL(database).pathname.slice(1));
       const common = { bus, env, authenticate, log: log.child({ service: module.name }), stopping: stopping.signal };
-      services.push(await createService(module, { ...common, databaseUrl: database, databaseName }));
+      services.push(await createService(module, { ...common, broker: urls, subscribers, databaseUrl: database, databaseName }));
     }
     await Promise.all(services.map((service) => service.attach()));
   } catch (error) {
@@ -75,5 +84,5 @@ export const startServices = async (options: StartServicesOptions): Promise<Embe
   }
   for (const service of services) service.start();
   const routes = services.flatMap((service) => service.routes);
-  return { middleware: hostedRoutes(log, routes), stop };
+  return { middleware: hostedRoutes(log, routes), get: (module, token) => findService(module.name).get(token), stop };
 };

@@ -1,6 +1,6 @@
 import type { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { expect } from 'chai';
-import { wireService, type Wiring } from '../../src/service/module.js';
+import { wireService, type Wiring } from '../../src/index.js';
 
 abstract class Carrier {
   abstract readonly name: string;

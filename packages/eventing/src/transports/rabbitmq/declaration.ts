@@ -216,7 +216,10 @@ export class Declaration {
     const own = [this.listed(service), ...this.subscriptionsOf(service)].filter((one) => (one.exchange ?? exchange) === exchange);
     const patterns = new Set(own.flatMap((one) => one.patterns));
     for (const pattern of patterns) await this.bindPattern(channel, queue, exchange, pattern);
-    for (const pattern of patternsIn(topology.formerServices ?? {}, service))
+    // Only the service itself knows whether it has subscribed to a former pattern again.
+    if (this.subscriptionsOf(service).length === 0) return;
+    const former = patternsIn(topology.formerServices ?? {}, service);
+    for (const pattern of former.filter((one) => !patterns.has(one)))
       await this.ifAllowed(channel, `unbind ${queue} ${pattern}`, (open) => open.unbindQueue(queue, exchange, pattern));
   }
 

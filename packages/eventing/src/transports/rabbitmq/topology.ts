@@ -8,7 +8,7 @@ export interface Topology {
   readonly services: Readonly<Record<string, readonly string[]>>;
   /** The exchange to which the patterns of a service are bound, where that is not the exchange of the namespace. It must exist. */
   readonly exchanges?: Readonly<Record<string, string>>;
-  /** Topic patterns that an earlier version has bound, by service. They are removed. */
+  /** Topic patterns that an earlier version has bound, by service. The service removes them when it subscribes without them. */
   readonly formerServices?: Readonly<Record<string, readonly string[]>>;
   /** Services whose queue has a single active consumer. */
   readonly ordered?: readonly string[];

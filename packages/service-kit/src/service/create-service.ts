@@ -1,0 +1,50 @@
+import { type Database, InProcessEventBus } from '@ordermill/eventing/event-sourcing';
+import { checkEnvironment, ExplainedError } from '@ordermill/http-kit';
+import { retentionSettings } from '../config/settings.js';
+import { isTypeOrmService, type TypeOrmService } from '../typeorm/definition.js';
+import { assembleTypeOrmService, type TypeOrmServiceOptions } from '../typeorm/service.js';
+import { type DatabaseSchema, openDatabase } from './database.js';
+import type { ServiceModule } from './module.js';
+import type { Service, ServiceOptions } from './service-parts.js';
+import { assembleService } from './service.js';
+
+/** Creates a service with a migrated database. Waits for a database that cannot be reached yet. */
+export const createService = async <Settings>(
+  module: ServiceModule<Settings> | TypeOrmService,
+  options: ServiceOptions,
+): Promise<Service> => {
+  if (!isTypeOrmService(module)) return withDatabase(module, options, (database) => assembleService(module, database, options));
+  if (!options.broker && !(options.bus instanceof InProcessEventBus))
+    throw new ExplainedError(`${module.name} would receive no events from RabbitMQ. Pass its URLs as the option broker`);
+  return createTypeOrmService(module, options);
+};
+
+/** Like `createService`, for a process that has no bus of the shop. */
+export const createTypeOrmService = (module: TypeOrmService, options: TypeOrmServiceOptions): Promise<Service> =>
+  withDatabase(module, options, (database) => assembleTypeOrmService(module, database, options));
+
+/** Closes the database if the service cannot be assembled, so that a mistake in the wiring does not keep the process alive. */
+const withDatabase = async (
+  module: DatabaseSchema & Pick<ServiceModule, 'settings'>,
+  options: TypeOrmServiceOptions,
+  assemble: (database: Database) => Promise<Service>,
+): Promise<Service> => {
+  checkEnvironment(options.env, [retentionSettings, module.settings]);
+  const database = await openDatabase(module, options);
+  try {
+    return await assemble(database);
+  } catch (error) {
+    await database.close();
+    throw error;
+  }
+};
+
+/** Throws if two services have the same name, because they would share a queue and each get half of its events. */
+export const checkDistinctNames = (modules: readonly { readonly name: string }[]): void => {
+  const names = modules.map(({ name }) => name);
+  const repeated = names.find((name, index) => names.indexOf(name) !== index);
+  if (repeated !== undefined)
+    throw new ExplainedError(
+      `The service "${repeated}" is listed twice. To combine two extensions, pass the result of one extendService to the other`,
+    );
+};

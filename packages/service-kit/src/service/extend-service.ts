@@ -1,0 +1,142 @@
+import { type catalog as shopCatalog, servicePaths } from '@ordermill/contracts';
+import type { OutputOf } from '@ordermill/eventing';
+import type { Catalog, CloudEvent, Handlers, Migration } from '@ordermill/eventing/event-sourcing';
+import { ExplainedError } from '@ordermill/http-kit';
+import { z } from 'zod';
+import { checkKeys } from './check-keys.js';
+import { type Background, type ServiceAdapters, type ServiceModule, together } from './module.js';
+import { checkRoutes, type Routers } from './routers.js';
+import type { Resolve, Wiring } from './wiring.js';
+
+/** What a team changes in one of the shop's services. */
+export interface ServiceExtension<Settings = unknown, Events extends Catalog = Catalog> {
+  /** An object schema over the names of environment variables. The service's own settings still apply. */
+  readonly settings?: z.ZodType<Settings>;
+  /** Definitions of events that the shop does not know, by type. */
+  readonly catalog?: Events;
+  /** Migrations of the service's database. */
+  readonly migrations?: readonly Migration[];
+  /** Adds bindings, or replaces those of the service. */
+  wire?(wiring: Wiring, settings: Settings): void;
+  /** Call `get` here and not inside a handler, so that a missing binding stops the start. */
+  adapters?(get: Resolve, base: BaseAdapters): ExtensionAdapters<Events>;
+}
+
+/** The handlers of the service that is extended, by type. */
+export interface BaseAdapters {
+  readonly handlers: Readonly<Record<string, (event: CloudEvent) => Promise<unknown>>>;
+  readonly timers: Readonly<Record<string, (event: CloudEvent) => Promise<unknown>>>;
+}
+
+export interface ExtensionAdapters<Events extends Catalog = Catalog> extends Routers {
+  /** By event type. Each replaces the service's handler of its type, and the service subscribes to new types. */
+  readonly handlers?: HandlersOf<typeof shopCatalog> & HandlersOf<Events> & Handlers;
+  /** By timer type. Each replaces the service's handler of its type. */
+  readonly timers?: BaseAdapters['timers'];
+  readonly background?: Background;
+}
+
+type HandlersOf<Events extends Catalog> = {
+  readonly [Type in keyof Events as string extends Type ? never : Type]?: (
+    event: CloudEvent<OutputOf<Events[Type]['data']>>,
+  ) => Promise<unknown>;
+};
+
+/**
+ * Returns a new module with the extension's bindings, routes, handlers and migrations. The given module is unchanged, and the result
+ * can be extended again.
+ *
+ * @example
+ * const orders = extendService(orderModule, {
+ *   wire: ({ value }) => value(Clock, { now: () => new Date('2030-01-01') }),
+ * });
+ */
+export const extendService = <Settings, Events extends Catalog = Catalog>(
+  module: ServiceModule,
+  extension: ServiceExtension<Settings, Events>,
+): ServiceModule => {
+  if (!Object.hasOwn(servicePaths, module.name))
+    throw new ExplainedError(`extendService takes one of the shop's modules. To change ${module.name}, edit its own definition`);
+  const place = `extendService(${module.name})`;
+  checkKeys(place, extension, ['settings', 'catalog', 'migrations', 'wire', 'adapters']);
+  const catalog = mergeCatalogs(place, module.catalog, extension.catalog ?? {});
+  // `adapters` is not given the settings, so it finds the catalog of its own run through `get`.
+  abstract class KnownEvents {
+    abstract readonly catalog: Catalog;
+  }
+  const extended: ServiceModule<BothSettings<Settings>> = {
+    ...module,
+    catalog,
+    settings: combineSettings(module.settings, extension.settings),
+    migrations: [...module.migrations, ...(extension.migrations ?? [])],
+    configuredEvents: ({ base }) => module.configuredEvents?.(base) ?? {},
+    wire: (wiring, { base, own }) => {
+      module.wire(wiring, base);
+      wiring.value(KnownEvents, { catalog: { ...catalog, ...module.configuredEvents?.(base) } });
+      extension.wire?.(wiring, own);
+    },
+    adapters: (get) => {
+      const base = module.adapters(get);
+      const added = extension.adapters?.(get, { handlers: base.handlers, timers: base.timers } as unknown as BaseAdapters) ?? {};
+      checkKeys(`${place}: the result of adapters()`, added, ['router', 'openRouter', 'handlers', 'timers', 'background']);
+      checkRoutes(place, servicePaths[module.name], added, [base, ...(base.addedRouters ?? [])]);
+      checkHandlers(place, get(KnownEvents).catalog, base, added);
+      return mergeAdapters(base, added);
+    },
+  };
+  return extended;
+};
+
+interface BothSettings<Own> {
+  readonly base: unknown;
+  readonly own: Own;
+}
+
+/** Reads the environment with both schemas, and reports the faults of both. */
+const combineSettings = <Own>(baseSchema: z.ZodType, ownSchema: z.ZodType<Own> | undefined): z.ZodType<BothSettings<Own>> =>
+  z.unknown().transform((env, context) => {
+    const base = baseSchema.safeParse(env);
+    const own = (ownSchema ?? z.object({})).safeParse(env);
+    for (const issue of [...(base.error?.issues ?? []), ...(own.error?.issues ?? [])]) context.addIssue({ ...issue });
+    return { base: base.data, own: own.data as Own };
+  });
+
+const mergeCatalogs = (place: string, base: Catalog, added: Catalog): Catalog => {
+  for (const [type, definition] of Object.entries(added)) {
+    if (definition.type !== type)
+      throw new ExplainedError(`${place}: catalog["${type}"] must be defineEvent('${type}', schema, { description })`);
+    if (Object.hasOwn(base, type) && base[type] !== definition)
+      throw new ExplainedError(`${place}: remove "${type}" from catalog, because the service defines it already`);
+  }
+  return { ...base, ...added };
+};
+
+const checkHandlers = (place: string, catalog: Catalog, base: ServiceAdapters, added: ExtensionAdapters): void => {
+  const handledTypes = Object.keys(added.handlers ?? {});
+  if (base.archive && handledTypes.length > 0)
+    throw new ExplainedError(`${place}: the archive calls no handlers. Handle these events in a service of your own`);
+  for (const type of handledTypes) {
+    if (!Object.hasOwn(catalog, type))
+      throw new ExplainedError(
+        `${place}: there is a handler for the unknown event "${type}". Correct the type, or add it to catalog`,
+      );
+    if (catalog[type]?.internal)
+      throw new ExplainedError(`${place}: remove the handler for "${type}", because this event is never published`);
+  }
+  for (const type of Object.keys(added.timers ?? {})) {
+    if (Object.hasOwn(base.timers, type)) continue;
+    const known = Object.keys(base.timers).join(', ') || 'none';
+    throw new ExplainedError(`${place}: the service has no timer "${type}". Its timers: ${known}`);
+  }
+};
+
+const mergeAdapters = (base: ServiceAdapters, added: ExtensionAdapters): ServiceAdapters => {
+  const tasks = [base.background, added.background].filter((task) => task !== undefined);
+  return {
+    ...base,
+    addedRouters: [{ router: added.router, openRouter: added.openRouter }, ...(base.addedRouters ?? [])],
+    handlers: { ...base.handlers, ...added.handlers },
+    timers: { ...base.timers, ...added.timers },
+    background: together(...tasks),
+  };
+};

@@ -1,0 +1,48 @@
+import type Router from '@koa/router';
+import { ExplainedError, type PrincipalState } from '@ordermill/http-kit';
+
+/** The HTTP routes of a service or an extension, with complete paths such as `/api/inventory/stock/:sku`. */
+export interface Routers {
+  /** Routes for authenticated users. Their JSON body is parsed. */
+  readonly router?: Router<PrincipalState> | undefined;
+  /** Routes without authentication, such as webhooks. The body is not parsed. */
+  readonly openRouter?: Router<PrincipalState> | undefined;
+}
+
+interface Route {
+  readonly method: string;
+  readonly path: string;
+}
+
+/** Throws if a route is not below `servicePath`, where the gateway forwards requests, or if it would hide another route. */
+export const checkRoutes = (service: string, servicePath: string, added: Routers, existing: readonly Routers[] = []): void => {
+  for (const [name, router] of Object.entries({ router: added.router, openRouter: added.openRouter })) {
+    if (router !== undefined && !Array.isArray(router.stack))
+      throw new ExplainedError(`${service}: ${name} must be a Router of @koa/router, not the result of its routes()`);
+  }
+  const taken = new Set(existing.flatMap(listRoutes).map(keyOf));
+  for (const router of [added.openRouter, added.router]) {
+    const routes = listRoutes({ router });
+    for (const route of routes) {
+      const { method, path } = route;
+      if (!`${path}/`.startsWith(`${servicePath}/`))
+        throw new ExplainedError(
+          `${service}: move the route ${method} ${path} below ${servicePath}, or no request will reach it`,
+        );
+      if (taken.has(keyOf(route)))
+        throw new ExplainedError(`${service}: the route ${method} ${path} is taken. Choose another path`);
+    }
+    for (const route of routes) taken.add(keyOf(route));
+  }
+};
+
+const listRoutes = ({ router, openRouter }: Routers): readonly Route[] => {
+  const layers = [...(router?.stack ?? []), ...(openRouter?.stack ?? [])];
+  // Every GET route also has the method HEAD.
+  return layers.flatMap(({ methods, path }) =>
+    methods.filter((method) => method !== 'HEAD').map((method) => ({ method, path: String(path) })),
+  );
+};
+
+/** Paths that differ only in the names of their parameters, or in a last slash, match the same requests. */
+const keyOf = ({ method, path }: Route): string => `${method} ${path.replaceAll(/:\w+/g, ':').replace(/\/$/, '')}`;

@@ -1,0 +1,95 @@
+// What the shop's services and added services have in common.
+import type { RequestListener } from 'node:http';
+import type { Subscribers } from '@ordermill/eventing';
+import type { Database, EventBus } from '@ordermill/eventing/event-sourcing';
+import {
+  type AppMiddleware,
+  type Authenticate,
+  authenticateByToken,
+  createApp,
+  type Environment,
+  readEnvironment,
+  type Readiness,
+  runChecks,
+} from '@ordermill/http-kit';
+import type { Logger } from 'pino';
+import { authSettings, createAuthenticator } from '../auth/settings.js';
+import { preventDnsRebindingBehindGateway } from '../http/dns-rebinding.js';
+import type { Resolve } from './wiring.js';
+
+export interface ServiceOptions {
+  readonly env: Environment;
+  /** The URL of the PostgreSQL server. The service has its own database on it. */
+  readonly databaseUrl: string;
+  /** Created when missing; default `ordermill_NAME`. */
+  readonly databaseName?: string;
+  /** Default: by the token in `Authorization`, as AUTH_MODE says. */
+  readonly authenticate?: Authenticate;
+  /** The bus of the shop's own services. */
+  readonly bus: EventBus;
+  /** For an added service, which has its own connection: the URLs of RabbitMQ. Without them, it receives the events of this process. */
+  readonly broker?: readonly string[] | undefined;
+  /** With `broker`: the queues that an added service declares before it publishes. */
+  readonly subscribers?: Subscribers | undefined;
+  readonly log: Logger;
+  /** The service is not ready while its oldest unpublished event is older, default 10. */
+  readonly longestLagSeconds?: number;
+  /** Aborted when the process is asked to stop: ends the start, and the service is no longer ready. */
+  readonly stopping: AbortSignal;
+}
+
+/** A running service. Call `attach`, then `start`. To stop it, call `drain`, close the bus, and call `close`. */
+export interface Service {
+  readonly name: string;
+  readonly database: Database;
+  /** Returns the service's instance of a use case or port. */
+  readonly get: Resolve;
+  readonly listener: RequestListener;
+  /** Only the API routes, for the Koa application of a host. */
+  readonly routes: readonly AppMiddleware[];
+  ready(): Promise<Readiness>;
+  /** Starts to receive messages. */
+  attach(): Promise<void>;
+  /** Starts timers and publishing. Call it when all services of the process are attached. */
+  start(): void;
+  /** Finishes messages, timers and confirms in progress. */
+  drain(): Promise<void>;
+  close(): Promise<void>;
+}
+
+export const authenticationOf = ({ authenticate, env }: Pick<ServiceOptions, 'authenticate' | 'env'>): Authenticate =>
+  authenticate ?? authenticateByToken(createAuthenticator(readEnvironment(env, authSettings)));
+
+interface MessagingState {
+  readonly isAttached: () => Promise<boolean>;
+  /** The age of the oldest unpublished event. */
+  readonly readLagSeconds: () => Promise<number>;
+}
+
+export const checkReadiness = (
+  database: Database,
+  { stopping, longestLagSeconds = 10 }: Pick<ServiceOptions, 'stopping' | 'longestLagSeconds'>,
+  { isAttached, readLagSeconds }: MessagingState,
+): Promise<Readiness> => {
+  if (stopping.aborted) return Promise.resolve({ ok: false, checks: { service: 'draining' } });
+  return runChecks({
+    database: () => database.query({ text: 'select 1' }).then(() => 'ok'),
+    migrations: async () => ((await database.hasPendingMigrations()) ? 'pending' : 'ok'),
+    consumer: async () => ((await isAttached()) ? 'ok' : 'not attached'),
+    relay: async () => {
+      const lagSeconds = await readLagSeconds();
+      return lagSeconds < longestLagSeconds ? 'ok' : `${Math.round(lagSeconds)} s behind`;
+    },
+  });
+};
+
+/** The service's routes, with health checks and metrics. */
+export const createListener = (
+  service: string,
+  routes: readonly AppMiddleware[],
+  ready: () => Promise<Readiness>,
+  { authenticate, env, log }: Pick<ServiceOptions, 'authenticate' | 'env' | 'log'>,
+): RequestListener => {
+  const guards = authenticate || routes.length === 0 ? [] : preventDnsRebindingBehindGateway(env);
+  return createApp({ service, log, ready, middleware: [...guards, ...routes] });
+};

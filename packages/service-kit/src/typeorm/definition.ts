@@ -1,0 +1,97 @@
+import type { catalog } from '@ordermill/contracts';
+import type { Eventing, EventingOptions, EventSchemas, HandlingOptions } from '@ordermill/eventing';
+import type { Migration } from '@ordermill/eventing/event-sourcing';
+import { ExplainedError } from '@ordermill/http-kit';
+import type { EntityManager } from 'typeorm';
+import { z } from 'zod';
+import { findNameFault } from '../config/service-names.js';
+import { checkKeys } from '../service/check-keys.js';
+import type { DatabaseSchema, Entity } from '../service/database.js';
+import type { Routers } from '../service/routers.js';
+import type { Resolve, Wiring } from '../service/wiring.js';
+
+/** The schemas of the shop's events, by type. */
+export type ShopEvents = { readonly [Type in keyof typeof catalog]: (typeof catalog)[Type]['data'] };
+
+/** The `eventing` of an added service. It knows the data of the shop's events, and of the service's own `events`. */
+export type ShopEventing<Events extends EventSchemas = NoEvents> = Eventing<
+  EntityManager,
+  Omit<ShopEvents, keyof Events> & Events
+>;
+
+// oxlint-disable-next-line typescript/no-generated-empty-object-type -- A service need not define events.
+type NoEvents = Record<never, never>;
+
+/** A service of your own, with ordinary TypeORM entities. */
+export interface TypeOrmServiceDefinition<Settings = unknown, Events extends EventSchemas = NoEvents> {
+  /** Names the database `ordermill_NAME`, the path `/api/NAME`, the queues `ordermill.NAME…` and the event source `/NAME`. */
+  readonly name: string;
+  readonly entities?: readonly Entity[];
+  /** TypeORM migrations. They run at the start, and with `--migrate`. */
+  readonly migrations?: readonly Migration[];
+  /** An object schema over the names of environment variables. */
+  readonly settings?: z.ZodType<Settings>;
+  /** Schemas of the events that the service publishes or handles, by type, beyond those of the shop. */
+  readonly events?: Events;
+  /** Options of `createEventing`. `maxTransactions` is 8 by default, and the pool has four more connections. */
+  readonly eventingOptions?: HandlingOptions & Pick<EventingOptions<EntityManager, Events>, 'maxTransactions' | 'extensions'>;
+  /** Binds the classes of the service. Clock, IdGenerator and TypeOrmUnitOfWork are bound already. */
+  wire?(wiring: Wiring, settings: Settings): void;
+  /**
+   * Registers handlers, and returns the routes if there are any. Call `get` here and not inside a handler, so that a missing binding
+   * stops the start.
+   */
+  adapters(get: Resolve, eventing: ShopEventing<Events>): Routers | void;
+}
+
+/** What `defineTypeOrmService` returns. `runService`, `startServices` and `runStandalone` take it. */
+export interface TypeOrmService extends DatabaseSchema {
+  readonly kind: 'typeorm';
+  readonly settings: z.ZodType;
+  readonly definition: TypeOrmServiceDefinition<unknown, EventSchemas>;
+}
+
+const defaultMaxTransactions = 8;
+/** Two for the library's own statements, and two for requests while all handlers are busy. */
+const spareConnections = 4;
+
+export const maxTransactionsOf = ({ eventingOptions }: Pick<TypeOrmServiceDefinition, 'eventingOptions'>): number =>
+  eventingOptions?.maxTransactions ?? defaultMaxTransactions;
+
+/**
+ * Defines a service that runs beside the shop's services, with its own database, queues and routes.
+ *
+ * @example
+ * const sales = defineTypeOrmService({
+ *   name: 'sales',
+ *   entities: [Sale],
+ *   migrations: [CreateSales1770000000000],
+ *   adapters: (_get, eventing) => {
+ *     eventing.on('order.delivered', ({ subject, data }, tx) => tx.insert(Sale, { orderId: subject, amount: data.amount }));
+ *   },
+ * });
+ */
+export const defineTypeOrmService = <Settings, Events extends EventSchemas = NoEvents>(
+  definition: TypeOrmServiceDefinition<Settings, Events>,
+): TypeOrmService => {
+  const { name, entities = [], migrations = [], settings = z.object({}), eventingOptions = {} } = definition;
+  const fault = findNameFault(name);
+  if (fault !== undefined) throw new ExplainedError(`defineTypeOrmService: ${fault}`);
+  const place = `defineTypeOrmService(${name})`;
+  checkKeys(place, definition, ['name', 'entities', 'migrations', 'settings', 'events', 'eventingOptions', 'wire', 'adapters']);
+  const optionNames = ['concurrency', 'retry', 'timeoutMs', 'prefetch', 'rateLimit', 'maxTransactions', 'extensions'];
+  checkKeys(`${place}: eventingOptions`, eventingOptions, optionNames);
+  if (typeof definition.adapters !== 'function')
+    throw new ExplainedError(`${place} needs the function adapters(get, eventing), which registers handlers or returns routes`);
+  return {
+    kind: 'typeorm',
+    name,
+    settings,
+    projections: [],
+    migrations,
+    ordinary: { entities, poolSize: maxTransactionsOf(definition) + spareConnections },
+    definition: definition as unknown as TypeOrmService['definition'],
+  };
+};
+
+export const isTypeOrmService = (module: object): module is TypeOrmService => 'kind' in module && module.kind === 'typeorm';
