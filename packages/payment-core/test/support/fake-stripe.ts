@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createTlsServer, type ServerOptions } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { type Answer, type Form, invalid, refused, StripeObjects } from './stripe-objects.js';
+import { type Answer, type Form, invalid, list, refused, StripeObjects } from './stripe-objects.js';
 import { StripeSessions } from './stripe-sessions.js';
 import { StripeWebhooks } from './stripe-webhooks.js';
 
@@ -152,6 +152,7 @@ export class FakeStripe {
 
   private read(path: string, query: URLSearchParams): Answer {
     if (path === '/v1/payment_intents/search') return this.objects.search(query.get('query') ?? '');
+    if (path === '/v1/payment_intents') return list([...this.objects.intents.values()]);
     if (path === '/v1/refunds') return this.objects.refundsOf(query.get('payment_intent') ?? '');
     if (path === '/v1/events') return this.webhooks.list(query);
     if (path === '/v1/disputes') return this.objects.disputesOf(query.get('payment_intent') ?? '');

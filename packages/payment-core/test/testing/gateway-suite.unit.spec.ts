@@ -1,0 +1,196 @@
+import { randomUUID } from 'node:crypto';
+import { expect } from 'chai';
+import type { PageState } from '../../src/index.js';
+import { gatewaySuite, type GatewaySuiteOptions } from '../../src/testing/index.js';
+import { MemoryGateway, MemoryProvider } from '../support/memory-gateway.js';
+import { cards } from '../support/test-cards.js';
+
+/** The methods that replace those of a correct gateway, which they may call. */
+type Defect = (correct: MemoryGateway, provider: MemoryProvider) => Partial<MemoryGateway>;
+
+const optionsFor = (defect: Defect): GatewaySuiteOptions => {
+  const provider = new MemoryProvider();
+  const amountsOf = (items: readonly { readonly amount: string }[]) => items.map(({ amount }) => amount);
+  return {
+    createGateway: () => Object.assign(new MemoryGateway(provider), defect(new MemoryGateway(provider), provider)),
+    chargesOf: (orderId) => amountsOf(provider.charges.filter((charge) => charge.orderId === orderId)),
+    refundsOf: (reference) =>
+      amountsOf(provider.refunds.filter((each) => each.reference === reference && each.status !== 'failed')),
+    payOnPage: ({ pageId }) => provider.pages.get(pageId)?.state.status === 'open' && provider.pay(pageId),
+    cards,
+    refundInDashboard: ({ reference }, amount) => provider.addRefund(reference, amount),
+    openDispute: (capture) => provider.openDispute(capture),
+    failNext: (when) => (provider.failure = when),
+    refuseNextRefund: () => (provider.refusesNextRefund = true),
+    forgetKeys: () => (provider.hasForgottenKeys = true),
+  };
+};
+
+/** The title and message of each check that fails. */
+const runSuite = async (options: GatewaySuiteOptions): Promise<readonly string[]> => {
+  const failures: string[] = [];
+  for (const { title, run } of gatewaySuite(options))
+    await run().catch((error: unknown) => failures.push(`${title}: ${String(error)}`));
+  return failures;
+};
+
+const changeCapture = (state: PageState, change: object): PageState =>
+  state.status === 'paid' ? { ...state, capture: { ...state.capture, ...change } } : state;
+
+const defects: readonly (readonly [name: string, failure: RegExp, defect: Defect])[] = [
+  [
+    'opens pages without an idempotency key',
+    /^opens one page.*repeated pages.open/,
+    (correct) => ({ open: (checkout) => correct.open({ ...checkout, checkoutId: randomUUID() }) }),
+  ],
+  [
+    'uses the order as the key of a page',
+    /^opens a new page/,
+    (correct) => ({ open: (checkout) => correct.open({ ...checkout, checkoutId: checkout.orderId }) }),
+  ],
+  [
+    'reports a paid amount in cents',
+    /^reports a paid page.*The amount/,
+    (correct) => ({ read: async (pageId) => changeCapture(await correct.read(pageId), { amount: '2000' }) }),
+  ],
+  [
+    'reports a currency in lower case',
+    /^reports a paid page.*The currency/,
+    (correct) => ({ read: async (pageId) => changeCapture(await correct.read(pageId), { currency: 'eur' }) }),
+  ],
+  [
+    'invents a reference at each reading',
+    /^reports a paid page.*The reference/,
+    (correct) => ({ read: async (pageId) => changeCapture(await correct.read(pageId), { reference: randomUUID() }) }),
+  ],
+  [
+    'hides a payment that came before the page was closed',
+    /^reports a page that was paid before/,
+    (correct) => ({ close: (pageId) => correct.close(pageId).then(() => ({ status: 'expired' })) }),
+  ],
+  [
+    'only claims to close a page',
+    /^takes no money on a page/,
+    (correct) => ({
+      close: (pageId) => correct.read(pageId).then((state) => (state.status === 'open' ? { status: 'expired' } : state)),
+    }),
+  ],
+  [
+    'takes an outage for a refused page',
+    /^opens a page when the connection first breaks/,
+    (correct) => ({ open: (checkout) => correct.open(checkout).catch(() => ({ status: 'refused', code: 'error' })) }),
+  ],
+  [
+    'charges without an idempotency key',
+    /^charges a card once/,
+    (correct) => ({ charge: (charge, card) => correct.charge({ ...charge, attemptId: randomUUID() }, card) }),
+  ],
+  [
+    'uses the order as the key of a charge',
+    /^declines a card, and then/,
+    (correct) => ({ charge: (charge, card) => correct.charge({ ...charge, attemptId: charge.orderId }, card) }),
+  ],
+  [
+    'lets a late request charge an attempt that it has declined',
+    /^never charges an attempt/,
+    (_, provider) => ({
+      resolve: async ({ attemptId }) => provider.attempts.get(attemptId) ?? { status: 'declined', code: 'unknown' },
+    }),
+  ],
+  [
+    'takes a lost answer for a declined card',
+    /^finds the outcome of a charge when the connection breaks after/,
+    (correct) => ({
+      charge: (charge, card) => correct.charge(charge, card).catch(() => ({ status: 'declined', code: 'error' })),
+    }),
+  ],
+  [
+    'refunds without an idempotency key',
+    /^carries out each refund once.*The refunds at the provider/,
+    (correct) => ({ refund: (refund) => correct.refund({ ...refund, refundId: randomUUID() }) }),
+  ],
+  [
+    'remembers its refunds only in its own memory',
+    /^carries out each refund once.*The refunds at the provider/,
+    (correct) => {
+      const instance = randomUUID();
+      return { refund: (refund) => correct.refund({ ...refund, refundId: `${instance}-${refund.refundId}` }) };
+    },
+  ],
+  [
+    'takes two refunds of one amount for the same refund',
+    /^carries out each refund once.*The refunds at the provider/,
+    (correct) => ({ refund: (refund) => correct.refund({ ...refund, refundId: `${refund.reference}-${refund.amount}` }) }),
+  ],
+  [
+    'always refunds the whole charge',
+    /^carries out each refund once.*The refunds at the provider/,
+    (correct) => ({ refund: (refund) => correct.refund({ ...refund, amount: '20.00' }) }),
+  ],
+  [
+    'takes a lost answer for a failed refund',
+    /^carries out a refund once when the connection breaks after/,
+    (correct) => ({ refund: (refund) => correct.refund(refund).catch(() => ({ status: 'failed', code: 'error' })) }),
+  ],
+  [
+    'passes on the error of its HTTP client',
+    /^carries out a refund once.*gatewayUnavailable\(\), not with TypeError/,
+    (correct) => ({ refund: (refund) => correct.refund(refund).catch(() => Promise.reject(new TypeError('fetch failed'))) }),
+  ],
+  [
+    'repeats a refused refund under the same key',
+    /^carries out a refund that the provider refused/,
+    (correct) => ({ refund: (refund) => correct.refund({ ...refund, refusals: 0 }) }),
+  ],
+  [
+    'relies on a key that the provider forgets',
+    /^does not repeat a refund after/,
+    (correct, provider) => ({
+      refund: (refund) => correct.refund(provider.hasForgottenKeys ? { ...refund, refundId: randomUUID() } : refund),
+    }),
+  ],
+  [
+    'reports our refunds as those of the dashboard',
+    /^reports our refunds/,
+    (correct) => ({
+      report: async (capture) => {
+        const { refunds, disputes } = await correct.report(capture);
+        return { refunds: refunds.map((refund) => ({ ...refund, request: null })), disputes };
+      },
+    }),
+  ],
+  [
+    'reports no disputes',
+    /^reports a chargeback/,
+    (correct) => ({ report: async (capture) => ({ ...(await correct.report(capture)), disputes: [] }) }),
+  ],
+];
+
+describe('gatewaySuite', () => {
+  it('passes a correct gateway, in any currency', async () => {
+    for (const currency of ['EUR', 'JPY', 'KWD'])
+      expect(await runSuite({ ...optionsFor(() => ({})), currency })).to.deep.equal([]);
+  });
+
+  it('passes a gateway that says that it cannot close a page', async () => {
+    const cannotClose: Defect = (correct) => ({
+      close: (pageId) => correct.read(pageId).then((state) => (state.status === 'open' ? { status: 'processing' } : state)),
+    });
+    expect(await runSuite(optionsFor(cannotClose))).to.deep.equal([]);
+  });
+
+  for (const [name, failure, defect] of defects)
+    it(`fails a gateway that ${name}`, async () => {
+      const failures = await runSuite(optionsFor(defect));
+      expect(
+        failures.some((each) => failure.test(each)),
+        failures.join('\n'),
+      ).to.equal(true);
+    });
+
+  for (const option of ['payOnPage', 'cards', 'refundInDashboard'] as const)
+    it(`fails without ${option} if the gateway implements what it checks`, async () => {
+      const { [option]: _omitted, ...options } = optionsFor(() => ({}));
+      expect((await runSuite(options)).join('\n')).to.include(`give the suite ${option}`);
+    });
+});
