@@ -18,14 +18,15 @@ import {
   PostgresPaymentQueries,
   PostgresPaymentRepository,
 } from './adapters/postgres.js';
+import { HashedRefundIds } from './adapters/refund-ids.js';
 import { paymentSettings } from './adapters/settings.js';
 import { paymentSubscriptions, paymentTimers } from './adapters/subscriptions.js';
 import { CarryOutRefunds } from './application/carry-out-refunds.js';
 import { CloseCase } from './application/close-case.js';
 import { EndPayment } from './application/end-payment.js';
 import { ConfirmPayment, PayByCard, ResolveAttempt } from './application/pay-by-card.js';
-import { PayOnPage } from './application/pay-on-page.js';
-import { CreditRepository, PaymentGateway, PaymentQueries, PaymentRepository } from './application/ports.js';
+import { PayOnPage, StartCheckout } from './application/pay-on-page.js';
+import { CreditRepository, PaymentGateway, PaymentQueries, PaymentRepository, RefundIds } from './application/ports.js';
 import { ReadPayments } from './application/read-payments.js';
 import { RefundItems } from './application/refund-items.js';
 import { RefundPayment, ResolveStoppedRefund } from './application/refund-payment.js';
@@ -54,14 +55,16 @@ export const paymentModule = defineService({
     provide(PaymentRepository, PostgresPaymentRepository, PostgresUnitOfWork);
     provide(CreditRepository, PostgresCreditRepository, PostgresUnitOfWork);
     provide(PaymentQueries, PostgresPaymentQueries, Database);
+    provide(RefundIds, HashedRefundIds, IdGenerator);
     use(PostgresBackOffice, PostgresUnitOfWork);
     use(RequestPayment, PaymentRepository, CreditRepository, Clock, PaymentSettings);
     use(FreeCredit, CreditRepository, Clock);
     use(PayByCard, PaymentRepository, PaymentGateway, Clock);
     use(PayOnPage, PaymentRepository, PaymentGateway, IdGenerator, Clock);
+    use(StartCheckout, PayOnPage, PaymentHttpSettings);
     use(ConfirmPayment, PaymentRepository, CreditRepository, PayOnPage, Clock);
     use(ResolveAttempt, PaymentRepository, PaymentGateway, Clock);
-    use(RefundPayment, PaymentRepository, PaymentGateway, PostgresBackOffice, IdGenerator, Clock);
+    use(RefundPayment, PaymentRepository, PaymentGateway, PostgresBackOffice, RefundIds, Clock, PostgresUnitOfWork);
     use(RefundItems, PaymentRepository, PaymentGateway, IdGenerator, Clock);
     use(CloseCase, PaymentRepository, Clock);
     use(CarryOutRefunds, PaymentRepository, PaymentGateway, Clock);

@@ -21,7 +21,7 @@ export const checkoutBody = z.strictObject({
     }),
 });
 
-export const checkoutResponse = z.object({ url: textLike('https://checkout.stripe.com/c/pay/cs_test_a1'), expiresAt: timestamp });
+export const checkoutResponse = z.object({ url: textLike('https://pay.example.com/checkout/a1'), expiresAt: timestamp });
 
 export type CheckoutResponse = z.infer<typeof checkoutResponse>;
 

@@ -8,7 +8,6 @@ import {
   type ShopSettings,
   stoppedRefundOperations,
 } from '@ordermill/contracts';
-import { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { DomainError, formatMoney, invalidField } from '@ordermill/kernel';
 import { hasRole, mount, idempotentId, requireAnyRole, type Resolve, sendTable } from '@ordermill/service-kit';
 import { CloseCase } from '../application/close-case.js';
@@ -40,7 +39,6 @@ export const paymentRoutes = (get: Resolve) => {
   const resolveStoppedRefund = get(ResolveStoppedRefund);
   const closeCase = get(CloseCase);
   const backOffice = get(PostgresBackOffice);
-  const unitOfWork = get(PostgresUnitOfWork);
   const paymentForAdmin = async (payment: Payment): Promise<PaymentResponse> =>
     toResponse(payment, (await backOffice.detailsOf([payment.orderId])).get(payment.orderId));
   const refundForAdmin = async ({ payment, refund }: ChangedRefund): Promise<Refund> =>
@@ -57,9 +55,9 @@ export const paymentRoutes = (get: Resolve) => {
     closePaymentCase: async ({ params, user }) => paymentForAdmin(await closeCase.execute({ ...params, admin: user.userId })),
 
     listPayments: async ({ query, user, ctx }) => {
-      const { userId = user.userId } = query;
+      const { userId = user.userId, ...filter } = query;
       if (userId !== user.userId) requireAnyRole(ctx, 'storefront', 'admin');
-      const { data, nextCursor } = await readPayments.list(userId, query);
+      const { data, nextCursor } = await readPayments.list(userId, filter);
       const details = hasRole(ctx, 'admin') ? await backOffice.detailsOf(data.map(({ orderId }) => orderId)) : undefined;
       return { data: data.map((payment) => toResponse(payment, details?.get(payment.orderId))), nextCursor };
     },
@@ -96,9 +94,7 @@ export const paymentRoutes = (get: Resolve) => {
       paymentForAdmin(await confirmPayment.execute({ orderId, reference, amount, late, confirmedBy: user.userId })),
 
     refundPayment: async ({ params: { orderId }, body: { amount, note }, user: { userId } }) => {
-      const { payment, refund } = await unitOfWork.run(() =>
-        refundPayment.execute({ orderId, amount, note, requestedBy: userId }),
-      );
+      const { payment, refund } = await refundPayment.execute({ orderId, amount, note, requestedBy: userId });
       return toRefund(refund, payment, note ? [{ refundId: refund.id, note, notedBy: userId }] : []);
     },
 

@@ -1,4 +1,5 @@
-import { type Clock, DomainError, formatMoney } from '@ordermill/kernel';
+import { confirmBody, orderIdParam, text } from '@ordermill/contracts';
+import { type Clock, DomainError, formatMoney, parseInput } from '@ordermill/kernel';
 import { decideCredit } from '../domain/credit.js';
 import { canTryAgain, type Receipt } from '../domain/attempts.js';
 import { decide } from '../domain/decide.js';
@@ -96,9 +97,11 @@ const messages: Readonly<Record<string, string>> = {
 
 export interface ConfirmPaymentInput extends Receipt {
   readonly orderId: string;
-  /** The admin who confirms it. */
+  /** The admin or service that confirms it. */
   readonly confirmedBy: string;
 }
+
+const confirmInput = confirmBody.extend({ orderId: orderIdParam, confirmedBy: text(255).min(1) });
 
 /** Records money that was received outside the gateway. If the order was on credit, its customer can use the credit again. */
 export class ConfirmPayment {
@@ -109,7 +112,9 @@ export class ConfirmPayment {
     private readonly clock: Clock,
   ) {}
 
-  async execute({ orderId, reference, amount, late, confirmedBy }: ConfirmPaymentInput): Promise<Payment> {
+  /** Safe to repeat with the same `reference`. */
+  async execute(input: ConfirmPaymentInput): Promise<Payment> {
+    const { orderId, reference, amount, late, confirmedBy } = parseInput(confirmInput, input);
     // The page may be paid although its webhook has not come. That payment is committed even if this request is then refused.
     await this.payments.commit(
       orderId,

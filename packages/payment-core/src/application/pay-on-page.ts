@@ -1,5 +1,5 @@
-import type { CheckoutResponse } from '@ordermill/contracts';
-import { type Clock, DomainError, type IdGenerator } from '@ordermill/kernel';
+import { checkoutBody, type CheckoutResponse, orderIdParam, text } from '@ordermill/contracts';
+import { type Clock, DomainError, type IdGenerator, parseInput } from '@ordermill/kernel';
 import { type PageState, payableForMs, recordPage, startCheckout } from '../domain/checkout.js';
 import {
   type Checkout,
@@ -14,7 +14,7 @@ import { commitWhenPayable } from './commit-when-payable.js';
 import { amountTooSmall, gatewayUnavailable, type PaymentGateway, type PaymentPages, type PaymentRepository } from './ports.js';
 import { recordReports } from './record-reports.js';
 
-export interface StartCheckoutInput {
+interface CheckoutRequest {
   readonly orderId: string;
   readonly userId: string;
   /** The storefront acts for any customer. */
@@ -38,7 +38,7 @@ export class PayOnPage {
   ) {}
 
   /** Returns the open page of an order, or opens one. Rejects with DomainError if the order cannot be paid. */
-  async start(input: StartCheckoutInput): Promise<CheckoutResponse> {
+  async start(input: CheckoutRequest): Promise<CheckoutResponse> {
     const { orderId, userId, isStorefront, returnUrl } = input;
     const pages = this.pages();
     const checkoutId = this.ids.next();
@@ -100,6 +100,31 @@ export class PayOnPage {
   private pages(): PaymentPages {
     if (!this.gateway.pages) throw conflict('payment_not_payable', 'The payment gateway has no payment pages.');
     return this.gateway.pages;
+  }
+}
+
+export interface StartCheckoutInput {
+  readonly orderId: string;
+  /** The customer, or the service that acts for the customer. */
+  readonly requestedBy: string;
+  /** Where the customer goes afterwards, paid or not. Any address is accepted, so never take it from a customer's request unchecked. */
+  readonly returnUrl: string;
+}
+
+const checkoutInput = checkoutBody.required().extend({ orderId: orderIdParam, requestedBy: text(255).min(1) });
+
+/** Returns the payment page of any customer's order, as the route does for the storefront. Safe to repeat. */
+export class StartCheckout {
+  constructor(
+    private readonly payOnPage: PayOnPage,
+    private readonly settings: { readonly publicUrl: string | undefined },
+  ) {}
+
+  async execute(input: StartCheckoutInput): Promise<CheckoutResponse> {
+    const { orderId, requestedBy, returnUrl } = parseInput(checkoutInput, input);
+    const { url, expiresAt } = await this.payOnPage.start({ orderId, userId: requestedBy, isStorefront: true, returnUrl });
+    // The simulated gateway names only a path.
+    return { url: new URL(url, this.settings.publicUrl ?? returnUrl).href, expiresAt };
   }
 }
 

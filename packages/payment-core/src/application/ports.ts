@@ -50,6 +50,11 @@ export abstract class RefundNotes {
   abstract add(orderId: string, note: RefundNote): Promise<void>;
 }
 
+export abstract class RefundIds {
+  /** The same order and key always give the same id, and no other order has it. Without a key, the id is new. */
+  abstract create(orderId: string, idempotencyKey: string | undefined): string;
+}
+
 /** Commits all changes of `work` together, or joins the current transaction of this service. After a conflict, `work` runs again. */
 export interface UnitOfWork {
   run<Result>(work: () => Promise<Result>): Promise<Result>;

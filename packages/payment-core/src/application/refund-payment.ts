@@ -1,20 +1,28 @@
-import { isPseudonym, type Refund } from '@ordermill/contracts';
-import { type Clock, formatMoney, type IdGenerator, invalidField, parseMoney } from '@ordermill/kernel';
+import { isPseudonym, orderIdParam, type Refund, refundBody, text } from '@ordermill/contracts';
+import { type Clock, DomainError, formatMoney, invalidField, parseInput, parseMoney } from '@ordermill/kernel';
 import { decide } from '../domain/decide.js';
 import type { EventMetadata, PaymentEvent } from '../domain/events.js';
-import { conflict, paymentNotFound, type StoredPayment } from '../domain/payment.js';
+import { conflict, type Payment, paymentNotFound, type StoredPayment } from '../domain/payment.js';
 import { confirmRefund, discardRefund, refundOf, retryRefund } from '../domain/refunds.js';
 import type { CarryOutRefunds } from './carry-out-refunds.js';
-import type { PaymentGateway, PaymentRepository, RefundNotes } from './ports.js';
+import type { PaymentGateway, PaymentRepository, RefundIds, RefundNotes, UnitOfWork } from './ports.js';
 
 export interface RefundPaymentInput {
   readonly orderId: string;
-  /** The admin who requests the refund. */
+  /** The admin or service that requests the refund. */
   readonly requestedBy: string;
   /** By default all that is left. */
   readonly amount?: string | number | undefined;
   /** For admins only. */
   readonly note?: string | undefined;
+  /** Makes the call safe to repeat: another call with this key and order returns the first refund. In a handler, pass the event's id. */
+  readonly idempotencyKey?: string | undefined;
+}
+
+export interface RefundPaymentResult {
+  /** The payment after the change. */
+  readonly payment: Payment;
+  readonly refund: Refund;
 }
 
 /** A refund, and its payment after the change. */
@@ -23,19 +31,40 @@ export interface ChangedRefund {
   readonly refund: Refund;
 }
 
-/** Records a refund. CarryOutRefunds sends it to the gateway. Run it in one unit of work, so that its note is stored with it. */
+const refundInput = refundBody.extend({
+  orderId: orderIdParam,
+  requestedBy: text(255).min(1),
+  idempotencyKey: text(255).min(1).optional(),
+});
+
+/**
+ * Records a refund together with its note. A timer sends the refund to the gateway afterwards.
+ *
+ * @example
+ * await get(paymentModule, RefundPayment).execute({ orderId, amount: '5.00', requestedBy: 'support', idempotencyKey: ticket.id });
+ */
 export class RefundPayment {
   constructor(
     private readonly payments: PaymentRepository,
     private readonly gateway: PaymentGateway,
     private readonly notes: RefundNotes,
-    private readonly ids: IdGenerator,
+    private readonly ids: RefundIds,
     private readonly clock: Clock,
+    private readonly unitOfWork: UnitOfWork,
   ) {}
 
-  async execute({ orderId, requestedBy, amount, note }: RefundPaymentInput): Promise<ChangedRefund> {
+  async execute(input: RefundPaymentInput): Promise<RefundPaymentResult> {
+    const { idempotencyKey, ...request } = parseInput(refundInput, input);
+    const refundId = this.ids.create(request.orderId, idempotencyKey);
+    return this.unitOfWork.run(async () => {
+      const payment = idempotencyKey === undefined ? undefined : await this.payments.read(request.orderId);
+      const earlier = payment && findEarlierRefund(payment, refundId, request.amount);
+      return earlier ?? this.record(refundId, request);
+    });
+  }
+
+  private async record(refundId: string, { orderId, requestedBy, amount, note }: RefundPaymentInput): Promise<ChangedRefund> {
     const at = this.clock.now().toISOString();
-    const refundId = this.ids.next();
     const payment = await this.payments.change(orderId, (state) => {
       if (!state) throw paymentNotFound();
       if (note && isPseudonym(state.userId))
@@ -55,6 +84,23 @@ export class RefundPayment {
     return changed(payment, refundId);
   }
 }
+
+/** Throws DomainError if the refund of an earlier call is no longer the one that this call asks for. */
+const findEarlierRefund = (
+  payment: StoredPayment,
+  refundId: string,
+  amount: RefundPaymentInput['amount'],
+): ChangedRefund | undefined => {
+  const refund = payment.refunds.find(({ id }) => id === refundId);
+  if (!refund && !Object.hasOwn(payment.refusals, refundId)) return undefined;
+  if (refund && (amount === undefined || amountOf(amount, payment.currency) === refund.amount)) return { payment, refund };
+  const earlier = refund ? `a refund of ${refund.amount} ${payment.currency}` : 'a refund that was removed later';
+  throw new DomainError(
+    'unprocessable',
+    'idempotency_key_reused',
+    `The idempotencyKey was used for ${earlier}. Use a new key for a new refund.`,
+  );
+};
 
 const changed = (payment: StoredPayment, refundId: string): ChangedRefund => ({ payment, refund: refundOf(payment, refundId) });
 

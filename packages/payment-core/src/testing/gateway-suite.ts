@@ -47,9 +47,10 @@ const coverageCheck = (provider: TestProvider): GatewayCheck =>
   check('is checked in all that it implements', async () => {
     const gateway = provider.gateway();
     const { payOnPage, cards, refundInDashboard } = provider.options;
-    assert.ok(payOnPage || !gateway.pages, 'The gateway has pages, so give the suite payOnPage.');
-    assert.ok(cards || gateway.charge === PaymentGateway.prototype.charge, 'The gateway has charge(), so give the suite cards.');
-    assert.ok(refundInDashboard || !gateway.report, 'The gateway has report(), so give the suite refundInDashboard.');
+    if (gateway.pages) assert.ok(payOnPage, 'The gateway has pages, so give the suite payOnPage.');
+    if (gateway.charge !== PaymentGateway.prototype.charge)
+      assert.ok(cards, 'The gateway has charge(), so give the suite cards.');
+    if (gateway.report) assert.ok(refundInDashboard, 'The gateway has report(), so give the suite refundInDashboard.');
   });
 
 const pageChecks = (provider: TestProvider): readonly GatewayCheck[] => {

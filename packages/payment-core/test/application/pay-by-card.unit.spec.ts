@@ -10,6 +10,7 @@ import type { ChargeOutcome } from '../../src/domain/decide.js';
 import { evolve, type PaymentEvent, type PaymentState } from '../../src/domain/payment.js';
 import { Card } from '../../src/domain/card.js';
 
+const orderId = '01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e';
 const stated = { time: '2026-01-02T03:04:05.678Z', actor: 'payment' };
 const requested: PaymentEvent = {
   type: 'payment.requested',
@@ -38,26 +39,26 @@ describe('Paying an order', () => {
     gateway = createGateway();
   });
 
-  const request = () => payments.change('o1', () => [requested]);
+  const request = () => payments.change(orderId, () => [requested]);
   const pay = (userId: string) => {
     const card = new Card({ number: '4242424242424242', cvt: '123', expiry: '12/34' });
-    return new PayByCard(payments, gateway, new SystemClock()).execute({ orderId: 'o1', userId, card, attemptId: 'a1' });
+    return new PayByCard(payments, gateway, new SystemClock()).execute({ orderId, userId, card, attemptId: 'a1' });
   };
   const confirm = () => {
-    const input = { orderId: 'o1', reference: 'transfer 7', confirmedBy: 'ann' };
+    const input = { orderId, reference: 'transfer 7', confirmedBy: 'ann' };
     return new ConfirmPayment(payments, credits, { follow: (id) => payments.read(id) }, new SystemClock()).execute(input);
   };
 
   it('gives credit back when an invoice is paid, once', async () => {
     const charge = { userId: 'ada', amount: '20.00', currency: 'EUR' };
     const limit = { amount: '30.00', currency: 'EUR' };
-    const use = (orderId: string) =>
-      credits.change('ada', (credit) => decideCredit({ type: 'use', orderId, charge, limit, at: stated.time }, credit));
-    const verdict = creditVerdict('o1', charge, limit, await use('o1'));
+    const use = (id: string) =>
+      credits.change('ada', (credit) => decideCredit({ type: 'use', orderId: id, charge, limit, at: stated.time }, credit));
+    const verdict = creditVerdict(orderId, charge, limit, await use(orderId));
     const { approved, ...decision } = verdict;
     expect(approved).to.equal(true);
     expect(creditVerdict('o2', charge, limit, await use('o2')).approved).to.equal(false);
-    await payments.change('o1', () => [
+    await payments.change(orderId, () => [
       { type: 'payment.requested', ...stated, data: { ...charge, paymentMode: 'auto', expiresAt: null } },
       { type: 'payment.confirmed', ...stated, data: { ...charge, decision, attemptId: null, reference: null } },
     ]);
@@ -111,7 +112,7 @@ describe('An attempt without an outcome', () => {
       ...stated,
       data: { attemptId, card: { brand: 'visa', lastFour: '4242' } },
     });
-    await payments.change('o1', () => [
+    await payments.change(orderId, () => [
       requested,
       attempted('a1'),
       { type: 'payment.attempt-failed', ...stated, data: { attemptId: 'a1', code: 'card_declined' } },
@@ -120,9 +121,9 @@ describe('An attempt without an outcome', () => {
     const gateway = createGateway();
     const resolve = new ResolveAttempt(payments, gateway, new SystemClock());
     const [first = '', second = ''] = keys;
-    await resolve.execute({ orderId: 'o1', attemptId: attemptOf(first) });
+    await resolve.execute({ orderId, attemptId: attemptOf(first) });
     expect(gateway.resolve.callCount).to.equal(0);
-    const payment = await resolve.execute({ orderId: 'o1', attemptId: attemptOf(second) });
+    const payment = await resolve.execute({ orderId, attemptId: attemptOf(second) });
     expect(gateway.resolve.args.map(([{ attemptId }]) => attemptId)).to.deep.equal(['a2']);
     expect(payment?.attempts.map(({ status }) => status)).to.deep.equal(['declined', 'declined']);
     expect(gateway.charge.callCount).to.equal(0);

@@ -2,7 +2,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CheckoutResponse, OrderDetails, PaymentMode, PaymentResponse, Problem } from '@ordermill/contracts';
 import { testServerUrl } from '@ordermill/eventing/testing';
-import { createService, HttpServer, inProcessBus, type Service } from '@ordermill/service-kit';
+import { createService, HttpServer, inProcessBus, type Service, type ServiceModule } from '@ordermill/service-kit';
 import { pino } from 'pino';
 import { paymentModule } from '../../src/index.js';
 import { FakeStripe, secretKey } from './fake-stripe.js';
@@ -17,11 +17,14 @@ export const API_KEYS = Object.entries(keys)
 const order = { userId: 'demo', amount: '20.00', currency: 'EUR', discount: '0.00', voucherCode: null };
 
 /** The payment service with a new database and an in-process bus, not started yet. */
-export const createPaymentService = async (settings: Readonly<Record<string, string>> = {}) => {
+export const createPaymentService = async (
+  settings: Readonly<Record<string, string>> = {},
+  module: ServiceModule = paymentModule,
+) => {
   const logged: string[] = [];
   const log = pino({ level: 'trace' }, { write: (line: string) => void logged.push(line) });
   const bus = inProcessBus(() => service.database, log);
-  const service: Service = await createService(paymentModule, {
+  const service: Service = await createService(module, {
     env: { AUTH_STATIC_TOKENS: 'user=demo,admin=ann:admin', API_KEYS, ...settings },
     databaseUrl: testServerUrl(),
     databaseName: `test_${randomUUID().replaceAll('-', '')}`,
@@ -33,8 +36,8 @@ export const createPaymentService = async (settings: Readonly<Record<string, str
 };
 
 /** The running payment service with clients for its routes. */
-export const startPaymentService = async (settings?: Readonly<Record<string, string>>) => {
-  const { service, bus, logged } = await createPaymentService(settings);
+export const startPaymentService = async (settings?: Readonly<Record<string, string>>, module?: ServiceModule) => {
+  const { service, bus, logged } = await createPaymentService(settings, module);
   await service.attach();
   service.start();
   const server = new HttpServer(service.listener);
@@ -73,6 +76,7 @@ export const startPaymentService = async (settings?: Readonly<Record<string, str
     url: `http://127.0.0.1:${port}`,
     call,
     database: service.database,
+    get: service.get,
     /** Every line of the log and every answer. */
     output: () => [...logged, ...answers],
     /** Places an order, by default a manual one, and returns its id. */
