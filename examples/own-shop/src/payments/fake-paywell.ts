@@ -1,0 +1,158 @@
+// Stands in for Paywell in development and tests. It keeps its payments in memory, so after a restart their refunds stop with unknown_payment.
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import { json } from 'node:stream/consumers';
+import Router from '@koa/router';
+import { parseMoney } from '@ordermill/kernel';
+import Koa from 'koa';
+import { z } from 'zod';
+import { paywellPayment, type PaywellPayment, type PaywellRefund, signWebhook } from './paywell-api.js';
+import { webhookPath } from './paywell-webhook.js';
+
+export interface FakePaywellOptions {
+  /** The shop's address, such as http://localhost:8000. Without it, no webhook is sent, and the shop finds payments by polling. */
+  readonly shopUrl?: string;
+  /** By default any free port. */
+  readonly port?: number;
+}
+
+export interface FakePaywell {
+  readonly url: string;
+  /** The environment variables with which the shop uses this fake. */
+  readonly settings: Readonly<Record<string, string>> & { readonly PAYWELL_KEY: string; readonly PAYWELL_WEBHOOK_SECRET: string };
+  /** By id. */
+  readonly payments: ReadonlyMap<string, FakePayment>;
+  close(): Promise<void>;
+}
+
+export interface FakePayment extends PaywellPayment {
+  readonly returnUrl: string;
+  readonly expiresAt: string;
+  /** The amounts that have gone back. */
+  readonly refunds: string[];
+}
+
+const apiKey = 'fake-paywell-key';
+const webhookSecret = 'fake-paywell-secret';
+
+/** A person pays by opening a payment's `url` and pressing the button. A test sends `POST url`. */
+export const startFakePaywell = async ({ shopUrl, port = 0 }: FakePaywellOptions = {}): Promise<FakePaywell> => {
+  const payments = new Map<string, FakePayment>();
+  const app = new Koa().use(apiRoutes(payments).routes()).use(pageRoutes(payments, shopUrl).routes());
+  const server = app.listen(port, '127.0.0.1');
+  await once(server, 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return {
+    url,
+    settings: {
+      PAYMENT_GATEWAY: 'custom',
+      CARD_ENTRY: 'hosted',
+      PAYWELL_URL: url,
+      PAYWELL_KEY: apiKey,
+      PAYWELL_WEBHOOK_SECRET: webhookSecret,
+    },
+    payments,
+    close: async () => {
+      server.close().closeAllConnections();
+      await once(server, 'close');
+    },
+  };
+};
+
+const newPayment = paywellPayment
+  .pick({ amount: true, currency: true, metadata: true })
+  .extend({ returnUrl: z.url(), expiresAt: z.iso.datetime() });
+
+const newRefund = z.object({ amount: z.string() });
+
+const apiRoutes = (payments: Map<string, FakePayment>): Router => {
+  const answers = new Map<string, object>();
+  const answerOnce = (ctx: Koa.Context, create: () => object): void => {
+    const key = ctx.get('Idempotency-Key') || randomUUID();
+    if (!answers.has(key)) answers.set(key, create());
+    ctx.body = answers.get(key);
+  };
+
+  return new Router({ prefix: '/payments' })
+    .use((ctx, next) => (ctx.get('Authorization') === `Bearer ${apiKey}` ? next() : ctx.throw(401)))
+    .post('/', async (ctx) => {
+      const request = newPayment.parse(await json(ctx.req));
+      answerOnce(ctx, () => {
+        const id = `pw_${randomUUID()}`;
+        const payment: FakePayment = { ...request, id, status: 'open', url: `http://${ctx.host}/pay/${id}`, refunds: [] };
+        payments.set(id, payment);
+        return payment;
+      });
+    })
+    .get('/:id', (ctx) => {
+      ctx.body = findPayment(payments, ctx);
+    })
+    .post('/:id/expire', (ctx) => {
+      const payment = findPayment(payments, ctx);
+      if (payment.status === 'open') payment.status = 'expired';
+      ctx.body = payment;
+    })
+    .post('/:id/refunds', async (ctx) => {
+      const { amount } = newRefund.parse(await json(ctx.req));
+      answerOnce(ctx, () => refund(findPayment(payments, ctx), amount));
+    });
+};
+
+const pageRoutes = (payments: Map<string, FakePayment>, shopUrl: string | undefined): Router =>
+  new Router({ prefix: '/pay' })
+    .get('/:id', (ctx) => {
+      ctx.body = renderPage(findPayment(payments, ctx));
+    })
+    .post('/:id', async (ctx) => {
+      const payment = findPayment(payments, ctx);
+      if (payment.status === 'expired') return ctx.throw(410, 'This payment has expired.');
+      payment.status = 'paid';
+      if (shopUrl)
+        await sendWebhook(payment, shopUrl).catch((error: unknown) => console.warn('The webhook of Paywell failed:', error));
+      ctx.status = 303;
+      ctx.redirect(payment.returnUrl);
+    });
+
+const findPayment = (payments: Map<string, FakePayment>, ctx: Koa.Context): FakePayment => {
+  const payment = payments.get(ctx.params.id) ?? ctx.throw(404);
+  if (payment.status === 'open' && Date.parse(payment.expiresAt) <= Date.now()) payment.status = 'expired';
+  return payment;
+};
+
+const refund = (payment: FakePayment, amount: string): PaywellRefund => {
+  const toMinor = (value: string): number => parseMoney(value, payment.currency).minor;
+  const total = [...payment.refunds, amount].reduce((sum, each) => sum + toMinor(each), 0);
+  if (payment.status !== 'paid' || total > toMinor(payment.amount))
+    return { status: 'refused', amount, reason: 'amount_too_large' };
+  payment.refunds.push(amount);
+  return { status: 'refunded', amount };
+};
+
+const sendWebhook = async (payment: FakePayment, shopUrl: string): Promise<void> => {
+  const body = JSON.stringify(payment);
+  const headers = { 'Content-Type': 'application/json', 'Paywell-Signature': signWebhook(body, webhookSecret) };
+  const response = await fetch(new URL(webhookPath, shopUrl), { method: 'POST', headers, body });
+  if (!response.ok) throw new Error(`the shop answered with the status ${response.status}`);
+};
+
+const renderPage = ({ status, amount, currency, returnUrl }: FakePayment): string => {
+  const button = `<form method="post"><button>Pay ${escapeHtml(`${amount} ${currency}`)}</button></form>`;
+  return `<!doctype html>
+<html lang="en">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>Paywell</title>
+<style>
+  main { max-width: 24rem; margin: 3rem auto; padding: 0 1rem; font: 1rem/1.5 system-ui, sans-serif }
+  button { width: 100%; padding: 0.6rem; font: inherit }
+</style>
+<main>
+  <h1>Paywell</h1>
+  <p>This is a fake, so no real money moves.</p>
+  ${status === 'open' ? button : `<p>This payment is ${status}.</p>`}
+  <p><a href="${escapeHtml(returnUrl)}">Back to the shop</a></p>
+</main>
+</html>`;
+};
+
+const escapeHtml = (text: string): string => text.replaceAll(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);

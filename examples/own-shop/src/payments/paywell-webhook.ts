@@ -1,0 +1,36 @@
+import { timingSafeEqual } from 'node:crypto';
+import Router from '@koa/router';
+import type { SyncPayment } from '@ordermill/payment-core';
+import { HttpProblem, type PrincipalState, readBytes } from '@ordermill/service-kit';
+import { paywellPayment, signWebhook } from './paywell-api.js';
+
+export abstract class PaywellWebhookSettings {
+  abstract readonly secret: string;
+}
+
+/** The gateway forwards every path below /api/payments to the payment service. */
+export const webhookPath = '/api/payments/paywell/webhook';
+
+/** Paywell sends a payment here when it has changed. SyncPayment reads the state again, so a late or repeated request does no harm. */
+export const paywellWebhook = (
+  syncPayment: Pick<SyncPayment, 'execute'>,
+  { secret }: PaywellWebhookSettings,
+): Router<PrincipalState> =>
+  new Router<PrincipalState>().post(webhookPath, async (ctx) => {
+    const body = await readBytes(ctx);
+    // Anyone can call this route, and the ids in the body decide which order is paid.
+    if (!isSigned(body, ctx.get('Paywell-Signature'), secret))
+      throw new HttpProblem(400, 'invalid_signature', 'The signature does not match the body.');
+
+    const { id: pageId, metadata } = paywellPayment.parse(JSON.parse(body.toString()));
+    const { orderId, checkoutId } = metadata;
+    const payment = await syncPayment.execute({ orderId, page: { checkoutId, pageId } });
+    if (!payment) ctx.state.log.error({ orderId, pageId }, 'Paywell has a payment for an order that this shop does not know');
+    ctx.status = 204;
+  });
+
+const isSigned = (body: Buffer, signature: string, secret: string): boolean => {
+  const expected = Buffer.from(signWebhook(body, secret));
+  const given = Buffer.from(signature);
+  return given.length === expected.length && timingSafeEqual(given, expected);
+};

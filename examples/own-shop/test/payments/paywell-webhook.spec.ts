@@ -1,0 +1,56 @@
+import { createApp, createLogger, HttpServer } from '@ordermill/service-kit';
+import { expect } from 'chai';
+import sinon from 'sinon';
+import { type PaywellPayment, signWebhook } from '../../src/payments/paywell-api.js';
+import { paywellWebhook, webhookPath } from '../../src/payments/paywell-webhook.js';
+
+const secret = 'a secret';
+const payment: PaywellPayment = {
+  id: 'pw_1',
+  status: 'paid',
+  url: 'https://paywell.example/pay/pw_1',
+  amount: '20.00',
+  currency: 'EUR',
+  metadata: { orderId: 'order-1', checkoutId: 'checkout-1' },
+};
+const body = JSON.stringify(payment);
+
+describe('The webhook of Paywell', () => {
+  const execute = sinon.stub();
+  const server = new HttpServer(
+    createApp({
+      service: 'payment',
+      log: createLogger('silent'),
+      ready: async () => ({ ok: true, checks: {} }),
+      middleware: [paywellWebhook({ execute }, { secret }).routes()],
+    }),
+  );
+  let url: string;
+  before(async () => {
+    url = `http://127.0.0.1:${await server.listen('127.0.0.1', 0)}${webhookPath}`;
+  });
+  after(() => server.drain(0));
+  afterEach(() => execute.reset());
+
+  const send = async (signature: string): Promise<number> =>
+    (await fetch(url, { method: 'POST', headers: { 'Paywell-Signature': signature }, body })).status;
+
+  it('syncs the page that a signed request names', async () => {
+    expect(await send(signWebhook(body, secret))).to.equal(204);
+    sinon.assert.calledOnceWithExactly(execute, {
+      orderId: 'order-1',
+      page: { checkoutId: 'checkout-1', pageId: 'pw_1' },
+    });
+  });
+
+  it('refuses a request without the right signature', async () => {
+    for (const signature of ['', signWebhook(body, 'another secret'), signWebhook('another body', secret)])
+      expect(await send(signature)).to.equal(400);
+    sinon.assert.notCalled(execute);
+  });
+
+  it('fails if the payment cannot be recorded, so that Paywell sends the request again', async () => {
+    execute.rejects(new Error('the database is down'));
+    expect(await send(signWebhook(body, secret))).to.equal(500);
+  });
+});
