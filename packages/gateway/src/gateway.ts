@@ -1,6 +1,6 @@
 import type { RequestListener } from 'node:http';
 import { serviceNames, servicePaths } from '@ordermill/contracts';
-import { type AppMiddleware, createApp, type Logger, runChecks } from '@ordermill/service-kit';
+import { type AppMiddleware, createApp, ExplainedError, type Logger, runChecks } from '@ordermill/service-kit';
 import helmet from 'helmet';
 import type { AccessControl } from './access-control.js';
 import { docsRoutes } from './docs/routes.js';
@@ -11,6 +11,8 @@ import type { Upstream } from './upstream.js';
 
 export interface GatewayOptions {
   readonly upstreams: Readonly<Record<UpstreamName, Upstream>>;
+  /** A team's own services, by name. Each gets the requests below `/api/NAME`, and none affects the gateway's readiness. */
+  readonly extraUpstreams?: Readonly<Record<string, Upstream>>;
   readonly accessControl: AccessControl;
   readonly log: Logger;
   /** When this is aborted, the gateway reports that it is not ready. */
@@ -18,14 +20,16 @@ export interface GatewayOptions {
 }
 
 /** Serves the portal and the API documents, and forwards every other request to the service that its path names. */
-export const createGateway = ({ upstreams, accessControl, log, stopping }: GatewayOptions): RequestListener => {
+export const createGateway = (options: GatewayOptions): RequestListener => {
+  const { upstreams, accessControl, log, stopping } = options;
+  const routes = [...upstreamsByPath(options)];
   const forward: AppMiddleware = (ctx, next) => {
-    const name = upstreamAt(ctx.path);
-    if (!name) return next();
+    const upstream = routes.find(([path]) => `${ctx.path}/`.startsWith(`${path}/`))?.[1];
+    if (!upstream) return next();
     ctx.respond = false;
-    return upstreams[name].listener(ctx.req, ctx.res);
+    return upstream.listener(ctx.req, ctx.res);
   };
-  // Customers need the services. The gateway stays ready while the operations process is down.
+  // Customers need the shop's own services. The gateway stays ready while the operations process or an added service is down.
   const services = serviceNames.map((name) => [name, () => check(upstreams[name])] as const);
   const checks = { ...Object.fromEntries(services), ...accessControl.checks };
   const ready = async () => (stopping.aborted ? { ok: false, checks: { gateway: 'draining' } } : runChecks(checks));
@@ -43,10 +47,16 @@ const check = async (upstream: Upstream): Promise<string> => {
   return ok ? 'ok' : failed.map(([name, result]) => `${name} ${result}`).join(', ');
 };
 
-const paths = Object.entries({ ...servicePaths, operations: '/api/ops' }) as (readonly [UpstreamName, string])[];
-
-const upstreamAt = (requested: string): UpstreamName | undefined =>
-  paths.find(([, path]) => `${requested}/`.startsWith(`${path}/`))?.[0];
+const upstreamsByPath = ({ upstreams, extraUpstreams = {} }: GatewayOptions): ReadonlyMap<string, Upstream> => {
+  const byPath = new Map<string, Upstream>(serviceNames.map((name) => [servicePaths[name], upstreams[name]]));
+  byPath.set('/api/ops', upstreams.operations);
+  for (const [name, upstream] of Object.entries(extraUpstreams)) {
+    const path = `/api/${name}`;
+    if (byPath.has(path)) throw new ExplainedError(`Rename the service "${name}": the path ${path} belongs to Ordermill.`);
+    byPath.set(path, upstream);
+  }
+  return byPath;
+};
 
 const securityHeaders = (https: boolean) =>
   helmet({

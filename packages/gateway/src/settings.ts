@@ -1,5 +1,5 @@
 import { type ServiceName, serviceNames } from '@ordermill/contracts';
-import { isSafeUrl, millisecondsSetting, runnerSettings } from '@ordermill/service-kit';
+import { isSafeUrl, millisecondsSetting, runnerSettings, serviceNamesSetting } from '@ordermill/service-kit';
 import { z } from 'zod';
 
 export const gatewaySettings = runnerSettings.omit({ AMQP_URL: true });
@@ -22,14 +22,18 @@ const serviceUrls = z
 export type UpstreamName = ServiceName | 'operations';
 
 /** `ORDER_URL`, `EVENT_STORE_URL`, … */
-const variableOf = (name: UpstreamName): string => `${name.replaceAll('-', '_').toUpperCase()}_URL`;
+const variableOf = (name: string): string => `${name.replaceAll('-', '_').toUpperCase()}_URL`;
 
-const upstreamNames: readonly UpstreamName[] = [...serviceNames, 'operations'];
+export const upstreamNames: readonly UpstreamName[] = [...serviceNames, 'operations'];
 
-/** The URLs of the replicas behind the gateway, by name. */
-export const upstreamSettings = z
-  .object(Object.fromEntries(upstreamNames.map((name) => [variableOf(name), serviceUrls])))
-  .transform((env) => upstreamNames.map((name) => [name, env[variableOf(name)] ?? []] as const));
+/** The URLs of the replicas of these services, by name. */
+export const upstreamSettings = (names: readonly string[]) =>
+  z
+    .object(Object.fromEntries(names.map((name) => [variableOf(name), serviceUrls])))
+    .transform((env) => names.map((name) => [name, env[variableOf(name)] ?? []] as const));
+
+/** The names of a team's own services. */
+export const extraServiceSettings = z.object({ EXTRA_SERVICES: serviceNamesSetting });
 
 const wholeNumber = (max: number, byDefault: number) =>
   z

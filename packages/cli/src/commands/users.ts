@@ -34,6 +34,7 @@ const eraseUser = async (session: Session, userId: string, isConfirmed: boolean)
   const erased = await session.client.call(userOperations.eraseUser, userErasure, { params: { userId } });
   printResult(session, erased, [`Erased the personal data in ${count(erased.orders, 'order')}.`]);
   if (erased.orders === 0) warnOfUnknownUser(session);
+  warn(session, 'This has not touched the data that your own services and extensions store. If you have any, erase it there.');
 };
 
 /** Customers ask by name or email. An empty result for one of those must not look like a finished task. */

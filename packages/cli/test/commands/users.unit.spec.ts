@@ -19,6 +19,12 @@ describe('ordermill users', () => {
     expect((await api.ordermill(['users', 'erase', 'ann@example.org', '--yes'])).stderr).to.contain('orders --search');
   });
 
+  it("says that an erasure has not touched the data of a team's own services", async () => {
+    api.answerWith([200, { orders: 2 }]);
+    const { stderr } = await api.ordermill(['users', 'erase', 'ann', '--yes']);
+    expect(stderr).to.contain('not touched the data that your own services and extensions store');
+  });
+
   it('erases a user only after a yes', async () => {
     api.answerWith([200, { orders: 2 }]);
     expect(await api.ordermill(['users', 'erase', 'ann'], { input: 'n\n' })).to.include({ code: 0, stdout: '' });

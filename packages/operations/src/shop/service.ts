@@ -19,6 +19,7 @@ import {
   retentionSettings,
   runnerSettings,
   serve,
+  serviceNamesSetting,
   subscribersOf,
   topologyOf,
   warnAboutStaticTokens,
@@ -30,9 +31,11 @@ const operationsSettings = retentionSettings.safeExtend({
   OPERATIONS_READ_ONLY: z.enum(['true', 'false'], 'must be true or false').default('false'),
 });
 
+const extraServiceSettings = z.object({ EXTRA_SERVICES: serviceNamesSetting });
+
 /** The operations service of Ordermill: its gateway forwards `/api/ops` to this process. */
 export const runService = async (env: Environment, stopping: AbortSignal): Promise<void> => {
-  checkEnvironment(env, [runnerSettings, authSettings, operationsSettings]);
+  checkEnvironment(env, [runnerSettings, authSettings, operationsSettings, extraServiceSettings]);
   const { HOST: host, PORT: port, DATABASE_URL, AMQP_URL, LOG_LEVEL } = readEnvironment(env, runnerSettings);
   const log = createLogger(LOG_LEVEL, { service: 'operations' });
   const auth = readEnvironment(env, authSettings);
@@ -51,15 +54,18 @@ export const runService = async (env: Environment, stopping: AbortSignal): Promi
   });
 };
 
-/** The databases of Ordermill's services on one server. */
-export const databasesOn = (serverUrl: string, env: Environment = {}): Readonly<Record<string, string>> =>
-  Object.fromEntries(
-    [...serviceNames, ...Object.keys(subscribersOf(env)).map(serviceOf)].map((name) => {
+/** The databases on one server of Ordermill's services, of those in EXTRA_SERVICES, and of those that other settings enable. */
+export const databasesOn = (serverUrl: string, env: Environment = {}): Readonly<Record<string, string>> => {
+  const { EXTRA_SERVICES } = readEnvironment(env, extraServiceSettings);
+  const subscribers = Object.keys(subscribersOf(env)).map(serviceOf);
+  return Object.fromEntries(
+    [...serviceNames, ...subscribers, ...EXTRA_SERVICES].map((name) => {
       const url = new URL(serverUrl);
       url.pathname = `/ordermill_${name}`;
       return [name, url.href];
     }),
   );
+};
 
 export const operationsOptions = (env: Environment) => {
   const { REDRIVE_WINDOW_DAYS, INBOX_RETENTION_DAYS, OPERATIONS_READ_ONLY } = readEnvironment(env, operationsSettings);

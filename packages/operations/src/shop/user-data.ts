@@ -61,8 +61,9 @@ export const exportUser = async (userId: string, databases: readonly ServiceData
  * Erases the personal data in the orders that the user has now. Throws `erasure_blocked` while a service could write it again. Safe to repeat:
  * after an interruption, the next call continues with the same pseudonym.
  */
-export const eraseUser = async (userId: string, actor: string, sources: Sources): Promise<{ readonly orders: number }> => {
-  const { databases } = sources;
+export const eraseUser = async (userId: string, actor: string, all: Sources): Promise<{ readonly orders: number }> => {
+  const databases = await withoutMissing(all.databases);
+  const sources = { ...all, databases };
   const archive = databaseOf(databases, archiveService);
   const { ids, open } = await readOrders(userId, databases);
   if (ids.length === 0 && (await pseudonymOf(archive, userId)) === undefined) return { orders: 0 };
@@ -86,6 +87,27 @@ export const eraseUser = async (userId: string, actor: string, sources: Sources)
   await expectNoDeadLetters(userId, ids, sources); // a held event may have failed meanwhile
   await end(archive, userId);
   return { orders: ids.length };
+};
+
+const missingDatabase = '3D000';
+
+/** Leaves out added services that have not created their database, because they have stored nothing. */
+const withoutMissing = async (databases: readonly ServiceDatabase[]): Promise<readonly ServiceDatabase[]> => {
+  const check = async (database: ServiceDatabase): Promise<readonly ServiceDatabase[]> => {
+    const { service } = database;
+    // The queue of webhooks has all events from the start, and the service would send them out later.
+    if (Object.hasOwn(cores, service) || service === 'webhook') return [database];
+    try {
+      await database.consumers();
+      return [database];
+    } catch (error) {
+      if (!(error instanceof DomainError)) throw error;
+      if (error.cause instanceof Error && 'code' in error.cause && error.cause.code === missingDatabase) return [];
+      const message = `The database of ${service} may hold events about the user, and cannot be read: ${error.message}`;
+      throw new DomainError('unavailable', 'service_unavailable', message, { cause: error });
+    }
+  };
+  return (await Promise.all(databases.map(check))).flat();
 };
 
 // About a second for PostgreSQL.
