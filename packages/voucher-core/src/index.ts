@@ -1,4 +1,20 @@
-export { RedemptionRepository, VoucherCodes, VoucherQueries, VoucherRepository } from './application/ports.js';
+export {
+  RedemptionRepository,
+  type SentOrder,
+  VoucherCodes,
+  VoucherPolicy,
+  VoucherQueries,
+  VoucherRepository,
+} from './application/ports.js';
+export { type ListVouchersInput, type ReadVoucherInput, ReadVouchers } from './application/read-vouchers.js';
 export { evolveRedemption, type RedemptionEvent, type RedemptionState } from './domain/redemption.js';
-export { decide, evolve, type Voucher, type VoucherCommand, type VoucherEvent, type VoucherState } from './domain/voucher.js';
+export {
+  decide,
+  evolve,
+  type Voucher,
+  type VoucherCommand,
+  type VoucherEvent,
+  VoucherRule,
+  type VoucherState,
+} from './domain/voucher.js';
 export { voucherModule } from './voucher.module.js';

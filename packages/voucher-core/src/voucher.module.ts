@@ -8,6 +8,7 @@ import { LockedVouchers1764000300001 } from './adapters/migrations/1764000300001
 import {
   internalEvents,
   PostgresRedemptionRepository,
+  PostgresTermsRepository,
   PostgresVoucherQueries,
   PostgresVoucherRepository,
   PostgresVoucherUses,
@@ -17,7 +18,15 @@ import { RandomVoucherCodes } from './adapters/random-voucher-codes.js';
 import { voucherSettings } from './adapters/settings.js';
 import { voucherSubscriptions, voucherTimers } from './adapters/subscriptions.js';
 import { AdvanceVoucher } from './application/advance-voucher.js';
-import { RedemptionRepository, VoucherCodes, VoucherQueries, VoucherRepository } from './application/ports.js';
+import { ApplyVoucherPolicy, DefaultVoucherPolicy } from './application/apply-voucher-policy.js';
+import {
+  RedemptionRepository,
+  TermsRepository,
+  VoucherCodes,
+  VoucherPolicy,
+  VoucherQueries,
+  VoucherRepository,
+} from './application/ports.js';
 import { ReadVouchers } from './application/read-vouchers.js';
 import { RedeemVoucher, ReleaseVoucher } from './application/redeem-voucher.js';
 import { VoucherRule } from './domain/voucher.js';
@@ -28,15 +37,18 @@ export const voucherModule = defineService({
   settings: voucherSettings,
   projections: [projectionOf(voucherStreams)],
   migrations: [Vouchers1764000300000, LockedVouchers1764000300001],
-  otherStreams: ['redemption'],
+  otherStreams: ['redemption', 'terms'],
 
   wire: ({ use, provide, value }, rule) => {
     value(VoucherRule, rule);
+    provide(VoucherPolicy, DefaultVoucherPolicy, VoucherRule);
     provide(VoucherCodes, RandomVoucherCodes);
     provide(VoucherRepository, PostgresVoucherRepository, PostgresUnitOfWork);
     provide(RedemptionRepository, PostgresRedemptionRepository, PostgresUnitOfWork);
+    provide(TermsRepository, PostgresTermsRepository, PostgresUnitOfWork);
     provide(VoucherQueries, PostgresVoucherQueries, Database);
     use(AdvanceVoucher, VoucherRepository, VoucherCodes, Clock, VoucherRule);
+    use(ApplyVoucherPolicy, VoucherPolicy, AdvanceVoucher, VoucherRepository, TermsRepository, Clock);
     use(RedeemVoucher, VoucherRepository, RedemptionRepository, VoucherQueries, Clock);
     use(ReleaseVoucher, VoucherRepository, RedemptionRepository, VoucherQueries, Clock);
     use(PostgresVoucherUses, Database);

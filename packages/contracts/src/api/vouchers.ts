@@ -41,6 +41,12 @@ export const voucherListQuery = listQuery.extend({
 });
 export const voucherPage = pageOf(voucherResponse);
 
+/** The inputs of the use case `ReadVouchers`. */
+export const voucherCalls = {
+  find: z.strictObject({ code: voucherCodeParam, userId: userId.optional() }),
+  list: voucherListQuery.extend({ userId }),
+};
+
 export type VoucherStatus = z.infer<typeof voucherStatus>;
 export type VoucherResponse = z.infer<typeof voucherResponse>;
 export type VoucherListQuery = z.infer<typeof voucherListQuery>;

@@ -17,11 +17,12 @@ export const voucherRoutes = (get: Resolve) => {
   return mount(voucherOperations, {
     listVouchers: async ({ query, user, ctx }) => {
       if (query.userId !== undefined) requireAnyRole(ctx, 'storefront', 'admin');
-      const { data, nextCursor } = await readVouchers.list(query.userId ?? user.userId, query);
+      const { data, nextCursor } = await readVouchers.list({ ...query, userId: query.userId ?? user.userId });
       return { data: await toResponses(data), nextCursor };
     },
     getVoucher: async ({ params, query, user, ctx }) => {
-      const voucher = await readVouchers.find(params.code, hasRole(ctx, 'storefront') ? query.userId : user.userId);
+      const userId = hasRole(ctx, 'storefront') ? query.userId : user.userId;
+      const voucher = await readVouchers.find({ code: params.code, userId });
       return (await toResponses([voucher]))[0];
     },
   });

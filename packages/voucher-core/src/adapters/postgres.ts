@@ -13,8 +13,9 @@ import {
 } from '@ordermill/eventing/event-sourcing';
 import { EntitySchema } from 'typeorm';
 import { z } from 'zod';
-import { type RedemptionRepository, VoucherQueries, type VoucherRepository } from '../application/ports.js';
+import { type RedemptionRepository, type TermsRepository, VoucherQueries, type VoucherRepository } from '../application/ports.js';
 import { evolveRedemption, type RedemptionEvent, type RedemptionState } from '../domain/redemption.js';
+import { evolveTerms, noTerms, type Terms, type TermsEvent } from '../domain/terms.js';
 import { evolve, type Voucher, type VoucherEvent, type VoucherState } from '../domain/voucher.js';
 import { usedBySql } from './operations.js';
 
@@ -72,6 +73,12 @@ export class PostgresRedemptionRepository
   }
 }
 
+export class PostgresTermsRepository extends EventSourcedRepository<Terms, TermsEvent, never> implements TermsRepository {
+  constructor(unitOfWork: PostgresUnitOfWork) {
+    super(unitOfWork, { category: 'terms', initial: noTerms, evolve: evolveTerms });
+  }
+}
+
 export class PostgresVoucherQueries extends VoucherQueries {
   constructor(private readonly database: Database) {
     super();
@@ -110,6 +117,7 @@ export class PostgresVoucherUses {
 const fromRow = (row: VoucherRow): Voucher => ({ ...row, ...viewTimes(row), expiresAt: row.expiresAt.toISOString() });
 
 const why = z.object({ reason: z.string() });
+const rule = z.object({ threshold: z.string(), value: z.string(), currency: z.string(), timeToLive: z.number() });
 
 /** Events that stay in the log of this service. */
 export const internalEvents = defineInternalEvents('/voucher', {
@@ -119,4 +127,6 @@ export const internalEvents = defineInternalEvents('/voucher', {
   'voucher.returned': z.object({ expiresAt: z.string() }),
   'voucher.forfeited': why,
   'voucher.redemption-withheld': why,
+  'voucher.rule-chosen': z.object({ rule: rule.nullable() }),
+  'voucher.reduction-noted': why.extend({ kept: z.string(), currency: z.string() }),
 });

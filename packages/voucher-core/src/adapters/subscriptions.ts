@@ -2,22 +2,24 @@ import type { EventData } from '@ordermill/contracts';
 import type { Handlers } from '@ordermill/eventing/event-sourcing';
 import type { Resolve, Subscriptions } from '@ordermill/service-kit';
 import { AdvanceVoucher } from '../application/advance-voucher.js';
+import { ApplyVoucherPolicy } from '../application/apply-voucher-policy.js';
 import { RedeemVoucher, ReleaseVoucher } from '../application/redeem-voucher.js';
 
 export const voucherSubscriptions = (get: Resolve): Subscriptions<'voucher'> => {
   const redeemVoucher = get(RedeemVoucher);
   const advanceVoucher = get(AdvanceVoucher);
+  const applyPolicy = get(ApplyVoucherPolicy);
   const releaseVoucher = get(ReleaseVoucher);
   const reduce = async (orderId: string, order: EventData<'order.items-cancelled'>, reason: string): Promise<void> => {
-    await advanceVoucher.reduce(orderId, order, reason);
+    await applyPolicy.reduced(orderId, order, reason);
     if (order.noGoodsLeft) await releaseVoucher.execute({ orderId, reason });
   };
   return {
     'order.created': async ({ subject, data }) => {
       if (data.voucherCode !== null) await redeemVoucher.execute({ orderId: subject, code: data.voucherCode, order: data });
     },
-    'order.sent': ({ subject, data }) => advanceVoucher.issue(subject, data),
-    'order.delivered': ({ subject, data }) => advanceVoucher.unlock(subject, data),
+    'order.sent': ({ subject, data }) => applyPolicy.sent(subject, data),
+    'order.delivered': ({ subject, data }) => applyPolicy.delivered(subject, data),
     'order.cancelled': async ({ subject, data }) => {
       await advanceVoucher.revoke(subject);
       if (data.voucherCode !== null) await releaseVoucher.execute({ orderId: subject });

@@ -11,10 +11,10 @@ export class AdvanceVoucher {
     private readonly rule: VoucherRule,
   ) {}
 
-  issue(orderId: string, order: EarningOrder): Promise<VoucherState> {
+  issue(orderId: string, order: EarningOrder, rule: VoucherRule = this.rule): Promise<VoucherState> {
     const at = this.now();
     return this.vouchers.start(orderId, (voucher) =>
-      decide({ type: 'issue', order, rule: this.rule, code: this.codes.next(), at }, voucher),
+      decide({ type: 'issue', order, rule, code: this.codes.next(), at }, voucher),
     );
   }
 
@@ -24,10 +24,16 @@ export class AdvanceVoucher {
     return this.vouchers.change(orderId, (voucher) => decide({ type: 'unlock', order, rule: this.rule, at }, voucher));
   }
 
-  /** Revokes the voucher if what the customer keeps is too little to earn one. */
-  reduce(orderId: string, order: ReducedOrder, reason: string): Promise<VoucherState> {
+  /** As `unlock`, for an order whose rule may not be known yet, so that no amount is too small. */
+  unlockUnderAnyRule(orderId: string): Promise<VoucherState> {
     const at = this.now();
-    return this.vouchers.change(orderId, (voucher) => decide({ type: 'reduce', order, rule: this.rule, reason, at }, voucher));
+    return this.vouchers.change(orderId, (voucher) => decide({ type: 'unlock-under-any-rule', at }, voucher));
+  }
+
+  /** Revokes the voucher if what the customer keeps is too little to earn one. */
+  reduce(orderId: string, order: ReducedOrder, reason: string, rule: VoucherRule = this.rule): Promise<VoucherState> {
+    const at = this.now();
+    return this.vouchers.change(orderId, (voucher) => decide({ type: 'reduce', order, rule, reason, at }, voucher));
   }
 
   revoke(orderId: string, reason?: string): Promise<VoucherState> {

@@ -1,6 +1,33 @@
 import type { Page, VoucherListQuery } from '@ordermill/contracts';
 import type { RedemptionEvent, RedemptionState } from '../domain/redemption.js';
-import type { Voucher, VoucherEvent, VoucherState } from '../domain/voucher.js';
+import type { Terms, TermsEvent } from '../domain/terms.js';
+import type { EarningOrder, Voucher, VoucherEvent, VoucherRule, VoucherState } from '../domain/voucher.js';
+
+/** The customer is charged `amount` less `discount`, which is the value of a voucher that the order has used. */
+export interface SentOrder extends EarningOrder {
+  readonly orderId: string;
+}
+
+/**
+ * Decides which voucher an order can earn. The answer is stored with the order, and also judges its returns and cancelled items.
+ *
+ * @example
+ * class StaffEarnNothing implements VoucherPolicy {
+ *   constructor(private readonly standardRule: VoucherRule) {}
+ *
+ *   async ruleFor({ userId }: SentOrder) {
+ *     return userId.startsWith('staff-') ? undefined : this.standardRule;
+ *   }
+ * }
+ *
+ * const vouchers = extendService(voucherModule, {
+ *   wire: ({ provide }) => provide(VoucherPolicy, StaffEarnNothing, VoucherRule),
+ * });
+ */
+export abstract class VoucherPolicy {
+  /** Resolves with undefined for no voucher. It may be called more than once for an order, so it must have no side effects. */
+  abstract ruleFor(order: SentOrder): Promise<VoucherRule | undefined>;
+}
 
 /** Stores the events of a decision together with the view and the timers, atomically. An order has at most one voucher; codes are unique. */
 export abstract class VoucherRepository {
@@ -15,6 +42,13 @@ export abstract class RedemptionRepository {
   abstract read(orderId: string): Promise<RedemptionState>;
   /** `decide` is pure: it runs again after a conflict with another change of the redemption. */
   abstract change(orderId: string, decide: (redemption: RedemptionState) => readonly RedemptionEvent[]): Promise<RedemptionState>;
+}
+
+/** Stores the terms of each order under a team's own policy. */
+export abstract class TermsRepository {
+  abstract read(orderId: string): Promise<Terms>;
+  /** `decide` is pure: it runs again after a conflict with another change of the terms. */
+  abstract change(orderId: string, decide: (terms: Terms) => readonly TermsEvent[]): Promise<Terms>;
 }
 
 export abstract class VoucherQueries {

@@ -1,20 +1,40 @@
-import type { Page, VoucherListQuery } from '@ordermill/contracts';
-import { DomainError } from '@ordermill/kernel';
+import { type Page, type VoucherListQuery, voucherCalls } from '@ordermill/contracts';
+import { DomainError, parseInput } from '@ordermill/kernel';
 import type { Voucher } from '../domain/voucher.js';
 import type { VoucherQueries } from './ports.js';
 
+export interface ReadVoucherInput {
+  /** In any letter case, with or without dashes. */
+  readonly code: string;
+  /** With it, the voucher of another customer is not found. Without it, any voucher is. */
+  readonly userId?: string | undefined;
+}
+
+/** The query of `GET /api/vouchers`, with the customer. */
+export type ListVouchersInput = Readonly<Partial<VoucherListQuery>> & { readonly userId: string };
+
+/**
+ * Reads vouchers. Each method validates its input as its route does, and rejects with a DomainError.
+ *
+ * @example
+ * const { data } = await shop.get(voucherModule, ReadVouchers).list({ userId: 'ada', status: 'issued' });
+ */
 export class ReadVouchers {
   constructor(private readonly vouchers: VoucherQueries) {}
 
-  /** Finds the voucher of any customer if `userId` is undefined. */
-  async find(code: string, userId: string | undefined): Promise<Voucher> {
+  /** Rejects with `voucher_not_found`. */
+  async find(input: ReadVoucherInput): Promise<Voucher> {
+    const { code, userId } = parseInput(voucherCalls.find, input);
     const voucher = await this.vouchers.findByCode(code);
     if (!voucher || (userId !== undefined && voucher.userId !== userId))
       throw new DomainError('not-found', 'voucher_not_found', 'There is no such voucher.');
     return voucher;
   }
 
-  list(userId: string, query: VoucherListQuery): Promise<Page<Voucher>> {
-    return this.vouchers.list(userId, query);
+  /** One page, by default of the customer's 20 newest vouchers. */
+  async list(input: ListVouchersInput): Promise<Page<Voucher>> {
+    // The schema of the route reads the limit from the text of a URL.
+    const { userId, ...filter } = parseInput(voucherCalls.list, { ...input, limit: input.limit?.toString() });
+    return this.vouchers.list(userId, filter);
   }
 }

@@ -79,6 +79,7 @@ export interface ReducedOrder {
 export type VoucherCommand = { readonly at: string } & (
   | { readonly type: 'issue'; readonly order: EarningOrder; readonly rule: VoucherRule; readonly code: string }
   | { readonly type: 'unlock'; readonly order: Omit<EarningOrder, 'discount'>; readonly rule: VoucherRule }
+  | { readonly type: 'unlock-under-any-rule' }
   | { readonly type: 'reduce'; readonly order: ReducedOrder; readonly rule: VoucherRule; readonly reason: string }
   | { readonly type: 'reserve' | 'return'; readonly redeemingOrderId: string }
   | { readonly type: 'revoke' | 'expire'; readonly reason?: string | undefined }
@@ -90,10 +91,10 @@ export const decide = (command: VoucherCommand, voucher: VoucherState): readonly
     const isIssued = voucher !== undefined && voucher !== 'unlocked';
     return isIssued || !earns(command.order, command.rule) ? [] : [issue(command, voucher !== 'unlocked', metadata)];
   }
-  if (command.type === 'unlock') {
+  if (command.type === 'unlock' || command.type === 'unlock-under-any-rule') {
     // `order.delivered` has no discount. An order that is too small even without one needs no event.
-    const isLocked =
-      typeof voucher === 'object' ? voucher.locked : !voucher && earns({ ...command.order, discount: '0' }, command.rule);
+    const mayEarn = command.type !== 'unlock' || earns({ ...command.order, discount: '0' }, command.rule);
+    const isLocked = typeof voucher === 'object' ? voucher.locked : !voucher && mayEarn;
     return isLocked ? [{ type: 'voucher.unlocked', ...metadata, data: { reason: 'order_delivered' } }] : [];
   }
   if (command.type === 'reduce') {

@@ -2,6 +2,7 @@ import { openTestDatabase } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
 import { PostgresVoucherQueries, PostgresVoucherRepository } from '../../src/adapters/postgres.js';
 import { AdvanceVoucher } from '../../src/application/advance-voucher.js';
+import { ReadVouchers } from '../../src/application/read-vouchers.js';
 import { voucherModule } from '../../src/voucher.module.js';
 
 const [first, second] = ['00000000-0000-4000-8000-000000000001', '00000000-0000-4000-8000-000000000002'];
@@ -35,6 +36,22 @@ describe('vouchers in PostgreSQL', () => {
     const vouchers = vouchersWith(() => `AAAA-AAAA-${String((drawn += 1)).padStart(4, 'A')}`);
     await Promise.all([1, 2, 3, 4].map(() => vouchers.issue(first, order)));
     expect((await queries.list('ada', { limit: 20 })).data).to.have.length(1);
+  });
+
+  it('are read by the use case with the defaults and the validation of the routes', async () => {
+    await vouchersWith(() => 'AAAA-AAAA-AAAA').issue(first, order);
+    await vouchersWith(() => 'BBBB-BBBB-BBBB').issue(second, order);
+    const read = new ReadVouchers(queries);
+    expect(await read.find({ code: 'aaaa aaaaaaaa' })).to.include({ orderId: first });
+    expect((await read.list({ userId: 'ada' })).data).to.have.length(2);
+    expect((await read.list({ userId: 'ada', limit: 1 })).data).to.have.length(1);
+
+    const refusalOf = (call: Promise<unknown>) => call.catch((error: unknown) => error);
+    expect(await refusalOf(read.find({ code: 'AAAA-AAAA-AAAA', userId: 'bob' }))).to.include({ code: 'voucher_not_found' });
+    expect(await refusalOf(read.find({ code: 'nonsense' }))).to.include({ code: 'invalid_request' });
+    expect(await refusalOf(read.list({ userId: 'ada', limit: 101 }))).to.include({ code: 'invalid_request' });
+    // Without a customer, the query would find everyone's vouchers.
+    expect(await refusalOf(read.list({} as never))).to.include({ code: 'invalid_request' });
   });
 
   it('shows nothing of an order that was cancelled before it earned a voucher', async () => {

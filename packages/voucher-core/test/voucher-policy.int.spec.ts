@@ -1,0 +1,133 @@
+import { randomUUID } from 'node:crypto';
+import { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
+import { openTestDatabase } from '@ordermill/eventing/testing';
+import { SystemClock } from '@ordermill/kernel';
+import { expect } from 'chai';
+import fc from 'fast-check';
+import { PostgresTermsRepository, PostgresVoucherRepository } from '../src/adapters/postgres.js';
+import { RandomVoucherCodes } from '../src/adapters/random-voucher-codes.js';
+import { AdvanceVoucher } from '../src/application/advance-voucher.js';
+import { ApplyVoucherPolicy, DefaultVoucherPolicy } from '../src/application/apply-voucher-policy.js';
+import { voucherModule, type VoucherPolicy, type VoucherRule } from '../src/index.js';
+
+const settings: VoucherRule = { threshold: '100.00', value: '5.00', currency: 'EUR', timeToLive: 86_400_000 };
+const ruleAbove = (threshold: number): VoucherRule => ({ ...settings, threshold: String(threshold), value: '12' });
+const answering = (answer: unknown): VoucherPolicy => ({ ruleFor: () => Promise.resolve(answer as VoucherRule) });
+
+/** The event of an order, or what the customer keeps after a return. */
+type Step = 'sent' | 'delivered' | number;
+
+describe('VoucherPolicy', () => {
+  let server: Awaited<ReturnType<typeof openTestDatabase>>;
+  before(async () => (server = await openTestDatabase(voucherModule)));
+  after(() => server.database.close());
+
+  /** One instance of the service. It handles each event in one transaction. */
+  const replicaWith = (policy: VoucherPolicy) => {
+    const unitOfWork = new PostgresUnitOfWork(server.database, voucherModule.catalog);
+    const vouchers = new PostgresVoucherRepository(unitOfWork);
+    const clock = new SystemClock();
+    const advance = new AdvanceVoucher(vouchers, new RandomVoucherCodes(), clock, settings);
+    const apply = new ApplyVoucherPolicy(policy, advance, vouchers, new PostgresTermsRepository(unitOfWork), clock);
+    return (orderId: string, amount: number, step: Step): Promise<void> =>
+      unitOfWork.run(() => {
+        const order = { userId: 'ada', amount: String(amount), discount: '0', currency: 'EUR' };
+        if (step === 'sent') return apply.sent(orderId, order);
+        if (step === 'delivered') return apply.delivered(orderId, order);
+        return apply.reduced(orderId, { kept: String(step), currency: 'EUR' }, 'goods_returned');
+      });
+  };
+  const byDefault = () => replicaWith(new DefaultVoucherPolicy(settings));
+
+  /** The value of the order's voucher, if the customer can use it. */
+  const usableValue = async (orderId: string): Promise<string | undefined> => {
+    const text = `select amount from vouchers where order_id = $1 and status = 'issued' and not locked`;
+    return (await server.database.query<{ amount: string }>({ text, values: [orderId] }))[0]?.amount;
+  };
+
+  const storedTypes = async (orderId: string): Promise<readonly string[]> => {
+    const text = 'select type from eventing.event_log where subject = $1 order by position';
+    return (await server.database.query<{ type: string }>({ text, values: [orderId] })).map(({ type }) => type);
+  };
+
+  it("judges by the order's rule, in any order of events, with repeats and on two replicas", async () => {
+    // Below, at and above the threshold of the settings.
+    const amounts = fc.constantFrom(20, 50, 80, 100, 120, 150, 200);
+    const histories = fc.tuple(amounts, fc.array(amounts, { maxLength: 3 })).chain(([amount, returns]) => {
+      const steps: Step[] = ['sent', 'delivered', ...returns.filter((kept) => kept < amount)];
+      return fc.record({
+        amount: fc.constant(amount),
+        steps: fc.shuffledSubarray(steps, { minLength: steps.length }),
+        repeats: fc.shuffledSubarray(steps),
+        threshold: fc.option(fc.constantFrom(0, 20, 50, 100, 150), { nil: undefined }),
+        isConcurrent: fc.boolean(),
+      });
+    });
+    const property = fc.asyncProperty(histories, async ({ amount, steps, repeats, threshold, isConcurrent }) => {
+      const orderId = randomUUID();
+      const policy = answering(threshold === undefined ? undefined : ruleAbove(threshold));
+      const [first, second] = [replicaWith(policy), replicaWith(policy)];
+      const handle = (step: Step, index: number) => (index % 2 === 0 ? first : second)(orderId, amount, step);
+      if (isConcurrent) await Promise.all(steps.map(handle));
+      else for (const [index, step] of steps.entries()) await handle(step, index);
+
+      const lowest = Math.min(amount, ...steps.filter((step) => typeof step === 'number'));
+      const expected = threshold !== undefined && lowest > threshold ? '12.00' : undefined;
+      expect(await usableValue(orderId)).to.equal(expected);
+      const afterDeploy = replicaWith(answering(ruleAbove(expected === undefined ? 0 : 1_000)));
+      for (const step of repeats) await afterDeploy(orderId, amount, step);
+      expect(await usableValue(orderId), 'after repeats under another policy').to.equal(expected);
+    });
+    await fc.assert(property, { seed: 53, numRuns: 100 });
+  });
+
+  it('stores only the events of the voucher by default', async () => {
+    const handle = byDefault();
+    const [large, small] = [randomUUID(), randomUUID()];
+    for (const step of [120, 'sent', 'delivered', 100] as const) await handle(large, 150, step);
+    for (const step of ['delivered', 'sent'] as const) await handle(small, 100, step);
+    expect(await storedTypes(large)).to.deep.equal(['voucher.issued', 'voucher.unlocked', 'voucher.revoked']);
+    expect(await storedTypes(small)).to.deep.equal([]);
+  });
+
+  it('judges an order that was sent before the policy by the settings, also after a replay', async () => {
+    const orderId = randomUUID();
+    await byDefault()(orderId, 200, 'sent');
+    const handle = replicaWith(answering(ruleAbove(150)));
+    for (const step of ['sent', 'delivered', 120] as const) await handle(orderId, 200, step);
+    expect(await usableValue(orderId)).to.equal('5.00');
+    await handle(orderId, 200, 100);
+    expect(await usableValue(orderId)).to.equal(undefined);
+  });
+
+  it("keeps an order's rule after the policy was removed", async () => {
+    const orderId = randomUUID();
+    await replicaWith(answering(ruleAbove(50)))(orderId, 80, 'sent');
+    for (const step of ['delivered', 60] as const) await byDefault()(orderId, 80, step);
+    expect(await usableValue(orderId)).to.equal('12.00');
+    await byDefault()(orderId, 80, 50);
+    expect(await usableValue(orderId)).to.equal(undefined);
+  });
+
+  it('refuses an invalid answer for good, names its field, and accepts the corrected one', async () => {
+    const orderId = randomUUID();
+    for (const [field, answer] of [
+      ['rule', null],
+      ['threshold', { ...settings, threshold: '-1' }],
+      ['threshold', { ...settings, threshold: undefined }],
+      ['value', { ...settings, value: 5 }],
+      ['value', { ...settings, value: '0.00' }],
+      ['value', { ...settings, value: '5.005' }],
+      ['currency', { ...settings, currency: 'euro' }],
+      ['timeToLive', { ...settings, timeToLive: 0 }],
+      ['timeToLive', { ...settings, timeToLive: Number.NaN }],
+      ['timeToLive', { ...settings, timeToLive: Infinity }],
+    ] as const) {
+      const error = await replicaWith(answering(answer))(orderId, 200, 'sent').catch((failure: unknown) => failure);
+      expect(error).to.include({ code: 'invalid_voucher_rule', permanent: true });
+      expect(String(error)).to.include(`VoucherPolicy.ruleFor returned an invalid rule (${field}: `);
+    }
+    for (const step of ['delivered', 'sent'] as const) await replicaWith(answering(ruleAbove(50)))(orderId, 200, step);
+    expect(await usableValue(orderId)).to.equal('12.00');
+  });
+});
