@@ -1,7 +1,21 @@
 export { LiveUpdates } from './adapters/live/live-updates.js';
 export { PostgresTimeline, timersAfter } from './adapters/postgres.js';
-export { CancelOrder } from './application/cancel-order.js';
-export { PlaceOrder } from './application/place-order.js';
+export { CancelOrder, type CancelOrderInput } from './application/cancel-order.js';
+export { FulfilOrder, type SendParcelInput, type ShipmentInput } from './application/fulfil-order.js';
+export {
+  type AddNoteInput,
+  type CancelItemsInput,
+  type CancelReturnInput,
+  type ChangeAddressInput,
+  type HoldOrderInput,
+  ManageOrder,
+  type OpenReturnInput,
+  type ReceiveReturnInput,
+  type ReleaseOrderInput,
+} from './application/manage-order.js';
+export { PlaceOrder, type PlaceOrderInput } from './application/place-order.js';
 export { OrderQueries, OrderRepository, PaymentSummaries } from './application/ports.js';
+export { type ListOrdersInput, type ReadOrderInput, ReadOrders } from './application/read-orders.js';
+export type { NumberedRequest, OrderRequest } from './application/requests.js';
 export { decide, evolve, type Order, type OrderCommand, type OrderEvent, type OrderState } from './domain/order.js';
 export { orderModule } from './order.module.js';

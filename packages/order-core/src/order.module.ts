@@ -1,8 +1,9 @@
 import { catalog } from '@ordermill/contracts';
 import { Database, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
 import { Clock, IdGenerator } from '@ordermill/kernel';
-import { type Background, defineService, millisecondsSetting, shopSettings } from '@ordermill/service-kit';
+import { approvalSettings, defineService, millisecondsSetting, shopSettings, together } from '@ordermill/service-kit';
 import { z } from 'zod';
+import { approvalCatalog, approvalSubscriptions, PostgresApprovalAnswers } from './adapters/approvals.js';
 import { orderRoutes } from './adapters/http.js';
 import { OrderKeys } from './adapters/keys/order-keys.js';
 import { LiveUpdates } from './adapters/live/live-updates.js';
@@ -20,17 +21,19 @@ import { PostgresOrderQueries, PostgresOrderRepository, PostgresTimeline } from 
 import { orderSubscriptions, orderTimers } from './adapters/subscriptions.js';
 import { AdvanceOrder } from './application/advance-order.js';
 import { CancelOrder } from './application/cancel-order.js';
+import { FulfilOrder } from './application/fulfil-order.js';
 import { ManageOrder } from './application/manage-order.js';
 import { PlaceOrder } from './application/place-order.js';
 import { Notes, OrderQueries, OrderRepository, PaymentSummaries } from './application/ports.js';
 import { ReadOrders } from './application/read-orders.js';
-import { FulfilmentDelays, ShopRules } from './domain/rules.js';
+import { Approvers, FulfilmentDelays, ShopRules } from './domain/rules.js';
 
 interface OrderSettings {
   DISPATCH_DELAY_MS: number;
   DELIVERY_DELAY_MS: number;
   ORDER_PLACEMENT?: ShopRules['placement'];
   FULFILMENT?: ShopRules['fulfilment'];
+  ORDER_APPROVALS?: readonly string[];
 }
 
 export const orderModule = defineService<OrderSettings>({
@@ -41,7 +44,9 @@ export const orderModule = defineService<OrderSettings>({
     DELIVERY_DELAY_MS: millisecondsSetting(2_000),
     ORDER_PLACEMENT: shopSettings.shape.ORDER_PLACEMENT,
     FULFILMENT: shopSettings.shape.FULFILMENT,
+    ORDER_APPROVALS: approvalSettings.shape.ORDER_APPROVALS,
   }),
+  configuredEvents: ({ ORDER_APPROVALS = [] }) => approvalCatalog(ORDER_APPROVALS),
   projections: [projectionOf(orderStreams)],
   migrations: [
     Orders1764000100000,
@@ -57,31 +62,27 @@ export const orderModule = defineService<OrderSettings>({
   wire: ({ use, provide, value }, settings) => {
     value(FulfilmentDelays, { dispatch: settings.DISPATCH_DELAY_MS, delivery: settings.DELIVERY_DELAY_MS });
     value(ShopRules, { placement: settings.ORDER_PLACEMENT ?? 'customer', fulfilment: settings.FULFILMENT ?? 'timer' });
+    value(Approvers, { names: settings.ORDER_APPROVALS ?? [] });
     provide(OrderRepository, PostgresOrderRepository, PostgresUnitOfWork, FulfilmentDelays, ShopRules);
     provide(OrderQueries, PostgresOrderQueries, Database, OrderKeys);
     provide(PaymentSummaries, PostgresPaymentSummaries, Database);
     provide(Notes, PostgresNotes, PostgresUnitOfWork);
     use(OrderKeys, Database, PaymentSummaries);
     use(PostgresTimeline, PostgresUnitOfWork);
+    use(PostgresApprovalAnswers, PostgresUnitOfWork);
     use(LiveUpdates, PostgresUnitOfWork);
-    use(PlaceOrder, OrderRepository, IdGenerator, Clock);
+    use(PlaceOrder, OrderRepository, IdGenerator, Clock, Approvers);
     use(AdvanceOrder, OrderRepository, Clock, PaymentSummaries, ShopRules);
     use(ManageOrder, OrderRepository, Notes, Clock, PaymentSummaries);
-    use(CancelOrder, OrderRepository, Clock, ShopRules);
-    use(ReadOrders, OrderQueries, PostgresTimeline, Notes);
+    use(CancelOrder, OrderRepository, Clock, ShopRules, PaymentSummaries);
+    use(FulfilOrder, AdvanceOrder);
+    use(ReadOrders, OrderQueries, PostgresTimeline, Notes, PaymentSummaries);
   },
 
   adapters: (get) => ({
     router: orderRoutes(get),
-    handlers: orderSubscriptions(get),
+    handlers: { ...orderSubscriptions(get), ...approvalSubscriptions(get) },
     timers: orderTimers(get),
     background: together(get(LiveUpdates), get(OrderKeys)),
   }),
-});
-
-const together = (...tasks: readonly Background[]): Background => ({
-  start: (onError) => {
-    for (const task of tasks) task.start(onError);
-  },
-  drain: async () => void (await Promise.all(tasks.map((task) => task.drain()))),
 });

@@ -78,12 +78,18 @@ export const backOfficeOperations = {
 
   releaseOrder: defineOperation({
     ...onOrder,
-    ...withNote,
     path: '/api/orders/{id}/release',
     summary: 'Release a held order',
     description:
-      'Ends the hold of an admin or of a lost dispute, and starts the dispatch timer again. For an order without a hold it only adds the note.',
-    responses: { 200: { description: 'The order, not on hold.', ...order } },
+      'Ends the hold of an admin or of a lost dispute, and starts the dispatch timer again. For an order without a hold it only adds the note. Pending approvals remain, unless you send `approvals: true`.',
+    body: withNote.body.extend({
+      approvals: z
+        .boolean()
+        .optional()
+        .meta({ description: 'True also skips the pending approvals. Later answers then change nothing.' }),
+    }),
+    bodyOptional: true,
+    responses: { 200: { description: 'The order. It is still on hold if it waits for approvals.', ...order } },
     problems: ['order_not_found', 'payment_disputed', 'order_not_changeable', 'order_erased'],
     examples: { open: { summary: 'A held order', params: { id: openOrder }, leadsTo: 200 } },
   }),

@@ -83,7 +83,7 @@ export const orderResponse = z.object({
   cancelReason: z
     .string()
     .nullable()
-    .meta({ description: 'The reason: `payment_declined`, `cancelled_by_user`, `cancelled_by_admin`, …' }),
+    .meta({ description: 'The reason: `payment_declined`, `cancelled_by_user`, `cancelled_by_admin`, `rejected`, …' }),
   paymentMode,
   voucherCode: z.string().nullable(),
   discount: decimal.meta({ examples: ['0.00'] }),
@@ -95,11 +95,21 @@ export const orderResponse = z.object({
   onHold: z
     .boolean()
     .default(false)
-    .meta({ description: 'True while a dispute or an admin keeps the order from being sent.', examples: [false] }),
-  holdReason: holdReason
-    .nullable()
-    .default(null)
-    .meta({ description: '`dispute` ends with the dispute. `dispute_lost` and `admin` end when an admin releases the order.' }),
+    .meta({
+      description: 'True while a dispute, an admin or a pending approval keeps the order from being sent.',
+      examples: [false],
+    }),
+  holdReason: holdReason.nullable().default(null).meta({
+    description:
+      '`dispute` ends with the dispute. `dispute_lost` and `admin` end when an admin releases the order. Null if the order only waits for approvals.',
+  }),
+  pendingApprovals: z
+    .array(textLike('inventory'))
+    .default([])
+    .meta({
+      description: 'The services in `ORDER_APPROVALS` that have not answered yet. Empty once the order is cancelled.',
+      examples: [[]],
+    }),
   payment: orderPayment.nullable().default(null).meta({ description: 'Null until the payment exists.' }),
   ...orderProgress.partial().shape,
   createdAt: timestamp,
@@ -197,7 +207,7 @@ export const orderStatusAfter = {
 } as const satisfies Readonly<Record<string, OrderStatus>>;
 
 type FullOrder = z.infer<typeof orderResponse>;
-type ShopField = 'customer' | 'reference' | 'metadata' | 'shipment' | 'onHold' | 'holdReason' | 'payment';
+type ShopField = 'customer' | 'reference' | 'metadata' | 'shipment' | 'onHold' | 'holdReason' | 'pendingApprovals' | 'payment';
 
 /** The fields of a shop are optional here: an older replica answers without them, and so does a response that it stored. */
 export type OrderResponse = Omit<FullOrder, ShopField | 'items' | 'shippingAddress'> &

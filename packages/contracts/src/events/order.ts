@@ -70,12 +70,18 @@ const withoutVoucher = (data: unknown): object => ({ ...(data as object), vouche
 export const holdReason = z.enum(['dispute', 'dispute_lost', 'admin']);
 
 /**
- * `disputeId` names the hold; an admin's hold has `admin`. `paymentVersion` is the `sequence` of the payment's event. A dispute can open
- * again, so the highest one counts.
+ * `disputeId` names the hold; an admin's hold has `admin`, and an approval has `approval:SERVICE`. `paymentVersion` is the `sequence` of
+ * the payment's event. A dispute can open again, so the highest one counts.
  */
-const holdStep = order.extend({ disputeId: textLike('du_1'), paymentVersion: z.int().optional() });
+const holdStep = order.extend({
+  disputeId: textLike('du_1'),
+  paymentVersion: z.int().optional(),
+  approver: z.string().optional().meta({ description: 'Only for an approval: the service that must approve the order.' }),
+});
 
-const held = holdStep.extend({ reason: holdReason.optional().meta({ description: 'Without it: an open dispute.' }) });
+const held = holdStep.extend({
+  reason: holdReason.optional().meta({ description: 'Without it: an open dispute. An approval has `admin`, and `approver`.' }),
+});
 const released = holdStep.extend({ onHold: z.boolean().optional().meta({ description: 'True if another hold remains.' }) });
 
 export const lineQuantity = z.object({
@@ -144,10 +150,11 @@ export const orderEvents = {
     formerConsumers: ['payment'],
   }),
   'order.held': defineEvent('order.held', held, {
-    description: 'The order cannot be sent: its payment is disputed, a dispute was lost, or an admin holds it.',
+    description:
+      'The order cannot be sent: its payment is disputed, a dispute was lost, an admin holds it, or a service must approve it.',
   }),
   'order.released': defineEvent('order.released', released, {
-    description: 'This hold has ended: the dispute was won, or an admin released the order.',
+    description: 'This hold has ended: the dispute was won, the service approved the order, or an admin released the order.',
   }),
   'order.address-changed': defineEvent('order.address-changed', order.extend({ shippingAddress: shippingAddress.nullish() }), {
     description: 'The shipping address was replaced before the last piece was sent.',

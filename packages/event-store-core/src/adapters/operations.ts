@@ -12,6 +12,6 @@ export const exportEvents = async (database: OperatedDatabase, orderIds: readonl
 export const eraseEvents = ({ orderIds, erased }: ErasureSql): readonly string[] => [
   `update archive set event = ${erased('event', 'type')}::json where subject = any(${orderIds})`,
   // The stored response to an appended event is that event. Its data can have a `subject` too.
-  `update eventing.answers set body = ${erased('body')}
+  `update eventing.answers set body = ${erased('body', `(body::json ->> 'type')`)}
    where exists (select from regexp_matches(body, '"subject":"([^"]+)"', 'g') as subject where subject[1] = any(${orderIds}))`,
 ];

@@ -228,7 +228,8 @@ const insertEvents = (rows: string): string => `
       subject text, time timestamptz, data jsonb, metadata jsonb, internal boolean)
   ) numbered
   where version is not null or not exists (
-    select from eventing.event_log known where known.stream = numbered.stream and known.id = numbered.id offset 0)
+    select from eventing.event_log known
+    where known.stream = numbered.stream and known.id = numbered.id and known.metadata -> 'source' = numbered.metadata -> 'source' offset 0)
   order by stream, version`;
 
 const firedTimers = (rows: string): string => `eventing.timers

@@ -9,6 +9,14 @@ const jsonText = String.raw`"(?:[^"\\]|\\.)*"`;
 const replaced = (json: string, names: string, value: string, by: string): string =>
   String.raw`regexp_replace(${json}, '("(?:${names})": ?)${value}', '\1${by}', 'g')`;
 
+/**
+ * SQL: cases for the `reason` with which any service rejects an order, and for the `detail` of the cancellation, which repeats it. Only the
+ * detail of a rejected voucher is a code.
+ */
+const freeTextCases = (json: string, type: string): string => `
+  when ${type} like '%.order-rejected' then ${replaced(json, 'reason', jsonText, '"erased"')}
+  when ${type} = 'order.cancelled' and ${json} !~ '"reason": ?"voucher_rejected"' then ${replaced(json, 'detail', jsonText, '"erased"')}`;
+
 // A pseudonym replaces the user id in `userId` and `actor`. `$5` is a pattern of the user id.
 const sql: ErasureSql = {
   userId: '$1',
@@ -17,9 +25,11 @@ const sql: ErasureSql = {
   erased: (json, type = 'null') => {
     const { texts, objects, referenceByType, reasonByType } = personalFields;
     const cases = Object.entries({ reference: referenceByType, reason: reasonByType }).flatMap(([field, byType]) =>
-      Object.entries(byType).map(([name, by]) => `when '${name}' then ${replaced(`${json}::text`, field, jsonText, by)}`),
+      Object.entries(byType).map(
+        ([name, by]) => `when ${type}::text = '${name}' then ${replaced(`${json}::text`, field, jsonText, by)}`,
+      ),
     );
-    let result = `case ${type}::text ${cases.join(' ')} else ${json}::text end`;
+    let result = `case ${cases.join(' ')} ${freeTextCases(`${json}::text`, `${type}::text`)} else ${json}::text end`;
     result = replaced(result, objects, String.raw`\{(?:${jsonText}|[^{}"])*\}`, 'null');
     for (const [names, text] of Object.entries(texts)) result = replaced(result, names, jsonText, `"${text}"`);
     return replaced(result, 'userId|actor', `"' || $5 || '"`, `"' || $2 || '"`);

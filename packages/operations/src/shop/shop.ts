@@ -10,6 +10,7 @@ import {
 import { type CloudEvent, decodeEnvelope, decodeEvent, ownerOf, UnreadableMessage } from '@ordermill/eventing/event-sourcing';
 import { DomainError } from '@ordermill/kernel';
 import { findOrderByNumber } from '@ordermill/order-core/operations';
+import { orderProblems } from './order-problems.js';
 import { paymentProblems } from './payment-problems.js';
 
 /** Only here do names such as `order` mean the services of the shop. */
@@ -44,7 +45,8 @@ export const shopApplication = (databases: readonly ServiceDatabase[], warnings:
     const { service } = database;
     if (service === 'payment') return paymentProblems(database);
     if (service !== 'order') return [];
-    return warnings.map((message): SystemProblem => ({ service, code: 'setting_unset', severity: 'warning', message }));
+    const unset = warnings.map((message): SystemProblem => ({ service, code: 'setting_unset', severity: 'warning', message }));
+    return [...(await orderProblems(database)), ...unset];
   },
 });
 

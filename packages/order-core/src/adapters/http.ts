@@ -2,37 +2,27 @@ import {
   backOfficeOperations,
   isPseudonym,
   keyRoles,
-  type OrderDetails,
   orderOperations,
   type OrderResponse,
   parcelOperations,
-  type Shipment,
   userIdPrefixes,
 } from '@ordermill/contracts';
 import { invalidField } from '@ordermill/kernel';
-import {
-  hasRole,
-  isAdmin,
-  mount,
-  type OperationRequest,
-  type Principal,
-  requireAnyRole,
-  type Resolve,
-  sendTable,
-} from '@ordermill/service-kit';
-import { AdvanceOrder } from '../application/advance-order.js';
+import { hasRole, isAdmin, mount, type OperationRequest, requireAnyRole, type Resolve, sendTable } from '@ordermill/service-kit';
 import { CancelOrder } from '../application/cancel-order.js';
-import { type ChangeRequest, ManageOrder } from '../application/manage-order.js';
+import { FulfilOrder } from '../application/fulfil-order.js';
+import { ManageOrder } from '../application/manage-order.js';
 import { PlaceOrder } from '../application/place-order.js';
-import { Notes, PaymentSummaries } from '../application/ports.js';
-import { ReadOrders } from '../application/read-orders.js';
+import { Notes, OrderQueries, PaymentSummaries } from '../application/ports.js';
+import { allPagesOf, type ReadOrderInput, ReadOrders } from '../application/read-orders.js';
+import type { OrderRequest } from '../application/requests.js';
+import { toResponse } from '../application/response.js';
 import type { Order } from '../domain/order.js';
 import type { PaymentSummary } from '../domain/payment.js';
 import { ShopRules } from '../domain/rules.js';
 import { orderTable } from './export.js';
 import { LargeOrderPace } from './large-orders.js';
 import { LiveUpdates } from './live/live-updates.js';
-import { toResponse } from './response.js';
 
 const operations = { ...orderOperations, ...backOfficeOperations, ...parcelOperations };
 
@@ -42,7 +32,8 @@ export const orderRoutes = (get: Resolve) => {
   const readOrders = get(ReadOrders);
   const liveUpdates = get(LiveUpdates);
   const cancelOrder = get(CancelOrder);
-  const advanceOrder = get(AdvanceOrder);
+  const fulfilOrder = get(FulfilOrder);
+  const orderQueries = get(OrderQueries);
   const manageOrder = get(ManageOrder);
   const payments = get(PaymentSummaries);
   const pace = new LargeOrderPace();
@@ -60,10 +51,10 @@ export const orderRoutes = (get: Resolve) => {
         requireAnyRole(ctx, 'storefront', 'admin');
       if (!body.customer && hasRole(ctx, 'storefront')) throw invalidField('customer', 'is required from the storefront');
       await pace.takeTurn(body.customer?.id ?? user.userId, 'place', [body]);
-      const customer = body.customer ?? asCustomer(user);
+      const userProfile = { name: user.name, email: user.email };
       const mayDiscount = hasRole(ctx, 'storefront', 'admin');
       // No spread: in Node.js 20, a copy that gets more properties takes 2 µs longer.
-      const order = await placeOrder.execute(Object.assign({}, body, { customer, userId: user.userId, mayDiscount }));
+      const order = await placeOrder.execute(Object.assign({}, body, { userId: user.userId, userProfile, mayDiscount }));
       ctx.set('Location', `/api/orders/${order.id}`);
       return withETag(ctx, order, undefined, seesNotes(ctx) ? false : null);
     },
@@ -73,14 +64,14 @@ export const orderRoutes = (get: Resolve) => {
       if (asksForOthers) requireAnyRole(ctx, ...keyRoles);
       // The storefront and the warehouse have no orders of their own.
       const owner = asksForOthers || hasRole(ctx, 'storefront', 'warehouse') ? query.userId : user.userId;
-      const { data, nextCursor } = await readOrders.list(owner, query);
+      const { data, nextCursor } = await readOrders.list({ ...query, userId: owner });
       await pace.takeTurn(owner ?? user.userId, 'list', data);
       const [summaries, noted] = await Promise.all([payments.of(data), notedAmong(ctx, data)]);
       return { data: data.map((order) => toResponse(order, summaries.get(order.id), noted?.has(order.id))), nextCursor };
     },
 
     exportOrders: ({ query: { format, timeZone, ...filters }, ctx }) =>
-      sendTable(ctx, orderTable(readOrders.pages(filters), payments, timeZone), format),
+      sendTable(ctx, orderTable(allPagesOf(orderQueries, filters), payments, timeZone), format),
 
     streamOrders: async ({ user, ctx }) => {
       const stream = await liveUpdates.open(user, ctx.get('Last-Event-ID'));
@@ -120,76 +111,66 @@ export const orderRoutes = (get: Resolve) => {
       return answer(ctx, await cancelOrder.execute(input));
     },
 
-    sendOrder: async ({ params, body, user, ctx }) =>
-      answer(ctx, await advanceOrder.send(params.id, user.userId, ifGiven(body), versionsIn(ctx.headers['if-match']))),
+    sendOrder: async ({ body, ...request }) => answer(request.ctx, await fulfilOrder.send({ ...body, ...conditional(request) })),
 
-    deliverOrder: async ({ params, body, user, ctx }) =>
-      answer(ctx, await advanceOrder.deliver(params.id, user.userId, ifGiven(body))),
+    deliverOrder: async ({ body, ...request }) =>
+      answer(request.ctx, await fulfilOrder.deliver({ ...body, ...commandOf(request) })),
 
-    changeOrderAddress: async ({ params, body, user, ctx }) =>
-      answer(ctx, await manageOrder.changeAddress(params.id, user.userId, body, versionsIn(ctx.headers['if-match']))),
+    changeOrderAddress: async ({ body, ...request }) =>
+      answer(request.ctx, await manageOrder.changeAddress({ ...body, ...conditional(request) })),
 
-    holdOrder: async ({ params, body, user, ctx }) =>
-      answer(ctx, await manageOrder.hold(params.id, user.userId, body.note), body.note),
+    holdOrder: async ({ body, ...request }) =>
+      answer(request.ctx, await manageOrder.hold({ ...body, ...commandOf(request) }), body.note),
 
-    releaseOrder: async ({ params, body, user, ctx }) =>
-      answer(ctx, await manageOrder.release(params.id, user.userId, body.note), body.note),
+    releaseOrder: async ({ body, ...request }) =>
+      answer(request.ctx, await manageOrder.release({ ...body, ...commandOf(request) }), body.note),
 
-    addOrderNote: ({ params, body, user }) => manageOrder.addNote(params.id, user.userId, body.text),
+    addOrderNote: ({ body, ...request }) => manageOrder.addNote({ ...body, ...commandOf(request) }),
 
     cancelOrderItems: async ({ body, ...request }) =>
-      answer(request.ctx, await manageOrder.cancelItems(changeRequest(request, body.note), body), body.note),
+      answer(request.ctx, await manageOrder.cancelItems({ ...body, ...conditional(request) }), body.note),
 
-    sendParcel: async ({ params, body: { lines, ...shipment }, user, ctx }) => {
-      const parcel = { lines, shipment: ifGiven(shipment) };
-      return answer(ctx, await advanceOrder.sendParcel(params.id, user.userId, parcel, versionsIn(ctx.headers['if-match'])));
-    },
+    sendParcel: async ({ body, ...request }) =>
+      answer(request.ctx, await fulfilOrder.sendParcel({ ...body, ...conditional(request) })),
 
-    deliverParcel: async ({ params, user, ctx }) =>
-      answer(ctx, await advanceOrder.deliverParcel(params.id, user.userId, params.number, versionsIn(ctx.headers['if-match']))),
+    deliverParcel: async (request) =>
+      answer(request.ctx, await fulfilOrder.deliverParcel({ ...conditional(request), number: request.params.number })),
 
     openReturn: async ({ body, ...request }) =>
-      answer(request.ctx, await manageOrder.openReturn(changeRequest(request), body.lines, body.reason)),
+      answer(request.ctx, await manageOrder.openReturn({ ...body, ...conditional(request) })),
 
-    receiveReturn: async ({ body, ...request }) =>
-      answer(
-        request.ctx,
-        await manageOrder.receiveReturn(changeRequest(request, body.note), request.params.number, body),
-        body.note,
-      ),
+    receiveReturn: async ({ body, ...request }) => {
+      const input = { ...body, ...conditional(request), number: request.params.number };
+      return answer(request.ctx, await manageOrder.receiveReturn(input), body.note);
+    },
 
-    cancelReturn: async ({ body, ...request }) =>
-      answer(request.ctx, await manageOrder.cancelReturn(changeRequest(request, body.note), request.params.number), body.note),
+    cancelReturn: async ({ body, ...request }) => {
+      const input = { ...body, ...conditional(request), number: request.params.number };
+      return answer(request.ctx, await manageOrder.cancelReturn(input), body.note);
+    },
   });
 };
 
 type Context = OperationRequest['ctx'];
 
-type OrderRequest = Pick<OperationRequest, 'user' | 'ctx'> & { readonly params: { readonly id: string } };
+type RouteRequest = Pick<OperationRequest, 'user' | 'ctx'> & { readonly params: { readonly id: string } };
 
-const changeRequest = ({ params, user, ctx }: OrderRequest, note?: string | null): ChangeRequest => ({
-  orderId: params.id,
-  actor: user.userId,
-  note,
-  ifVersions: versionsIn(ctx.headers['if-match']),
+const commandOf = ({ params, user }: RouteRequest): OrderRequest => ({ orderId: params.id, requestedBy: user.userId });
+
+/** For the routes that obey If-Match. */
+const conditional = (request: RouteRequest): OrderRequest => ({
+  ...commandOf(request),
+  ifVersions: versionsIn(request.ctx.headers['if-match']),
 });
 
 /** People who pack learn that an order has a note, so that they can ask an admin. The API key of a warehouse does not. */
 const seesNotes = (ctx: Context): boolean =>
   isAdmin(ctx) || (hasRole(ctx, 'warehouse') && !ctx.state.principal.userId.startsWith(userIdPrefixes.key));
 
-const requestedOrder = ({ params, user, ctx }: OrderRequest) => ({
+const requestedOrder = ({ params, user, ctx }: RouteRequest): ReadOrderInput => ({
   orderId: params.id,
-  userId: user.userId,
-  mayReadAny: hasRole(ctx, ...keyRoles),
+  userId: hasRole(ctx, ...keyRoles) ? undefined : user.userId,
 });
-
-/** Name and email from the token, so that admins see who ordered. */
-const asCustomer = ({ userId, name, email }: Principal): OrderDetails['customer'] =>
-  name || email ? { id: userId, email: email ?? null, name: name ?? null } : undefined;
-
-const ifGiven = (shipment: Shipment): Shipment | undefined =>
-  Object.values(shipment).some((value) => value !== null) ? shipment : undefined;
 
 /** An erasure changes an order but not its version. With the same tag, clients would keep their copy of the personal data. */
 const withETag = (ctx: Context, order: Order, payment: PaymentSummary | undefined, hasNote: boolean | null): OrderResponse => {

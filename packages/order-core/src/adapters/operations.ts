@@ -1,14 +1,18 @@
-import type { OrderNote, OrderResponse } from '@ordermill/contracts';
+import { type OrderNote, type OrderResponse, uuidPattern } from '@ordermill/contracts';
 import type { OperatedDatabase, PersonalData } from '@ordermill/service-kit';
+import { toResponse } from '../application/response.js';
+import { approvalHoldPrefix, pendingApprovalsOf } from '../domain/holds.js';
+import type { Order } from '../domain/order.js';
+import { approvalsCategory } from './approvals.js';
+import { keyOfAll, statesOf } from './keys/candidates.js';
 import { withMilestones } from './milestones.js';
 import { fromRow, type OrderRow } from './order-view.js';
 import { notesCategory } from './postgres-notes.js';
 import { PostgresPaymentSummaries } from './postgres-payments.js';
 import { recordedCategories } from './recorded-streams.js';
-import { toResponse } from './response.js';
 
 /** The categories of the streams about an order, beside its own. */
-export const otherStreams: readonly string[] = [...recordedCategories, notesCategory];
+export const otherStreams: readonly string[] = [...recordedCategories, notesCategory, approvalsCategory];
 
 export const orderData: PersonalData = {
   rows: 'select * from orders where user_id = $1 order by created_at',
@@ -86,4 +90,33 @@ const inCamelCase = (row: object): Readonly<Record<string, unknown>> =>
 export const findOrderByNumber = async (database: OperatedDatabase, number: string): Promise<string | undefined> => {
   const text = 'select id::text as id from orders where right(id::text, 8) = $1 order by created_at desc limit 1';
   return (await database.query<{ id: string }>({ text, values: [number] }))[0]?.id;
+};
+
+interface UnapprovedOrders {
+  /** The oldest of them, each with the services that have not answered. */
+  readonly oldest: readonly { readonly id: string; readonly approvers: readonly string[] }[];
+  readonly total: number;
+}
+
+/** The orders that have waited for an approval for at least `minutes`. It does not depend on today's `ORDER_APPROVALS`. */
+export const listUnapprovedOrders = async (
+  database: OperatedDatabase,
+  { minutes, limit }: { readonly minutes: number; readonly limit: number },
+): Promise<UnapprovedOrders> => {
+  if (!(await hasKeys(database))) return { oldest: [], total: 0 };
+  // The keys find the held orders without reading all orders. `order_changes` has those whose keys are not written yet.
+  const rows = await database.query<Pick<Order, 'id' | 'status' | 'disputes'> & { readonly total: number }>({
+    text: `select waiting.id, status, disputes, count(*) over ()::integer as total
+           from (select id from order_keys where key = $1 and state = any($2)
+                 union select id::uuid from order_changes where id ~ $3) candidate
+           cross join lateral (select id, status, disputes, created_at from orders where id = candidate.id offset 0) waiting
+           where status in ('created', 'confirmed') and created_at <= now() - $4 * interval '1 minute'
+             and exists (select from jsonb_each_text(disputes) hold where starts_with(hold.key, $5) and hold.value = 'open')
+           order by created_at, waiting.id limit $6`,
+    values: [keyOfAll, statesOf({ onHold: true }), `^${uuidPattern}$`, minutes, approvalHoldPrefix, limit],
+  });
+  return {
+    oldest: rows.map((row) => ({ id: row.id, approvers: pendingApprovalsOf({ ...row, items: [] }) })),
+    total: rows[0]?.total ?? 0,
+  };
 };

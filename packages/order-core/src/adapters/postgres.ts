@@ -11,6 +11,7 @@ import {
 import { OrderQueries, OrderRepository, Timeline } from '../application/ports.js';
 import { type Order, type OrderEvent, orderNotFound, type OrderState } from '../domain/order.js';
 import type { FulfilmentDelays, ShopRules } from '../domain/rules.js';
+import { PostgresApprovalAnswers } from './approvals.js';
 import { candidatesOf, needsKeys } from './keys/candidates.js';
 import type { OrderKeys } from './keys/order-keys.js';
 import { withMilestones } from './milestones.js';
@@ -126,6 +127,8 @@ export class PostgresTimeline extends Timeline {
       [orderStream(orderId), ...recordedCategories.map((category) => `${category}-${orderId}`)],
       longestHistory,
     );
-    return events.map(toHistoryEntry);
+    // Read after the events, so that the history never shows the effect of an answer without the answer.
+    const answers = await new PostgresApprovalAnswers(this.unitOfWork).read(orderId);
+    return [...events.map(toHistoryEntry), ...answers];
   }
 }

@@ -13,7 +13,7 @@ export const orderSubscriptions = (get: Resolve): Handlers => {
   const handlers: Subscriptions<'order'> = {
     'payment.requested': onlyRecorded,
     'payment.confirmed': ({ subject, data }) => advanceOrder.confirm(subject, data),
-    'payment.declined': ({ subject }) => cancelOrder.execute({ orderId: subject, reason: 'payment_declined' }),
+    'payment.declined': ({ subject }) => cancelOrder.afterFailure(subject, { reason: 'payment_declined' }),
     'payment.refunded': onlyRecorded,
     'payment.refund-failed': onlyRecorded,
     'payment.reversed': ({ subject }) => cancelOrder.afterRefund(subject),
@@ -23,11 +23,11 @@ export const orderSubscriptions = (get: Resolve): Handlers => {
       const tookMoney = data.outcome === 'lost' && !data.surplus;
       return advanceOrder[tookMoney ? 'lose' : 'release'](subject, data.disputeId, versionIn(sequence));
     },
-    'payment.voided': ({ subject, data }) => cancelOrder.execute({ orderId: subject, reason: data.reason }),
+    'payment.voided': ({ subject, data }) => cancelOrder.afterFailure(subject, { reason: data.reason }),
     'voucher.issued': onlyRecorded,
     'voucher.redeemed': ({ subject, data }) => advanceOrder.discount(subject, data),
     'voucher.rejected': ({ subject, data }) =>
-      cancelOrder.execute({ orderId: subject, reason: 'voucher_rejected', detail: data.reason }),
+      cancelOrder.afterFailure(subject, { reason: 'voucher_rejected', detail: data.reason }),
     'voucher.released': onlyRecorded,
     'voucher.revoked': onlyRecorded,
     'voucher.expired': onlyRecorded,

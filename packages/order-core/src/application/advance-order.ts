@@ -1,5 +1,6 @@
 import type { EventData, Shipment } from '@ordermill/contracts';
 import { type Clock, DomainError } from '@ordermill/kernel';
+import { wasDisputed } from '../domain/holds.js';
 import { decide, expectVersion, type Order, type OrderStep, type Paid } from '../domain/order.js';
 import { awaitsSending } from '../domain/pieces.js';
 import type { ShopRules } from '../domain/rules.js';
@@ -37,6 +38,14 @@ export class AdvanceOrder {
     return this.advance(orderId, { type: 'lose', disputeId, paymentVersion });
   }
 
+  approve(orderId: string, approver: string): Promise<Order> {
+    return this.advance(orderId, { type: 'approve', approver });
+  }
+
+  reject(orderId: string, approver: string, reason: string | null): Promise<Order> {
+    return this.advance(orderId, { type: 'reject', approver, detail: reason ?? undefined });
+  }
+
   /** `requestedBy` is the warehouse or an admin; absent for a timer, which does nothing when the step is not possible. */
   send(orderId: string, requestedBy?: string, shipment?: Shipment, ifVersions?: readonly number[]): Promise<Order> {
     return this.dispatch(orderId, { type: 'send', shipment }, { requestedBy, ifVersions });
@@ -52,8 +61,8 @@ export class AdvanceOrder {
     return this.dispatch(orderId, { type: 'send-parcel', ...parcel }, { requestedBy, ifVersions });
   }
 
-  deliver(orderId: string, requestedBy?: string, shipment?: Shipment): Promise<Order> {
-    return this.advance(orderId, { type: 'deliver', shipment }, { requestedBy });
+  deliver(orderId: string, requestedBy?: string, shipment?: Shipment, ifVersions?: readonly number[]): Promise<Order> {
+    return this.advance(orderId, { type: 'deliver', shipment }, { requestedBy, ifVersions });
   }
 
   deliverParcel(orderId: string, requestedBy: string, number: number, ifVersions?: readonly number[]): Promise<Order> {
@@ -61,8 +70,8 @@ export class AdvanceOrder {
   }
 
   private async dispatch(orderId: string, step: OrderStep, request: Request): Promise<Order> {
-    const order = await this.advance(orderId, step, request, wasDisputed);
-    if (!wasDisputed(order)) return order;
+    const order = await this.advance(orderId, step, request, mayHaveLostDispute);
+    if (!mayHaveLostDispute(order)) return order;
     // Earlier releases released an order after a lost dispute. Only its history tells.
     const payment = (await this.payments?.of([order]))?.get(orderId);
     for (const { disputeId, paymentVersion } of payment?.lostDisputes ?? []) await this.lose(orderId, disputeId, paymentVersion);
@@ -93,4 +102,4 @@ interface Request {
   readonly ifVersions?: readonly number[] | undefined;
 }
 
-const wasDisputed = (order: Order): boolean => order.disputes !== undefined && awaitsSending(order);
+const mayHaveLostDispute = (order: Order): boolean => wasDisputed(order) && awaitsSending(order);

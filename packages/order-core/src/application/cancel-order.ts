@@ -1,16 +1,19 @@
-import { type Clock, DomainError } from '@ordermill/kernel';
-import { decide, expectVersion, type Order, orderNotFound } from '../domain/order.js';
-import { isPartlySent } from '../domain/pieces.js';
+import { orderCalls } from '@ordermill/contracts';
+import { type Clock, DomainError, parseInput } from '@ordermill/kernel';
+import { type Cause, wasRestCancelled } from '../domain/cancellation.js';
+import { decide, expectVersion, type Order, type OrderEvent, orderNotFound } from '../domain/order.js';
+import { isPartlySent, unsentGoodsOf } from '../domain/pieces.js';
+import { moneyStateOf } from '../domain/refunds.js';
 import type { ShopRules } from '../domain/rules.js';
-import type { OrderRepository } from './ports.js';
+import type { OrderRepository, PaymentSummaries } from './ports.js';
 
 export interface CancelOrderInput {
   readonly orderId: string;
-  /** Absent when a user cancels the order. */
+  /** A code, which becomes `cancelReason`. Default `cancelled_by_user` for the owner, and otherwise `cancelled_by_admin`. */
   readonly reason?: string;
-  /** More about the reason, for example why a voucher was rejected. */
+  /** More about the reason, in words. It is published, and the customer can read it. */
   readonly detail?: string;
-  /** The user who cancels the order: its owner or an admin. Absent when the service cancels it. */
+  /** The user who cancels the order: its owner or an admin. Absent when the shop itself cancels it. */
   readonly requestedBy?: string;
   readonly isAdmin?: boolean;
   /** The storefront acts as the owner of any order. */
@@ -20,38 +23,48 @@ export interface CancelOrderInput {
 }
 
 /**
- * Cancels an order for its owner, for an admin, or for the service itself. The payment and voucher services handle `order.cancelled`: they return
+ * Cancels an order for its owner, for an admin, or for the shop itself. The payment and voucher services handle `order.cancelled`: they return
  * the money and the vouchers.
+ *
+ * @example
+ * await shop.get(orderModule, CancelOrder).execute({ orderId, requestedBy: 'support', isAdmin: true });
  */
 export class CancelOrder {
   constructor(
     private readonly orders: OrderRepository,
     private readonly clock: Clock,
     private readonly rules?: ShopRules,
+    private readonly payments?: PaymentSummaries,
   ) {}
 
-  execute({
-    orderId,
-    reason,
-    detail,
-    requestedBy,
-    isAdmin = false,
-    isStorefront = false,
-    ifVersions,
-  }: CancelOrderInput): Promise<Order> {
+  /**
+   * With `requestedBy`, it behaves as the route does, and refuses a partly sent order. Without it, it cancels and refunds the pieces of such an
+   * order that have not left.
+   */
+  async execute(input: CancelOrderInput): Promise<Order> {
+    const { orderId, reason, detail, requestedBy, isAdmin, isStorefront, ifVersions } = parseInput(orderCalls.cancel, input);
+    if (requestedBy === undefined)
+      return this.cancelForShop(orderId, { reason: reason ?? 'cancelled_by_admin', detail }, ifVersions);
     const at = this.clock.now().toISOString();
     return this.orders.change(orderId, (order) => {
       const isOwner = isStorefront || order?.userId === requestedBy;
-      if (requestedBy !== undefined && !isOwner && !isAdmin) throw orderNotFound();
+      if (!isOwner && !isAdmin) throw orderNotFound();
       const needsAdmin = order?.status === 'sent' && !isPartlySent(order) && this.rules?.fulfilment === 'manual';
-      if (requestedBy !== undefined && needsAdmin && !isAdmin) throw alreadySent();
+      if (needsAdmin && !isAdmin) throw alreadySent();
       const byUser = isOwner ? 'cancelled_by_user' : 'cancelled_by_admin';
-      // An event of another service cannot be refused, so it stops the pieces that have not left.
-      const type = requestedBy === undefined && order && isPartlySent(order) ? 'cancel-unsent' : 'cancel';
-      const events = decide({ type, reason: reason ?? byUser, detail, actor: requestedBy ?? 'order', at }, order);
+      const events = decide({ type: 'cancel', reason: reason ?? byUser, detail, actor: requestedBy, at }, order);
       // After the decision: a precondition counts only where the request would succeed without it (RFC 9110, 13.2.1).
       expectVersion(order, ifVersions);
       return events;
+    });
+  }
+
+  /** After a payment or a voucher has failed, so there is no money to return. Such an event cannot be refused, so it stops the pieces that have not left. */
+  afterFailure(orderId: string, cause: Cause): Promise<Order> {
+    const at = this.clock.now().toISOString();
+    return this.orders.change(orderId, (order) => {
+      const type = order && isPartlySent(order) ? 'cancel-unsent' : 'cancel';
+      return decide({ type, ...cause, actor: 'order', at }, order);
     });
   }
 
@@ -61,6 +74,24 @@ export class CancelOrder {
     return this.orders.change(orderId, (order) =>
       order ? decide({ type: 'cancel-unsent', reason: 'payment_refunded', actor: 'order', at }, order) : [],
     );
+  }
+
+  private async cancelForShop(orderId: string, cause: Cause, ifVersions: readonly number[] | undefined): Promise<Order> {
+    const known = await this.orders.change(orderId, () => []);
+    const payment = (await this.payments?.of([known]))?.get(orderId);
+    const origin = { actor: 'order', at: this.clock.now().toISOString() };
+    const cancel = (order: Order): readonly OrderEvent[] => {
+      if (isPartlySent(order))
+        return decide({ type: 'cancel-items', lines: unsentGoodsOf(order), ...moneyStateOf(order, payment), ...origin }, order);
+      // A repeated call must not go on to refund the parcels that have left.
+      return wasRestCancelled(order) ? [] : decide({ type: 'cancel', ...cause, ...origin }, order);
+    };
+    return this.orders.change(orderId, (order) => {
+      if (!order) throw orderNotFound();
+      const events = cancel(order);
+      expectVersion(order, ifVersions);
+      return events;
+    });
   }
 }
 

@@ -1,21 +1,65 @@
-import type { OrderNote, ShippingAddress } from '@ordermill/contracts';
+import { backOfficeOperations, type OrderNote, parcelOperations } from '@ordermill/contracts';
 import type { Clock } from '@ordermill/kernel';
 import { decide, expectNotErased, expectVersion, type Lines, type Order, type OrderChange } from '../domain/order.js';
 import { givenAddress } from '../domain/placement.js';
-import type { Refund } from '../domain/refunds.js';
+import { type MoneyState, moneyStateOf } from '../domain/refunds.js';
 import type { Notes, OrderRepository, PaymentSummaries } from './ports.js';
+import {
+  type AddressInput,
+  type NumberedRequest,
+  type OptionalText,
+  type OrderRequest,
+  parseNumberedRequest,
+  parseRequest,
+} from './requests.js';
 
-export interface ChangeRequest {
-  readonly orderId: string;
-  readonly actor: string;
-  readonly note?: string | null | undefined;
-  /** With these, it does not overwrite a change that the caller has not seen. A repeat that changes nothing succeeds at any version. */
-  readonly ifVersions?: readonly number[] | undefined;
+interface WithNote {
+  /** Only admins see it, in the history. Each call adds it, even a repeat that changes nothing else. */
+  readonly note?: OptionalText;
 }
 
-type NamedRefund = Pick<Refund, 'refund'>;
+interface WithRefund {
+  /** By default the customer gets back what they paid for the pieces. It may be 0. */
+  readonly refund?: string | number | null | undefined;
+}
 
-/** What a merchant does with an order: correct its address, hold and release it, cancel items, take returns, and write notes. */
+export interface ChangeAddressInput extends OrderRequest, AddressInput {}
+
+export interface HoldOrderInput extends OrderRequest, WithNote {}
+
+export interface ReleaseOrderInput extends OrderRequest, WithNote {
+  /** True also skips the pending approvals. */
+  readonly approvals?: boolean | undefined;
+}
+
+export interface CancelItemsInput extends OrderRequest, WithNote, WithRefund {
+  readonly lines: Lines;
+}
+
+export interface OpenReturnInput extends OrderRequest {
+  readonly lines: Lines;
+  /** It is published, and the customer can read it. */
+  readonly reason?: OptionalText;
+}
+
+export interface ReceiveReturnInput extends NumberedRequest, WithNote, WithRefund {
+  /** By default all pieces of the return. */
+  readonly lines?: Lines | undefined;
+}
+
+export interface CancelReturnInput extends NumberedRequest, WithNote {}
+
+export interface AddNoteInput extends Omit<OrderRequest, 'ifVersions'> {
+  readonly text: string;
+}
+
+/**
+ * What a merchant does with an order: correct its address, hold and release it, cancel items, take returns, and write notes. Each method
+ * validates its input as its route does, and rejects with a DomainError.
+ *
+ * @example
+ * await shop.get(orderModule, ManageOrder).hold({ orderId, requestedBy: 'support', note: 'Check the address.' });
+ */
 export class ManageOrder {
   constructor(
     private readonly orders: OrderRepository,
@@ -24,56 +68,74 @@ export class ManageOrder {
     private readonly payments: PaymentSummaries,
   ) {}
 
-  changeAddress(orderId: string, actor: string, address: ShippingAddress, ifVersions?: readonly number[]): Promise<Order> {
-    return this.change({ orderId, actor, ifVersions }, { type: 'change-address', shippingAddress: givenAddress(address) });
+  async changeAddress(input: ChangeAddressInput): Promise<Order> {
+    const { request, body } = parseRequest(backOfficeOperations.changeOrderAddress, input);
+    return this.change(request, { type: 'change-address', shippingAddress: givenAddress(body) });
   }
 
-  hold(orderId: string, actor: string, note?: string | null): Promise<Order> {
-    return this.change({ orderId, actor, note }, { type: 'hold-by-admin' });
+  async hold(input: HoldOrderInput): Promise<Order> {
+    const { request, body } = parseRequest(backOfficeOperations.holdOrder, input);
+    return this.change(request, { type: 'hold-by-admin' }, body.note);
   }
 
-  release(orderId: string, actor: string, note?: string | null): Promise<Order> {
-    return this.change({ orderId, actor, note }, { type: 'release-by-admin' });
+  /** Ends the hold of `hold` or of a lost dispute, whoever began it. */
+  async release(input: ReleaseOrderInput): Promise<Order> {
+    const { request, body } = parseRequest(backOfficeOperations.releaseOrder, input);
+    return this.change(request, { type: 'release-by-admin', approvals: body.approvals }, body.note);
   }
 
-  async cancelItems(request: ChangeRequest, { lines, refund }: NamedRefund & { readonly lines: Lines }): Promise<Order> {
-    return this.change(request, { type: 'cancel-items', lines, refund, ...(await this.moneyOf(request.orderId)) });
+  /** A repeat cancels and refunds further pieces, unless you give `ifVersions`. */
+  async cancelItems(input: CancelItemsInput): Promise<Order> {
+    const { request, body } = parseRequest(parcelOperations.cancelOrderItems, input);
+    const { lines, refund, note } = body;
+    return this.change(request, { type: 'cancel-items', lines, refund, ...(await this.moneyOf(request.orderId)) }, note);
   }
 
-  openReturn(request: ChangeRequest, lines: Lines, reason?: string | null): Promise<Order> {
-    return this.change(request, { type: 'open-return', lines, reason: reason === '' ? null : (reason ?? null) });
+  /** The new return is the last in `returns`. A repeat opens another return, unless you give `ifVersions`. */
+  async openReturn(input: OpenReturnInput): Promise<Order> {
+    const { request, body } = parseRequest(parcelOperations.openReturn, input);
+    const { lines, reason = null } = body;
+    return this.change(request, { type: 'open-return', lines, reason: reason === '' ? null : reason });
   }
 
-  async receiveReturn(
-    request: ChangeRequest,
-    number: number,
-    { lines, refund }: NamedRefund & { readonly lines?: Lines | undefined },
-  ): Promise<Order> {
-    return this.change(request, { type: 'receive-return', number, lines, refund, ...(await this.moneyOf(request.orderId)) });
+  /** Closes the return and refunds it. A repeat rejects with `return_closed`. */
+  async receiveReturn(input: ReceiveReturnInput): Promise<Order> {
+    const { request, number, body } = parseNumberedRequest(parcelOperations.receiveReturn, input);
+    const { lines, refund, note } = body;
+    return this.change(
+      request,
+      { type: 'receive-return', number, lines, refund, ...(await this.moneyOf(request.orderId)) },
+      note,
+    );
   }
 
-  cancelReturn(request: ChangeRequest, number: number): Promise<Order> {
-    return this.change(request, { type: 'cancel-return', number });
+  async cancelReturn(input: CancelReturnInput): Promise<Order> {
+    const { request, number, body } = parseNumberedRequest(parcelOperations.cancelReturn, input);
+    return this.change(request, { type: 'cancel-return', number }, body.note);
   }
 
-  async addNote(orderId: string, author: string, text: string): Promise<OrderNote> {
-    const note = { orderId, text, author, createdAt: this.clock.now().toISOString() };
+  async addNote(input: AddNoteInput): Promise<OrderNote> {
+    const { request, body } = parseRequest(backOfficeOperations.addOrderNote, input);
+    const { orderId, requestedBy: author } = request;
+    const note = { orderId, text: body.text, author, createdAt: this.clock.now().toISOString() };
     await this.notes.add(note, async () => expectNotErased(await this.read(orderId)));
     return note;
   }
 
-  /** A paid order never becomes unpaid, so `isPaid` is safe to use in a later decision. */
-  private async moneyOf(orderId: string): Promise<Omit<Refund, 'refund'>> {
+  private async moneyOf(orderId: string): Promise<MoneyState> {
     const order = await this.read(orderId);
-    const payment = (await this.payments.of([order])).get(orderId);
-    return { isPaid: order.status !== 'created' && !payment?.onCredit, isCovered: payment?.hasLoss ?? false };
+    return moneyStateOf(order, (await this.payments.of([order])).get(orderId));
   }
 
   private read(orderId: string): Promise<Order> {
     return this.orders.change(orderId, () => []);
   }
 
-  private change({ orderId, actor, note: text, ifVersions }: ChangeRequest, change: OrderChange): Promise<Order> {
+  private change(
+    { orderId, requestedBy: actor, ifVersions }: OrderRequest,
+    change: OrderChange,
+    text?: OptionalText,
+  ): Promise<Order> {
     const at = this.clock.now().toISOString();
     const work = (): Promise<Order> =>
       this.orders.change(orderId, (order) => {

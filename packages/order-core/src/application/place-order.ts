@@ -1,24 +1,71 @@
-import { isPseudonym, type PlaceOrderBody } from '@ordermill/contracts';
-import { type Clock, formatMoney, type IdGenerator, invalidField } from '@ordermill/kernel';
+import { isPseudonym, orderCalls, type OrderDetails, type PaymentMode } from '@ordermill/contracts';
+import { type Clock, formatMoney, type IdGenerator, invalidField, parseInput } from '@ordermill/kernel';
 import { decide, type Order } from '../domain/order.js';
 import { givenDetails } from '../domain/placement.js';
 import { priceOrder } from '../domain/pricing.js';
+import type { Approvers } from '../domain/rules.js';
 import type { OrderRepository } from './ports.js';
+import type { AddressInput, OptionalText } from './requests.js';
 
-/** `userId` is the caller. The order belongs to `customer`, or without one to the caller. `mayDiscount` allows negative prices and a total of zero. */
-export type PlaceOrderInput = PlaceOrderBody & { readonly userId: string; readonly mayDiscount?: boolean };
+/** The body of `POST /api/orders`, and who places the order. Give `amount`, `items` or both. */
+export interface PlaceOrderInput {
+  /** Who places the order. The order belongs to `customer`, or without one to this user. */
+  readonly userId: string;
+  /** The name and email of `userId`, as the sign-in gives them. Without `customer`, they become the customer. */
+  readonly userProfile?: UserProfile | undefined;
+  /** A UUID for the new order. If that order exists already, the call returns it, so the call is safe to repeat. */
+  readonly orderId?: string | undefined;
+  /** Allows negative prices and a total of zero, as the route does for the storefront and admins. */
+  readonly mayDiscount?: boolean | undefined;
+  readonly amount?: string | number | undefined;
+  readonly items?: readonly ItemInput[] | undefined;
+  /** Default `EUR`. */
+  readonly currency?: string | undefined;
+  readonly description?: string | undefined;
+  /** Default `auto`. */
+  readonly paymentMode?: PaymentMode | undefined;
+  readonly voucherCode?: OptionalText;
+  readonly customer?: { readonly id: string; readonly email?: OptionalText; readonly name?: OptionalText } | null | undefined;
+  readonly shippingAddress?: AddressInput | null | undefined;
+  readonly reference?: OptionalText;
+  readonly metadata?: Readonly<Record<string, string>> | null | undefined;
+}
 
+interface UserProfile {
+  readonly name?: string | undefined;
+  readonly email?: string | undefined;
+}
+
+interface ItemInput {
+  readonly name: string;
+  readonly price: string | number;
+  /** Default 1. */
+  readonly quantity?: number | undefined;
+  readonly sku?: OptionalText;
+  /** Default `goods`. */
+  readonly kind?: 'goods' | 'shipping' | 'fee' | null | undefined;
+}
+
+/**
+ * Places an order, with the defaults and the validation of `POST /api/orders`. Rejects with a DomainError.
+ *
+ * @example
+ * const order = await shop.get(orderModule, PlaceOrder).execute({ userId: 'ada', amount: '20.00' });
+ */
 export class PlaceOrder {
   constructor(
     private readonly orders: OrderRepository,
     private readonly ids: IdGenerator,
     private readonly clock: Clock,
+    private readonly approvers?: Approvers,
   ) {}
 
-  execute(input: PlaceOrderInput): Promise<Order> {
-    const { userId, customer, currency, description, paymentMode, voucherCode, amount, items, mayDiscount = false } = input;
+  async execute(input: PlaceOrderInput): Promise<Order> {
+    const valid = parseInput(orderCalls.place, input);
+    const { userId, currency, description, paymentMode, voucherCode, shippingAddress, reference, metadata } = valid;
+    const customer = valid.customer ?? asCustomer(userId, valid.userProfile);
     if (customer && isPseudonym(customer.id)) throw invalidField('customer.id', 'must not be the id of an erased customer');
-    const price = priceOrder({ currency, amount, items, mayDiscount });
+    const price = priceOrder(valid);
     if (voucherCode !== null && Number(price.amount) === 0) throw invalidField('voucherCode', 'cannot be used for a free order');
     const placement = {
       userId: customer?.id ?? userId,
@@ -28,9 +75,18 @@ export class PlaceOrder {
       voucherCode,
       ...price,
       discount: formatMoney({ minor: 0, currency }),
-      ...givenDetails(input),
+      ...givenDetails({ customer, shippingAddress, reference, metadata }),
     };
     const at = this.clock.now().toISOString();
-    return this.orders.start(this.ids.next(), (order) => decide({ type: 'place', placement, actor: userId, at }, order));
+    const approvers = this.approvers?.names;
+    return this.orders.start(valid.orderId ?? this.ids.next(), (order) => {
+      if (order && (order.userId !== placement.userId || order.amount !== price.amount || order.currency !== currency))
+        throw invalidField('orderId', 'is the id of an order with another customer or amount');
+      return decide({ type: 'place', placement, approvers, actor: userId, at }, order);
+    });
   }
 }
+
+/** So that admins see who ordered. */
+const asCustomer = (id: string, { name, email }: UserProfile = {}): OrderDetails['customer'] =>
+  name || email ? { id, email: email ?? null, name: name ?? null } : undefined;

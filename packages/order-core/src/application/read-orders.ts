@@ -1,44 +1,81 @@
-import { type OrderExportQuery, type OrderHistory, type OrderListQuery, type Page, withNotes } from '@ordermill/contracts';
-import { causalOrder } from '@ordermill/kernel';
+import {
+  orderCalls,
+  type OrderExportQuery,
+  type OrderHistory,
+  type OrderListQuery,
+  orderListQuery,
+  type OrderResponse,
+  type Page,
+  withNotes,
+} from '@ordermill/contracts';
+import { causalOrder, parseInput } from '@ordermill/kernel';
 import { type Order, orderNotFound } from '../domain/order.js';
-import type { Notes, OrderQueries, Timeline } from './ports.js';
+import type { Notes, OrderQueries, PaymentSummaries, Timeline } from './ports.js';
+import { toResponse } from './response.js';
 
-export interface RequestedOrder {
+export interface ReadOrderInput {
   readonly orderId: string;
-  readonly userId: string;
-  readonly mayReadAny?: boolean;
+  /** With it, the order of another customer is not found. Without it, any order is. */
+  readonly userId?: string | undefined;
 }
 
+/** The query of `GET /api/orders`. Without `userId`, it lists the orders of all customers. */
+export type ListOrdersInput = Readonly<Partial<Omit<OrderListQuery, 'all'>>>;
+
+/**
+ * Reads orders. Each method validates its input as its route does, and rejects with a DomainError.
+ *
+ * @example
+ * const order = await shop.get(orderModule, ReadOrders).find({ orderId, userId: 'ada' });
+ */
 export class ReadOrders {
   constructor(
     private readonly orders: OrderQueries,
     private readonly timeline: Timeline,
     private readonly notes: Notes,
+    private readonly payments: PaymentSummaries,
   ) {}
 
-  async find({ orderId, userId, mayReadAny = false }: RequestedOrder): Promise<Order> {
+  /** Rejects with `order_not_found`. */
+  async find(input: ReadOrderInput): Promise<Order> {
+    const { orderId, userId } = parseInput(orderCalls.read, input);
     const order = await this.orders.find(orderId);
-    if (!order || (order.userId !== userId && !mayReadAny)) throw orderNotFound();
+    if (!order || (userId !== undefined && order.userId !== userId)) throw orderNotFound();
     return order;
   }
 
-  /** The orders of one customer, or of all customers if `userId` is undefined. */
-  list(userId: string | undefined, query: OrderListQuery): Promise<Page<Order>> {
-    return this.orders.list(userId, query);
+  /** The order as the API shows it, with `onHold`, `pendingApprovals`, `payment` and the progress of each item. */
+  async describe(order: Order): Promise<OrderResponse> {
+    return toResponse(order, (await this.payments.of([order])).get(order.id));
   }
 
-  /** All orders that the query finds, a page at a time. The first page may be empty. */
-  async *pages(query: OrderExportQuery): AsyncGenerator<readonly Order[]> {
-    for (let cursor: string | null | undefined; cursor !== null;) {
-      const page: Page<Order> = await this.orders.list(query.userId, { ...query, limit: 250, cursor });
-      yield page.data;
-      cursor = page.nextCursor;
-    }
+  /** One page, by default of the 20 newest orders. */
+  async list(input: ListOrdersInput = {}): Promise<Page<Order>> {
+    const query = parseInput(orderListQuery, asQueryTexts(input));
+    return this.orders.list(query.userId, query);
   }
 
-  /** Only admins get the notes. */
-  async history(requested: RequestedOrder, isAdmin = false): Promise<OrderHistory> {
-    const { id } = await this.find(requested);
-    return { data: withNotes(causalOrder(await this.timeline.read(id)), isAdmin ? await this.notes.read(id) : []) };
+  /** The events of all services about the order. Pass `withAdminNotes` only for admins. */
+  async history(input: ReadOrderInput, withAdminNotes = false): Promise<OrderHistory> {
+    const { id } = await this.find(input);
+    return { data: withNotes(causalOrder(await this.timeline.read(id)), withAdminNotes ? await this.notes.read(id) : []) };
+  }
+}
+
+/** The schema of the route reads numbers and flags from the text of a URL. */
+const asQueryTexts = (input: ListOrdersInput): object =>
+  Object.fromEntries(
+    Object.entries(input).map(([name, value]) => [
+      name,
+      typeof value === 'number' || typeof value === 'boolean' ? String(value) : value,
+    ]),
+  );
+
+/** All orders that the query finds, a page at a time. The first page may be empty. */
+export async function* allPagesOf(orders: OrderQueries, query: OrderExportQuery): AsyncGenerator<readonly Order[]> {
+  for (let cursor: string | null | undefined; cursor !== null;) {
+    const page: Page<Order> = await orders.list(query.userId, { ...query, limit: 250, cursor });
+    yield page.data;
+    cursor = page.nextCursor;
   }
 }

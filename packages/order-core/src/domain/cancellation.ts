@@ -46,6 +46,14 @@ export const cancelUnsent = (command: Origin & Cause, order: Order): readonly Or
   return awaitsSending(order) ? cancel(command, order) : [];
 };
 
+/** Whether the last goods of a partly sent order were cancelled, so that only its parcels remain. */
+export const wasRestCancelled = (order: Order): boolean => {
+  const lastParcel = order.parcels?.at(-1);
+  const lastCancellation = order.cancellations?.at(-1);
+  if (!lastParcel || !lastCancellation || isPartlySent(order)) return false;
+  return lastCancellation.createdAt >= lastParcel.sentAt;
+};
+
 export interface ItemsToCancel extends Refund {
   readonly lines: Lines;
 }

@@ -3,7 +3,7 @@ import { DomainError } from '@ordermill/kernel';
 import { awaitsSending, type Counted, expectChangeable } from './pieces.js';
 import { basicsOf, type Order, type OrderEvent, type Origin } from './state.js';
 
-// Disputes and admins keep the pieces that have not left from being sent.
+// Disputes, admins and pending approvals keep the pieces that have not left from being sent.
 
 /** `lose` is for a lost dispute that leaves a part of the money. */
 export interface DisputeStep {
@@ -19,12 +19,27 @@ export const isOnHold = (order: Holdable): boolean => openHolds(order).length > 
 /** An admin's hold is stored as a dispute with this id, so that instances of earlier releases obey it. */
 const adminHold = 'admin';
 
+/** An approval is stored in the same way, with this prefix before the name of its service. */
+export const approvalHoldPrefix = 'approval:';
+
+const isApproval = (holdId: string): boolean => holdId.startsWith(approvalHoldPrefix);
+
+/** The services that have not answered yet, sorted by name, because the view does not keep the order of holds. */
+export const pendingApprovalsOf = (order: Holdable): string[] =>
+  openHolds(order)
+    .filter(isApproval)
+    .map((id) => id.slice(approvalHoldPrefix.length))
+    .toSorted();
+
+export const wasDisputed = ({ disputes = {} }: Holdable): boolean =>
+  Object.keys(disputes).some((id) => id !== adminHold && !isApproval(id));
+
 const openHolds = (order: Holdable): readonly string[] =>
   awaitsSending(order) ? Object.entries(order.disputes ?? {}).flatMap(([id, state]) => (state === 'open' ? [id] : [])) : [];
 
-/** Of several holds, the one that is hardest to end. */
+/** Of several holds, the one that is hardest to end. Approvals have no reason; `pendingApprovalsOf` lists them. */
 export const holdReasonOf = (order: Order): HoldReason | null => {
-  const holds = openHolds(order);
+  const holds = openHolds(order).filter((id) => !isApproval(id));
   const disputes = holds.filter((id) => id !== adminHold);
   if (disputes.some((id) => !order.lostDisputes?.includes(id))) return 'dispute';
   if (disputes.length > 0) return 'dispute_lost';
@@ -57,7 +72,12 @@ export const holdByAdmin = ({ at: time, actor }: Origin, order: Order): readonly
     : [{ type: 'order.held', time, actor, data: { ...basicsOf(order), disputeId: adminHold, reason: 'admin' } }];
 };
 
-export const releaseByAdmin = ({ at: time, actor }: Origin, order: Order): readonly OrderEvent[] => {
+export interface Release {
+  /** True also skips the pending approvals. */
+  readonly approvals?: boolean | undefined;
+}
+
+export const releaseByAdmin = ({ approvals = false, ...origin }: Origin & Release, order: Order): readonly OrderEvent[] => {
   // A repeated release may find the order sent.
   if (order.status === 'cancelled') expectChangeable(order);
   if (holdReasonOf(order) === 'dispute')
@@ -66,10 +86,24 @@ export const releaseByAdmin = ({ at: time, actor }: Origin, order: Order): reado
       'payment_disputed',
       'The payment is disputed. Wait for the end of the dispute, or cancel the order.',
     );
-  const { userId, amount, currency, disputeVersions } = order;
-  return openHolds(order).map((disputeId, index, { length }) => {
-    const data = { userId, amount, currency, disputeId, paymentVersion: disputeVersions?.[disputeId] ?? 0 };
-    return { type: 'order.released', time, actor, data: { ...data, ...(index < length - 1 && { onHold: true }) } };
+  const ended = openHolds(order).filter((id) => approvals || !isApproval(id));
+  return endHolds(origin, ended, order);
+};
+
+/** Ends these holds, which must be open. */
+export const endHolds = ({ at: time, actor }: Origin, holdIds: readonly string[], order: Order): readonly OrderEvent[] => {
+  const openCount = openHolds(order).length;
+  return holdIds.map((disputeId, index) => {
+    const cause = isApproval(disputeId)
+      ? { approver: disputeId.slice(approvalHoldPrefix.length) }
+      : { paymentVersion: order.disputeVersions?.[disputeId] ?? 0 };
+    const staysHeld = index < openCount - 1;
+    return {
+      type: 'order.released',
+      time,
+      actor,
+      data: { ...basicsOf(order), disputeId, ...cause, ...(staysHeld && { onHold: true }) },
+    };
   });
 };
 

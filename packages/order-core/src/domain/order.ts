@@ -1,7 +1,8 @@
 import { orderStatusAfter, type Shipment, type ShippingAddress } from '@ordermill/contracts';
+import { type Approval, approve, reject, type Rejection } from './approvals.js';
 import { afterItemsCancelled, cancel, cancelItems, cancelUnsent, type Cause, type ItemsToCancel } from './cancellation.js';
-import { afterHoldStep, type DisputeStep, followDispute, holdByAdmin, releaseByAdmin } from './holds.js';
-import { applyDiscount, confirm, created, type Discount, type Paid, place, type Placement } from './placement.js';
+import { afterHoldStep, type DisputeStep, followDispute, holdByAdmin, type Release, releaseByAdmin } from './holds.js';
+import { applyDiscount, confirm, created, type Discount, type NewOrder, type Paid, place } from './placement.js';
 import { afterReturnStep, type Arrival, cancelReturn, type NewReturn, openReturn, receiveReturn } from './returns.js';
 import { afterParcelStep, changeAddress, deliver, deliverParcel, type NewParcel, send, sendParcel } from './shipping.js';
 import {
@@ -16,7 +17,7 @@ import {
 
 // The commands and events of an order. The rules of each topic are in a file beside this one.
 
-export { holdReasonOf, isOnHold } from './holds.js';
+export { holdReasonOf, isOnHold, pendingApprovalsOf } from './holds.js';
 export type { Paid } from './placement.js';
 export {
   expectNotErased,
@@ -31,7 +32,8 @@ export {
 /** What a merchant changes. */
 export type OrderChange =
   | { readonly type: 'change-address'; readonly shippingAddress: ShippingAddress }
-  | { readonly type: 'hold-by-admin' | 'release-by-admin' }
+  | { readonly type: 'hold-by-admin' }
+  | ({ readonly type: 'release-by-admin' } & Release)
   | ({ readonly type: 'cancel-items' } & ItemsToCancel)
   | ({ readonly type: 'open-return' } & NewReturn)
   | ({ readonly type: 'receive-return' } & Arrival)
@@ -42,13 +44,15 @@ export type OrderStep =
   | ({ readonly type: 'discount' } & Discount)
   | { readonly type: 'confirm'; readonly paid: Paid }
   | DisputeStep
+  | ({ readonly type: 'approve' } & Approval)
+  | ({ readonly type: 'reject' } & Rejection)
   | { readonly type: 'send' | 'deliver'; readonly shipment?: Shipment | undefined }
   | ({ readonly type: 'send-parcel' } & NewParcel)
   | { readonly type: 'deliver-parcel'; readonly number: number };
 
 export type OrderCommand = Origin &
   (
-    | { readonly type: 'place'; readonly placement: Placement }
+    | ({ readonly type: 'place' } & NewOrder)
     | OrderStep
     | OrderChange
     | ({ readonly type: 'cancel' } & Cause)
@@ -68,6 +72,10 @@ export const decide = (command: OrderCommand, order: OrderState): readonly Order
     case 'release':
     case 'lose':
       return followDispute(command, order);
+    case 'approve':
+      return approve(command, order);
+    case 'reject':
+      return reject(command, order);
     case 'hold-by-admin':
       return holdByAdmin(command, order);
     case 'release-by-admin':

@@ -1,5 +1,6 @@
 import type { EventOf, OrderDetails, ShippingAddress } from '@ordermill/contracts';
 import { DomainError, formatMoney, parseMoney, subtractMoney } from '@ordermill/kernel';
+import { awaitApproval } from './approvals.js';
 import { basicsOf, type Order, type OrderEvent, type OrderState, type Origin } from './state.js';
 
 // An order from its placement until it is paid.
@@ -11,10 +12,20 @@ export type Placement = Pick<
 
 export type Paid = Pick<Order, 'amount' | 'currency'>;
 
+export interface NewOrder {
+  readonly placement: Placement;
+  /** The services that must approve the order before it is sent. */
+  readonly approvers?: readonly string[] | undefined;
+}
+
 export const place = (
-  { at: time, actor, placement: { items, ...placement } }: Origin & { readonly placement: Placement },
+  { at: time, actor, placement: { items, ...placement }, approvers = [] }: Origin & NewOrder,
   order: OrderState,
-): readonly OrderEvent[] => (order ? [] : [{ type: 'order.created', time, actor, data: { ...placement, items: [...items] } }]);
+): readonly OrderEvent[] => {
+  if (order) return [];
+  const holds = approvers.map((approver) => awaitApproval(time, approver, placement));
+  return [{ type: 'order.created', time, actor, data: { ...placement, items: [...items] } }, ...holds];
+};
 
 export interface Discount {
   readonly voucherCode: string;

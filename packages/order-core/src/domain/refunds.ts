@@ -1,5 +1,6 @@
 import { type EventData, maximumAmount } from '@ordermill/contracts';
 import { defaultRefundOf, DomainError, formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
+import type { PaymentSummary } from './payment.js';
 import { type Line, linesOf, tally } from './pieces.js';
 import { netAmountsOf, sumOf } from './shares.js';
 import type { Lines, Order } from './state.js';
@@ -33,6 +34,14 @@ export interface Refund {
   /** True while a lost dispute or a full refund has returned money, so that a small refund does not mean that the customer is due little. */
   readonly isCovered?: boolean;
 }
+
+export type MoneyState = Omit<Refund, 'refund'>;
+
+/** A paid order never becomes unpaid, so `isPaid` is safe to use in a later decision. */
+export const moneyStateOf = ({ status }: Order, payment: PaymentSummary | undefined): MoneyState => ({
+  isPaid: status !== 'created' && !payment?.onCredit,
+  isCovered: payment?.hasLoss ?? false,
+});
 
 type Outcome = Pick<EventData<'order.items-cancelled'>, 'refund' | 'covered' | 'kept' | 'noGoodsLeft'>;
 

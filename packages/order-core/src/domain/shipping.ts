@@ -1,6 +1,6 @@
 import type { EventOf, HoldReason, Shipment, ShippingAddress } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
-import { holdReasonOf, isOnHold } from './holds.js';
+import { holdReasonOf, isOnHold, pendingApprovalsOf } from './holds.js';
 import {
   expectChangeable,
   expectItems,
@@ -97,6 +97,8 @@ const expectSendable = (order: Order): void => {
   if (status !== 'confirmed' && !isPartlySent(order)) throw notSendable('Nothing of the order is left to send.');
   const hold = holdReasonOf(order);
   if (hold) throw notSendable(whyHeld[hold]);
+  const approvers = pendingApprovalsOf(order);
+  if (approvers.length > 0) throw notSendable(`The order waits for the approval of ${approvers.join(' and ')}.`);
 };
 
 const notSendable = (message: string): DomainError => new DomainError('conflict', 'order_not_sendable', message);

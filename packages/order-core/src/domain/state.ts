@@ -44,7 +44,7 @@ export interface Order extends Readonly<OrderDetails>, Milestones {
   readonly voucherCode: string | null;
   readonly discount: string;
   readonly shipment?: Shipment;
-  /** Holds before the last piece was sent, by the id of the dispute or `adminHold`. Closed ones stay, because their opening may arrive later. */
+  /** Holds before the last piece was sent, by the id of the dispute, `adminHold` or the approval. Closed ones stay, because their opening may arrive later. */
   readonly disputes?: Readonly<Record<string, 'open' | 'closed'>>;
   /** The version of the payment at the newest known change of each dispute. */
   readonly disputeVersions?: Readonly<Record<string, number>>;

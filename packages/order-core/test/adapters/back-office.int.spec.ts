@@ -7,18 +7,21 @@ import { expect } from 'chai';
 import { orderTable } from '../../src/adapters/export.js';
 import { OrderKeys } from '../../src/adapters/keys/order-keys.js';
 import { orderData } from '../../src/adapters/operations.js';
-import { toResponse } from '../../src/adapters/response.js';
 import { AdvanceOrder } from '../../src/application/advance-order.js';
 import { CancelOrder } from '../../src/application/cancel-order.js';
+import { FulfilOrder } from '../../src/application/fulfil-order.js';
 import { ManageOrder } from '../../src/application/manage-order.js';
 import { PlaceOrder, type PlaceOrderInput } from '../../src/application/place-order.js';
 import { OrderQueries, OrderRepository, PaymentSummaries } from '../../src/application/ports.js';
 import { ReadOrders } from '../../src/application/read-orders.js';
+import { toResponse } from '../../src/application/response.js';
 import { holdReasonOf, type Order } from '../../src/domain/order.js';
 import { orderModule } from '../../src/order.module.js';
 
 const money = { userId: 'ada', amount: '100.00', currency: 'EUR' };
 const address = { name: 'Ada', line1: '1 Mill Lane', line2: null, city: 'Leeds', region: null, postalCode: null, country: 'GB' };
+
+const byAdmin = (orderId: string) => ({ orderId, requestedBy: 'admin' });
 
 type Step = readonly [type: string, sequence: number, data?: object];
 
@@ -86,10 +89,12 @@ describe('The back office of orders', () => {
 
   it('sends it after an admin has released it, and not during the dispute', async () => {
     const id = await place([paid, disputed]);
-    expect(await failure(get(ManageOrder).release(id, 'admin', 'Too early.'))).to.include({ code: 'payment_disputed' });
+    expect(await failure(get(ManageOrder).release({ ...byAdmin(id), note: 'Too early.' }))).to.include({
+      code: 'payment_disputed',
+    });
     await deliver(id, taken, closed({}));
     await query('delete from eventing.timers');
-    await get(ManageOrder).release(id, 'admin', 'Send it anyway.');
+    await get(ManageOrder).release({ ...byAdmin(id), note: 'Send it anyway.' });
     expect(await query('select type from eventing.timers')).to.deep.equal([{ type: 'order.dispatch-due' }]);
     await deliver(id, disputed, closed({}));
     expect(await get(AdvanceOrder).send(id)).to.include({ status: 'sent' });
@@ -114,18 +119,18 @@ describe('The back office of orders', () => {
 
   it('keeps the hold of an admin through a payment and a won dispute', async () => {
     const id = await place([]);
-    const { version } = await get(ManageOrder).hold(id, 'admin');
-    expect(await get(ManageOrder).hold(id, 'admin')).to.include({ version });
+    const { version } = await get(ManageOrder).hold(byAdmin(id));
+    expect(await get(ManageOrder).hold(byAdmin(id))).to.include({ version });
     await deliver(id, paid, disputed, closed({ outcome: 'won' }));
     expect(holdReasonOf(await get(AdvanceOrder).send(id))).to.equal('admin');
-    await get(ManageOrder).release(id, 'admin');
+    await get(ManageOrder).release(byAdmin(id));
     expect(await get(AdvanceOrder).send(id)).to.include({ status: 'sent' });
-    expect(await failure(get(ManageOrder).hold(id, 'admin'))).to.include({ code: 'order_not_changeable' });
+    expect(await failure(get(ManageOrder).hold(byAdmin(id)))).to.include({ code: 'order_not_changeable' });
   });
 
   it('either holds or sends an order when both happen at once', async () => {
     const id = await place([paid]);
-    const results = await Promise.allSettled([get(AdvanceOrder).send(id, 'depot'), get(ManageOrder).hold(id, 'admin')]);
+    const results = await Promise.allSettled([get(AdvanceOrder).send(id, 'depot'), get(ManageOrder).hold(byAdmin(id))]);
     expect(results.map(({ status }) => status)).to.have.members(['fulfilled', 'rejected']);
   });
 
@@ -224,7 +229,7 @@ describe('The back office of orders', () => {
       shippingAddress: { ...address, name: 'Wrong' },
     });
     expect(await found({ search: 'wrong' })).to.deep.equal([id]);
-    await get(ManageOrder).changeAddress(id, 'admin', { ...address, name: 'Karl Groß', company: 'Acme Ltd' });
+    await get(ManageOrder).changeAddress({ ...byAdmin(id), ...address, name: 'Karl Groß', company: 'Acme Ltd' });
     await get(AdvanceOrder).send(id, 'depot', { carrier: null, trackingNumber: '1Z 999', trackingUrl: null });
     for (const search of [
       'zo',
@@ -246,7 +251,8 @@ describe('The back office of orders', () => {
   it('takes one of two addresses for the same version, and takes that one again', async () => {
     const id = await place([paid], { shippingAddress: address });
     const { version } = await stored(id);
-    const save = (line1: string) => failure(get(ManageOrder).changeAddress(id, 'admin', { ...address, line1 }, [version]));
+    const save = (line1: string) =>
+      failure(get(ManageOrder).changeAddress({ ...byAdmin(id), ...address, line1, ifVersions: [version] }));
     const lines = ['2 Mill Lane', '3 Mill Lane'];
     const answers = await Promise.all(lines.map(save));
     const saved = (await stored(id)).shippingAddress?.line1 ?? '';
@@ -265,7 +271,7 @@ describe('The back office of orders', () => {
     const other = new OrderKeys(server.database, get(PaymentSummaries));
     const id = await place([]);
     for (const name of ['One', 'Two', 'Three', 'Four']) {
-      const change = get(ManageOrder).changeAddress(id, 'admin', { ...address, name });
+      const change = get(ManageOrder).changeAddress({ ...byAdmin(id), ...address, name });
       await Promise.all([
         other.catchUp(),
         change,
@@ -302,10 +308,10 @@ describe('The back office of orders', () => {
     const [advance, manage] = [get(AdvanceOrder), get(ManageOrder)];
     const refused = [
       advance.send(id, 'depot', shipment),
-      manage.changeAddress(id, 'admin', address),
-      manage.hold(id, 'admin', 'Zoe called.'),
-      manage.release(id, 'admin', 'Zoe called.'),
-      manage.addNote(id, 'admin', 'Zoe called.'),
+      manage.changeAddress({ ...byAdmin(id), ...address }),
+      manage.hold({ ...byAdmin(id), note: 'Zoe called.' }),
+      manage.release({ ...byAdmin(id), note: 'Zoe called.' }),
+      manage.addNote({ ...byAdmin(id), text: 'Zoe called.' }),
     ];
     for (const error of await Promise.all(refused.map(failure))) expect(error).to.include({ code: 'order_erased' });
     await advance.send(id, 'depot');
@@ -313,6 +319,39 @@ describe('The back office of orders', () => {
     expect(await get(OrderRepository).change(id, () => [])).to.include({ status: 'sent', version: 3 });
     const again = place([], { customer: { id: userId, name: 'Zoe', email: null } });
     expect(await failure(again)).to.have.nested.property('errors[0].path', 'customer.id');
+  });
+
+  it('validates the input of a call as its route does', async () => {
+    const orderId = await place([paid]);
+    const [manage, fulfil, read] = [get(ManageOrder), get(FulfilOrder), get(ReadOrders)];
+    const request = byAdmin(orderId);
+    const refused = {
+      orderId: read.find({ orderId: 'nonsense' }),
+      limit: read.list({ limit: 0 }),
+      // Without it, sending would be taken for the step of a timer, which fails silently.
+      requestedBy: fulfil.send({ orderId } as never),
+      trackingUrl: fulfil.send({ ...request, trackingUrl: 'post.example.org' }),
+      country: manage.changeAddress({ ...request, ...address, country: 'England' }),
+      'lines.0.quantity': manage.cancelItems({ ...request, lines: [{ line: 0, quantity: -1 }] }),
+      number: manage.receiveReturn({ ...request, number: 0 }),
+      text: manage.addNote({ ...request, text: ' ' }),
+    };
+    const errors = await Promise.all(Object.values(refused).map(failure));
+    for (const [index, path] of Object.keys(refused).entries())
+      expect(errors[index], path).to.nested.include({ code: 'invalid_request', 'errors[0].path': path });
+  });
+
+  it('reads and sends an order with only the required fields, and its id in any case', async () => {
+    const id = await place([paid], { userId: 'reader' });
+    const [fulfil, read] = [get(FulfilOrder), get(ReadOrders)];
+    await fulfil.send({ orderId: id.toUpperCase(), requestedBy: 'depot', trackingNumber: ' PX1 ' });
+    expect(await read.describe(await read.find({ orderId: id }))).to.deep.nested.include({
+      status: 'sent',
+      shipment: { carrier: null, trackingNumber: 'PX1', trackingUrl: null },
+      'payment.status': 'confirmed',
+    });
+    expect((await read.list({ userId: 'reader', onHold: false })).data).to.have.nested.property('[0].id', id);
+    expect(await failure(read.find({ orderId: id, userId: 'eve' }))).to.include({ code: 'order_not_found' });
   });
 
   describe('with parcels', () => {
@@ -323,12 +362,12 @@ describe('The back office of orders', () => {
 
     it('reads from the view what the stream says', async () => {
       const orderId = await place([paid], { items });
-      const request = { orderId, actor: 'admin' };
-      await get(ManageOrder).changeAddress(orderId, 'admin', address);
-      await get(ManageOrder).cancelItems(request, { lines });
+      const request = byAdmin(orderId);
+      await get(ManageOrder).changeAddress({ ...byAdmin(orderId), ...address });
+      await get(ManageOrder).cancelItems({ ...request, lines });
       await sendOne(orderId);
-      await get(ManageOrder).openReturn(request, lines, 'Chipped');
-      await get(ManageOrder).receiveReturn(request, 1, {});
+      await get(ManageOrder).openReturn({ ...request, lines, reason: 'Chipped' });
+      await get(ManageOrder).receiveReturn({ ...request, number: 1 });
       await warehouse.sendParcel(orderId, 'depot', {});
       const order = await warehouse.deliver(orderId, 'depot');
       expect(order).to.include({ addressVersion: 3, itemsVersion: 9 });
@@ -347,7 +386,7 @@ describe('The back office of orders', () => {
         await next(),
       ];
       for (const id of [partly, held]) await sendOne(id);
-      await get(ManageOrder).changeAddress(partly, 'admin', { ...address, name: 'Una Partridge' });
+      await get(ManageOrder).changeAddress({ ...byAdmin(partly), ...address, name: 'Una Partridge' });
       await sendOne(partly, 'SECOND-2');
       await deliver(held, disputed);
       for (const id of [whole, recalled]) await warehouse.send(id, 'depot');
@@ -383,9 +422,25 @@ describe('The back office of orders', () => {
         });
     });
 
+    it('refunds the rest when the shop cancels a partly sent order, and nothing more when it repeats the call', async () => {
+      const orderId = await place([paid], { items });
+      await sendOne(orderId);
+      const order = await get(CancelOrder).execute({ orderId });
+      expect(order).to.nested.include({ status: 'sent', 'cancellations[0].refund': '75.00' });
+      expect(await get(CancelOrder).execute({ orderId })).to.deep.equal(order);
+    });
+
+    it('refunds nothing for the rest of an order on credit, which only a voided payment cancels', async () => {
+      const orderId = await place([['confirmed', 2, { decision: { policy: 'credit-limit' } }]], { items });
+      await sendOne(orderId);
+      expect(await failure(get(CancelOrder).execute({ orderId }))).to.include({ code: 'payment_not_captured' });
+      await deliver(orderId, ['voided', 3, { reason: 'payment_expired' }]);
+      expect(await stored(orderId)).to.nested.include({ status: 'sent', 'cancellations[0].refund': '0.00' });
+    });
+
     it('says what a small refund leaves out only while a lost dispute has returned money', async () => {
       const orderId = await place([paid], { items });
-      const cancelOne = () => get(ManageOrder).cancelItems({ orderId, actor: 'admin' }, { lines, refund: '5.00' });
+      const cancelOne = () => get(ManageOrder).cancelItems({ ...byAdmin(orderId), lines, refund: '5.00' });
       await deliver(orderId, disputed, taken, closed({}));
       await cancelOne();
       await deliver(orderId, ['dispute-closed', 9, { ...closed({})[2], outcome: 'won' }]);
@@ -396,7 +451,7 @@ describe('The back office of orders', () => {
 
     it('refunds items on credit only when the invoice is paid', async () => {
       const orderId = await place([['confirmed', 2, { decision: { policy: 'credit-limit' } }]], { items });
-      const cancelOne = () => get(ManageOrder).cancelItems({ orderId, actor: 'admin' }, { lines });
+      const cancelOne = () => get(ManageOrder).cancelItems({ ...byAdmin(orderId), lines });
       expect(await failure(cancelOne())).to.include({ code: 'payment_not_captured' });
       await deliver(orderId, ['confirmed', 3, { decision: { policy: 'external' }, reference: 'transfer 1' }]);
       expect(await cancelOne()).to.have.nested.property('cancellations[0].refund', '25.00');
@@ -407,7 +462,7 @@ describe('The back office of orders', () => {
       expect(await failure(get(AdvanceOrder).sendParcel(orderId, 'depot', {}))).to.include({ code: 'fulfilment_not_manual' });
       expect(await failure(sendOne(orderId, 'PX1'))).to.include({ code: 'order_erased' });
       await warehouse.send(orderId, 'depot');
-      const open = (reason: string) => get(ManageOrder).openReturn({ orderId, actor: 'admin' }, lines, reason);
+      const open = (reason: string) => get(ManageOrder).openReturn({ ...byAdmin(orderId), lines, reason });
       expect(await failure(open('Zoe has two.'))).to.include({ code: 'order_erased' });
       expect(await open('')).to.have.nested.property('returns[0].reason', null);
     });
@@ -415,10 +470,7 @@ describe('The back office of orders', () => {
     it('gives the last piece to only one of a parcel and a cancellation', async () => {
       const orderId = await place([paid], { items });
       await warehouse.sendParcel(orderId, 'depot', { lines: [{ line: 0, quantity: 3 }] });
-      const results = await Promise.allSettled([
-        sendOne(orderId),
-        get(ManageOrder).cancelItems({ orderId, actor: 'admin' }, { lines }),
-      ]);
+      const results = await Promise.allSettled([sendOne(orderId), get(ManageOrder).cancelItems({ ...byAdmin(orderId), lines })]);
       expect(results.map(({ status }) => status)).to.have.members(['fulfilled', 'rejected']);
     });
   });

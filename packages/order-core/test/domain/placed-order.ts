@@ -1,4 +1,4 @@
-import { toResponse } from '../../src/adapters/response.js';
+import { toResponse } from '../../src/application/response.js';
 import { decide, evolve, type Order, type OrderCommand, type OrderEvent, type OrderState } from '../../src/domain/order.js';
 import { type PriceInput, priceOrder } from '../../src/domain/pricing.js';
 
@@ -9,7 +9,7 @@ export type Step = WithoutOrigin<OrderCommand>;
 export const at = '2026-01-02T03:04:05.678Z';
 
 /** An order in memory that waits for its payment. */
-export const placedOrder = (price: PriceInput, voucher = '0') => {
+export const placedOrder = (price: PriceInput, voucher = '0', approvers: readonly string[] = []) => {
   let state: OrderState;
   const events: OrderEvent[] = [];
   const take = (step: Step): readonly OrderEvent[] => {
@@ -20,7 +20,7 @@ export const placedOrder = (price: PriceInput, voucher = '0') => {
   };
   const { currency } = price;
   const terms = { userId: 'ada', currency, description: '', paymentMode: 'auto', voucherCode: 'V', discount: '0' } as const;
-  take({ type: 'place', placement: { ...terms, ...priceOrder({ ...price, mayDiscount: true }) } });
+  take({ type: 'place', approvers, placement: { ...terms, ...priceOrder({ ...price, mayDiscount: true }) } });
   take({ type: 'discount', voucherCode: 'V', discount: voucher });
   return {
     take,

@@ -46,7 +46,8 @@ const useOrderAction = <Body, Answer = OrderResponse>(id: string, step: string) 
 
 export const useHoldOrder = (id: string) => useOrderAction<{ readonly note?: string }>(id, 'hold');
 
-export const useReleaseOrder = (id: string) => useOrderAction<{ readonly note?: string }>(id, 'release');
+export const useReleaseOrder = (id: string) =>
+  useOrderAction<{ readonly note?: string; readonly approvals?: true }>(id, 'release');
 
 export const useAddNote = (id: string) => useOrderAction<{ readonly text: string }, OrderNote>(id, 'notes');
 

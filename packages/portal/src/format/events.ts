@@ -20,9 +20,21 @@ export const eventTitle = ({ type, data = {} }: Pick<Event, 'type'> & Partial<Ev
   if (type === 'payment.confirmed' && (policy === 'none' || isAllWaived)) return 'Nothing to pay';
   if (type === 'payment.refunded' && isOnCredit) return 'Debt cancelled';
   if (type === 'payment.refunded' && data['reason'] === 'dispute_lost') return 'Payment charged back';
+  const approval = approvalTitle({ type, data });
+  if (approval) return approval;
   if (!Object.hasOwn(eventTitles, type)) return sentence(type.replaceAll('.', ' '));
   const title = eventTitles[type as EventType];
   return typeof data['number'] === 'number' ? title.replace(/^Parcel|^Return/, `$& ${data['number']}`) : title;
+};
+
+const answerType = /^([^.]+)\.order-(approved|rejected)$/;
+
+const approvalTitle = ({ type, data: { approver } }: Event): string | undefined => {
+  const [, service, verdict = ''] = answerType.exec(type) ?? [];
+  if (service) return `${sentence(verdict)} by ${service}`;
+  if (typeof approver !== 'string') return undefined;
+  if (type === 'order.held') return `Waiting for ${approver}`;
+  return type === 'order.released' ? `No longer waiting for ${approver}` : undefined;
 };
 
 const moneyTypes = new Set([
@@ -48,6 +60,10 @@ const explanation = (code: string): string => explanations.get(code) ?? reasonTe
 export const eventDetails = ({ type, data }: Event, order: Pick<OrderResponse, 'items'> = { items: [] }): readonly string[] => {
   const text = (name: string): string => (typeof data[name] === 'string' ? data[name] : '');
   const [amount, discount, currency] = [text('amount'), text('discount'), text('currency')];
+  // The reason of a rejection is free text, and not a code.
+  if (answerType.test(type)) return [text('reason')].filter(Boolean);
+  if (type === 'order.cancelled' && text('reason') === 'rejected') return ['Rejected', text('detail')].filter(Boolean);
+  if (type === 'order.held' && text('approver')) return [];
   // Other producers may publish events about an order, with data of any shape.
   if (Object.hasOwn(eventTitles, type) && Array.isArray(data['lines']))
     return [

@@ -20,7 +20,17 @@ export const isPartlySent = ({ fulfilment }: Pick<OrderResponse, 'fulfilment'>):
 
 export const partlySent: Badge = { text: 'Partly sent', tone: 'waiting' };
 
-export const orderBadge = (order: Pick<OrderResponse, 'status' | 'onHold' | 'fulfilment'>): Badge => {
+type Holds = Pick<OrderResponse, 'holdReason' | 'pendingApprovals'>;
+
+/** The services that have not approved the order yet, such as `fraud and inventory`. Empty if there is none. */
+export const approverNames = ({ pendingApprovals = [] }: Holds): string => new Intl.ListFormat('en-GB').format(pendingApprovals);
+
+/** Whether the order is on hold only because it waits for approvals, which is normal for a new order. */
+export const awaitsOnlyApprovals = ({ holdReason, pendingApprovals = [] }: Holds): boolean =>
+  !holdReason && pendingApprovals.length > 0;
+
+export const orderBadge = (order: Holds & Pick<OrderResponse, 'status' | 'onHold' | 'fulfilment'>): Badge => {
+  if (awaitsOnlyApprovals(order)) return { text: 'Being checked', tone: 'waiting' };
   if (order.onHold) return { text: 'On hold', tone: 'bad' };
   return isPartlySent(order) ? partlySent : orderStatuses[order.status];
 };
@@ -54,6 +64,7 @@ const reasons: Readonly<Record<string, string>> = {
   cancelled_by_user: 'You cancelled it.',
   cancelled_by_admin: 'An administrator cancelled it.',
   voucher_rejected: 'The voucher could not be used.',
+  rejected: 'The shop could not accept it.',
 };
 
 /** `isOwn`: the reader placed the order. */

@@ -5,7 +5,7 @@ import { useUser } from '../api/session.js';
 import { lazyPart } from '../components/lazy-part.js';
 import { PageHeader } from '../components/page.js';
 import { hasParts } from '../format/pieces.js';
-import { orderTitle } from '../format/words.js';
+import { awaitsOnlyApprovals, orderTitle } from '../format/words.js';
 import { CancelOrder } from './cancel-order.js';
 import { DeliveryPanel } from './order-details.js';
 import { MoneyPanel, PaymentPanel } from './order-payment.js';
@@ -59,7 +59,8 @@ const Order = (view: OrderViewProps): ReactNode => {
         }
       />
       <OrderProgress order={order} />
-      {order.onHold && (
+      {awaitsOnlyApprovals(order) && <Text mb="lg">The shop is checking this order before it is sent.</Text>}
+      {order.onHold && !awaitsOnlyApprovals(order) && (
         <Text mb="lg">
           {(order.holdReason ?? 'dispute') === 'dispute'
             ? 'The payment is disputed at the bank. The order is not sent while the dispute is open.'

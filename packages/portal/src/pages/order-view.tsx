@@ -165,7 +165,7 @@ export const HistoryPanel = ({ order, payment }: OrderViewProps): ReactNode => {
         <Timeline bulletSize={14} lineWidth={2} active={data.data.length} role="list" mt="md">
           {data.data.filter(isInTimeline).map((event) => (
             <Timeline.Item
-              key={event.id}
+              key={`${event.source} ${event.id}`}
               role="listitem"
               title={
                 <Group justify="space-between" wrap="nowrap">

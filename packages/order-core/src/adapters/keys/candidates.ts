@@ -81,7 +81,7 @@ export const candidatesOf =
 const equals = (column: string, value: string): string =>
   `${column} = ${value} and (select ${column} from orders where ${column} >= ${value} order by 1 limit 1) = ${value}`;
 
-const statesOf = (query: OrderListQuery): readonly string[] =>
+export const statesOf = (query: Pick<OrderListQuery, 'status' | 'paymentStatus' | 'onHold'>): readonly string[] =>
   (query.status ? [query.status] : orderStatus.options).flatMap((status) => {
     const holds = status === 'delivered' || status === 'cancelled' ? [false] : [false, true];
     return (query.paymentStatus ? [query.paymentStatus] : [undefined, ...paymentStatus.options]).flatMap((payment) =>

@@ -8,7 +8,7 @@ import { useDeliverOrder, useHoldOrder, useReleaseOrder } from '../../api/shop.j
 import { ConfirmDialog } from '../../components/dialog.js';
 import { toast } from '../../components/toasts.js';
 import { isInParcels, piecesLeft } from '../../format/pieces.js';
-import { isPartlySent, orderName } from '../../format/words.js';
+import { approverNames, awaitsOnlyApprovals, isPartlySent, orderName } from '../../format/words.js';
 import { Notice } from '../ops/parts.js';
 import type { OrderProps } from '../order-view.js';
 import { type Field, FormDialog, noteField, required, useAsOpened, withNote } from './form-dialog.js';
@@ -70,7 +70,7 @@ export const ChangeAddress = ({ order: current }: OrderProps): ReactNode => {
 export const HoldOrder = ({ order }: OrderProps): ReactNode => (
   <FormDialog
     label="Hold…"
-    isOffered={isOpen(order) && !order.onHold}
+    isOffered={isOpen(order) && (!order.onHold || awaitsOnlyApprovals(order))}
     title="Hold this order?"
     fields={[noteField]}
     act="Hold order"
@@ -97,9 +97,29 @@ export const ReleaseOrder = ({ order }: OrderProps): ReactNode => (
     toBody={({ note }) => withNote(note)}
     done={() => `Order ${orderName(order)} is released.`}
   >
-    {order.holdReason === 'dispute_lost'
-      ? 'It can then be sent, although the bank has taken money back.'
-      : 'It can then be sent.'}
+    {approverNames(order) ? `It can be sent after the approval of ${approverNames(order)}` : 'It can then be sent'}
+    {order.holdReason === 'dispute_lost' ? ', although the bank has taken money back.' : '.'}
+  </FormDialog>
+);
+
+/** The request ends every hold, so it is offered only after the other holds have been released. */
+export const SkipApprovals = ({ order }: OrderProps): ReactNode => (
+  <FormDialog
+    label="Skip approvals…"
+    isOffered={awaitsOnlyApprovals(order)}
+    title="Release this order without its approvals?"
+    fields={[noteField]}
+    act="Skip approvals"
+    isHarmful
+    failed="The order is still on hold"
+    action={useReleaseOrder(order.id)}
+    isPossible={() => awaitsOnlyApprovals(order)}
+    toBody={({ note }) => ({ ...withNote(note), approvals: true as const })}
+    done={() => `Order ${orderName(order)} is released.`}
+  >
+    {awaitsOnlyApprovals(order)
+      ? `It can then be sent without the approval of ${approverNames(order)}. A rejection that arrives later does not cancel it.`
+      : 'The order has changed. Close this dialog and check the order again.'}
   </FormDialog>
 );
 

@@ -6,7 +6,7 @@ import { CopyIcon } from '../../components/copy-button.js';
 import { PageHeader, Panel, useIsNarrow } from '../../components/page.js';
 import { dateAndTime } from '../../format/dates.js';
 import { refundableOf, showMoney } from '../../format/money.js';
-import { customerName } from '../../format/words.js';
+import { approverNames, awaitsOnlyApprovals, customerName } from '../../format/words.js';
 import { CancelOrder } from '../cancel-order.js';
 import { Notice } from '../ops/parts.js';
 import { DeliveryPanel } from '../order-details.js';
@@ -34,6 +34,7 @@ import {
   ReleaseOrder,
   SendOrder,
   SendParcel,
+  SkipApprovals,
 } from './fulfilment-actions.js';
 import { OpenRefundActions, RecordPayment, RefundOrder } from './money-actions.js';
 import { NotesPanel } from './notes-panel.js';
@@ -69,6 +70,7 @@ const Order = (view: OrderViewProps): ReactNode => {
             <SendParcel order={order} />
             <DeliverOrder order={order} />
             <ReleaseOrder order={order} />
+            <SkipApprovals order={order} />
             {payment && <RecordPayment order={order} payment={payment} />}
             {isReadyToSend(order) && <PrintSlips orders={[order]}>Print slip</PrintSlips>}
             <HoldOrder order={order} />
@@ -80,7 +82,12 @@ const Order = (view: OrderViewProps): ReactNode => {
         }
       />
       <OrderProgress order={order} />
-      {order.onHold && <HoldNotice order={order} payment={payment} />}
+      {order.onHold && !awaitsOnlyApprovals(order) && <HoldNotice order={order} payment={payment} />}
+      {approverNames(order) && (
+        <Notice color="yellow" title={`Waiting for the approval of ${approverNames(order)}`} role="status" mb="lg">
+          The order is not sent until then. If this takes long, check the Overview for a stopped service or a dead letter.
+        </Notice>
+      )}
       <PackingNotice order={order} />
       <DisputeCases order={order} payment={payment} />
       {payment?.refunds.some(({ status }) => status === 'failed') && (

@@ -11,7 +11,7 @@ import { PageHeader, Panel } from '../../components/page.js';
 import { Money, RelativeTime } from '../../components/values.js';
 import { calendarDay, dateAndTime, dateOnly, dayWindow } from '../../format/dates.js';
 import { manualRefund } from '../../format/payments.js';
-import { customerName, sentence } from '../../format/words.js';
+import { approverNames, awaitsOnlyApprovals, customerName, sentence } from '../../format/words.js';
 import { Loaded } from '../ops/parts.js';
 import { endedDisputeTitle } from './dispute-case.js';
 import { OrderLink } from './order-link.js';
@@ -38,7 +38,7 @@ export const TodayPage = (): ReactNode => {
         style={{ display: 'grid', gridTemplateColumns: 'repeat(auto-fit, minmax(min(100%, 24rem), 1fr))', gap: '1rem' }}
       >
         <ToSend />
-        <Held />
+        <Held now={now} />
         <Cases kind="refund" title="Open refunds" none="No refund waits for you." />
         <Cases kind="dispute" title="Open disputes" none="No payment is disputed." />
       </Box>
@@ -101,21 +101,28 @@ const holdReasons: Readonly<Record<HoldReason, string>> = {
 
 const mostShown = 5;
 
-const Held = (): ReactNode => {
+/** As in `ordermill status`. Until then, waiting for an approval is normal. */
+const maxApprovalWaitMs = 10 * 60_000;
+
+const Held = ({ now }: { readonly now: number }): ReactNode => {
   const orders = useQuery(heldOrdersQuery);
+  const needsAttention = (order: OrderResponse): boolean =>
+    !awaitsOnlyApprovals(order) || now - Date.parse(order.createdAt) >= maxApprovalWaitMs;
+  const held = orders.data?.data.filter(needsAttention) ?? [];
+  const hasMore = Boolean(orders.data?.nextCursor);
   return (
-    <Panel title="On hold" aside={countOf(orders.data)}>
+    <Panel title="On hold" aside={orders.data && <Count count={held.length} hasMore={hasMore} />}>
       <Loaded query={orders} what="held orders">
         {({ data }) => (
           <>
-            <Entries none="No order is on hold.">
-              {data.slice(0, mostShown).map((order) => (
+            <Entries none={data.length > 0 ? 'New orders are waiting for approval.' : 'No order is on hold.'}>
+              {held.slice(0, mostShown).map((order) => (
                 <Entry key={order.id} orderId={order.id} label={customerName(order)} money={order}>
-                  {holdReasons[order.holdReason ?? 'dispute']}
+                  <WhyHeld order={order} />
                 </Entry>
               ))}
             </Entries>
-            {data.length > mostShown && (
+            {(held.length > mostShown || hasMore) && (
               <Anchor component={Link} to="/shop/orders?status=on-hold" size="sm">
                 Show all held orders
               </Anchor>
@@ -124,6 +131,17 @@ const Held = (): ReactNode => {
         )}
       </Loaded>
     </Panel>
+  );
+};
+
+const WhyHeld = ({ order }: { readonly order: OrderResponse }): ReactNode => {
+  const approvers = approverNames(order);
+  if (!approvers) return holdReasons[order.holdReason ?? 'dispute'];
+  return (
+    <>
+      {order.holdReason && `${holdReasons[order.holdReason]}. `}
+      Waiting for the approval of {approvers}, placed <RelativeTime value={order.createdAt} />
+    </>
   );
 };
 

@@ -1,6 +1,6 @@
 import type { OrderProgress, OrderResponse } from '@ordermill/contracts';
 import { formatMoney } from '@ordermill/kernel';
-import { holdReasonOf, isOnHold, type Order } from '../domain/order.js';
+import { holdReasonOf, isOnHold, type Order, pendingApprovalsOf } from '../domain/order.js';
 import type { PaymentSummary } from '../domain/payment.js';
 import { fulfilmentOf, parcelsOf } from '../domain/pieces.js';
 import { signedPriceOf } from '../domain/pricing.js';
@@ -40,6 +40,7 @@ export const toResponse = (
   shipment: order.shipment ?? null,
   onHold: isOnHold(order),
   holdReason: holdReasonOf(order),
+  pendingApprovals: pendingApprovalsOf(order),
   payment: payment
     ? {
         status: payment.status,

@@ -1,0 +1,59 @@
+import { orderCalls, orderOperations, parcelOperations, type Shipment } from '@ordermill/contracts';
+import { parseInput } from '@ordermill/kernel';
+import type { Lines, Order } from '../domain/order.js';
+import type { AdvanceOrder } from './advance-order.js';
+import { type NumberedRequest, type OptionalText, type OrderRequest, parseRequest } from './requests.js';
+
+/** Tracking data that you give replaces the earlier data. */
+export interface ShipmentInput extends OrderRequest {
+  readonly carrier?: OptionalText;
+  readonly trackingNumber?: OptionalText;
+  readonly trackingUrl?: OptionalText;
+}
+
+export interface SendParcelInput extends ShipmentInput {
+  /** By default all goods that are left. */
+  readonly lines?: Lines | undefined;
+}
+
+/**
+ * What a warehouse does with an order. Each method validates its input as its route does, and rejects with a DomainError that says why the
+ * step is not possible.
+ *
+ * @example
+ * await shop.get(orderModule, FulfilOrder).send({ orderId, requestedBy: 'depot', trackingNumber: 'PX123' });
+ */
+export class FulfilOrder {
+  constructor(private readonly steps: AdvanceOrder) {}
+
+  async send(input: ShipmentInput): Promise<Order> {
+    const { request, body } = parseRequest(orderOperations.sendOrder, input);
+    return this.steps.send(request.orderId, request.requestedBy, ifGiven(body), request.ifVersions);
+  }
+
+  async deliver(input: ShipmentInput): Promise<Order> {
+    const { request, body } = parseRequest(orderOperations.deliverOrder, input);
+    return this.steps.deliver(request.orderId, request.requestedBy, ifGiven(body), request.ifVersions);
+  }
+
+  /** Needs `FULFILMENT=manual`. The new parcel is the last in `parcels`. A repeat sends another parcel, unless you give `ifVersions`. */
+  async sendParcel(input: SendParcelInput): Promise<Order> {
+    const { request, body } = parseRequest(parcelOperations.sendParcel, input);
+    const { lines, ...shipment } = body;
+    return this.steps.sendParcel(
+      request.orderId,
+      request.requestedBy,
+      { lines, shipment: ifGiven(shipment) },
+      request.ifVersions,
+    );
+  }
+
+  async deliverParcel(input: NumberedRequest): Promise<Order> {
+    const { orderId, requestedBy, ifVersions } = parseInput(orderCalls.change, input);
+    const { number } = parseInput(orderCalls.numbered, input);
+    return this.steps.deliverParcel(orderId, requestedBy, number, ifVersions);
+  }
+}
+
+const ifGiven = (shipment: Shipment): Shipment | undefined =>
+  Object.values(shipment).some((value) => value !== null) ? shipment : undefined;

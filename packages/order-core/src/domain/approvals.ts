@@ -1,0 +1,33 @@
+import { cancel } from './cancellation.js';
+import { approvalHoldPrefix, endHolds, pendingApprovalsOf } from './holds.js';
+import type { Order, OrderEvent, Origin } from './state.js';
+
+// A new order gets one hold for each service that must approve it. An answer counts only while the hold of its service is open. So a
+// second answer changes nothing, and neither does one that arrives after the order was cancelled or an admin skipped the approval.
+
+export const awaitApproval = (
+  at: string,
+  approver: string,
+  { userId, amount, currency }: Pick<Order, 'userId' | 'amount' | 'currency'>,
+): OrderEvent => ({
+  type: 'order.held',
+  time: at,
+  actor: 'order',
+  // Consumers that know nothing of approvals would take a hold without a reason for a dispute.
+  data: { userId, amount, currency, disputeId: approvalHoldPrefix + approver, reason: 'admin', approver },
+});
+
+export interface Approval {
+  readonly approver: string;
+}
+
+export const approve = ({ approver, ...origin }: Origin & Approval, order: Order): readonly OrderEvent[] =>
+  pendingApprovalsOf(order).includes(approver) ? endHolds(origin, [approvalHoldPrefix + approver], order) : [];
+
+export interface Rejection extends Approval {
+  readonly detail?: string | undefined;
+}
+
+/** Nothing has been sent while an approval is pending, so the whole order can always be cancelled. */
+export const reject = ({ approver, ...command }: Origin & Rejection, order: Order): readonly OrderEvent[] =>
+  pendingApprovalsOf(order).includes(approver) ? cancel({ ...command, reason: 'rejected' }, order) : [];
