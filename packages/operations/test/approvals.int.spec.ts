@@ -9,6 +9,7 @@ import { createLogger, defineTypeOrmService, type EmbeddedServices, startService
 import { expect } from 'chai';
 import { eraseIn } from '../src/shop/erasure-sql.js';
 import { orderProblems } from '../src/shop/order-problems.js';
+import { shopApplication } from '../src/shop/shop.js';
 
 describe('Approvals, for an operator', () => {
   const fraud = defineTypeOrmService({
@@ -74,6 +75,17 @@ describe('Approvals, for an operator', () => {
     // This list waits until the keys of all orders are written, so the problems now come from the keys.
     await shop.get(orderModule, ReadOrders).list({ onHold: true });
     expect(await orderProblems(orders)).to.deep.equal(problems);
+  });
+
+  it('can be corrected in a dead letter, but not given to another service', () => {
+    const { checkEdit } = shopApplication([], []);
+    const subject = '01a1fcaa-8b52-7417-a60b-52b7150fb667';
+    const answer = (source: string, reason: unknown): Buffer =>
+      Buffer.from(
+        JSON.stringify({ specversion: '1.0', id: '1', type: 'fraud.order-rejected', source, subject, data: { reason } }),
+      );
+    expect(() => checkEdit('order', answer('/fraud', 97), answer('/fraud', 'Declined'))).not.to.throw();
+    expect(() => checkEdit('order', answer('/mail', 'No'), answer('/fraud', 'No'))).to.throw('must not change source');
   });
 
   it('lose the reason of a rejection when the customer is erased', async () => {

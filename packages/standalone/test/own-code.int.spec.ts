@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import Router from '@koa/router';
 import type { EventData } from '@ordermill/contracts';
 import type { CloudEvent } from '@ordermill/eventing';
 import { createEmptyDatabase } from '@ordermill/eventing/testing';
@@ -9,11 +10,15 @@ import {
   defineTypeOrmService,
   type EmbeddedServices,
   extendService,
+  HttpServer,
+  idempotentId,
+  type PrincipalState,
   startServices,
   TypeOrmUnitOfWork,
 } from '@ordermill/service-kit';
 import { voucherModule } from '@ordermill/voucher-core';
 import { expect } from 'chai';
+import Koa from 'koa';
 import pg from 'pg';
 import { eventually } from './support/client.js';
 
@@ -32,6 +37,10 @@ describe("A team's code beside the order service", () => {
   );
   const vouchers = extendService(voucherModule, {
     adapters: (_get, base) => ({
+      router: new Router<PrincipalState>().post('/api/vouchers/gifts', async (ctx) => {
+        await place({ orderId: idempotentId(ctx), userId: 'gifted' });
+        throw new Error('The route fails after its call.');
+      }),
       handlers: {
         'order.created': async (event: CloudEvent<EventData<'order.created'>>) => {
           await base.handlers['order.created']?.(event);
@@ -45,7 +54,7 @@ describe("A team's code beside the order service", () => {
   const start = async (ORDER_APPROVALS: string): Promise<void> => {
     shop = await startServices({
       services: modules.map((module) => ({ module, database: databases.get(module.name) ?? '' })),
-      authenticate: () => undefined,
+      authenticate: () => ({ userId: 'ada', roles: [] }),
       env: { ORDER_APPROVALS, PAYMENT_POLICY: 'always', DISPATCH_DELAY_MS: '0', DELIVERY_DELAY_MS: '0' },
       log: createLogger('silent'),
     });
@@ -141,6 +150,20 @@ describe("A team's code beside the order service", () => {
     });
   });
 
+  it('keeps no money of orders that are rejected while they are being paid', async () => {
+    const rejectAtOnce = async (): Promise<void> => {
+      const orderId = await place();
+      await publish('inventory', 'inventory.order-rejected', orderId);
+      const order = await reaching(orderId, 'cancelled');
+      const { payment } = await eventually(
+        () => read().describe(order),
+        (described) => described.payment?.status === 'refunded' || described.payment?.status === 'voided',
+      );
+      expect(payment?.refunded).to.equal(payment?.status === 'refunded' ? '207.00' : '0.00');
+    };
+    await Promise.all(Array.from({ length: 5 }, rejectAtOnce));
+  });
+
   it('makes dead letters of an answer from another source, and of one for an unknown order', async () => {
     const orderId = await place();
     await publish('inventory', 'fraud.order-approved', orderId);
@@ -172,6 +195,27 @@ describe("A team's code beside the order service", () => {
       'order.created',
       'order.noted',
     ]);
+  });
+
+  it('commits a call from a route whose transaction fails, once for all repeats of the request', async () => {
+    const handle = new Koa().use(shop.middleware).callback();
+    const server = new HttpServer((request, response) => void handle(request, response));
+    const url = `http://127.0.0.1:${await server.listen('127.0.0.1', 0)}/api/vouchers/gifts`;
+    const post = () => fetch(url, { method: 'POST', headers: { 'Idempotency-Key': 'gift-1' } });
+    const statuses = (await Promise.all([post(), post(), post()])).map(({ status }) => status);
+    await server.drain(0);
+    expect(statuses).to.deep.equal([500, 500, 500]);
+    expect((await read().list({ userId: 'gifted' })).data).to.have.length(1);
+  });
+
+  it('commits a call from the transaction of an added service that rolls back', async () => {
+    const orderId = randomUUID();
+    const rolledBack = shop.get({ name: 'fraud' }, TypeOrmUnitOfWork).run(async () => {
+      await place({ orderId });
+      throw new Error('Rolled back');
+    });
+    expect(await rolledBack.catch((error: unknown) => error)).to.have.property('message', 'Rolled back');
+    expect(await read().find({ orderId })).to.include({ userId: 'ada' });
   });
 
   it('keeps waiting orders readable and releasable after their service was removed from the setting', async () => {

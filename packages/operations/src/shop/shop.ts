@@ -1,5 +1,6 @@
 import type { Application, KnownEvent, ServiceDatabase } from '@ordermill/console/internal';
 import {
+  approvalEventsOf,
   archiveService,
   catalog,
   type OrderStatus,
@@ -7,7 +8,14 @@ import {
   serviceNames,
   type SystemProblem,
 } from '@ordermill/contracts';
-import { type CloudEvent, decodeEnvelope, decodeEvent, ownerOf, UnreadableMessage } from '@ordermill/eventing/event-sourcing';
+import {
+  type Catalog,
+  type CloudEvent,
+  decodeEnvelope,
+  decodeEvent,
+  ownerOf,
+  UnreadableMessage,
+} from '@ordermill/eventing/event-sourcing';
 import { DomainError } from '@ordermill/kernel';
 import { findOrderByNumber } from '@ordermill/order-core/operations';
 import { orderProblems } from './order-problems.js';
@@ -62,10 +70,19 @@ export const recipientsOf = (type: string): readonly string[] => {
 
 const checkEdit: Application['checkEdit'] = (consumer, original, edited) => {
   const isOfShop = serviceNames.some((name) => name === consumer) && consumer !== archiveService;
-  const { type } = isOfShop ? decodeEvent(catalog, edited) : decodeEnvelope(catalog, edited);
-  if (isOfShop && !recipientsOf(type).includes(consumer))
+  const known: Catalog = { ...catalog, ...answerEventsFor(parseObject(original)) };
+  const { type } = isOfShop ? decodeEvent(known, edited) : decodeEnvelope(known, edited);
+  if (isOfShop && !known[type]?.consumers.includes(consumer))
     throw new UnreadableMessage('unknown_type', `${consumer} does not handle "${type}"`);
-  expectSameIdentity(original, parseObject(edited));
+  expectSameIdentity(known, original, parseObject(edited));
+};
+
+/** If the event is a service's answer to an order: the definitions of that service's answers. */
+const answerEventsFor = ({ type }: EventBody): Catalog => {
+  const service = /^([^.]+)\.order-(?:approved|rejected)$/.exec(String(type))?.[1];
+  if (service === undefined) return {};
+  const { approved, rejected } = approvalEventsOf(service);
+  return { [approved.type]: approved, [rejected.type]: rejected };
 };
 
 type EventBody = Readonly<Record<string, unknown>>;
@@ -73,8 +90,8 @@ type EventBody = Readonly<Record<string, unknown>>;
 const identity = ['id', 'source', 'type', 'subject', 'actor'] as const satisfies readonly (keyof CloudEvent)[];
 
 /** Throws `source_reserved` when an edit changes the identity of an event that only Ordermill's services may publish. */
-const expectSameIdentity = (original: Uint8Array, edited: EventBody): void => {
-  if (ownerOf(catalog, String(edited['type'])) === undefined) return;
+const expectSameIdentity = (known: Catalog, original: Uint8Array, edited: EventBody): void => {
+  if (ownerOf(known, String(edited['type'])) === undefined) return;
   const before = parseObject(original);
   const changed = identity.filter((name) => before[name] !== edited[name]);
   if (changed.length === 0) return;
