@@ -1,0 +1,32 @@
+import { Column, Entity, PrimaryColumn } from 'typeorm';
+import type { Pieces } from '../domain/stock.js';
+
+@Entity('stock')
+export class Stock {
+  @PrimaryColumn('text')
+  sku!: string;
+
+  @Column('integer')
+  available!: number;
+}
+
+@Entity('reservations')
+export class Reservation {
+  @PrimaryColumn('uuid', { name: 'order_id' })
+  orderId!: string;
+
+  @Column('jsonb')
+  pieces!: readonly Pieces[];
+}
+
+@Entity('adjustments')
+export class StoredAdjustment {
+  @PrimaryColumn('uuid')
+  id!: string;
+
+  @Column('text')
+  sku!: string;
+
+  @Column('integer')
+  quantity!: number;
+}

@@ -1,0 +1,34 @@
+import { defineTypeOrmService, TypeOrmUnitOfWork } from '@ordermill/service-kit';
+import { Reservation, Stock, StoredAdjustment } from './adapters/entities.js';
+import { CreateStock1770000000000 } from './adapters/migrations/1770000000000-create-stock.js';
+import { PublishedOrderVerdicts } from './adapters/published-order-verdicts.js';
+import { stockRoutes } from './adapters/routes.js';
+import { TypeOrmStockRepository } from './adapters/typeorm-stock-repository.js';
+import { AdjustStock } from './application/adjust-stock.js';
+import { OrderVerdicts, StockRepository } from './application/ports.js';
+import { Reservations } from './application/reservations.js';
+
+export const inventory = defineTypeOrmService({
+  name: 'inventory',
+  entities: [Stock, Reservation, StoredAdjustment],
+  migrations: [CreateStock1770000000000],
+
+  wire: ({ use, provide }) => {
+    provide(StockRepository, TypeOrmStockRepository, TypeOrmUnitOfWork);
+    provide(OrderVerdicts, PublishedOrderVerdicts, TypeOrmUnitOfWork);
+    use(Reservations, StockRepository, OrderVerdicts);
+    use(AdjustStock, StockRepository);
+  },
+
+  adapters: (get, eventing) => {
+    const reservations = get(Reservations);
+    // The consumer is ordered, so a cancellation never overtakes its order.
+    eventing
+      .consumer('orders', { ordered: true })
+      .on('order.created', ({ subject, data }) => reservations.reserve(subject, data.items))
+      .on('order.cancelled', ({ subject }) => reservations.release(subject))
+      .on('order.items-cancelled', ({ subject, data }) => reservations.release(subject, data.lines))
+      .on('order.return-received', ({ subject, data }) => reservations.release(subject, data.lines));
+    return { router: stockRoutes(get) };
+  },
+});

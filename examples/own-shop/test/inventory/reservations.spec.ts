@@ -1,0 +1,54 @@
+import type { OrderItem } from '@ordermill/contracts';
+import { expect } from 'chai';
+import sinon from 'sinon';
+import { Reservations } from '../../src/inventory/application/reservations.js';
+import { InMemoryStock } from './in-memory-stock.js';
+
+const item = (sku: string, quantity: number): OrderItem => ({ name: sku.toLowerCase(), sku, quantity, price: '10.00' });
+
+const setUp = () => {
+  const stock = new InMemoryStock({ MUG: 5, TEAPOT: 1 });
+  const verdicts = { approve: sinon.fake.resolves(undefined), reject: sinon.fake.resolves(undefined) };
+  return { stock, verdicts, reservations: new Reservations(stock, verdicts) };
+};
+
+describe('Reservations', () => {
+  it('reserve the pieces of an order, and approve it', async () => {
+    const { stock, verdicts, reservations } = setUp();
+    await reservations.reserve('order-1', [item('MUG', 2), item('TEAPOT', 1)]);
+    expect(stock.available).to.deep.equal({ MUG: 3, TEAPOT: 0 });
+    expect(verdicts.approve.args).to.deep.equal([['order-1']]);
+  });
+
+  it('reserve nothing if one SKU is short, counting all of its lines', async () => {
+    const { stock, verdicts, reservations } = setUp();
+    await reservations.reserve('order-1', [item('TEAPOT', 1), item('MUG', 3), item('MUG', 3)]);
+    await reservations.release('order-1');
+    expect(stock.available).to.deep.equal({ MUG: 5, TEAPOT: 1 });
+    expect(verdicts.reject.args).to.deep.equal([['order-1', 'MUG is out of stock.']]);
+    expect(verdicts.approve.called).to.equal(false);
+  });
+
+  it('reject an unknown SKU', async () => {
+    const { verdicts, reservations } = setUp();
+    await reservations.reserve('order-1', [item('KETTLE', 1)]);
+    expect(verdicts.reject.args).to.deep.equal([['order-1', 'KETTLE is out of stock.']]);
+  });
+
+  it('need no stock for postage, discounts and items without a SKU', async () => {
+    const { verdicts, reservations } = setUp();
+    const postage: OrderItem = { ...item('POST', 1), kind: 'shipping' };
+    const discount: OrderItem = { ...item('SPRING', 1), isDiscount: true };
+    await reservations.reserve('order-1', [postage, discount, { name: 'donation', price: '1.00', quantity: 1 }]);
+    expect(verdicts.approve.called).to.equal(true);
+  });
+
+  it('put returned pieces back, and only the rest after a cancellation', async () => {
+    const { stock, reservations } = setUp();
+    await reservations.reserve('order-1', [item('TEAPOT', 1), item('MUG', 3)]);
+    await reservations.release('order-1', [{ line: 1, quantity: 2 }]);
+    expect(stock.available).to.deep.equal({ MUG: 4, TEAPOT: 0 });
+    await reservations.release('order-1');
+    expect(stock.available).to.deep.equal({ MUG: 5, TEAPOT: 1 });
+  });
+});
