@@ -68,7 +68,7 @@ const forUsers = (authenticate: Authenticate): Router<PrincipalState> =>
 /** Routes for the Koa application of a host, with request ids and problem details. Passes on requests that match no route. */
 export const hostedRoutes = (log: Logger, routes: readonly AppMiddleware[]): AppMiddleware => {
   const host = (...hosted: readonly AppMiddleware[]): Router<PrincipalState> =>
-    new Router<PrincipalState>().use(requestId(log), problems, wellFormedPath).use(...hosted);
+    new Router<PrincipalState>().use(requestId(log), problems, wellFormedPath, ...hosted);
   // In a common router, the authentication and idempotency of one service would also apply to the routes of all later services.
   const separate = routes.map((each) => host(each).routes());
   const dispatch: AppMiddleware = (ctx, next) => {

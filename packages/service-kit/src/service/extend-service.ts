@@ -8,8 +8,11 @@ import { type Background, type ServiceAdapters, type ServiceModule, together } f
 import { checkRoutes, type Routers } from './routers.js';
 import type { Resolve, Wiring } from './wiring.js';
 
+// oxlint-disable-next-line typescript/no-generated-empty-object-type -- Most extensions define no events.
+export type NoEvents = Record<never, never>;
+
 /** What a team changes in one of the shop's services. */
-export interface ServiceExtension<Settings = unknown, Events extends Catalog = Catalog> {
+export interface ServiceExtension<Settings = unknown, Events extends Catalog = NoEvents> {
   /** An object schema over the names of environment variables. The service's own settings still apply. */
   readonly settings?: z.ZodType<Settings>;
   /** Definitions of events that the shop does not know, by type. */
@@ -19,7 +22,7 @@ export interface ServiceExtension<Settings = unknown, Events extends Catalog = C
   /** Adds bindings, or replaces those of the service. */
   wire?(wiring: Wiring, settings: Settings): void;
   /** Call `get` here and not inside a handler, so that a missing binding stops the start. */
-  adapters?(get: Resolve, base: BaseAdapters): ExtensionAdapters<Events>;
+  adapters?(get: Resolve, base: BaseAdapters): ExtensionAdapters<NoInfer<Events>>;
 }
 
 /** The handlers of the service that is extended, by type. */
@@ -28,18 +31,16 @@ export interface BaseAdapters {
   readonly timers: Readonly<Record<string, (event: CloudEvent) => Promise<unknown>>>;
 }
 
-export interface ExtensionAdapters<Events extends Catalog = Catalog> extends Routers {
+export interface ExtensionAdapters<Events extends Catalog = NoEvents> extends Routers {
   /** By event type. Each replaces the service's handler of its type, and the service subscribes to new types. */
-  readonly handlers?: HandlersOf<typeof shopCatalog> & HandlersOf<Events> & Handlers;
+  readonly handlers?: HandlersOf<typeof shopCatalog & Events> & Handlers;
   /** By timer type. Each replaces the service's handler of its type. */
   readonly timers?: BaseAdapters['timers'];
   readonly background?: Background;
 }
 
 type HandlersOf<Events extends Catalog> = {
-  readonly [Type in keyof Events as string extends Type ? never : Type]?: (
-    event: CloudEvent<OutputOf<Events[Type]['data']>>,
-  ) => Promise<unknown>;
+  readonly [Type in keyof Events]?: (event: CloudEvent<OutputOf<Events[Type]['data']>>) => Promise<unknown>;
 };
 
 /**
@@ -51,7 +52,7 @@ type HandlersOf<Events extends Catalog> = {
  *   wire: ({ value }) => value(Clock, { now: () => new Date('2030-01-01') }),
  * });
  */
-export const extendService = <Settings, Events extends Catalog = Catalog>(
+export const extendService = <Settings, Events extends Catalog = NoEvents>(
   module: ServiceModule,
   extension: ServiceExtension<Settings, Events>,
 ): ServiceModule => {
@@ -77,7 +78,8 @@ export const extendService = <Settings, Events extends Catalog = Catalog>(
     },
     adapters: (get) => {
       const base = module.adapters(get);
-      const added = extension.adapters?.(get, { handlers: base.handlers, timers: base.timers } as unknown as BaseAdapters) ?? {};
+      const added: AddedAdapters =
+        extension.adapters?.(get, { handlers: base.handlers, timers: base.timers } as unknown as BaseAdapters) ?? {};
       checkKeys(`${place}: the result of adapters()`, added, ['router', 'openRouter', 'handlers', 'timers', 'background']);
       checkRoutes(place, servicePaths[module.name], added, [base, ...(base.addedRouters ?? [])]);
       checkHandlers(place, get(KnownEvents).catalog, base, added);
@@ -111,7 +113,9 @@ const mergeCatalogs = (place: string, base: Catalog, added: Catalog): Catalog =>
   return { ...base, ...added };
 };
 
-const checkHandlers = (place: string, catalog: Catalog, base: ServiceAdapters, added: ExtensionAdapters): void => {
+type AddedAdapters = Omit<ExtensionAdapters, 'handlers'> & { readonly handlers?: Handlers };
+
+const checkHandlers = (place: string, catalog: Catalog, base: ServiceAdapters, added: AddedAdapters): void => {
   const handledTypes = Object.keys(added.handlers ?? {});
   if (base.archive && handledTypes.length > 0)
     throw new ExplainedError(`${place}: the archive calls no handlers. Handle these events in a service of your own`);
@@ -130,7 +134,7 @@ const checkHandlers = (place: string, catalog: Catalog, base: ServiceAdapters, a
   }
 };
 
-const mergeAdapters = (base: ServiceAdapters, added: ExtensionAdapters): ServiceAdapters => {
+const mergeAdapters = (base: ServiceAdapters, added: AddedAdapters): ServiceAdapters => {
   const tasks = [base.background, added.background].filter((task) => task !== undefined);
   return {
     ...base,

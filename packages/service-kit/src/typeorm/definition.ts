@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { findNameFault } from '../config/service-names.js';
 import { checkKeys } from '../service/check-keys.js';
 import type { DatabaseSchema, Entity } from '../service/database.js';
+import type { NoEvents } from '../service/extend-service.js';
 import type { Routers } from '../service/routers.js';
 import type { Resolve, Wiring } from '../service/wiring.js';
 
@@ -18,9 +19,6 @@ export type ShopEventing<Events extends EventSchemas = NoEvents> = Eventing<
   EntityManager,
   Omit<ShopEvents, keyof Events> & Events
 >;
-
-// oxlint-disable-next-line typescript/no-generated-empty-object-type -- A service need not define events.
-type NoEvents = Record<never, never>;
 
 /** A service of your own, with ordinary TypeORM entities. */
 export interface TypeOrmServiceDefinition<Settings = unknown, Events extends EventSchemas = NoEvents> {

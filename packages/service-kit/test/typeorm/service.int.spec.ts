@@ -1,0 +1,172 @@
+import Router from '@koa/router';
+import { PermanentError } from '@ordermill/eventing';
+import { Database } from '@ordermill/eventing/event-sourcing';
+import { Arrivals } from '@ordermill/eventing/testing';
+import { DomainError } from '@ordermill/kernel';
+import { expect } from 'chai';
+import { EntitySchema, type QueryRunner } from 'typeorm';
+import {
+  defineTypeOrmService,
+  type PrincipalState,
+  type ShopEventing,
+  type TypeOrmServiceDefinition,
+  TypeOrmUnitOfWork,
+} from '../../src/index.js';
+import { bareService, failureOf, startHost, stopHosts, until } from '../support/host.js';
+import { appendOrderEvent } from '../support/orders.js';
+
+const Note = new EntitySchema<{ text: string }>({ name: 'note', columns: { text: { type: 'text', primary: true } } });
+
+class CreateNotes1770000000000 {
+  up = (runner: QueryRunner) => runner.query('create table note (text text primary key)');
+  down = (runner: QueryRunner) => runner.query('drop table note');
+}
+
+const notes = (adapters: TypeOrmServiceDefinition['adapters']) =>
+  defineTypeOrmService({ name: 'notes', entities: [Note], migrations: [CreateNotes1770000000000], adapters });
+
+describe('An added service', () => {
+  const order = bareService('order');
+  const heard = new Arrivals<string>();
+  let host: Awaited<ReturnType<typeof startHost>>;
+  let unitOfWork: TypeOrmUnitOfWork;
+
+  /** What a use case does through its ports. */
+  const write = (text: string) =>
+    unitOfWork.run(async () => {
+      await unitOfWork.manager.insert(Note, { text });
+      await unitOfWork.publish({ type: 'notes.added', subject: text, data: {} });
+    });
+  const isStored = (text: string) => unitOfWork.manager.existsBy(Note, { text });
+  const publish = (type: string, subject: string) => unitOfWork.run(() => unitOfWork.publish({ type, subject, data: {} }));
+
+  const addHandlers = (eventing: ShopEventing) => {
+    const failOnce = (attempt: number) => {
+      if (attempt === 1) throw new Error('the first attempt fails after its write');
+    };
+    eventing
+      .on('notes.added', ({ subject }) => heard.add(subject))
+      .on('order.delivered', async ({ data }, _tx, { attempt }) => {
+        await write(`delivered ${data.amount}`);
+        failOnce(attempt);
+      })
+      .on('notes.refused', () => Promise.reject(new PermanentError('refused')))
+      .onDeadLetter(({ subject }) => write(`dead ${subject}`));
+    eventing.consumer('calls', { transaction: false }).on('notes.called', ({ subject }, { transaction, attempt }) =>
+      transaction(async () => {
+        await write(subject);
+        failOnce(attempt);
+      }),
+    );
+  };
+
+  const routers = () => ({
+    router: new Router<PrincipalState>()
+      .post('/api/notes/:text', async (ctx) => {
+        await write(String(ctx.params['text']));
+        ctx.body = { by: ctx.state.principal.userId };
+      })
+      .get('/api/notes/missing', () => Promise.reject(new DomainError('not-found', 'note_not_found', 'There is no such note.')))
+      .get('/api/notes/outage', () =>
+        unitOfWork.run(() => unitOfWork.manager.query('select pg_terminate_backend(pg_backend_pid())')),
+      ),
+    openRouter: new Router<PrincipalState>().get('/api/notes/open', (ctx) => void (ctx.body = 'open')),
+  });
+
+  before(async () => {
+    const service = notes((_get, eventing) => {
+      addHandlers(eventing);
+      return routers();
+    });
+    host = await startHost([order, service]);
+    unitOfWork = host.get(service, TypeOrmUnitOfWork);
+  });
+  after(stopHosts);
+
+  it("runs use cases in the handler's transaction, so a failed attempt leaves nothing", async () => {
+    await appendOrderEvent(host.get(order, Database), 'order.delivered');
+    await heard.until((all) => all.includes('delivered 20.00'));
+    expect(await unitOfWork.manager.query('select tries from eventing.inbox where source = $1', ['/order'])).to.deep.equal([
+      { tries: 2 },
+    ]);
+  });
+
+  it('runs them in the transaction that a handler without one opens at its end', async () => {
+    await publish('notes.called', 'called');
+    await heard.until((all) => all.includes('called'));
+    const sameTransaction = `select from note, eventing.inbox
+                             where text = 'called' and inbox.service = 'notes.calls' and inbox.xmin::text = note.xmin::text`;
+    expect(await unitOfWork.manager.query(sameTransaction)).not.to.have.length(0);
+  });
+
+  it('runs them in the transaction of onDeadLetter', async () => {
+    await publish('notes.refused', 'letter');
+    await until(() => isStored('dead letter'));
+  });
+
+  it('rolls back the writes and events of nested calls together', async () => {
+    const work = async () => {
+      await write('nested');
+      throw new Error('afterwards');
+    };
+    expect(await failureOf(() => unitOfWork.run(work))).to.equal('afterwards');
+    expect(await isStored('nested')).to.equal(false);
+    expect(await unitOfWork.manager.query(`select from eventing.event_log where subject = 'nested'`)).to.have.length(0);
+  });
+
+  it('refuses to publish outside a transaction, and to write after it has ended', async () => {
+    const event = { type: 'notes.added', subject: 'outside', data: {} };
+    expect(await failureOf(() => unitOfWork.publish(event))).to.contain('inside unitOfWork.run()');
+    let release = () => undefined as void;
+    let late = Promise.resolve('');
+    await unitOfWork.run(async () => {
+      const released = new Promise<void>((resolve) => (release = resolve));
+      late = failureOf(() => released.then(() => write('late')));
+    });
+    release();
+    expect(await late).to.contain('No open transaction');
+    expect(await isStored('late')).to.equal(false);
+  });
+
+  it("keeps PostgreSQL's own settings for the team's queries", async () => {
+    const settings = `select current_setting('enable_seqscan') as scans, current_setting('lock_timeout') as locks`;
+    expect(await unitOfWork.manager.query(settings)).to.deep.equal([{ scans: 'on', locks: '0' }]);
+  });
+
+  it('authenticates its routes, and answers errors as problems', async () => {
+    const headers = { user: 'ann' };
+    expect(await host.request('/api/notes/posted', { method: 'POST' })).to.include({ status: 401 });
+    expect(await host.request('/api/notes/posted', { method: 'POST', headers })).to.deep.equal({
+      status: 200,
+      text: '{"by":"ann"}',
+    });
+    expect(await host.request('/api/notes/open')).to.deep.equal({ status: 200, text: 'open' });
+    expect((await host.request('/api/notes/missing', { headers })).text).to.contain('"code":"note_not_found"');
+    expect(await host.request('/api/notes/outage', { headers })).to.include({ status: 503 });
+  });
+});
+
+describe('A mistake in an added service', () => {
+  afterEach(stopHosts);
+  const ignore = () => undefined;
+
+  it('stops the start: an entity without a table', async () => {
+    const service = defineTypeOrmService({ name: 'notes', entities: [Note], adapters: ignore });
+    expect(await failureOf(() => startHost([service]))).to.contain('the table "note" of the entity note does not exist');
+  });
+
+  it("stops the start: a route outside the service's path", async () => {
+    const service = notes(() => ({ router: new Router<PrincipalState>().get('/notes', ignore) }));
+    expect(await failureOf(() => startHost([service]))).to.contain('move the route GET /notes below /api/notes');
+  });
+
+  it('stops the start: a misspelt event of the shop', async () => {
+    const service = notes((_get, eventing) => void eventing.on('order.canceled', ignore));
+    expect(await failureOf(() => startHost([service]))).to.contain('"order.canceled", but the shop has no such event');
+  });
+
+  it('stops the start: an approving service whose consumer is not ordered', async () => {
+    const service = notes((_get, eventing) => void eventing.consumer('orders').on('order.created', ignore));
+    expect(await failureOf(() => startHost([service], { env: { ORDER_APPROVALS: 'notes' } }))).to.contain('{ ordered: true }');
+  });
+});
