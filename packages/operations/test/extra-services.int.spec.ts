@@ -1,8 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { type JourneyResponse, serviceNames } from '@ordermill/contracts';
+import { eventStoreModule } from '@ordermill/event-store-core';
 import { createEventing, type Eventing, PermanentError } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
-import { createEmptyDatabase, testServerUrl } from '@ordermill/eventing/testing';
+import { createEmptyDatabase, openTestDatabase, testServerUrl } from '@ordermill/eventing/testing';
+import { orderModule } from '@ordermill/order-core';
+import { paymentModule } from '@ordermill/payment-core';
+import { freePort } from '@ordermill/testbed';
+import { voucherModule } from '@ordermill/voucher-core';
 import { expect } from 'chai';
 import pg from 'pg';
 import { databasesOn } from '../src/index.js';
@@ -12,6 +17,7 @@ describe('The console with EXTRA_SERVICES', () => {
   const subject = randomUUID();
   let pool: pg.Pool;
   let inventory: Eventing<pg.PoolClient>;
+  let added: Readonly<Record<string, string>>;
   let ops: ShopConsole;
 
   before(async () => {
@@ -24,12 +30,13 @@ describe('The console with EXTRA_SERVICES', () => {
     await inventory.start();
     const tx = await pool.connect();
     await tx.query('begin');
-    await inventory.publish(tx, { type: 'inventory.counted', subject, data: {} });
+    await inventory.publish(tx, { type: 'inventory.counted', subject, data: { email: 'ada@example.org', shelf: 7 } });
     await tx.query('commit');
     tx.release();
     await inventory.idle();
     const neverStarted = databasesOn(testServerUrl(), { EXTRA_SERVICES: 'never-started' })['never-started'] ?? '';
-    ops = await openShopConsole({ databases: { inventory: url, 'never-started': neverStarted }, broker: 'postgres' });
+    added = { inventory: url, 'never-started': neverStarted };
+    ops = await openShopConsole({ databases: added, broker: 'postgres' });
   });
   after(async () => {
     await Promise.all([ops.close(), inventory.stop()]);
@@ -62,4 +69,40 @@ describe('The console with EXTRA_SERVICES', () => {
       expect([status, body['unavailable']], list).to.deep.equal([200, ['never-started']]);
     }
   });
+
+  it('erases a user from their events, skips a missing database, and waits for one that is down', async () => {
+    const databases = { ...(await shopWithOrderOf('ada', subject)), ...added };
+    const erase = async (more: Readonly<Record<string, string>> = {}) => {
+      const shop = await openShopConsole({ databases: { ...databases, ...more }, broker: 'postgres' });
+      return (await shop.call('DELETE', '/users/ada').finally(shop.close)).body;
+    };
+    expect((await erase())['detail']).to.include('Redrive or discard these dead letters first: inventory.orders.');
+    await ops.call('POST', '/dead-letters/discard', { service: 'inventory.orders' });
+    // The erasure waits for the archive to handle newer events, and no archive runs here.
+    await pool.query(`update eventing.event_log set appended_at = now() - interval '1 year'`);
+
+    const down = await erase({ mail: `postgres://127.0.0.1:${await freePort()}/none` });
+    expect(down['detail']).to.include('The database of mail may hold events about the user');
+    expect(await erase()).to.deep.equal({ orders: 1 });
+    expect((await pool.query('select data from eventing.event_log')).rows).to.deep.equal([
+      { data: { email: 'erased', shelf: 7 } },
+    ]);
+  });
 });
+
+/** The databases of the shop's own services. A voucher is enough for the erasure to find a finished order. */
+const shopWithOrderOf = async (userId: string, orderId: string): Promise<Readonly<Record<string, string>>> => {
+  const urls: Record<string, string> = {};
+  for (const module of [orderModule, paymentModule, voucherModule, eventStoreModule]) {
+    const { name, database } = await openTestDatabase(module);
+    if (module === voucherModule)
+      await database.query({
+        text: `insert into vouchers (order_id, code, user_id, amount, currency, status, locked, expires_at, created_at, updated_at, version)
+               values ($1, 'AAAA-AAAA-AAAA', $2, 5, 'EUR', 'issued', false, now(), now(), now(), 1)`,
+        values: [orderId, userId],
+      });
+    await database.close();
+    urls[module.name] = new URL(name, testServerUrl()).href;
+  }
+  return urls;
+};

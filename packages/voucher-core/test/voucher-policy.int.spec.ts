@@ -19,7 +19,10 @@ type Step = 'sent' | 'delivered' | number;
 
 describe('VoucherPolicy', () => {
   let server: Awaited<ReturnType<typeof openTestDatabase>>;
-  before(async () => (server = await openTestDatabase(voucherModule)));
+  before(async () => {
+    server = await openTestDatabase(voucherModule);
+    server.database.pool.setMaxListeners(0); // every replica of these tests listens to the same pool
+  });
   after(() => server.database.close());
 
   /** One instance of the service. It handles each event in one transaction. */
