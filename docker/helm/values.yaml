@@ -8,6 +8,15 @@ image:
   repository: ordermill
   tag: ''
 
+# Your own services, such as [inventory, mail]. Each needs an entry in `images`.
+extraServices: []
+
+# Your own images, by service: for each of extraServices, and for each service of Ordermill that you have extended.
+# The image gets the name of the service as its first argument, as the Dockerfile of `npm run new` expects.
+#   inventory: registry.example.org/my-shop:1.0.0
+#   payment: registry.example.org/my-shop:1.0.0
+images: {}
+
 # Replicas of each program except operations, which has one. If max is above min, their number follows the load.
 replicas:
   min: 1
@@ -18,7 +27,7 @@ resources:
   requests: { cpu: 50m, memory: 192Mi }
   limits: { memory: 512Mi }
 
-# Environment variables by group: all; services (all programs except the gateway); one program; migrate (the migration job).
+# Environment variables by group: all; services (all programs except the gateway); one program, also your own; migrate (the migration job).
 # WEBHOOK_URL in the group services adds the program webhook.
 # {{ .program }} is the name of the program. $(NAME) inserts a variable of `secrets`.
 env:

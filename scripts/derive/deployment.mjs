@@ -1,7 +1,7 @@
 // @ts-check
 import { parseDocument } from 'yaml';
 import { postgresqlAccounts, rabbitmqAccounts } from './accounts.mjs';
-import { notice, withJson } from './files.mjs';
+import { notice } from './files.mjs';
 
 /** @type {(services: readonly string[]) => import('./files.mjs').DerivedFiles} */
 export const deploymentFiles = (services) => {
@@ -10,12 +10,6 @@ export const deploymentFiles = (services) => {
     'docker/compose.yaml': (text) => withContainers(text, services),
     'docker/prometheus/prometheus.yaml': () => prometheusOf(programs),
     'docker/helm/services.txt': () => `${services.join(' ')}\n`,
-    'docker/helm/values.schema.json': withJson(['definitions', 'group', 'enum'], () => [
-      'all',
-      'services',
-      ...programs,
-      'migrate',
-    ]),
     'docker/helm/examples/postgresql.yaml': () => postgresqlAccounts([...services, 'webhook']),
     'docker/helm/examples/rabbitmq.yaml': () => rabbitmqAccounts(services),
   };

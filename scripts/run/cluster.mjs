@@ -61,7 +61,7 @@ const test = async () => {
   engine = await testbed.startDockerEngine();
   await testbed.checkKubernetesTools();
   Object.assign(process.env, engine.env);
-  const images = await testbed.provideChartImages({ reuse, report });
+  const images = await testbed.provideChartImages({ specs: chosen, reuse, report });
   report('starting the cluster');
   const { loadImages, enter } = await testbed.startKubernetes();
   await loadImages(images);

@@ -3,9 +3,44 @@
 {{ .Files.Get "services.txt" | trim }}
 {{- end }}
 
+{{/* Ordermill's services and the team's own. */}}
+{{- define "ordermill.allServices" -}}
+{{ prepend (.Values.extraServices | default list) (include "ordermill.services" .) | join " " }}
+{{- end }}
+
 {{/* The programs that only the gateway sends requests to. */}}
 {{- define "ordermill.upstreams" -}}
-{{ include "ordermill.services" . }} operations
+{{ include "ordermill.allServices" . }} operations
+{{- end }}
+
+{{/* Checks the names in the values. The schema cannot, because they depend on extraServices. */}}
+{{- define "ordermill.checkNames" -}}
+{{- $ownGroups := print "all services " (include "ordermill.services" .) " webhook operations gateway migrate" | splitList " " }}
+{{- range .Values.extraServices }}
+{{- if has . (concat $ownGroups (list "postgresql" "rabbitmq")) }}
+{{- fail (printf "extraServices: the name %s is taken. To run your own image of one of Ordermill's services, set only images.NAME" .) }}
+{{- end }}
+{{- if not (hasKey ($.Values.images | default dict) .) }}
+{{- fail (printf "Set images.%s to the image that runs the service %s" . .) }}
+{{- end }}
+{{- end }}
+{{- $services := include "ordermill.allServices" . | splitList " " }}
+{{- range $name, $_ := .Values.images }}
+{{- if not (has $name $services) }}
+{{- fail (printf "images.%s: there is no such service. Add it to extraServices, or use one of: %s" $name (join ", " $services)) }}
+{{- end }}
+{{- end }}
+{{- $groups := concat $ownGroups (.Values.extraServices | default list) }}
+{{- range $section := list "env" "secrets" }}
+{{- range $group, $variables := index $.Values $section }}
+{{- if not (has $group $groups) }}
+{{- fail (printf "%s.%s: there is no such group. Add it to extraServices, or use one of: %s" $section $group (join ", " $groups)) }}
+{{- end }}
+{{- if and (get $variables "ORDER_APPROVALS") (not (has $group (list "all" "services" "order"))) }}
+{{- fail (printf "Move ORDER_APPROVALS from the group %s to the group services: the order service reads it" $group) }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{/* " webhook" if WEBHOOK_URL is set. Every service must know it, or events from before the first start of that program would be lost. */}}
@@ -36,8 +71,18 @@ app.kubernetes.io/instance: {{ .root.Release.Name }}
 app.kubernetes.io/component: {{ .component }}
 {{- end }}
 
+{{/* The image of a program's container, and `args`. A team's own image holds several services, so it first gets the name of one. */}}
 {{- define "ordermill.image" -}}
-{{ .root.Values.image.repository }}/{{ .program }}{{ if not (has .program (list "webhook" "operations" "gateway")) }}-service{{ end }}:{{ .root.Values.image.tag | default .root.Chart.AppVersion }}
+{{- $args := .args | default list }}
+{{- if hasKey (.root.Values.images | default dict) .program }}
+{{- $args = prepend $args .program -}}
+image: {{ get .root.Values.images .program }}
+{{- else -}}
+image: {{ .root.Values.image.repository }}/{{ .program }}{{ if not (has .program (list "webhook" "operations" "gateway")) }}-service{{ end }}:{{ .root.Values.image.tag | default .root.Chart.AppVersion }}
+{{- end }}
+{{- if $args }}
+args: [{{ join ", " $args }}]
+{{- end }}
 {{- end }}
 
 {{/* The environment of a program: `defaults`, then each of `groups`. A later value replaces an earlier one. */}}

@@ -20,10 +20,9 @@ spec:
       {{- end }}
       restartPolicy: Never
       containers:
-        {{- range $program := print (include "ordermill.services" .) (include "ordermill.webhook" .) " gateway" | splitList " " }}
+        {{- range $program := print (include "ordermill.allServices" .) (include "ordermill.webhook" .) " gateway" | splitList " " }}
         - name: {{ $program }}
-          image: {{ include "ordermill.image" (dict "root" $ "program" $program) }}
-          args: [--migrate]
+          {{- include "ordermill.image" (dict "root" $ "program" $program "args" (list "--migrate")) | nindent 10 }}
           env: {{- include "ordermill.env" (dict "root" $ "program" $program "groups" (list "migrate")) | trim | nindent 12 }}
           resources: {{- toYaml $.Values.resources | nindent 12 }}
           {{- include "ordermill.containerSecurity" $ | nindent 10 }}

@@ -1,4 +1,5 @@
 {{- $root := . }}
+{{- include "ordermill.checkNames" . }}
 {{- range $program := append (include "ordermill.backends" . | splitList " ") "gateway" }}
 {{- $isGateway := eq $program "gateway" }}
 {{- /* The operations program keeps the state of redrives in memory. */}}
@@ -17,12 +18,16 @@
 {{- $_ := set $defaults (printf "%s_URL" (. | replace "-" "_" | upper)) (printf "http://%s-%s:8000" $root.Release.Name .) }}
 {{- end }}
 {{- end }}
-{{- if and $root.Values.trial (eq $program "payment") }}
+{{- if and $root.Values.extraServices (has $program (list "gateway" "operations")) }}
+{{- $_ := set $defaults "EXTRA_SERVICES" (join "," $root.Values.extraServices) }}
+{{- end }}
+{{- $isExtra := has $program ($root.Values.extraServices | default list) }}
+{{- if and $root.Values.trial (or $isExtra (eq $program "payment")) }}
 {{- /* The address of `kubectl port-forward`. Without it, links to payment pages would name the host inside the cluster. */}}
 {{- $_ := set $defaults "PUBLIC_URL" "http://localhost:8000" }}
 {{- end }}
 {{- with $root.Values.ingress }}
-{{- if and .host (has $program (list "gateway" "payment")) }}
+{{- if and .host (or $isExtra (has $program (list "gateway" "payment"))) }}
 {{- $_ := set $defaults "PUBLIC_URL" (printf "https://%s" .host) }}
 {{- end }}
 {{- if and $isGateway .host }}
@@ -67,7 +72,7 @@ spec:
         {{- end }}
       containers:
         - name: {{ $program }}
-          image: {{ include "ordermill.image" (dict "root" $root "program" $program) }}
+          {{- include "ordermill.image" (dict "root" $root "program" $program) | nindent 10 }}
           env: {{- include "ordermill.env" (dict "root" $root "program" $program "groups" $groups "defaults" $defaults) | trim | nindent 12 }}
           ports:
             - name: http
@@ -140,7 +145,8 @@ spec:
       metricType: AverageValue
       metadata:
         value: 500m
-    {{- if not $isGateway }}
+    {{- /* The chart does not know the queues of a team's own service. */}}
+    {{- if not (or $isGateway $isExtra) }}
     - type: rabbitmq
       metadata:
         # Over AMQP, messages that a service has fetched but not handled yet would not count.

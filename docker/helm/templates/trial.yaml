@@ -61,6 +61,11 @@ spec:
   template:
     metadata:
       labels: {{- $labels | nindent 8 }}
+      {{- if and (eq $server "rabbitmq") $.Values.extraServices }}
+      # RabbitMQ reads its accounts only when it starts, so a change of this list must restart it.
+      annotations:
+        ordermill/extra-services: {{ join "," $.Values.extraServices | quote }}
+      {{- end }}
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false

@@ -1,7 +1,6 @@
-import { createHash, randomBytes } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { apiKeyPrefix, serviceNames } from '@ordermill/contracts';
+import { serviceNames } from '@ordermill/contracts';
 import { expect } from 'chai';
 import { parseDocument } from 'yaml';
 import { succeeds } from '../../src/commands.js';
@@ -11,7 +10,7 @@ import { fromGuide, shell } from './guide.js';
 import { kubectl, pods, restartedPods, until, untilSettled, useNamespace } from './kubectl.js';
 import { expectNoFailedRequest } from './load.js';
 import { databases, query, startPostgresPod, startRabbitmqPod } from './servers.js';
-import { gatewayUrl, type List, type Order, ShopClient } from './shop.js';
+import { digestOf, gatewayUrl, type List, newKey, type Order, ShopClient } from './shop.js';
 import { signInWithOpenId } from './sign-in.js';
 import {
   certificateFile,
@@ -27,8 +26,6 @@ const owner = 'owner@shop.test';
 const valuesFile = join(clusterDirectory, 'shop.yaml');
 const order = { items: [{ name: 'Coffee grinder', price: '207.00' }], customer: { id: 'storefront:1' } };
 
-const newKey = (): string => apiKeyPrefix + randomBytes(32).toString('base64url');
-const digestOf = (key: string): string => createHash('sha256').update(key).digest('hex');
 const keys = { storefront: newKey(), warehouse: newKey() };
 
 /** Copies values-production.yaml, and changes the values at these paths. */

@@ -97,7 +97,7 @@ const secret = (name: string, stringData: object): object => ({
 });
 
 /** Creates a pod and its Service. With `configuration`, the Secret of the same name is mounted in that folder. */
-const startServer = async (
+export const startServer = async (
   name: string,
   port: number,
   container: object,

@@ -1,3 +1,5 @@
+import { createHash, randomBytes } from 'node:crypto';
+import { apiKeyPrefix } from '@ordermill/contracts';
 import { expect } from 'chai';
 import { addressOf, until } from './kubectl.js';
 
@@ -12,6 +14,10 @@ export interface List<Item> {
 
 /** The trial approves an order whose description starts with "test", and this amount earns a voucher. */
 export const trialOrder = { amount: '207.00', description: 'test' };
+
+/** An API key, and the digest by which API_KEYS knows it. */
+export const newKey = (): string => apiKeyPrefix + randomBytes(32).toString('base64url');
+export const digestOf = (key: string): string => createHash('sha256').update(key).digest('hex');
 
 /** The address of the gateway's Service, which spreads connections over its pods. */
 export const gatewayUrl = async (): Promise<string> => `http://${await addressOf('ordermill-gateway')}:8000`;

@@ -4,9 +4,10 @@ import { createServer } from 'node:https';
 import { connect, createServer as createTcpServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
-import { json } from 'node:stream/consumers';
+import { json, text } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
 import { Provider } from 'oidc-provider';
+import { SMTPServer } from 'smtp-server';
 import { repository } from '../../src/index.js';
 import { clusterDirectory, nodeAddress } from '../../src/kubernetes.js';
 
@@ -73,6 +74,22 @@ export const startFakeStripe = async () => {
   });
   const { secretKey, webhookSecret } = support;
   return { url: await listen(relay, 8444), webhooks: stripe.webhooks, secretKey, webhookSecret };
+};
+
+/** Starts a mail server without TLS. `recipients` has an entry for each message. */
+export const startMailServer = async () => {
+  const recipients: string[] = [];
+  const server = new SMTPServer({
+    disabledCommands: ['AUTH', 'STARTTLS'],
+    disableReverseLookup: true,
+    onData: (stream, { envelope }, done) => {
+      recipients.push(...envelope.rcptTo.map(({ address }) => address));
+      text(stream).then(() => done(), done);
+    },
+  });
+  await once(server.listen(2525, nodeAddress), 'listening');
+  closers.push(() => server.close());
+  return { url: `smtp://${nodeAddress}:2525`, recipients };
 };
 
 /** Starts a storefront's receiver of webhooks. `received` has an entry such as `order.sent ORDER_ID` for each event. */

@@ -18,6 +18,7 @@ const run = promisify(execFile);
 const root = fileURLToPath(new URL('../../../../../', import.meta.url));
 const chart = `${root}docker/helm`;
 const production = ['--values', `${chart}/values-production.yaml`];
+const ownShop = ['--values', `${root}packages/testbed/test/helm/own-shop-values.yaml`];
 
 describe('the Helm chart', () => {
   let helm: string;
@@ -42,6 +43,39 @@ describe('the Helm chart', () => {
     const rendered = await render(...production, '--set', 'keda.managementUrl=http://ordermill-rabbitmq:15672/');
     expect(rendered).to.include('kind: ScaledObject').and.not.include('kind: HorizontalPodAutoscaler');
     expect(problemsOf(rendered)).to.deep.equal([]);
+  });
+
+  it("renders a team's own services and images, as in own-shop.yaml", async () => {
+    const rendered = await render(...production, ...ownShop);
+    expect(problemsOf(rendered)).to.deep.equal([]);
+    const documents = rendered.split(/^(?=---$)/m).filter((document) => /gift-cards|my-shop/.test(document));
+    await compareWithSnapshot('own-shop', documents.join(''));
+  });
+
+  it("gives a team's own service its accounts in the trial, and scales it without a queue", async () => {
+    const trial = await render(...ownShop);
+    expect(problemsOf(trial)).to.deep.equal([]);
+    expect(trial).to.include(
+      String.raw`{ "user": "gift-cards", "vhost": "/", "exchange": "ordermill.events", "write": "^gift-cards\\."`,
+    );
+    expect(trial).to.include('ordermill/extra-services: "gift-cards"');
+    // The policies of the services, RabbitMQ and PostgreSQL.
+    expect(trial.match(/operator: In, values: \[.*\bgift-cards\b/g)).to.have.length(3);
+    const scaled = await render(...production, ...ownShop, '--set', 'keda.managementUrl=http://ordermill-rabbitmq:15672/');
+    expect(scaled).to.include('queueName: ordermill.order').and.not.include('queueName: ordermill.gift-cards');
+  });
+
+  it("says what to change when the names of a team's own services do not fit", async () => {
+    for (const [values, message] of [
+      ['extraServices={inventory}', 'Set images.inventory'],
+      ['extraServices={payment},images.payment=a', 'the name payment is taken'],
+      ['extraServices={Inventory},images.Inventory=a', 'match pattern'],
+      ['images.inventory=a', 'images.inventory: there is no such service'],
+      ['env.inventory.A=1', 'env.inventory: there is no such group'],
+      ['secrets.ordr.A.name=a,secrets.ordr.A.key=b', 'secrets.ordr: there is no such group'],
+      ['env.gateway.ORDER_APPROVALS=inventory', 'Move ORDER_APPROVALS'],
+    ] as const)
+      expect(await render('--set', values).catch(String), values).to.include(message);
   });
 
   it('runs the webhook program only with WEBHOOK_URL, which every service must get', async () => {
