@@ -48,8 +48,25 @@ describe('the Helm chart', () => {
   it("renders a team's own services and images, as in own-shop.yaml", async () => {
     const rendered = await render(...production, ...ownShop);
     expect(problemsOf(rendered)).to.deep.equal([]);
-    const documents = rendered.split(/^(?=---$)/m).filter((document) => /gift-cards|my-shop/.test(document));
+    const documents = rendered.split(/^(?=---$)/m).filter((document) => /component: gift-cards$/m.test(document));
     await compareWithSnapshot('own-shop', documents.join(''));
+
+    const containers = podsOf(rendered).flatMap((pod) => pod.containers);
+    expect(containers.filter(({ image }) => image?.endsWith('my-shop:1.0.0')).map(({ args }) => args)).to.have.deep.members([
+      ['gift-cards'],
+      ['gift-cards', '--migrate'],
+      ['payment'],
+      ['payment', '--migrate'],
+    ]);
+    const envOf = (program: string) => containers.find(({ name, args }) => name === program && !args?.includes('--migrate'))?.env;
+    const listed = { name: 'EXTRA_SERVICES', value: 'gift-cards' };
+    expect(envOf('gateway')).to.deep.include.members([
+      listed,
+      { name: 'GIFT_CARDS_URL', value: 'http://ordermill-gift-cards:8000' },
+    ]);
+    expect(envOf('operations')).to.deep.include(listed);
+    expect(envOf('order')).to.deep.include({ name: 'ORDER_APPROVALS', value: 'gift-cards' });
+    expect(envOf('payment')).to.deep.include({ name: 'PAYMENT_GATEWAY', value: 'custom' });
   });
 
   it("gives a team's own service its accounts in the trial, and scales it without a queue", async () => {
