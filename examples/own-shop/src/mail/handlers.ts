@@ -1,0 +1,58 @@
+import { type JobContext, RetryAfter } from '@ordermill/eventing';
+import type { ShopEventing, TypeOrmUnitOfWork } from '@ordermill/service-kit';
+import { z } from 'zod';
+import type { Mailer } from './mailer.js';
+import { type Message, shipmentMessage, voucherMessage } from './messages.js';
+import { RecipientEntity } from './recipients.js';
+
+export const mailEvents = { 'mail.address-expired': z.object({}) };
+export type MailEventing = ShopEventing<typeof mailEvents>;
+
+const minuteMs = 60_000;
+const dayMs = 24 * 60 * minuteMs;
+
+/** An operator can redrive a mail that failed for 14 days, so the address outlives its order by that long. */
+const keepAfterEndMs = 14 * dayMs;
+/** For orders that are never delivered or cancelled. */
+const keepAtMostMs = 180 * dayMs;
+/** The wait for an address doubles from one second, so these add up to about an hour. */
+const maxPostponements = 12;
+
+/** Later events of an order do not have the customer's address, so it is stored until the order's timer deletes it. */
+export const keepAddresses = (eventing: MailEventing): void => {
+  const expiry = (orderId: string, inMs: number) =>
+    ({ key: `address:${orderId}`, inMs, type: 'mail.address-expired', subject: orderId, data: {} }) as const;
+
+  eventing.on('order.created', async ({ subject: orderId, data: { customer } }, tx) => {
+    const recipient = customer?.email ? { email: customer.email, name: customer.name } : { email: null, name: null };
+    await tx.upsert(RecipientEntity, { orderId, ...recipient }, ['orderId']);
+    // If the end of the order was handled first, its shorter timer stays.
+    await eventing.schedule(tx, { ...expiry(orderId, keepAtMostMs), ifExists: 'keep' });
+  });
+  eventing.on('order.delivered', ({ subject }, tx) => eventing.schedule(tx, expiry(subject, keepAfterEndMs)));
+  eventing.on('order.cancelled', ({ subject }, tx) => eventing.schedule(tx, expiry(subject, keepAfterEndMs)));
+  eventing.on('mail.address-expired', ({ subject }, tx) => tx.delete(RecipientEntity, { orderId: subject }));
+};
+
+export const sendMails = (eventing: MailEventing, database: Pick<TypeOrmUnitOfWork, 'manager'>, mailer: Mailer): void => {
+  const send = async (event: { id: string; subject: string }, { postponements }: JobContext, message: Message): Promise<void> => {
+    const recipient = await database.manager.findOneBy(RecipientEntity, { orderId: event.subject });
+    if (recipient === null) {
+      // Either this event has overtaken order.created, or the order is older than this service.
+      if (postponements < maxPostponements) throw new RetryAfter(1_000 * 2 ** postponements);
+      console.warn(`mail: nothing was sent about order ${event.subject}, because its address is unknown`);
+      return;
+    }
+    if (recipient.email !== null) await mailer.send({ id: event.id, email: recipient.email, name: recipient.name, ...message });
+  };
+
+  // A slow mail server must not keep a transaction open. The retries outlast an outage of about an hour.
+  eventing
+    .consumer('send', { transaction: false, retry: { attempts: 1, delays: [5_000, minuteMs, 10 * minuteMs, 60 * minuteMs] } })
+    .on('order.sent', async (event, context) => {
+      // Each parcel has an event of its own.
+      if (!event.data.inParcels) await send(event, context, shipmentMessage(event.subject, event.data));
+    })
+    .on('order.parcel-sent', (event, context) => send(event, context, shipmentMessage(event.subject, event.data)))
+    .on('voucher.issued', (event, context) => send(event, context, voucherMessage(event.subject, event.data)));
+};
