@@ -9,7 +9,6 @@ export { buildPrismaProject, prismaProject } from './prisma.js';
 export { type Environment, type Exit, mainOf, type Program, startProgram, stopPrograms } from './process.js';
 export { provideChartImages } from './chart-images.js';
 export {
-  canStartCluster,
   canStartRabbitmq,
   type ClusterNode,
   mayDoWithoutRabbitmq,

@@ -30,9 +30,6 @@ export const skipWithoutRabbitmq = (suite: Mocha.Context): void => {
   if (mayDoWithoutRabbitmq()) suite.skip();
 };
 
-/** Clusters do not run in Docker. */
-export const canStartCluster = (): boolean => findProgram('rabbitmq-server') !== undefined;
-
 const newDirectory = () => mkdtempSync(join(tmpdir(), 'ordermill-rabbitmq-'));
 
 const publicOf = ({ port, start, stop, kill, rabbitmqctl }: Broker): PrivateRabbitmq => ({

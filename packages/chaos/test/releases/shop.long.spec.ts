@@ -31,15 +31,14 @@ describe('The shop after an update', () => {
   const untilStatus = (shop: Shop, path: string, status: string) =>
     eventually(async () => expect((await shop.call(path)).body).to.include({ status }));
 
-  const untilDelivered = (accepted: readonly string[], deliveredBeforeUpdate: readonly string[] = []) =>
+  const untilDelivered = (accepted: readonly string[], deliveredUnsubscribed: readonly string[] = []) =>
     eventually(async () => {
       const [services, archived] = await Promise.all([readServices(servers.databaseUrl), readArchive(servers.databaseUrl)]);
       const published = archived.toSorted((a, b) => Number(a.sequence) - Number(b.sequence));
       const expected = () => [deliveredWithVoucher, paidByCard];
       const findings = checkServices(services, { accepted, archived, published, expected });
-      // The voucher service of the earliest releases did not subscribe to this event.
       const isExpected = ({ about, problem }: Finding) =>
-        deliveredBeforeUpdate.includes(about) && problem === 'voucher has not handled order.delivered';
+        deliveredUnsubscribed.includes(about) && problem === 'voucher has not handled order.delivered';
       expect(findings.filter((finding) => !isExpected(finding))).to.deep.equal([]);
       expect(await query('order', 'select from orders')).to.have.length(accepted.length);
     });
@@ -124,7 +123,9 @@ describe('The shop after an update', () => {
         expect(await shop.call('/api/orders', { description: 'test', amount: 211 }, 'key')).to.include({ status: 422 });
         expect(await shop.call(`/api/payments/pay/${unpaid}`, card)).to.include({ status: 200 });
         await redrive(shop.url);
-        await untilDelivered([...delivered, sent, unpaid, parked, retried, repeated.body.id], delivered);
+        // Only the voucher service of c1d40ef did not subscribe to order.delivered.
+        const deliveredUnsubscribed = release === 'c1d40ef' ? delivered : [];
+        await untilDelivered([...delivered, sent, unpaid, parked, retried, repeated.body.id], deliveredUnsubscribed);
         await expectReturn(shop, ...delivered);
       });
     }

@@ -1,13 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { expect } from 'chai';
-import {
-  canStartCluster,
-  canStartRabbitmq,
-  type ClusterNode,
-  mayDoWithoutRabbitmq,
-  type PrivateCluster,
-  startCluster,
-} from '@ordermill/testbed';
+import { type ClusterNode, type PrivateCluster, programOrSkip, startCluster } from '@ordermill/testbed';
 import { namesOf, RabbitMqEventBus } from '../../../src/event-sourcing/index.js';
 import { publishSurely, serve, testEvent } from '../../../src/testing/conformance/fixtures.js';
 
@@ -18,15 +11,13 @@ interface Queue {
   readonly online: readonly string[];
 }
 
-/** Starts three nodes before the suite and stops them after it. Skips the suite without a RabbitMQ binary. */
+/** Starts three nodes before the suite and stops them after it. Without a RabbitMQ binary, the suite is skipped or, in CI, fails. */
 const rabbitmqCluster = () => {
   let cluster: PrivateCluster | undefined;
 
   before(async function () {
     // Docker provides one broker, but no cluster.
-    const isDockerAlone = canStartRabbitmq() && !canStartCluster();
-    // `npm test` reports skipped tests.
-    if (isDockerAlone || mayDoWithoutRabbitmq()) this.skip();
+    programOrSkip(this, 'rabbitmq-server');
     cluster = await startCluster();
   });
   after(() => cluster?.stop());

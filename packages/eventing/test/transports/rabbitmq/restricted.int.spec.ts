@@ -4,14 +4,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import {
-  canStartRabbitmq,
-  findProgram,
-  freePort,
-  type PrivateRabbitmq,
-  skipWithoutRabbitmq,
-  startRabbitmq,
-} from '@ordermill/testbed';
+import { freePort, type PrivateRabbitmq, programOrSkip, startRabbitmq } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { RabbitMqEventBus, type RabbitMqOptions } from '../../../src/transports/rabbitmq/bus.js';
 import { connectToBroker } from '../../../src/transports/rabbitmq/connect.js';
@@ -47,9 +40,8 @@ describe('RabbitMqEventBus on a broker with restrictions', () => {
   let namespace: string;
 
   before(async function () {
-    skipWithoutRabbitmq(this);
     // The broker in Docker takes no configuration file.
-    if (canStartRabbitmq() && !findProgram('rabbitmq-server')) this.skip();
+    programOrSkip(this, 'rabbitmq-server');
     directory = await mkdtemp(join(tmpdir(), 'ordermill-restricted-'));
     closing.push(() => rm(directory, { recursive: true, force: true }));
     tlsPort = await freePort();
