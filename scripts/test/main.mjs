@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util';
 import { bootstrap } from '../build/bootstrap.mjs';
 import { fail, root } from '../shared/checkout.mjs';
 import { isInterrupted, onInterrupt, run } from '../shared/processes.mjs';
-import { findSpecs, levels } from './selection.mjs';
+import { findSpecs, isNamedBy, levels } from './selection.mjs';
 
 /** One worker more than CPUs, because specs spend much of their time waiting. */
 const workers = availableParallelism() + 1;
@@ -27,7 +27,10 @@ const steps = {
   boundaries: () => [tool('boundaries', 'scripts/test/boundaries.mjs')],
   knip: () => [tool('knip', 'node_modules/knip/bin/knip.js', '--no-config-hints')],
   // The build has checked the packages.
-  types: () => [tool('types', 'node_modules/typescript/bin/tsc', '-p', 'scripts')],
+  types: () => [
+    tool('types', 'node_modules/typescript/bin/tsc', '-p', 'scripts'),
+    tool('types own-shop', 'node_modules/typescript/bin/tsc', '-p', 'examples/own-shop', '--noEmit'),
+  ],
   unit: specs('unit'),
   int: specs('int'),
   e2e: specs('e2e'),
@@ -171,6 +174,10 @@ const main = async () => {
   mkdirSync(logs, { recursive: true });
   const jobs = [];
   for (const name of names) jobs.push(...(await steps[name](selection)));
+  // A spec that is named runs even if the steps leave out its level, as `test:long` does for quick specs.
+  const namedSpecs = names.includes('versions') ? [] : found.filter((spec) => paths.some((path) => isNamedBy(path, spec)));
+  for (const level of levels.filter((each) => !names.includes(each)))
+    jobs.push(...(await steps[level]({ ...selection, specs: namedSpecs })));
   // Slowest first, so that all workers end at about the same time.
   jobs.sort((a, b) => (b.weight ?? 0) - (a.weight ?? 0));
   const ownJobs = jobs.filter((_job, index) => index % parts === part - 1);

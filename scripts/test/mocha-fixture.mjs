@@ -3,6 +3,7 @@
 import inspector from 'node:inspector';
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
+import Mocha from 'mocha';
 import config from '../../.mocharc.cjs';
 import { bootstrap } from '../build/bootstrap.mjs';
 import { fail } from '../shared/checkout.mjs';
@@ -52,12 +53,8 @@ let stopPostgres;
  * @type {(this: Mocha.Runner) => Promise<void>}
  */
 export const mochaGlobalSetup = async function () {
-  let needsPostgres = false;
-  for (const suite of this.suite.suites) {
-    if (levelOf(suite.file ?? '') === 'unit') shortenTimeouts(suite);
-    else if (this.grepTotal(suite) > 0) needsPostgres = true;
-  }
-  if (!needsPostgres) return;
+  shortenTimeouts(this.suite);
+  if (!needsPostgres(this)) return;
   // Servers end on a normal exit. Unit specs go without these listeners, which keep Ctrl-C from ending an endless loop.
   process.once('SIGINT', () => process.exit(130));
   process.once('SIGTERM', () => process.exit(143));
@@ -70,14 +67,29 @@ export const mochaGlobalSetup = async function () {
 /** @type {() => Promise<void> | undefined} */
 export const mochaGlobalTeardown = () => stopPostgres?.();
 
+/** @type {(runnable: Mocha.Runnable) => boolean} */
+const isOfUnitSpec = ({ file = '' }) => levelOf(file) === 'unit';
+
 /**
- * Replaces only the default, so that a test's own timeout, `--timeout` and `--inspect-brk` still apply.
+ * Whether a test that `--grep` selects is not from a unit spec. Tests outside a `describe` belong to the root suite, which all specs share.
+ * @type {(runner: Mocha.Runner) => boolean}
+ */
+const needsPostgres = (runner) => {
+  const others = new Mocha.Suite('');
+  runner.suite.eachTest((test) => {
+    if (!isOfUnitSpec(test)) others.tests.push(test);
+  });
+  return runner.grepTotal(others) > 0;
+};
+
+/**
+ * Shortens the timeouts of unit specs. It replaces only the default, so that a test's own timeout, `--timeout` and `--inspect-brk` still apply.
  * @type {(suite: Mocha.Suite) => void}
  */
 const shortenTimeouts = (suite) => {
   const hooks = ['_beforeAll', '_beforeEach', '_afterEach', '_afterAll'].flatMap((kind) => Reflect.get(suite, kind));
   for (const runnable of [...suite.tests, ...hooks]) {
-    if (runnable.timeout() === config.timeout) runnable.timeout(UNIT_TIMEOUT_MS);
+    if (isOfUnitSpec(runnable) && runnable.timeout() === config.timeout) runnable.timeout(UNIT_TIMEOUT_MS);
   }
   for (const inner of suite.suites) shortenTimeouts(inner);
 };

@@ -25,18 +25,30 @@ export const findSpecs = (paths, { packageName = '', withLong }) => {
   if (misnamed) fail(`${relative(root, misnamed)} would never run. Name it NAME.LEVEL.spec.ts, with one of ${levels.join(', ')}`);
   if (paths.length === 0) return withLong ? specs : leaveOutLong(specs);
   const found = paths.flatMap((path) => {
-    const source = path.replace(`dist${sep}test`, 'test').replace(/\.js$/, '.ts');
-    // npm and Yarn run scripts in the folder of their manifest, and keep the user's directory in INIT_CWD.
-    const candidates = [resolve(process.env.INIT_CWD ?? '', source), resolve(source)];
-    const named = specs.filter((file) => candidates.includes(file) || file.endsWith(sep + source));
+    const named = specs.filter((file) => isNamedBy(path, file));
     if (named.length > 0) return named;
-    const folder = candidates.find(existsSync);
+    const folder = candidatesFor(path).find(existsSync);
     const inFolder = specs.filter((file) => folder !== undefined && file.startsWith(folder + sep));
     if (inFolder.length === 0) fail(`"${path}" is neither a step nor a spec. See: npm test -- --help`);
     return withLong ? inFolder : leaveOutLong(inFolder);
   });
   return [...new Set(found)];
 };
+
+/**
+ * Whether a path names this very spec, and not just its folder.
+ * @type {(path: string, spec: string) => boolean}
+ */
+export const isNamedBy = (path, spec) => candidatesFor(path).includes(spec) || spec.endsWith(sep + sourceOf(path));
+
+/** @type {(path: string) => string} */
+const sourceOf = (path) => path.replace(`dist${sep}test`, 'test').replace(/\.js$/, '.ts');
+
+/**
+ * npm and Yarn run scripts in the folder of their manifest, and keep the user's directory in INIT_CWD.
+ * @type {(path: string) => string[]}
+ */
+const candidatesFor = (path) => [resolve(process.env.INIT_CWD ?? '', sourceOf(path)), resolve(sourceOf(path))];
 
 /**
  * Keeps the long specs if there are no others, because then they must be the ones that were meant.

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { guardChild } from './guard.js';
 
 export type Environment = Readonly<Record<string, string>>;
 
@@ -37,6 +38,7 @@ export const startProgram = (file: string, env: Environment, args: readonly stri
     env: { PATH: process.env['PATH'] ?? '', RATE_LIMIT_PER_MINUTE: '0', ...env },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
+  guardChild(child);
   const written = { stdout: '', stderr: '' };
   const output = new EventEmitter();
   for (const name of ['stdout', 'stderr'] as const)

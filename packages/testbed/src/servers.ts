@@ -2,6 +2,7 @@ import { chmod, mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from './free-ports.js';
+import { guard } from './guard.js';
 import { startRabbitmq } from './rabbitmq.js';
 import type { PrivateRabbitmq } from './rabbitmq/local.js';
 
@@ -31,8 +32,19 @@ export const temporaryDirectory = async (prefix: string): Promise<string> => {
   return directory;
 };
 
-/** `bin` has the programs of another version than the standalone's. */
-export const startPostgres = async (dataDir: string, bin = process.env['TEST_POSTGRES_BIN']): Promise<PrivatePostgres> => {
+interface PostgresOptions {
+  /** Has the programs of another version than the standalone's. */
+  readonly bin?: string | undefined;
+  /** If false, `dataDir` is deleted when this process ends. */
+  readonly keep?: boolean;
+}
+
+/** The server ends with this process, also after kill -9. */
+export const startPostgres = async (
+  dataDir: string,
+  { bin = process.env['TEST_POSTGRES_BIN'], keep = true }: PostgresOptions = {},
+): Promise<PrivatePostgres> => {
+  guard(dataDir, { signal: 'QUIT', keep });
   // Loaded late, because the tests of the standalone use this package.
   const { startEmbeddedPostgres } = (await load('packages/standalone/dist/src/embedded-postgres.js')) as Embedded;
   const port = await freePort();

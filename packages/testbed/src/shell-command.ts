@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { guardChild } from './guard.js';
 
 export interface ShellCommandOptions {
   readonly cwd: string;
@@ -17,6 +18,7 @@ export class ShellCommand {
     { cwd, env }: ShellCommandOptions,
   ) {
     this.process = spawn(command, { cwd, env: { ...process.env, ...env }, shell: true, detached: true, stdio: 'pipe' });
+    guardChild(this.process, { isGroup: true });
     this.ended = once(this.process, 'close');
     for (const stream of [this.process.stdout, this.process.stderr])
       stream?.setEncoding('utf8').on('data', (text: string) => {

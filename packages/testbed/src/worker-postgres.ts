@@ -3,7 +3,6 @@ import { chmodSync, existsSync, mkdtempSync, rmSync, statfsSync } from 'node:fs'
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import pg from 'pg';
-import { guard } from './guard.js';
 import { fromCondaForge, hasMicromamba } from './programs/conda-forge.js';
 import { type PrivatePostgres, startPostgres } from './servers.js';
 
@@ -51,8 +50,7 @@ const start = async (bin?: string): Promise<Server> => {
   if (bin === undefined) preferCondaForge();
   const dataDir = mkdtempSync(join(directory(), 'ordermill-test-'));
   chmodSync(dataDir, 0o711); // PostgreSQL does not run as root, and its user must enter the directory
-  guard(dataDir, { signal: 'QUIT', keep: false });
-  const { url, stop } = await startPostgres(dataDir, bin);
+  const { url, stop } = await startPostgres(dataDir, { bin, keep: false });
   await saveWork(url);
   return {
     url,
