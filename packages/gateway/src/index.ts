@@ -1,5 +1,6 @@
 export { createAccessControl, type RunningAccessControl } from './access-control.js';
 export { gatewaySchema } from './database.js';
 export { createGateway, type GatewayOptions } from './gateway.js';
+export { runGateway } from './run-gateway.js';
 export { accessSettings } from './settings.js';
 export * from './deprecated.js';

@@ -83,14 +83,18 @@ describe('A project of your own', function () {
       const outdated = `./vendor/${basename(kernel)}`;
       await shell(`tar -xzf '${kernel}'; touch package/outdated; tar -czf ${outdated} package; rm -r package`, project);
       await shell(`npm install ${outdated}; cp -R . ../colleague`, project);
-      const isOutdated = (folder: string): boolean => existsSync(join(directory, folder, 'node_modules/@ordermill/kernel/outdated'));
+      const isOutdated = (folder: string): boolean =>
+        existsSync(join(directory, folder, 'node_modules/@ordermill/kernel/outdated'));
       expect(isOutdated('Old Shop')).to.equal(true);
 
       await shell(inClone("vendor -- 'Old Shop'"), directory);
       expect(isOutdated('Old Shop')).to.equal(false);
       expect(await readdir(join(project, 'vendor'))).to.have.lengthOf(1);
 
-      await shell("rm -r vendor; cp -R '../Old Shop/vendor' '../Old Shop'/package*.json .; npm install", join(directory, 'colleague'));
+      await shell(
+        "rm -r vendor; cp -R '../Old Shop/vendor' '../Old Shop'/package*.json .; npm install",
+        join(directory, 'colleague'),
+      );
       expect(isOutdated('colleague')).to.equal(false);
       await shell('npm ci', project);
     });

@@ -1,0 +1,242 @@
+import { exec } from 'node:child_process';
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import type { OrderResponse } from '@ordermill/contracts';
+import { expect } from 'chai';
+import pg from 'pg';
+import { chromium } from 'playwright-core';
+import {
+  freePort,
+  freePorts,
+  programOrSkip,
+  repository,
+  requireProgram,
+  type Servers,
+  ServiceProcess,
+  ShellCommand,
+  skipWithoutRabbitmq,
+  startServers,
+  temporaryDirectory,
+} from '../../../src/index.js';
+import { env as newcomer } from '../../support/newcomer.js';
+import { installedOwnShop } from '../support.js';
+import { clientOf, eventually } from './shop-client.js';
+
+const readGuide = (name: string) => readFile(join(repository, 'docs/guides', `${name}.md`), 'utf8');
+const blocksOf = (guide: string, language: string) =>
+  [...guide.matchAll(/^```(\w+)\n([^]*?)^```$/gm)].filter((block) => block[1] === language).map(([, , code = '']) => code);
+
+describe('A shop of your own', function () {
+  this.timeout(900_000);
+  let cwd: string;
+  let directory: string;
+
+  before(async () => {
+    cwd = await installedOwnShop();
+    directory = await temporaryDirectory('ordermill-own-shop-');
+  });
+  after(() => rm(directory, { recursive: true, force: true }));
+
+  /** Runs a script in the project, and resolves with its output whatever its exit code is. */
+  const outputOf = (script: string, port: number) =>
+    promisify(exec)(script, { cwd, env: { ...process.env, ...newcomer, PORT: String(port) } }).then(
+      ({ stdout }) => stdout,
+      (error: unknown) => (error as { stdout: string }).stdout,
+    );
+
+  /** Runs the commands of the guide one by one. A command that only reads is repeated until it prints what the guide shows. */
+  const followGuide = async (port: number) => {
+    const session = blocksOf(await readGuide('build-your-own-shop'), 'console').join('');
+    const orderFile = join(directory, `order-${port}.json`);
+    const steps = session.replace('8000', String(port)).replace('order.json', orderFile).split(/^\$ /m).slice(1);
+    const variables = steps.filter((step) => /^[A-Z]+=/.test(step));
+    for (const step of steps.slice(variables.length)) {
+      const [command = '', ...lines] = step.split('\n');
+      const check = async () => expect(await outputOf(variables.join('') + command, port)).to.contain(lines.join('\n').trim());
+      await (command.includes(' -d ') ? check() : eventually(check));
+    }
+    const shop = clientOf(port);
+    const { id } = JSON.parse(await readFile(orderFile, 'utf8')) as OrderResponse;
+    await shop.pay(id);
+    await shop.untilOrderHas(id, { status: 'delivered' });
+    await shop.untilOrderHas(await shop.place('MUG', 2), { status: 'cancelled', cancelReason: 'rejected' });
+    return id;
+  };
+
+  it('is what the guides quote', async () => {
+    const files = (await readdir(join(cwd, 'src'), { recursive: true })).filter((file) => file.endsWith('.ts'));
+    const sources = await Promise.all(files.map((file) => readFile(join(cwd, 'src', file), 'utf8')));
+    const compact = (code: string) => code.replaceAll(/[\s;]/g, '');
+    const guides = (await Promise.all(['build-your-own-shop', 'add-your-own-service'].map(readGuide))).join('');
+    const quotes = blocksOf(guides, 'ts').filter((code) => !code.includes('subscribers'));
+    expect(quotes).to.have.length.above(3);
+    for (const code of quotes) expect(compact(sources.join(''))).to.include(compact(code));
+  });
+
+  it('runs the extension of the guide to extending a service', async () => {
+    const port = await freePort();
+    const settings = { PORT: String(port), DATA_DIR: join(directory, 'printer'), PRINTER: 'Hall', PAYMENT_POLICY: 'always' };
+    await writeFile(join(cwd, 'printer.ts'), blocksOf(await readGuide('extend-a-service'), 'ts').join(''));
+    let running: ShellCommand | undefined;
+    try {
+      const options = '--ignoreConfig --strict --skipLibCheck --module nodenext --target es2023 --types node';
+      await new ShellCommand(`npx tsc ${options} printer.ts`, { cwd }).succeeded();
+      running = new ShellCommand('exec node printer.js', { cwd, env: { ...newcomer, ...settings } });
+      await running.printed('ready on');
+      const shop = clientOf(port);
+      expect(await shop.asAdmin('/api/orders/printer')).to.deep.equal({ name: 'Hall' });
+      const id = await shop.place('MUG');
+      await running.printed(`Hall prints the packing slip of ${id}`);
+      await shop.untilOrderHas(id, { status: 'delivered' });
+    } finally {
+      await running?.end('SIGTERM');
+      await Promise.all(['printer.ts', 'printer.js'].map((file) => rm(join(cwd, file), { force: true })));
+    }
+  });
+
+  it('follows its guide in one process, and puts a returned piece back in stock', async () => {
+    const port = await freePort();
+    const env = { ...newcomer, PORT: String(port), DATA_DIR: join(directory, 'one') };
+    const running = new ShellCommand('npm start', { cwd, env });
+    try {
+      await running.printed('ready on');
+      const id = await followGuide(port);
+      const shop = clientOf(port);
+      await shop.asAdmin(`/api/orders/${id}/returns`, { lines: [{ line: 0, quantity: 1 }] });
+      await shop.asAdmin(`/api/orders/${id}/returns/1/receive`, {});
+      await eventually(async () => expect(await shop.available('MUG')).to.equal(2));
+    } finally {
+      await running.end('SIGTERM');
+    }
+  });
+
+  it('does not start in one process if no service could give an approval', async () => {
+    const env = { ...newcomer, DATA_DIR: join(directory, 'none'), ORDER_APPROVALS: 'inventory,fraud' };
+    const failure = await new ShellCommand('node dist/src/main.js', { cwd, env }).succeeded().catch(String);
+    expect(failure).to.contain('ORDER_APPROVALS: there is no service "fraud"');
+  });
+
+  describe('as separate processes on RabbitMQ', () => {
+    const others = ['gateway', 'order', 'payment', 'voucher', 'event-store', 'operations', 'mail'];
+    let servers: Servers | undefined;
+    let running: ShellCommand | undefined;
+    let inventory: ServiceProcess | undefined;
+    let database: pg.Pool | undefined;
+    let port: number;
+    let shop: ReturnType<typeof clientOf>;
+    let blockedOrder: string;
+
+    before(async function () {
+      skipWithoutRabbitmq(this);
+      programOrSkip(this, 'chromium');
+      servers = await startServers(directory);
+      const ports = await freePorts(others.length + 1);
+      port = ports[0] ?? 0;
+      const shared = { DATABASE_URL: servers.database.url, AMQP_URL: servers.broker.url };
+      const env: NodeJS.ProcessEnv = { ...newcomer, ...shared, PORT: String(port) };
+      for (const [index, name] of [...others, 'inventory'].entries())
+        env[`${name.toUpperCase().replace('-', '_')}_URL`] = `http://127.0.0.1:${ports[index]}`;
+      running = new ShellCommand(`npm run start:services -- ${others.join(' ')}`, { cwd, env });
+      await running.printed('mail starts on');
+      // This one runs apart from the others, so that the test can kill it.
+      inventory = new ServiceProcess({
+        name: 'inventory',
+        program: join(cwd, 'dist/src/run.js'),
+        args: ['inventory'],
+        port: ports.at(-1) ?? 0,
+        env: { ...shared, AUTH_STATIC_TOKENS: 'thisisajwttoken=demo,thisisanadmintoken=admin:admin' },
+      });
+      inventory.start();
+      for (const each of ports)
+        await eventually(async () => expect((await fetch(`http://127.0.0.1:${each}/health/ready`)).status).to.equal(200));
+      shop = clientOf(port);
+      const url = Object.assign(new URL(shared.DATABASE_URL), { pathname: 'ordermill_inventory' });
+      database = new pg.Pool({ connectionString: url.href });
+    });
+
+    after(async () => {
+      await database?.end();
+      await Promise.all([running?.end('SIGTERM'), inventory?.end('SIGTERM')]);
+      await servers?.stop();
+    });
+
+    it('follows its guide', async () => {
+      // The gateway avoids a service for a moment after it has failed to reach it.
+      await eventually(() => shop.available('MUG'));
+      await followGuide(port);
+      // The retries of this order take over a minute, in which the next test runs.
+      await database?.query(`alter table reservations add constraint no_vases check (pieces::text not like '%VASE%')`);
+      await shop.stock('VASE', 1);
+      blockedOrder = await shop.place('VASE');
+      await shop.pay(blockedOrder);
+    });
+
+    it('sends 10 of 50 paid orders for 10 pieces, and refunds the others, while the inventory service is killed', async () => {
+      await shop.stock('TEAPOT', 10);
+      await inventory?.end('SIGKILL');
+      const ids = await Promise.all(Array.from({ length: 50 }, () => shop.place('TEAPOT')));
+      const pages = await Promise.all(ids.map(shop.pay));
+
+      // Each answer now takes a moment, so the kills hit open transactions.
+      await database?.query(`
+        create function slow_down() returns trigger language plpgsql as 'begin perform pg_sleep(0.1); return new; end';
+        create trigger slow_down after insert on eventing.event_log for each row execute function slow_down()`);
+      const countAnswers = async () => {
+        const result = await database?.query('select from eventing.event_log where subject = any($1)', [ids]);
+        return result?.rowCount ?? 0;
+      };
+      for (const answers of [3, 12]) {
+        inventory?.start();
+        while ((await countAnswers()) < answers) await sleep(10);
+        await inventory?.end('SIGKILL');
+      }
+      await database?.query('drop trigger slow_down on eventing.event_log');
+      inventory?.start();
+
+      const readOutcome = async (id: string) => {
+        const [order, payment] = await Promise.all([shop.order(id), shop.payment(id)]);
+        return `${order.status} ${order.cancelReason} ${payment.status}`;
+      };
+      const refunded = Array<string>(40).fill('cancelled rejected refunded');
+      const delivered = Array<string>(10).fill('delivered null confirmed');
+      await eventually(async () => {
+        const outcomes = await Promise.all(ids.map(readOutcome));
+        expect(outcomes.toSorted()).to.deep.equal([...refunded, ...delivered]);
+      });
+      expect(await countAnswers()).to.equal(50);
+      expect(await eventually(() => shop.available('TEAPOT'))).to.equal(0);
+      const refundsAtProvider = async (page: string) => {
+        const headers = { Authorization: 'Bearer fake-paywell-key' };
+        const response = await fetch(page.replace('/pay/', '/payments/'), { headers });
+        return ((await response.json()) as { refunds: string[] }).refunds;
+      };
+      expect((await Promise.all(pages.map(refundsAtProvider))).flat()).to.deep.equal(Array<string>(40).fill('130.00'));
+    });
+
+    it('reports a dead letter of the inventory service, whose redrive in the browser lets the order continue', async () => {
+      const status = () => outputOf('npx ordermill status', port);
+      await eventually(async () => expect(await status()).to.match(/inventory.*dead letter/i));
+      expect(await shop.order(blockedOrder)).to.deep.include({ status: 'confirmed', pendingApprovals: ['inventory'] });
+      await database?.query('alter table reservations drop constraint no_vases');
+
+      const args = ['--disable-gpu', '--disable-background-networking'];
+      const browser = await chromium.launch({ executablePath: requireProgram('chromium'), args });
+      try {
+        const page = await browser.newPage();
+        page.setDefaultTimeout(60_000);
+        await page.goto(`http://localhost:${port}/ops/dead-letters`);
+        await page.getByRole('button', { name: 'Continue as admin' }).click();
+        await page.getByText('no_vases').first().waitFor();
+        await page.getByRole('button', { name: 'Redrive…' }).click();
+        await page.getByRole('dialog').getByRole('button', { name: 'Redrive 1 dead letter' }).click();
+        await shop.untilOrderHas(blockedOrder, { status: 'delivered' });
+      } finally {
+        await browser.close();
+      }
+      expect(await shop.available('VASE')).to.equal(0);
+      await eventually(async () => expect(await status()).to.contain('No problems.'));
+    });
+  });
+});
