@@ -214,6 +214,15 @@ describe('the published packages, installed outside of the repository', () => {
     const compile = (options = ''): Promise<void> =>
       new ShellCommand(`node '${join(root, 'node_modules/typescript/bin/tsc')}' ${options}`, { cwd }).succeeded();
 
+    it('have commands that start, and name the settings that they lack', async () => {
+      const runners = ['order', 'payment', 'voucher', 'event-store'].map((name) => `${name}-service`);
+      for (const name of [...runners, 'gateway', 'webhook']) {
+        const env = { PATH: process.env['PATH'], WEBHOOK_URL: 'http://127.0.0.1' };
+        const failure = await run(join(cwd, `node_modules/.bin/ordermill-${name}`), { cwd, env }).then(() => 'it ran', String);
+        expect(failure, name).to.contain('DATABASE_URL');
+      }
+    });
+
     for (const module of ['node16', 'commonjs --moduleResolution node10 --ignoreDeprecations 6.0'])
       it(`give require and import the same types with --module ${module}`, async () => {
         for (const [name, source] of Object.entries(mixedProject)) await write(name, source);
