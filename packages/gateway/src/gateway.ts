@@ -13,6 +13,8 @@ export interface GatewayOptions {
   readonly upstreams: Readonly<Record<UpstreamName, Upstream>>;
   /** A team's own services, by name. Each gets the requests below `/api/NAME`, and none affects the gateway's readiness. */
   readonly extraUpstreams?: Readonly<Record<string, Upstream>>;
+  /** The value of PAYMENT_GATEWAY. With `custom`, the API documents leave out the routes of the built-in payment gateways. */
+  readonly paymentGateway?: string | undefined;
   readonly accessControl: AccessControl;
   readonly log: Logger;
   /** When this is aborted, the gateway reports that it is not ready. */
@@ -35,7 +37,14 @@ export const createGateway = (options: GatewayOptions): RequestListener => {
   const ready = async () => (stopping.aborted ? { ok: false, checks: { gateway: 'draining' } } : runChecks(checks));
   const { https, metrics, middleware } = accessControl;
   // The documents and the portal are public, so they come before access control.
-  const all = [docsRoutes(), portal(log), ...middleware, removeUntrustedHeaders, refundNotes(upstreams), forward];
+  const all = [
+    docsRoutes(options.paymentGateway),
+    portal(log),
+    ...middleware,
+    removeUntrustedHeaders,
+    refundNotes(upstreams),
+    forward,
+  ];
   const app = createApp({ service: 'gateway', log, ready, metrics, middleware: all });
   const setSecurityHeaders = securityHeaders(https);
   return (request, response) => setSecurityHeaders(request, response, () => app(request, response));

@@ -40,7 +40,9 @@ const run = async (env: Environment, stopping: AbortSignal): Promise<void> => {
   const extraUpstreams = upstreamsOf(extraNames);
   const accessControl = createAccessControl({ env, databaseUrl: DATABASE_URL, log, stopping });
   await serve({ host, port, log, stopping, steps: [['sessions', () => accessControl.close()]] }, (answerWith) => {
-    answerWith(createGateway({ upstreams, extraUpstreams, log, stopping, accessControl }));
+    answerWith(
+      createGateway({ upstreams, extraUpstreams, paymentGateway: env['PAYMENT_GATEWAY'], log, stopping, accessControl }),
+    );
     return Promise.resolve();
   });
 };

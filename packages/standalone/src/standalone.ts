@@ -166,7 +166,16 @@ const runUntil = async (stopping: AbortSignal, env: Environment, chosen: readonl
       await accessControl.connected;
       const upstreams = { ...services, operations };
       const extraUpstreams = Object.fromEntries(Object.entries(services).filter(([name]) => extraNames.includes(name)));
-      answerWith(createGateway({ upstreams, extraUpstreams, log: gatewayLog, stopping: ending, accessControl }));
+      answerWith(
+        createGateway({
+          upstreams,
+          extraUpstreams,
+          paymentGateway: env['PAYMENT_GATEWAY'],
+          log: gatewayLog,
+          stopping: ending,
+          accessControl,
+        }),
+      );
       if (auth.mode === 'static') print('accepts development tokens (AUTH_MODE=static)');
       print(`ready on http://localhost:${port}`);
     });

@@ -54,8 +54,14 @@ const idempotencyKey = {
 } as const;
 
 /** The HTTP API as OpenAPI 3.1, generated from the schemas that validate its requests. */
-export const openApi = (): object => {
-  const all = Object.values(operations);
+export const openApi = (paymentGateway?: string): object => {
+  // A shop with a payment provider of its own has neither Stripe's webhook nor the simulated payment page.
+  const isCustom = paymentGateway === 'custom';
+  const entries = Object.entries(operations).filter(
+    ([, { onlyWith }]) => !(isCustom && onlyWith?.startsWith('PAYMENT_GATEWAY=')),
+  );
+  const { StripeEvent: _omitted, ...requestsWithoutStripe } = schemas.requests;
+  const all = entries.map(([, operation]) => operation);
   const inputs = all
     .flatMap(({ params, query, headers, body }) => [params, query, headers, body])
     .filter((one) => one !== undefined);
@@ -63,10 +69,10 @@ export const openApi = (): object => {
     Object.values(operation.responses).flatMap(({ body, events }) => body ?? events ?? []),
   );
   const target = 'draft-2020-12';
-  const input = toJsonSchemas(schemas.requests, inputs, { io: 'input', target });
+  const input = toJsonSchemas(isCustom ? requestsWithoutStripe : schemas.requests, inputs, { io: 'input', target });
   const output = toJsonSchemas(schemas.responses, outputs, { io: 'output', target });
 
-  const described = Object.entries(operations).map(([operationId, operation]) => ({
+  const described = entries.map(([operationId, operation]) => ({
     operationId,
     tags: [operation.tag],
     summary: operation.summary,

@@ -7,6 +7,13 @@ import { openApi } from '../../src/docs/openapi.js';
 describe('OpenAPI document', () => {
   const document = openApi();
 
+  it('does not mention Stripe in a shop with a payment provider of its own', () => {
+    expect(JSON.stringify(document)).to.include('/api/payments/stripe/webhook');
+    expect(JSON.stringify(openApi('custom')))
+      .to.include('/api/payments/{orderId}/checkout')
+      .and.not.match(/stripe/i);
+  });
+
   it('passes the strict rules of the linter', async () => {
     // An order id is never `pay`, so the two payment paths are not ambiguous. Some routes only redirect browsers.
     const rules = { 'no-ambiguous-paths': 'off', 'operation-2xx-response': 'off' } as const;
