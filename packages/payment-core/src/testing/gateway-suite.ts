@@ -294,8 +294,9 @@ const reportChecks = (provider: TestProvider): readonly GatewayCheck[] => {
         const order = await provider.payOrder();
         await openDispute(order);
         const { disputes } = await readReport(order);
-        const reported = disputes.map(({ amount, status, refundable = false }) => ({ amount, status, refundable }));
-        expectEqual(reported, [{ amount: provider.price, status: 'open', refundable: false }], 'The reported disputes');
+        // At some providers a chargeback has no open stage, and is lost from the start.
+        const amounts = disputes.filter(({ status, refundable }) => status !== 'won' && !refundable).map(({ amount }) => amount);
+        provider.expectAmounts(amounts, [provider.price], 'The amounts of the open or lost chargebacks in the report');
       }),
     );
   return checks;
