@@ -78,14 +78,14 @@ describe('Approvals, for an operator', () => {
   });
 
   it('can be corrected in a dead letter, but not given to another service', () => {
-    const { checkEdit } = shopApplication([], []);
+    const shopRules = shopApplication([], []);
     const subject = '01a1fcaa-8b52-7417-a60b-52b7150fb667';
     const answer = (source: string, reason: unknown): Buffer =>
       Buffer.from(
         JSON.stringify({ specversion: '1.0', id: '1', type: 'fraud.order-rejected', source, subject, data: { reason } }),
       );
-    expect(() => checkEdit('order', answer('/fraud', 97), answer('/fraud', 'Declined'))).not.to.throw();
-    expect(() => checkEdit('order', answer('/mail', 'No'), answer('/fraud', 'No'))).to.throw('must not change source');
+    expect(() => shopRules.checkEdit('order', answer('/fraud', 97), answer('/fraud', 'Declined'))).not.to.throw();
+    expect(() => shopRules.checkEdit('order', answer('/mail', 'No'), answer('/fraud', 'No'))).to.throw('must not change source');
   });
 
   it('lose the reason of a rejection when the customer is erased', async () => {

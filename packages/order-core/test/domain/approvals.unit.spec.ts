@@ -83,9 +83,9 @@ describe('An order that needs approvals', () => {
       const firstAnswers = ['fraud', 'inventory'].map(
         (name) => taken.find((step) => 'approver' in step && step.approver === name)?.type,
       );
-      const types = order.events.map(({ type }) => type);
-      expect(types.includes('order.sent')).to.equal(firstAnswers.every((type) => type === 'approve'));
-      expect(types.includes('order.cancelled')).to.equal(firstAnswers.includes('reject'));
+      const types = new Set(order.events.map(({ type }) => type));
+      expect(types.has('order.sent')).to.equal(firstAnswers.every((type) => type === 'approve'));
+      expect(types.has('order.cancelled')).to.equal(firstAnswers.includes('reject'));
     };
     fc.assert(fc.property(steps, check), { seed: 1 });
   });

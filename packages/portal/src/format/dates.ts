@@ -28,7 +28,7 @@ export const dateOnly = format({ dateStyle: 'medium' });
 /** `10:46:54` */
 export const timeOfDay = format({ timeStyle: 'medium' });
 
-const dayOf = (day: string): Date | undefined => {
+export const dayOf = (day: string): Date | undefined => {
   const date = new Date(`${day}T00:00:00`);
   return Number.isNaN(date.getTime()) ? undefined : date;
 };
@@ -39,24 +39,4 @@ export const dayWindow = (from: string | undefined, to: string | undefined) => {
   // Where clocks skip midnight, the last day may begin at 01:00. The next one does not.
   const end = last && new Date(last.getFullYear(), last.getMonth(), last.getDate() + 1);
   return { createdFrom: from === undefined ? undefined : dayOf(from)?.toISOString(), createdTo: end?.toISOString() };
-};
-
-/** The day of the reader's calendar, `daysAgo` days before a time: `2026-11-21`. */
-export const calendarDay = (time: number, daysAgo = 0): string => {
-  const date = new Date(time);
-  return new Date(Date.UTC(date.getFullYear(), date.getMonth(), date.getDate() - daysAgo)).toISOString().slice(0, 10);
-};
-
-/** The longest period for which the API gives totals or the ledger. */
-export const mostDaysOfBooks = 3_660;
-
-/** The number of days of a period that includes both. */
-export const daysOf = (from: string, to: string): number => (Date.parse(to) - Date.parse(from)) / 86_400_000 + 1;
-
-/** The error to show for a period, or null. It may be open at either end. */
-export const periodProblem = (from: string | undefined, to: string | undefined, mostDays = Infinity): string | null => {
-  if ([from, to].some((day) => day !== undefined && !dayOf(day))) return 'Choose both days';
-  const days = from === undefined || to === undefined ? 1 : daysOf(from, to);
-  if (days < 1) return 'The last day is before the first';
-  return days > mostDays ? `Choose at most ${mostDays.toLocaleString('en')} days` : null;
 };

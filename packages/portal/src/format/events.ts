@@ -31,10 +31,10 @@ const answerType = /^([^.]+)\.order-(approved|rejected)$/;
 
 const approvalTitle = ({ type, data: { approver } }: Event): string | undefined => {
   const [, service, verdict = ''] = answerType.exec(type) ?? [];
-  if (service) return `${sentence(verdict)} by ${service}`;
+  if (service) return `${sentence(verdict)} by the ${service} check`;
   if (typeof approver !== 'string') return undefined;
-  if (type === 'order.held') return `Waiting for ${approver}`;
-  return type === 'order.released' ? `No longer waiting for ${approver}` : undefined;
+  if (type === 'order.held') return `${sentence(approver)} check started`;
+  return type === 'order.released' ? `${sentence(approver)} check ended` : undefined;
 };
 
 const moneyTypes = new Set([

@@ -1,5 +1,4 @@
 import type { EventType, OrderResponse, OrderStatus, VoucherResponse, VoucherStatus } from '@ordermill/contracts';
-import { oneLine } from './address.js';
 
 export type Tone = 'neutral' | 'waiting' | 'active' | 'good' | 'bad';
 
@@ -21,9 +20,6 @@ export const isPartlySent = ({ fulfilment }: Pick<OrderResponse, 'fulfilment'>):
 export const partlySent: Badge = { text: 'Partly sent', tone: 'waiting' };
 
 type Holds = Pick<OrderResponse, 'holdReason' | 'pendingApprovals'>;
-
-/** The services that have not approved the order yet, such as `fraud and inventory`. Empty if there is none. */
-export const approverNames = ({ pendingApprovals = [] }: Holds): string => new Intl.ListFormat('en-GB').format(pendingApprovals);
 
 /** Whether the order is on hold only because it waits for approvals, which is normal for a new order. */
 export const awaitsOnlyApprovals = ({ holdReason, pendingApprovals = [] }: Holds): boolean =>
@@ -83,9 +79,6 @@ const itemNames = (items: OrderResponse['items']): string => {
   const names = items.slice(0, itemsInTitle).map(({ name }) => name);
   return names.join(', ') + (items.length > itemsInTitle ? ` and ${items.length - itemsInTitle} more` : '');
 };
-
-export const customerName = ({ customer, shippingAddress, userId }: OrderResponse): string =>
-  oneLine(customer?.name ?? shippingAddress?.name ?? customer?.email ?? userId);
 
 const roleNames = { admin: 'Administrator', warehouse: 'Warehouse' } as const;
 

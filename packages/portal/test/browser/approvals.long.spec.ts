@@ -14,7 +14,7 @@ describe('An order that waits for approvals', () => {
 
   before(async function () {
     skipWithoutBrowser(this);
-    shop = await openShop({ ORDER_APPROVALS: 'inventory,fraud' });
+    shop = await openShop({ ORDER_APPROVALS: 'inventory,fraud' }, 'test/support/approving-shop.js');
     const { id } = await customerOf(shop.url).place({ amount: '50.00', description: 'test' });
     order = await customerOf(shop.url).reaching(id, 'confirmed');
   });
@@ -24,9 +24,24 @@ describe('An order that waits for approvals', () => {
     const { page, complaints, leave } = await visit(shop.url, look);
     await signIn(page, 'demo', `/orders/${order.id}`);
     await page.getByText('The shop is checking this order before it is sent.').waitFor();
-    await page.getByText('Waiting for inventory').waitFor();
+    await page.getByText('Inventory check started').waitFor();
     expect(await page.getByText('disputed').count()).to.equal(0);
     await judge(page, 'approval-customer', look);
+    expect(complaints).to.deep.equal([]);
+    await leave();
+  });
+
+  it('shows the reason of a rejection as it was written', async () => {
+    const { id } = await customerOf(shop.url).place({ amount: '50.00', description: 'test unicorn' });
+    const { page, complaints, leave } = await visit(shop.url, look);
+    await signIn(page, 'demo', `/orders/${id}`);
+    await page.getByText('The shop could not accept it.').waitFor();
+    await page
+      .getByRole('listitem')
+      .filter({ hasText: 'Rejected by the inventory check' })
+      .getByText('<b>UNI_CORN-1</b> is sold out')
+      .waitFor();
+    await judge(page, 'approval-rejected', look);
     expect(complaints).to.deep.equal([]);
     await leave();
   });

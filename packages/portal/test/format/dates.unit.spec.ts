@@ -1,5 +1,6 @@
 import { expect } from 'chai';
-import { calendarDay, dayWindow, periodProblem, relativeTime } from '../../src/format/dates.js';
+import { dayWindow, relativeTime } from '../../src/format/dates.js';
+import { calendarDay, periodProblem } from '../../src/format/periods.js';
 
 const now = Date.parse('2026-11-21T12:00:00Z');
 const relative = (time: string): string => relativeTime(time, now);

@@ -5,13 +5,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const program = fileURLToPath(new URL('../../../../standalone/dist/src/main.js', import.meta.url));
+const standalone = new URL('../../../../standalone/dist/', import.meta.url);
 const ready = /^ordermill ready on (http:\/\/localhost:\d+)$/m;
 
 type Environment = Readonly<Record<string, string>>;
 
-const run = async (env: Environment) => {
-  const child = spawn(process.execPath, [program], { env, stdio: ['ignore', 'pipe', 'inherit'] });
+const run = async (program: string, env: Environment) => {
+  const child = spawn(process.execPath, [fileURLToPath(new URL(program, standalone))], {
+    env,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   const exited = once(child, 'exit');
   let output = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
@@ -34,12 +37,12 @@ type Ends = (() => Promise<void>)[];
 const ownEnds: Ends = [];
 const sharedEnds: Ends = [];
 
-const start = async (more: Environment, ends: Ends) => {
+const start = async (more: Environment, ends: Ends, program = 'src/main.js') => {
   const dataDir = await mkdtemp(join(tmpdir(), 'ordermill-portal-'));
   await chmod(dataDir, 0o711); // for the user that runs PostgreSQL when the tests run as root
   const fixed = { PATH: process.env['PATH'] ?? '', DATA_DIR: dataDir, DISPATCH_DELAY_MS: '400', DELIVERY_DELAY_MS: '600' };
   const env = { ...fixed, PORT: '0', ...more };
-  let running = await run(env);
+  let running = await run(program, env);
   const { url } = running;
   ends.push(async () => {
     await running.end();
@@ -51,7 +54,7 @@ const start = async (more: Environment, ends: Ends) => {
     dataDir,
     goAway: () => running.end(),
     comeBack: async (): Promise<void> => {
-      running = await run({ ...env, PORT: new URL(url).port });
+      running = await run(program, { ...env, PORT: new URL(url).port });
     },
   };
 };
@@ -60,8 +63,8 @@ export type Shop = Awaited<ReturnType<typeof start>>;
 
 const endAll = async (ends: Ends): Promise<void> => void (await Promise.all(ends.splice(0).map((end) => end())));
 
-/** Starts Ordermill with the portal in its own process. */
-export const openShop = (more: Environment): Promise<Shop> => start(more, ownEnds);
+/** Starts Ordermill with the portal in its own process. `program` is another built file of the standalone. */
+export const openShop = (more: Environment, program?: string): Promise<Shop> => start(more, ownEnds, program);
 
 /** Stops the shops of `openShop`. Call it in `after`, because an idle shop still polls its database. */
 export const closeShops = (): Promise<void> => endAll(ownEnds);

@@ -8,12 +8,13 @@ import { useDeliverOrder, useHoldOrder, useReleaseOrder } from '../../api/shop.j
 import { ConfirmDialog } from '../../components/dialog.js';
 import { toast } from '../../components/toasts.js';
 import { isInParcels, piecesLeft } from '../../format/pieces.js';
-import { approverNames, awaitsOnlyApprovals, isPartlySent, orderName } from '../../format/words.js';
+import { awaitsOnlyApprovals, isPartlySent, orderName } from '../../format/words.js';
 import { Notice } from '../ops/parts.js';
 import type { OrderProps } from '../order-view.js';
 import { type Field, FormDialog, noteField, required, useAsOpened, withNote } from './form-dialog.js';
 import { PiecesField, usePieces } from './pieces-field.js';
 import { hasOtherRefund } from './refund-suggestion.js';
+import { approverNames } from './words.js';
 
 export const isPaidAndOpen = (order: OrderResponse): boolean => order.status === 'confirmed' || isPartlySent(order);
 

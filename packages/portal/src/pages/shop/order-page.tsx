@@ -6,7 +6,7 @@ import { CopyIcon } from '../../components/copy-button.js';
 import { PageHeader, Panel, useIsNarrow } from '../../components/page.js';
 import { dateAndTime } from '../../format/dates.js';
 import { refundableOf, showMoney } from '../../format/money.js';
-import { approverNames, awaitsOnlyApprovals, customerName } from '../../format/words.js';
+import { awaitsOnlyApprovals } from '../../format/words.js';
 import { CancelOrder } from '../cancel-order.js';
 import { Notice } from '../ops/parts.js';
 import { DeliveryPanel } from '../order-details.js';
@@ -41,6 +41,7 @@ import { NotesPanel } from './notes-panel.js';
 import { BackLink } from './order-link.js';
 import { PrintSlips } from './packing-slips.js';
 import { CancelReturn, OpenReturn, ReceiveReturn } from './return-actions.js';
+import { approverNames, customerName } from './words.js';
 
 /** An order, for the merchant. */
 export const OrderPage = (): ReactNode => <LoadedOrder>{(view) => <Order {...view} />}</LoadedOrder>;

@@ -8,15 +8,16 @@ import { Message } from '../../components/message.js';
 import { PageHeader, useIsNarrow } from '../../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
 import { Money, StatusBadge } from '../../components/values.js';
-import { dateAndTime, dayWindow, periodProblem } from '../../format/dates.js';
+import { dateAndTime, dayWindow } from '../../format/dates.js';
+import { periodProblem } from '../../format/periods.js';
 import { isZero } from '../../format/money.js';
 import { paymentStatuses } from '../../format/payments.js';
-import { choicesOf, customerName, orderBadge, orderStatuses, orderTitle } from '../../format/words.js';
+import { choicesOf, orderBadge, orderStatuses, orderTitle } from '../../format/words.js';
 import { Loaded, SearchField } from '../ops/parts.js';
 import { OrderLink } from './order-link.js';
 import { ExportButtons, PeriodFields } from './period.js';
 import { searchTextOf } from './slip-code.js';
-import { orderPaymentBadge } from './words.js';
+import { customerName, orderPaymentBadge } from './words.js';
 
 const held = 'on-hold';
 

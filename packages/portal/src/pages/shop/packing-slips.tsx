@@ -7,9 +7,10 @@ import { useSession } from '../../api/session.js';
 import { addressText, oneLine } from '../../format/address.js';
 import { dateOnly } from '../../format/dates.js';
 import { piecesLeft } from '../../format/pieces.js';
-import { customerName, isPartlySent, orderName } from '../../format/words.js';
+import { isPartlySent, orderName } from '../../format/words.js';
 import { barcodeOf } from './barcode.js';
 import { compact, slipCodeOf } from './slip-code.js';
+import { customerName } from './words.js';
 
 interface PrintSlipsProps {
   readonly orders: readonly OrderResponse[];

@@ -9,13 +9,15 @@ import { partlySentQuery } from '../../api/fulfilment.js';
 import { heldOrdersQuery, toSendQuery } from '../../api/shop.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { Money, RelativeTime } from '../../components/values.js';
-import { calendarDay, dateAndTime, dateOnly, dayWindow } from '../../format/dates.js';
+import { dateAndTime, dateOnly, dayWindow } from '../../format/dates.js';
+import { calendarDay } from '../../format/periods.js';
 import { manualRefund } from '../../format/payments.js';
-import { approverNames, awaitsOnlyApprovals, customerName, sentence } from '../../format/words.js';
+import { awaitsOnlyApprovals, sentence } from '../../format/words.js';
 import { Loaded } from '../ops/parts.js';
 import { endedDisputeTitle } from './dispute-case.js';
 import { OrderLink } from './order-link.js';
 import { TotalsPanel } from './totals-panel.js';
+import { approverNames, customerName } from './words.js';
 
 /** What waits for the merchant, and the money of the last days. */
 export const TodayPage = (): ReactNode => {

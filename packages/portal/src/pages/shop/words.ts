@@ -2,8 +2,15 @@ import type { OrderResponse, Refund } from '@ordermill/contracts';
 import { oneLine } from '../../format/address.js';
 import { isZero, lessVoucher } from '../../format/money.js';
 import { disputed, onCredit, partlyRefunded, paymentStatuses, refundMoney, refundOpen } from '../../format/payments.js';
-import { type Badge, customerName, orderName } from '../../format/words.js';
+import { type Badge, orderName } from '../../format/words.js';
 import { hasOtherRefund } from './refund-suggestion.js';
+
+export const customerName = ({ customer, shippingAddress, userId }: OrderResponse): string =>
+  oneLine(customer?.name ?? shippingAddress?.name ?? customer?.email ?? userId);
+
+/** The services that have not approved the order yet, such as `fraud and inventory`. Empty if there is none. */
+export const approverNames = ({ pendingApprovals = [] }: OrderResponse): string =>
+  new Intl.ListFormat('en-GB').format(pendingApprovals);
 
 /** For lists, which know only what the order knows about its payment. */
 export const orderPaymentBadge = (
