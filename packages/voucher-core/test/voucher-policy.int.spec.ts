@@ -10,7 +10,7 @@ import { AdvanceVoucher } from '../src/application/advance-voucher.js';
 import { ApplyVoucherPolicy, DefaultVoucherPolicy } from '../src/application/apply-voucher-policy.js';
 import { voucherModule, type VoucherPolicy, type VoucherRule } from '../src/index.js';
 
-const settings: VoucherRule = { threshold: '100.00', value: '5.00', currency: 'EUR', timeToLive: 86_400_000 };
+const settings = { threshold: '100.00', value: '5.00', currency: 'EUR', timeToLive: 86_400_000 };
 const ruleAbove = (threshold: number): VoucherRule => ({ ...settings, threshold: String(threshold), value: '12' });
 const answering = (answer: unknown): VoucherPolicy => ({ ruleFor: () => Promise.resolve(answer as VoucherRule) });
 
