@@ -24,10 +24,10 @@
 {{- fail (printf "Set images.%s to the image that runs the service %s" . .) }}
 {{- end }}
 {{- end }}
-{{- $services := include "ordermill.allServices" . | splitList " " }}
+{{- $programs := print (include "ordermill.upstreams" .) " webhook gateway" | splitList " " }}
 {{- range $name, $_ := .Values.images }}
-{{- if not (has $name $services) }}
-{{- fail (printf "images.%s: there is no such service. Add it to extraServices, or use one of: %s" $name (join ", " $services)) }}
+{{- if not (has $name $programs) }}
+{{- fail (printf "images.%s: there is no such service. Add it to extraServices, or use one of: %s" $name (join ", " $programs)) }}
 {{- end }}
 {{- end }}
 {{- $groups := concat $ownGroups (.Values.extraServices | default list) }}

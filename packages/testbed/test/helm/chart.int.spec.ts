@@ -82,6 +82,12 @@ describe('the Helm chart', () => {
     expect(scaled).to.include('queueName: ordermill.order').and.not.include('queueName: ordermill.gift-cards');
   });
 
+  it("runs the gateway and the operations service from a team's own image too", async () => {
+    const rendered = await render('--set', 'images.gateway=my-shop:1,images.operations=my-shop:1');
+    const own = podsOf(rendered).flatMap(({ containers }) => containers.filter(({ image }) => image === 'my-shop:1'));
+    expect(own.map(({ args }) => args)).to.have.deep.members([['gateway'], ['operations']]);
+  });
+
   it("says what to change when the names of a team's own services do not fit", async () => {
     for (const [values, message] of [
       ['extraServices={inventory}', 'Set images.inventory'],
