@@ -14,7 +14,7 @@ describe('An order that waits for approvals', () => {
 
   before(async function () {
     skipWithoutBrowser(this);
-    shop = await openShop({ ORDER_APPROVALS: 'inventory,fraud' }, 'test/support/approving-shop.js');
+    shop = await openShop({ ORDER_APPROVALS: 'inventory,fraud' }, 'test/support/approving-shop-program.js');
     const { id } = await customerOf(shop.url).place({ amount: '50.00', description: 'test' });
     order = await customerOf(shop.url).reaching(id, 'confirmed');
   });
