@@ -36,7 +36,7 @@ await change('packages/contracts/src/events/definition.ts', (text) => {
   return `${text.slice(0, end)}  ${name}: '/api/${name}',\n${text.slice(end)}`;
 });
 
-for (const file of ['package.json', 'tsconfig.json', 'src/main.ts'])
+for (const file of ['README.md', 'package.json', 'tsconfig.json', 'src/main.ts'])
   await change(`packages/voucher-service/${file}`, renamed, `packages/${name}-service/${file}`);
 await change('packages/voucher-core/tsconfig.json', renamed, `packages/${name}-core/tsconfig.json`);
 await change(
