@@ -79,7 +79,7 @@ export {
   wireService,
 } from './service/module.js';
 export type { Routers } from './service/routers.js';
-export type { Resolve, Token, Wiring } from './service/wiring.js';
+export { ReplacedBindings, type Resolve, type Token, type Wiring } from './service/wiring.js';
 export type { ErasureSql, OperatedDatabase, PersonalData } from './service/operated.js';
 export { runProgram, runService, type RunServiceOptions } from './service/run-service.js';
 export { createService } from './service/create-service.js';

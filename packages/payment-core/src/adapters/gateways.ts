@@ -1,6 +1,13 @@
 import { Database } from '@ordermill/eventing/event-sourcing';
 import { Clock } from '@ordermill/kernel';
-import { type Background, ConfigurationError, type Resolve, type ServiceModule, type Wiring } from '@ordermill/service-kit';
+import {
+  type Background,
+  ConfigurationError,
+  ReplacedBindings,
+  type Resolve,
+  type ServiceModule,
+  type Wiring,
+} from '@ordermill/service-kit';
 import { Stripe } from 'stripe';
 import type { z } from 'zod';
 import { PaymentGateway } from '../application/ports.js';
@@ -47,7 +54,12 @@ export const wireGateway = (
 /** The routes and background work of the chosen gateway. Throws ConfigurationError if the bound gateway does not suit the settings. */
 export const gatewayAdapters = (get: Resolve): GatewayAdapters => {
   const choice = get(GatewayChoice);
-  const problem = findProblem(get(PaymentGateway), choice, get(PaymentHttpSettings));
+  const gateway = get(PaymentGateway);
+  // Before `custom` existed, a program could only swap the gateway by intercepting the calls of `wire`, under any setting.
+  const isIntercepted =
+    choice.setting !== 'custom' && !(gateway instanceof choice.type) && !get(ReplacedBindings).has(PaymentGateway);
+  if (isIntercepted) return choice.setting === 'stripe' ? { openRouter: stripeWebhook(get) } : {};
+  const problem = findProblem(gateway, choice, get(PaymentHttpSettings));
   if (problem !== undefined) throw new ConfigurationError([problem]);
   return choice.adapters(get);
 };

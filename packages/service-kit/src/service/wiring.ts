@@ -27,6 +27,12 @@ export interface Wiring {
 /** Returns the instance of a class or port. */
 export type Resolve = <Instance>(token: Token<Instance>) => Instance;
 
+/** Is bound in every service. With it, a module can check that its settings suit what an extension has replaced. */
+export abstract class ReplacedBindings {
+  /** Whether the token was bound more than once. */
+  abstract has(token: Token<unknown>): boolean;
+}
+
 interface Binding {
   /** The class that is created, for messages. */
   readonly name: string;
@@ -57,20 +63,26 @@ const idOf = <Instance>(token: Token<Instance>): ServiceIdentifier<Instance> => 
 
 const collectBindings = (wire: (wiring: Wiring) => void): Bindings => {
   const bindings = new Map<Token<unknown>, Binding>();
+  const replaced = new Set<Token<unknown>>();
+  const bind = (token: Token<unknown>, binding: Binding): void => {
+    if (bindings.has(token)) replaced.add(token);
+    bindings.set(token, binding);
+  };
   const bindClass = (token: Token<unknown>, type: Token<unknown>, needs: readonly Token<unknown>[]): void => {
     checkTokens('use() or provide()', [token, type, ...needs]);
-    bindings.set(token, { name: type.name, needs, create: (...parameters): unknown => Reflect.construct(type, parameters) });
+    bind(token, { name: type.name, needs, create: (...parameters): unknown => Reflect.construct(type, parameters) });
   };
   const wiring: Wiring = {
     use: (type, ...tokens) => bindClass(type, type, tokens),
     provide: (port, adapter, ...tokens) => bindClass(port, adapter, tokens),
     value: (token, instance) => {
       checkTokens('value()', [token]);
-      bindings.set(token, { name: token.name, needs: [], create: () => instance });
+      bind(token, { name: token.name, needs: [], create: () => instance });
     },
   };
   wiring.value(Clock, new SystemClock());
   wiring.value(IdGenerator, { next: newId });
+  wiring.value(ReplacedBindings, replaced);
   wire(wiring);
   return bindings;
 };
