@@ -74,7 +74,9 @@ describe('The console with EXTRA_SERVICES', () => {
     const databases = { ...(await shopWithOrderOf('ada', subject)), ...added };
     const erase = async (more: Readonly<Record<string, string>> = {}) => {
       const shop = await openShopConsole({ databases: { ...databases, ...more }, broker: 'postgres' });
-      return (await shop.call('DELETE', '/users/ada').finally(shop.close)).body;
+      const { body } = await shop.call('DELETE', '/users/ada');
+      await shop.close();
+      return body;
     };
     expect((await erase())['detail']).to.include('Redrive or discard these dead letters first: inventory.orders.');
     await ops.call('POST', '/dead-letters/discard', { service: 'inventory.orders' });
