@@ -76,7 +76,9 @@ export const holdReason = z.enum(['dispute', 'dispute_lost', 'admin']);
 const holdStep = order.extend({
   disputeId: textLike('du_1'),
   paymentVersion: z.int().optional(),
-  approver: z.string().optional().meta({ description: 'Only for an approval: the service that must approve the order.' }),
+  approver: textLike('inventory')
+    .optional()
+    .meta({ description: 'Only for an approval: the service that must approve the order.' }),
 });
 
 const held = holdStep.extend({
