@@ -17,8 +17,8 @@ import {
   extraServiceSettings,
   gatewaySettings,
   type UpstreamName,
-  upstreamNames,
   upstreamSettings,
+  urlSettingsOf,
 } from './settings.js';
 import { createHttpUpstream, type Upstream } from './upstream.js';
 
@@ -27,17 +27,15 @@ export const runGateway = (): Promise<never> => runProgram(gatewaySchema, run);
 
 const run = async (env: Environment, stopping: AbortSignal): Promise<void> => {
   const { EXTRA_SERVICES: extraNames } = readEnvironment(env, extraServiceSettings);
-  const urlSettings = upstreamSettings([...upstreamNames, ...extraNames]);
-  checkEnvironment(env, [gatewaySettings, urlSettings, authSettings, accessSettings, shopSettings]);
+  const extraUrlSettings = urlSettingsOf(extraNames);
+  checkEnvironment(env, [gatewaySettings, upstreamSettings, extraUrlSettings, authSettings, accessSettings, shopSettings]);
   const { HOST: host, PORT: port, LOG_LEVEL, DATABASE_URL } = readEnvironment(env, gatewaySettings);
   const log = createLogger(LOG_LEVEL, { service: 'gateway' });
   warnAboutStaticTokens(readEnvironment(env, authSettings), log);
-  const upstreamsOf = (names: readonly string[]): Record<string, Upstream> =>
-    Object.fromEntries(
-      readEnvironment(env, upstreamSettings(names)).map(([name, urls]) => [name, createHttpUpstream({ name, urls, log })]),
-    );
-  const upstreams = upstreamsOf(upstreamNames) as Record<UpstreamName, Upstream>;
-  const extraUpstreams = upstreamsOf(extraNames);
+  const upstreamsOf = (settings: typeof upstreamSettings): Record<string, Upstream> =>
+    Object.fromEntries(readEnvironment(env, settings).map(([name, urls]) => [name, createHttpUpstream({ name, urls, log })]));
+  const upstreams = upstreamsOf(upstreamSettings) as Record<UpstreamName, Upstream>;
+  const extraUpstreams = upstreamsOf(extraUrlSettings);
   const accessControl = createAccessControl({ env, databaseUrl: DATABASE_URL, log, stopping });
   await serve({ host, port, log, stopping, steps: [['sessions', () => accessControl.close()]] }, (answerWith) => {
     answerWith(

@@ -24,13 +24,16 @@ export type UpstreamName = ServiceName | 'operations';
 /** `ORDER_URL`, `EVENT_STORE_URL`, … */
 const variableOf = (name: string): string => `${name.replaceAll('-', '_').toUpperCase()}_URL`;
 
-export const upstreamNames: readonly UpstreamName[] = [...serviceNames, 'operations'];
+const upstreamNames: readonly UpstreamName[] = [...serviceNames, 'operations'];
 
 /** The URLs of the replicas of these services, by name. */
-export const upstreamSettings = (names: readonly string[]) =>
+export const urlSettingsOf = (names: readonly string[]) =>
   z
     .object(Object.fromEntries(names.map((name) => [variableOf(name), serviceUrls])))
     .transform((env) => names.map((name) => [name, env[variableOf(name)] ?? []] as const));
+
+/** The URLs of the shop's own services. */
+export const upstreamSettings = urlSettingsOf(upstreamNames);
 
 /** The names of a team's own services. */
 export const extraServiceSettings = z.object({ EXTRA_SERVICES: serviceNamesSetting });

@@ -24,7 +24,7 @@ type GatewayAdapters = Pick<ReturnType<ServiceModule['adapters']>, 'openRouter' 
 
 /** What PAYMENT_GATEWAY has chosen. */
 abstract class GatewayChoice {
-  /** Undefined if the variable is not set. A gateway that an extension binds then replaces the simulated one, as any later binding does. */
+  /** A gateway that an extension binds replaces the simulated one, as any later binding does, so development needs no setting. */
   abstract readonly setting: string | undefined;
   /** The class that `wireGateway` has bound. An extension may have replaced it. */
   abstract readonly type: abstract new (...parameters: never[]) => object;
@@ -97,8 +97,8 @@ const findProblem = (
   if (setting === 'custom' && !isReplaced)
     return 'PAYMENT_GATEWAY is custom, but no PaymentGateway is bound. Bind yours in the wire() of extendService(paymentModule, …), and run the module that it returns.';
   if (!isReplaced) return undefined;
-  if (setting !== undefined && setting !== 'custom')
-    return `PAYMENT_GATEWAY is ${setting}, but your own PaymentGateway is bound. Set PAYMENT_GATEWAY=custom, or remove the binding.`;
+  if (setting === 'stripe')
+    return 'PAYMENT_GATEWAY is stripe, but your own PaymentGateway is bound. Set PAYMENT_GATEWAY=custom, or remove the binding.';
   return findMissingMethod(gateway, cardEntry);
 };
 

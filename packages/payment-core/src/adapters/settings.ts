@@ -35,7 +35,7 @@ export const paymentSettings = z
       .toUpperCase()
       .refine((code) => currencyDecimals.has(code), 'must be an active ISO 4217 code')
       .default('EUR'),
-    PAYMENT_GATEWAY: z.enum(gateways, `must be one of ${gateways.join(', ')}`).optional(),
+    PAYMENT_GATEWAY: z.enum(gateways, `must be one of ${gateways.join(', ')}`).default('simulated'),
     GATEWAY_DELAY_MS: millisecondsSetting(0),
     GATEWAY_FAILURE_RATE: z
       .string()
@@ -69,7 +69,7 @@ export const paymentSettings = z
     path: ['PAYMENT_POLICY'],
     message: `must be ${productionPolicies.join(' or ')} while NODE_ENV is production`,
   })
-  .refine(({ NODE_ENV, PAYMENT_GATEWAY = 'simulated' }) => NODE_ENV !== 'production' || PAYMENT_GATEWAY !== 'simulated', {
+  .refine(({ NODE_ENV, PAYMENT_GATEWAY }) => NODE_ENV !== 'production' || PAYMENT_GATEWAY !== 'simulated', {
     path: ['PAYMENT_GATEWAY'],
     message: 'must be stripe while NODE_ENV is production, or custom if you bind your own PaymentGateway',
   })

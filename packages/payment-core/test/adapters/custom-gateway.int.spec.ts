@@ -41,9 +41,9 @@ describe('The start with a gateway of your own', () => {
     expect(start(paymentModule, hosted)).to.throw('PAYMENT_GATEWAY is custom, but no PaymentGateway is bound');
   });
 
-  it('fails if PAYMENT_GATEWAY names another gateway', () => {
-    for (const env of [{ PAYMENT_GATEWAY: 'simulated' }, { PAYMENT_GATEWAY: 'stripe', STRIPE_SECRET_KEY: 'sk_test_1' }])
-      expect(start(withGateway(complete), env)).to.throw('Set PAYMENT_GATEWAY=custom');
+  it('fails if PAYMENT_GATEWAY names Stripe', () => {
+    const env = { PAYMENT_GATEWAY: 'stripe', STRIPE_SECRET_KEY: 'sk_test_1' };
+    expect(start(withGateway(complete), env)).to.throw('Set PAYMENT_GATEWAY=custom');
   });
 
   it('succeeds for a program that intercepts the binding, as was needed in 0.3.0', () => {
