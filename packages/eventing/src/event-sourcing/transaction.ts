@@ -95,6 +95,8 @@ export class Transaction {
   readonly writes = new Map<Write, readonly unknown[]>();
   /** Rows by view, and in each by primary key: only the last one counts. */
   readonly views = new Map<EntitySchema, Map<string, object>>();
+  /** True once its work has ended. Nothing that is added afterwards is written. */
+  isClosed = false;
 
   /** `isRepeated`: an earlier attempt met a conflict, so everything must be read again. */
   constructor(readonly isRepeated = false) {}

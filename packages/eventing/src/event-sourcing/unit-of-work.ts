@@ -75,7 +75,7 @@ export class PostgresUnitOfWork extends Inbox {
   /** Runs `work` in the ambient transaction, or in a new one that commits when `work` has resolved. */
   async run<T>(work: (transaction: Transaction) => Promise<T>): Promise<T> {
     const ambient = this.ambient.getStore();
-    if (ambient) return work(ambient.transaction);
+    if (ambient) return join(ambient.transaction, work);
     let late = Infinity;
     for (let conflicts = 0; ; conflicts += 1) {
       // A second conflict suggests heavy contention, so back off.
@@ -83,9 +83,11 @@ export class PostgresUnitOfWork extends Inbox {
       const transaction = new Transaction(conflicts > 0);
       try {
         const result = await this.ambient.run({ transaction }, () => work(transaction));
+        transaction.isClosed = true;
         await this.commit(transaction);
         return result;
       } catch (error) {
+        transaction.isClosed = true;
         if (!(error instanceof ConcurrencyConflict)) throw error;
         late = Math.min(late, performance.now() + longestConflictMs);
         if (performance.now() >= late)
@@ -269,6 +271,20 @@ export class PostgresUnitOfWork extends Inbox {
     return definition;
   }
 }
+
+/** Rejects if the transaction ends before `work` does, because changes that come too late are never written. */
+const join = async <T>(transaction: Transaction, work: (transaction: Transaction) => Promise<T>): Promise<T> => {
+  if (!transaction.isClosed) {
+    const result = await work(transaction);
+    if (isOpen(transaction)) return result;
+  }
+  throw new Error(
+    'The transaction ended before this call did, so its changes may be missing. Await the call in its handler or route',
+  );
+};
+
+/** A function, because TypeScript assumes that `isClosed` does not change after a check. */
+const isOpen = ({ isClosed }: Transaction): boolean => !isClosed;
 
 const firstTry = (): number => 1;
 

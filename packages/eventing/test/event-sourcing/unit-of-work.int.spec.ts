@@ -27,6 +27,17 @@ describe('PostgresUnitOfWork', () => {
     expect(await service.balances()).to.deep.equal(['a', 'b', 'c'].map((id) => ({ id, balance: 1 })));
   });
 
+  it('rejects a change that a handler has not awaited, instead of dropping it silently', async () => {
+    const outcomes: Promise<unknown>[] = [];
+    const credit1 = () => creditingOne(service)({ subject: 'a' });
+    await service.unitOfWork.once([message('a')], async () => {
+      const afterwards = new Promise((resolve) => setImmediate(resolve)).then(credit1);
+      outcomes.push(credit1().catch(String), afterwards.catch(String));
+    });
+    for (const outcome of await Promise.all(outcomes)) expect(outcome).to.contain('Await the call');
+    expect(await service.balances()).to.deep.equal([]);
+  });
+
   it('handles messages with the same id from different sources', async () => {
     await service.unitOfWork.once([message('a', '1'), { ...message('a', '1'), source: '/third' }], creditingOne(service));
     expect(await service.balances()).to.deep.equal([{ id: 'a', balance: 2 }]);
