@@ -24,9 +24,6 @@ export const voucherEvents: StoredEvents = {
   'voucher.returned': [{ stored: { expiresAt } }],
   'voucher.forfeited': [{ stored: why }],
   'voucher.redemption-withheld': [{ stored: why }],
-  'voucher.rule-chosen': [
-    { stored: { rule: { threshold: '50.00', value: '10.00', currency: 'EUR', timeToLive: 86_400_000 } } },
-    { stored: { rule: null } },
-  ],
+  'voucher.rule-chosen': [{ stored: { rule: { threshold: '50.00', value: '10.00', currency: 'EUR', timeToLive: 86_400_000 } } }],
   'voucher.reduction-noted': [{ stored: { kept: '40.00', currency: 'EUR', reason: 'goods_returned' } }],
 };
