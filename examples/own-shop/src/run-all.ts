@@ -3,9 +3,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { useFakePaywell } from './development.js';
+import { withBuiltIn } from './modules.js';
 import { services, useDefaults } from './services.js';
 
-const allNames = ['order', 'event-store', 'operations', ...services.map(({ name }) => name)];
+const allNames = [...withBuiltIn(services).keys(), 'operations'];
 const names = process.argv.length > 2 ? process.argv.slice(2) : ['gateway', ...allNames];
 const urlSettingOf = (name: string): string => `${name.toUpperCase().replaceAll('-', '_')}_URL`;
 
