@@ -26,9 +26,11 @@ export const inventory = defineTypeOrmService({
     eventing
       .consumer('orders', { ordered: true })
       .on('order.created', ({ subject, data }) => reservations.reserve(subject, data.items))
+      .on('order.sent', ({ subject, data }) => reservations.markOrderSent(subject, data))
+      .on('order.parcel-sent', ({ subject, data }) => reservations.markSent(subject, data.lines))
       .on('order.cancelled', ({ subject }) => reservations.release(subject))
       .on('order.items-cancelled', ({ subject, data }) => reservations.release(subject, data.lines))
-      .on('order.return-received', ({ subject, data }) => reservations.release(subject, data.lines));
+      .on('order.return-received', ({ subject, data }) => reservations.receiveReturn(subject, data.lines));
     return { router: stockRoutes(get) };
   },
 });

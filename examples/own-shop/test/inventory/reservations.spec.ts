@@ -43,12 +43,52 @@ describe('Reservations', () => {
     expect(verdicts.approve.called).to.equal(true);
   });
 
-  it('put returned pieces back, and only the rest after a cancellation', async () => {
+  it('put cancelled pieces back, and only the rest when the order is cancelled', async () => {
     const { stock, reservations } = setUp();
     await reservations.reserve('order-1', [item('TEAPOT', 1), item('MUG', 3)]);
     await reservations.release('order-1', [{ line: 1, quantity: 2 }]);
     expect(stock.available).to.deep.equal({ MUG: 4, TEAPOT: 0 });
     await reservations.release('order-1');
     expect(stock.available).to.deep.equal({ MUG: 5, TEAPOT: 1 });
+  });
+
+  it('put nothing back if the order is cancelled after it was sent', async () => {
+    const { stock, reservations } = setUp();
+    await reservations.reserve('order-1', [item('MUG', 3)]);
+    await reservations.markOrderSent('order-1', {});
+    await reservations.release('order-1');
+    expect(stock.available).to.deep.equal({ MUG: 2, TEAPOT: 1 });
+  });
+
+  it('put back only the unsent pieces if the order is cancelled after some parcels', async () => {
+    const { stock, reservations } = setUp();
+    await reservations.reserve('order-1', [item('TEAPOT', 1), item('MUG', 3)]);
+    await reservations.markOrderSent('order-1', { inParcels: true });
+    await reservations.markSent('order-1', [{ line: 1, quantity: 1 }]);
+    await reservations.markSent('order-1', [{ line: 1, quantity: 1 }]);
+    await reservations.release('order-1');
+    expect(stock.available).to.deep.equal({ MUG: 3, TEAPOT: 1 });
+  });
+
+  it('put returned pieces back, and keep the unsent pieces reserved', async () => {
+    const { stock, reservations } = setUp();
+    const oneMug = [{ line: 0, quantity: 1 }];
+    await reservations.reserve('order-1', [item('MUG', 3)]);
+    await reservations.markSent('order-1', oneMug);
+    await reservations.receiveReturn('order-1', oneMug);
+    expect(stock.available).to.deep.equal({ MUG: 3, TEAPOT: 1 });
+    await reservations.release('order-1');
+    expect(stock.available).to.deep.equal({ MUG: 5, TEAPOT: 1 });
+  });
+
+  it('put back a return of an order that was sent whole, except for items without a SKU', async () => {
+    const { stock, reservations } = setUp();
+    await reservations.reserve('order-1', [{ name: 'card', price: '1.00', quantity: 1 }, item('MUG', 3)]);
+    await reservations.markOrderSent('order-1', {});
+    await reservations.receiveReturn('order-1', [
+      { line: 0, quantity: 1 },
+      { line: 1, quantity: 2 },
+    ]);
+    expect(stock.available).to.deep.equal({ MUG: 4, TEAPOT: 1 });
   });
 });

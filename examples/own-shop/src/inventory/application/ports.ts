@@ -17,7 +17,7 @@ export abstract class StockRepository {
   abstract addSku(sku: string): Promise<void>;
   abstract findAdjustment(id: string): Promise<Adjustment | undefined>;
   abstract saveAdjustment(adjustment: Adjustment): Promise<void>;
-  /** Empty if nothing is reserved for the order. */
+  /** The pieces of each line that are neither sent nor cancelled. Empty if the order never had a reservation. */
   abstract readReservation(orderId: string): Promise<readonly Pieces[]>;
   abstract saveReservation(orderId: string, pieces: readonly Pieces[]): Promise<void>;
 }

@@ -1,5 +1,5 @@
 import type { LineQuantity, OrderItem } from '@ordermill/contracts';
-import { findShortage, type Pieces, putBack, splitReservation, takeOut } from '../domain/stock.js';
+import { findShortage, type Pieces, putBack, splitReservation, takeOut, withSkus } from '../domain/stock.js';
 import type { OrderVerdicts, StockRepository } from './ports.js';
 
 /** Takes an order's pieces out of the stock, and puts them back if the customer does not keep them. */
@@ -20,14 +20,32 @@ export class Reservations {
     await this.verdicts.approve(orderId);
   }
 
-  /** Puts the pieces of these lines back. Without lines, it puts back all that the order still has. */
+  /** Ends the reservation of all pieces, unless the order is sent in parcels, which name their own pieces. */
+  async markOrderSent(orderId: string, { inParcels }: { readonly inParcels?: boolean }): Promise<void> {
+    if (!inParcels) await this.markSent(orderId, await this.stock.readReservation(orderId));
+  }
+
+  /** Ends the reservation of pieces that have left, so that a later cancellation does not offer them for sale again. */
+  async markSent(orderId: string, lines: readonly LineQuantity[]): Promise<void> {
+    const { kept } = splitReservation(await this.stock.readReservation(orderId), lines);
+    await this.stock.saveReservation(orderId, kept);
+  }
+
+  /** Puts the cancelled pieces of these lines back. Without lines, it puts back all pieces that have not been sent. */
   async release(orderId: string, lines?: readonly LineQuantity[]): Promise<void> {
     const reserved = await this.stock.readReservation(orderId);
-    const { freed, kept } = splitReservation(reserved, lines ?? reserved);
-    if (freed.length === 0) return;
-    const levels = await this.stock.lock(freed.map(({ sku }) => sku));
-    await this.stock.save(putBack(freed, levels));
+    const { named, kept } = splitReservation(reserved, lines ?? reserved);
+    await this.restock(named);
     await this.stock.saveReservation(orderId, kept);
+  }
+
+  async receiveReturn(orderId: string, lines: readonly LineQuantity[]): Promise<void> {
+    await this.restock(withSkus(lines, await this.stock.readReservation(orderId)));
+  }
+
+  private async restock(pieces: readonly Pieces[]): Promise<void> {
+    const levels = await this.stock.lock(pieces.map(({ sku }) => sku));
+    await this.stock.save(putBack(pieces, levels));
   }
 }
 

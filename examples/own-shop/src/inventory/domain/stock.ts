@@ -31,21 +31,31 @@ const change = (pieces: readonly Pieces[], stock: StockLevels, sign: 1 | -1): St
   return changed;
 };
 
-/** Splits a reservation into the pieces that these lines free, and those that stay reserved. It never frees more than was reserved. */
+/**
+ * Splits a reservation into the pieces that these lines name, at most as many as are reserved, and those that stay reserved.
+ * A line without pieces stays in the reservation, because a return needs its SKU.
+ */
 export const splitReservation = (
   reserved: readonly Pieces[],
   lines: readonly Omit<Pieces, 'sku'>[],
-): { readonly freed: readonly Pieces[]; readonly kept: readonly Pieces[] } => {
-  const freed: Pieces[] = [];
+): { readonly named: readonly Pieces[]; readonly kept: readonly Pieces[] } => {
+  const named: Pieces[] = [];
   const kept: Pieces[] = [];
   for (const pieces of reserved) {
-    const named = lines.find(({ line }) => line === pieces.line)?.quantity ?? 0;
-    const quantity = Math.min(named, pieces.quantity);
-    if (quantity > 0) freed.push({ ...pieces, quantity });
-    if (quantity < pieces.quantity) kept.push({ ...pieces, quantity: pieces.quantity - quantity });
+    const wanted = lines.find(({ line }) => line === pieces.line)?.quantity ?? 0;
+    const quantity = Math.min(wanted, pieces.quantity);
+    if (quantity > 0) named.push({ ...pieces, quantity });
+    kept.push({ ...pieces, quantity: pieces.quantity - quantity });
   }
-  return { freed, kept };
+  return { named, kept };
 };
+
+/** Adds the SKUs to these lines, and leaves out the lines that needed no stock. */
+export const withSkus = (lines: readonly Omit<Pieces, 'sku'>[], reserved: readonly Pieces[]): readonly Pieces[] =>
+  lines.flatMap(({ line, quantity }) => {
+    const sku = reserved.find((pieces) => pieces.line === line)?.sku;
+    return sku === undefined ? [] : [{ line, sku, quantity }];
+  });
 
 /** The stock of a SKU after a delivery, or after a loss with a negative quantity. */
 export const adjust = (available: number, quantity: number): number => {
