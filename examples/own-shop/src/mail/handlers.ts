@@ -2,7 +2,7 @@ import { type JobContext, RetryAfter } from '@ordermill/eventing';
 import type { ShopEventing, TypeOrmUnitOfWork } from '@ordermill/service-kit';
 import { z } from 'zod';
 import type { Mailer } from './mailer.js';
-import { type Message, shipmentMessage, voucherMessage } from './messages.js';
+import { type Message, shipmentMessage, trackingMessage, voucherMessage } from './messages.js';
 import { RecipientEntity } from './recipients.js';
 
 export const mailEvents = { 'mail.address-expired': z.object({}) };
@@ -30,12 +30,24 @@ export const keepAddresses = (eventing: MailEventing): void => {
     await eventing.schedule(tx, { ...expiry(orderId, keepAtMostMs), ifExists: 'keep' });
   });
   eventing.on('order.delivered', ({ subject }, tx) => eventing.schedule(tx, expiry(subject, keepAfterEndMs)));
-  eventing.on('order.cancelled', ({ subject }, tx) => eventing.schedule(tx, expiry(subject, keepAfterEndMs)));
+  eventing.on('order.cancelled', async ({ subject: orderId }, tx) => {
+    await tx.upsert(RecipientEntity, { orderId, isOrderCancelled: true }, ['orderId']);
+    await eventing.schedule(tx, expiry(orderId, keepAfterEndMs));
+  });
+  eventing.on('voucher.revoked', ({ subject }, tx) =>
+    tx.update(RecipientEntity, { orderId: subject }, { isVoucherRevoked: true }),
+  );
   eventing.on('mail.address-expired', ({ subject }, tx) => tx.delete(RecipientEntity, { orderId: subject }));
 };
 
+interface Cause {
+  readonly id: string;
+  readonly type: string;
+  readonly subject: string;
+}
+
 export const sendMails = (eventing: MailEventing, database: Pick<TypeOrmUnitOfWork, 'manager'>, mailer: Mailer): void => {
-  const send = async (event: { id: string; subject: string }, { postponements }: JobContext, message: Message): Promise<void> => {
+  const send = async (event: Cause, { postponements }: JobContext, message: Message): Promise<void> => {
     const recipient = await database.manager.findOneBy(RecipientEntity, { orderId: event.subject });
     if (recipient === null) {
       // Either this event has overtaken order.created, or the order is older than this service.
@@ -43,6 +55,9 @@ export const sendMails = (eventing: MailEventing, database: Pick<TypeOrmUnitOfWo
       console.warn(`mail: nothing was sent about order ${event.subject}, because its address is unknown`);
       return;
     }
+    // A mail that has waited for the mail server may no longer be true.
+    if (recipient.isOrderCancelled) return;
+    if (recipient.isVoucherRevoked && event.type === 'voucher.issued') return;
     if (recipient.email !== null) await mailer.send({ id: event.id, email: recipient.email, name: recipient.name, ...message });
   };
 
@@ -54,5 +69,6 @@ export const sendMails = (eventing: MailEventing, database: Pick<TypeOrmUnitOfWo
       if (!event.data.inParcels) await send(event, context, shipmentMessage(event.subject, event.data));
     })
     .on('order.parcel-sent', (event, context) => send(event, context, shipmentMessage(event.subject, event.data)))
+    .on('order.shipment-changed', (event, context) => send(event, context, trackingMessage(event.subject, event.data)))
     .on('voucher.issued', (event, context) => send(event, context, voucherMessage(event.subject, event.data)));
 };

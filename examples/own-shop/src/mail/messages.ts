@@ -15,6 +15,13 @@ interface Sent {
 export const shipmentMessage = (orderId: string, { number, shipment }: Sent): Message => {
   const order = `order #${orderNumberOf(orderId)}`;
   const subject = number === undefined ? `Your ${order} is on its way` : `Parcel ${number} of your ${order} is on its way`;
+  return withTracking(subject, shipment);
+};
+
+export const trackingMessage = (orderId: string, { shipment }: Sent): Message =>
+  withTracking(`Your order #${orderNumberOf(orderId)} has new tracking details`, shipment);
+
+const withTracking = (subject: string, shipment: Sent['shipment']): Message => {
   const lines = [`${subject}.`];
   if (shipment?.carrier) lines.push(`Carrier: ${shipment.carrier}`);
   if (shipment?.trackingNumber) lines.push(`Tracking number: ${shipment.trackingNumber}`);

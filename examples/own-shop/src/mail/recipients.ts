@@ -5,6 +5,8 @@ export interface Recipient {
   orderId: string;
   email: string | null;
   name: string | null;
+  isOrderCancelled: boolean;
+  isVoucherRevoked: boolean;
 }
 
 export const RecipientEntity = new EntitySchema<Recipient>({
@@ -14,6 +16,8 @@ export const RecipientEntity = new EntitySchema<Recipient>({
     orderId: { name: 'order_id', type: 'text', primary: true },
     email: { type: 'text', nullable: true },
     name: { type: 'text', nullable: true },
+    isOrderCancelled: { name: 'is_order_cancelled', type: 'boolean', default: false },
+    isVoucherRevoked: { name: 'is_voucher_revoked', type: 'boolean', default: false },
   },
 });
 
@@ -24,5 +28,18 @@ export class CreateRecipients1770000000000 implements MigrationInterface {
 
   async down(runner: QueryRunner): Promise<void> {
     await runner.query('drop table recipients');
+  }
+}
+
+export class AddCancellations1770000000001 implements MigrationInterface {
+  async up(runner: QueryRunner): Promise<void> {
+    await runner.query(`
+      alter table recipients
+        add is_order_cancelled boolean not null default false,
+        add is_voucher_revoked boolean not null default false`);
+  }
+
+  async down(runner: QueryRunner): Promise<void> {
+    await runner.query('alter table recipients drop is_order_cancelled, drop is_voucher_revoked');
   }
 }

@@ -13,7 +13,7 @@ import { DataSource, type EntityManager } from 'typeorm';
 import { keepAddresses, type MailEventing, sendMails } from '../../src/mail/handlers.js';
 import { mail } from '../../src/mail/index.js';
 import { SmtpMailer } from '../../src/mail/mailer.js';
-import { CreateRecipients1770000000000, RecipientEntity } from '../../src/mail/recipients.js';
+import { AddCancellations1770000000001, CreateRecipients1770000000000, RecipientEntity } from '../../src/mail/recipients.js';
 import { TestSmtpServer } from './smtp-server.js';
 
 const minuteMs = 60_000;
@@ -43,7 +43,7 @@ describe('The mail service', () => {
       type: 'postgres',
       url: postgres.url,
       entities: [RecipientEntity],
-      migrations: [CreateRecipients1770000000000],
+      migrations: [CreateRecipients1770000000000, AddCancellations1770000000001],
       migrationsRun: true,
     }).initialize();
     cleanUps.push(() => dataSource.destroy());
@@ -94,6 +94,13 @@ describe('The mail service', () => {
     expect(smtp.mails.map(({ subject }) => subject?.slice(0, 8))).to.deep.equal(['Parcel 1', 'Parcel 2']);
   });
 
+  it('tells the customer about a corrected tracking number', async () => {
+    await publish('order.created', created);
+    await publish('order.shipment-changed', { ...order, shipment: { ...shipment, trackingNumber: 'PX456' } });
+    expect(smtp.mails).to.have.lengthOf(1);
+    expect(smtp.mails[0]?.text).to.contain('new tracking details').and.contain('Tracking number: PX456');
+  });
+
   it('tells the customer about a voucher, also if its event overtakes the order', async () => {
     await publish('voucher.issued', voucher);
     await publish('order.created', created);
@@ -110,6 +117,36 @@ describe('The mail service', () => {
     smtp.refusal = undefined;
     await eventing.advance(60 * minuteMs);
     expect(smtp.mails).to.have.lengthOf(1);
+  });
+
+  describe('while the mails for a shipment and a voucher wait for the mail server', () => {
+    beforeEach(async () => {
+      await publish('order.created', created);
+      smtp.refusal = { code: 451, text: '4.3.0 try again later' };
+      await publish('order.sent', order);
+      await publish('voucher.issued', voucher);
+    });
+
+    it('skips both if the order is cancelled', async () => {
+      await publish('order.cancelled', { ...order, reason: 'cancelled_by_user' });
+      smtp.refusal = undefined;
+      await eventing.advance(120 * minuteMs);
+      expect(smtp.mails).to.deep.equal([]);
+    });
+
+    it('skips the mail for the voucher if the voucher is revoked', async () => {
+      await publish('voucher.revoked', { ...voucher, reason: 'order_refunded' });
+      smtp.refusal = undefined;
+      await eventing.advance(120 * minuteMs);
+      expect(smtp.mails.map(({ subject }) => subject)).to.deep.equal([`Your order #${orderNumberOf(orderId)} is on its way`]);
+    });
+  });
+
+  it('sends nothing if the cancellation overtakes the order', async () => {
+    await publish('order.cancelled', { ...order, reason: 'cancelled_by_user' });
+    await publish('order.created', created);
+    await publish('order.sent', order);
+    expect(smtp.mails).to.deep.equal([]);
   });
 
   it('sends nothing about an order without an address, and warns only if the order is unknown', async () => {
