@@ -164,6 +164,24 @@ describe("A team's code beside the order service", () => {
     await Promise.all(Array.from({ length: 5 }, rejectAtOnce));
   });
 
+  it('counts a rejection after an approval only if the rejection was published first', async () => {
+    const [inOrder, overtaken] = [await place(), await place()];
+    for (const orderId of [inOrder, overtaken]) {
+      await publish('fraud', 'fraud.order-approved', orderId);
+      await historyWith(orderId, 'fraud.order-approved');
+    }
+    // As if another replica had handled the later answer first.
+    await orderPool.query(`update eventing.event_log set metadata = metadata || '{"sequence": "999999"}' where stream = $1`, [
+      `approvals-${overtaken}`,
+    ]);
+    for (const orderId of [inOrder, overtaken]) {
+      await publish('fraud', 'fraud.order-rejected', orderId);
+      await historyWith(orderId, 'fraud.order-rejected');
+    }
+    expect((await read().find({ orderId: inOrder })).status).not.to.equal('cancelled');
+    expect(await read().find({ orderId: overtaken })).to.include({ status: 'cancelled', cancelReason: 'rejected' });
+  });
+
   it('makes dead letters of an answer from another source, and of one for an unknown order', async () => {
     const orderId = await place();
     await publish('inventory', 'fraud.order-approved', orderId);

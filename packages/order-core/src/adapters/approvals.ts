@@ -23,7 +23,10 @@ export const approvalSubscriptions = (get: Resolve): Handlers => {
     };
     handlers[rejected.type] = async (event: CloudEvent<{ readonly reason: string | null }>) => {
       await answers.record(event);
-      await advanceOrder.reject(event.subject, approver, event.data.reason);
+      const { status } = await advanceOrder.reject(event.subject, approver, event.data.reason);
+      // Two replicas can handle a service's answers in the wrong order. An approval commits with its record, so the record is there now.
+      if (status !== 'cancelled' && (await answers.wasOvertaken(event)))
+        await advanceOrder.reject(event.subject, approver, event.data.reason, { wasOvertaken: true });
     };
   }
   return handlers;
@@ -42,6 +45,12 @@ export class PostgresApprovalAnswers {
   record(event: CloudEvent): Promise<void> {
     const stream = `${approvalsCategory}-${event.subject}`;
     return this.unitOfWork.run(async (transaction) => this.unitOfWork.record(transaction, stream, event));
+  }
+
+  /** Whether the service has other answers about this order, and published all of them after this one. */
+  async wasOvertaken({ subject, source, sequence }: CloudEvent): Promise<boolean> {
+    const others = (await this.read(subject)).filter((answer) => answer.source === source);
+    return others.length > 0 && others.every(({ version }) => version > Number(sequence));
   }
 
   async read(orderId: string): Promise<readonly HistoryEntry[]> {

@@ -104,11 +104,12 @@ export const listUnapprovedOrders = async (
   { minutes, limit }: { readonly minutes: number; readonly limit: number },
 ): Promise<UnapprovedOrders> => {
   if (!(await hasKeys(database))) return { oldest: [], total: 0 };
-  // The keys find the held orders without reading all orders. `order_changes` has those whose keys are not written yet.
+  // The keys find the held orders without reading all orders. `order_changes` has those whose keys are not written yet. After a
+  // migration it has every order, so only its newest rows are read.
   const rows = await database.query<Pick<Order, 'id' | 'status' | 'disputes'> & { readonly total: number }>({
     text: `select waiting.id, status, disputes, count(*) over ()::integer as total
            from (select id from order_keys where key = $1 and state = any($2)
-                 union select id::uuid from order_changes where id ~ $3) candidate
+                 union select id::uuid from (select id from order_changes order by position desc limit 1000) newest where id ~ $3) candidate
            cross join lateral (select id, status, disputes, created_at from orders where id = candidate.id offset 0) waiting
            where status in ('created', 'confirmed') and created_at <= now() - $4 * interval '1 minute'
              and exists (select from jsonb_each_text(disputes) hold where starts_with(hold.key, $5) and hold.value = 'open')

@@ -42,8 +42,8 @@ export class AdvanceOrder {
     return this.advance(orderId, { type: 'approve', approver });
   }
 
-  reject(orderId: string, approver: string, reason: string | null): Promise<Order> {
-    return this.advance(orderId, { type: 'reject', approver, detail: reason ?? undefined });
+  reject(orderId: string, approver: string, reason: string | null, { wasOvertaken = false } = {}): Promise<Order> {
+    return this.advance(orderId, { type: 'reject', approver, detail: reason ?? undefined, wasOvertaken });
   }
 
   /** `requestedBy` is the warehouse or an admin; absent for a timer, which does nothing when the step is not possible. */

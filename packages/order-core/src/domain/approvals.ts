@@ -26,8 +26,13 @@ export const approve = ({ approver, ...origin }: Origin & Approval, order: Order
 
 export interface Rejection extends Approval {
   readonly detail?: string | undefined;
+  /** True if it is the service's first answer, and a later approval was handled before it. */
+  readonly wasOvertaken?: boolean;
 }
 
-/** Nothing has been sent while an approval is pending, so the whole order can always be cancelled. */
-export const reject = ({ approver, ...command }: Origin & Rejection, order: Order): readonly OrderEvent[] =>
-  pendingApprovalsOf(order).includes(approver) ? cancel({ ...command, reason: 'rejected' }, order) : [];
+/** Nothing has been sent while an approval is pending. A rejection that was overtaken counts for as long as that is still true. */
+export const reject = ({ approver, wasOvertaken, ...command }: Origin & Rejection, order: Order): readonly OrderEvent[] => {
+  const isUnsent = order.status === 'created' || order.status === 'confirmed';
+  const counts = pendingApprovalsOf(order).includes(approver) || (wasOvertaken && isUnsent);
+  return counts ? cancel({ ...command, reason: 'rejected' }, order) : [];
+};

@@ -49,6 +49,15 @@ describe('An order that needs approvals', () => {
       expect(order.take(step)).to.deep.equal([]);
   });
 
+  it('is cancelled by a first answer that an approval has overtaken, unless it was sent meanwhile', () => {
+    const overtaken: Step = { type: 'reject', approver: 'fraud', wasOvertaken: true };
+    const [unsent, sent] = [paidOrder(), paidOrder()];
+    unsent.take(approve('fraud'));
+    for (const step of [approve('fraud'), approve('inventory'), { type: 'send' } as const]) sent.take(step);
+    expect(unsent.take(overtaken).map(({ type }) => type)).to.deep.equal(['order.cancelled']);
+    expect(sent.take(overtaken)).to.deep.equal([]);
+  });
+
   it("keeps its approvals through an admin's hold and release", () => {
     const order = paidOrder();
     order.take({ type: 'hold-by-admin' });
