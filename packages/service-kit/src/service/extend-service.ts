@@ -1,9 +1,10 @@
-import { type catalog as shopCatalog, servicePaths } from '@ordermill/contracts';
+import { type catalog as shopCatalog, type EventType, servicePaths } from '@ordermill/contracts';
 import type { OutputOf } from '@ordermill/eventing';
 import type { Catalog, CloudEvent, Handlers, Migration } from '@ordermill/eventing/event-sourcing';
+import { withDeadline } from '@ordermill/eventing/internal';
 import { ExplainedError } from '@ordermill/http-kit';
 import { z } from 'zod';
-import { checkKeys } from './check-keys.js';
+import { checkKeys, checkMigrations, checkNotAsync } from './checks.js';
 import { type Background, type ServiceAdapters, type ServiceModule, together } from './module.js';
 import { checkRoutes, type Routers } from './routers.js';
 import type { Resolve, Wiring } from './wiring.js';
@@ -22,12 +23,12 @@ export interface ServiceExtension<Settings = unknown, Events extends Catalog = N
   /** Adds bindings, or replaces those of the service. */
   wire?(wiring: Wiring, settings: Settings): void;
   /** Call `get` here and not inside a handler, so that a missing binding stops the start. */
-  adapters?(get: Resolve, base: BaseAdapters): ExtensionAdapters<NoInfer<Events>>;
+  adapters?(get: Resolve, base: BaseAdapters<NoInfer<Events>>): ExtensionAdapters<NoInfer<Events>>;
 }
 
 /** The handlers of the service that is extended, by type. */
-export interface BaseAdapters {
-  readonly handlers: Readonly<Record<string, (event: CloudEvent) => Promise<unknown>>>;
+export interface BaseAdapters<Events extends Catalog = NoEvents> {
+  readonly handlers: Readonly<Partial<Record<EventType | keyof Events, (event: CloudEvent) => Promise<unknown>>>>;
   readonly timers: Readonly<Record<string, (event: CloudEvent) => Promise<unknown>>>;
 }
 
@@ -61,6 +62,8 @@ export const extendService = <Settings, Events extends Catalog = NoEvents>(
   const place = `extendService(${module.name})`;
   checkKeys(place, extension, ['settings', 'catalog', 'migrations', 'wire', 'adapters']);
   const catalog = mergeCatalogs(place, module.catalog, extension.catalog ?? {});
+  const migrations = [...module.migrations, ...(extension.migrations ?? [])];
+  checkMigrations(place, migrations);
   // `adapters` is not given the settings, so it finds the catalog of its own run through `get`.
   abstract class KnownEvents {
     abstract readonly catalog: Catalog;
@@ -69,17 +72,17 @@ export const extendService = <Settings, Events extends Catalog = NoEvents>(
     ...module,
     catalog,
     settings: combineSettings(module.settings, extension.settings),
-    migrations: [...module.migrations, ...(extension.migrations ?? [])],
+    migrations,
     configuredEvents: ({ base }) => module.configuredEvents?.(base) ?? {},
     wire: (wiring, { base, own }) => {
       module.wire(wiring, base);
       wiring.value(KnownEvents, { catalog: { ...catalog, ...module.configuredEvents?.(base) } });
-      extension.wire?.(wiring, own);
+      checkNotAsync(`${place}: the result of wire()`, extension.wire?.(wiring, own));
     },
     adapters: (get) => {
       const base = module.adapters(get);
       const added: AddedAdapters =
-        extension.adapters?.(get, { handlers: base.handlers, timers: base.timers } as unknown as BaseAdapters) ?? {};
+        extension.adapters?.(get, { handlers: base.handlers, timers: base.timers } as unknown as BaseAdapters<Events>) ?? {};
       checkKeys(`${place}: the result of adapters()`, added, ['router', 'openRouter', 'handlers', 'timers', 'background']);
       checkRoutes(place, servicePaths[module.name], added, [base, ...(base.addedRouters ?? [])]);
       checkHandlers(place, get(KnownEvents).catalog, base, added);
@@ -139,8 +142,24 @@ const mergeAdapters = (base: ServiceAdapters, added: AddedAdapters): ServiceAdap
   return {
     ...base,
     addedRouters: [{ router: added.router, openRouter: added.openRouter }, ...(base.addedRouters ?? [])],
-    handlers: { ...base.handlers, ...added.handlers },
-    timers: { ...base.timers, ...added.timers },
+    handlers: { ...base.handlers, ...withTimeouts(added.handlers) },
+    timers: { ...base.timers, ...withTimeouts(added.timers, base.slowTimers) },
     background: together(...tasks),
   };
+};
+
+/** Longer than any wait of the service for its database, so that an outage does not count as a failure of the handler. */
+const handlerTimeoutMs = 60_000;
+
+/** A service handles one batch after another, so a handler that never ends would stop all of its work. Slow timers run apart. */
+const withTimeouts = (handlers: Handlers = {}, except: readonly string[] = []): Handlers => {
+  const limited = { ...handlers };
+  for (const [type, handle] of Object.entries(handlers)) {
+    if (except.includes(type)) continue;
+    const giveUp = (): never => {
+      throw new Error(`The extension's handler for ${type} did not end within ${handlerTimeoutMs / 1_000} seconds`);
+    };
+    limited[type] = (event) => withDeadline(handle(event), handlerTimeoutMs, giveUp);
+  }
+  return limited;
 };

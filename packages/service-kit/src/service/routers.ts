@@ -19,6 +19,10 @@ export const checkRoutes = (service: string, servicePath: string, added: Routers
   for (const [name, router] of Object.entries({ router: added.router, openRouter: added.openRouter })) {
     if (router !== undefined && !Array.isArray(router.stack))
       throw new ExplainedError(`${service}: ${name} must be a Router of @koa/router, not the result of its routes()`);
+    if (router && canSkipMiddleware(router))
+      throw new ExplainedError(
+        `${service}: create routers that have a prefix and call use() with { sensitive: true }. Otherwise a path in capitals skips their middleware`,
+      );
   }
   const taken = new Set(existing.flatMap(listRoutes).map(keyOf));
   for (const router of [added.openRouter, added.router]) {
@@ -34,6 +38,15 @@ export const checkRoutes = (service: string, servicePath: string, added: Routers
     }
     for (const route of routes) taken.add(keyOf(route));
   }
+};
+
+/** @koa/router matches routes in any letter case by default, but the prefix of middleware only as it is written. */
+const canSkipMiddleware = ({ stack }: Router<PrincipalState>): boolean => {
+  const guards = stack.filter(
+    ({ methods, regexp }) => methods.length === 0 && !regexp.ignoreCase && regexp.source.includes('api'),
+  );
+  const lenientRoutes = stack.filter(({ methods, regexp }) => methods.length > 0 && regexp.ignoreCase);
+  return guards.some((guard) => lenientRoutes.some(({ path }) => guard.match(String(path))));
 };
 
 const listRoutes = ({ router, openRouter }: Routers): readonly Route[] => {

@@ -8,8 +8,10 @@ import {
   drainInOrder,
   type Environment,
   hostedRoutes,
+  readEnvironment,
 } from '@ordermill/http-kit';
 import type { Logger } from 'pino';
+import { approvalSettings } from '../config/service-names.js';
 import { subscribersOf } from '../config/subscribers.js';
 import type { TypeOrmService } from '../typeorm/definition.js';
 import { inProcessBus, rabbitMqBus } from './bus.js';
@@ -82,6 +84,11 @@ export const startServices = async (options: StartServicesOptions): Promise<Embe
     await stop();
     throw error;
   }
+  const { ORDER_APPROVALS } = readEnvironment(env, approvalSettings);
+  // The host may run such a service with `createEventing`, so this is no error.
+  const absent = urls ? [] : ORDER_APPROVALS.filter((name) => !services.some((service) => service.name === name));
+  if (absent.length > 0)
+    log.warn({ absent }, 'ORDER_APPROVALS names services that are not in services, so orders may wait forever');
   for (const service of services) service.start();
   const routes = services.flatMap((service) => service.routes);
   return { middleware: hostedRoutes(log, routes), get: (module, token) => findService(module.name).get(token), stop };

@@ -5,7 +5,7 @@ import { ExplainedError } from '@ordermill/http-kit';
 import type { EntityManager } from 'typeorm';
 import { z } from 'zod';
 import { findNameFault } from '../config/service-names.js';
-import { checkKeys } from '../service/check-keys.js';
+import { checkKeys, checkMigrations } from '../service/checks.js';
 import type { DatabaseSchema, Entity } from '../service/database.js';
 import type { NoEvents } from '../service/extend-service.js';
 import type { Routers } from '../service/routers.js';
@@ -79,6 +79,7 @@ export const defineTypeOrmService = <Settings, Events extends EventSchemas = NoE
   checkKeys(place, definition, ['name', 'entities', 'migrations', 'settings', 'events', 'eventingOptions', 'wire', 'adapters']);
   const optionNames = ['concurrency', 'retry', 'timeoutMs', 'prefetch', 'rateLimit', 'maxTransactions', 'extensions'];
   checkKeys(`${place}: eventingOptions`, eventingOptions, optionNames);
+  checkMigrations(place, migrations);
   if (typeof definition.adapters !== 'function')
     throw new ExplainedError(`${place} needs the function adapters(get, eventing), which registers handlers or returns routes`);
   return {

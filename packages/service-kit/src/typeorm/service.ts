@@ -1,15 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import Router from '@koa/router';
 import { catalog } from '@ordermill/contracts';
-import { createEventing, type Eventing, type EventSchemas, matchesTopic } from '@ordermill/eventing';
+import { createEventing, type Eventing, type EventSchemas } from '@ordermill/eventing';
 import type { Database } from '@ordermill/eventing/event-sourcing';
-import { type HostedConsumer, hosts, isConnectionError, unreachable } from '@ordermill/eventing/internal';
-import { fromTypeOrm } from '@ordermill/eventing/typeorm';
+import { hosts, isConnectionError, unreachable } from '@ordermill/eventing/internal';
 import {
   addPoolMetrics,
   type AppMiddleware,
   authenticatedRoutes,
-  ExplainedError,
   type PrincipalState,
   readEnvironment,
   type Readiness,
@@ -19,13 +17,13 @@ import { DomainError } from '@ordermill/kernel';
 import type { EntityManager } from 'typeorm';
 import { approvalSettings } from '../config/service-names.js';
 import { dayMs, retentionSettings } from '../config/settings.js';
-import { approvalQueue } from '../config/subscribers.js';
-import { checkKeys } from '../service/check-keys.js';
+import { checkKeys, checkNotAsync } from '../service/checks.js';
 import { retryWhileUnavailable } from '../service/database.js';
 import { checkRoutes, type Routers } from '../service/routers.js';
 import { authenticationOf, checkReadiness, createListener, type Service, type ServiceOptions } from '../service/service-parts.js';
 import { createContainer } from '../service/wiring.js';
 import { maxTransactionsOf, type ShopEventing, type TypeOrmService } from './definition.js';
+import { checkTables, prepareConsumers, warnAboutUndeclaredTypes } from './mistakes.js';
 import { AmbientUnitOfWork, TypeOrmUnitOfWork } from './unit-of-work.js';
 
 export type TypeOrmServiceOptions = Omit<ServiceOptions, 'bus'>;
@@ -49,17 +47,22 @@ export const assembleTypeOrmService = async (
   const isApprover = readEnvironment(env, approvalSettings).ORDER_APPROVALS.includes(name);
   await retryWhileUnavailable(() => checkTables(name, database), options);
 
-  const client = fromTypeOrm(database.dataSource);
-  const eventing = createEventing({
+  const checkType = warnAboutUndeclaredTypes(name, definition.events, log);
+  const unitOfWork = new AmbientUnitOfWork(database.dataSource, (tx, events) => {
+    for (const event of events) checkType(event.type);
+    return eventing.publish(tx, events);
+  });
+  const eventing: Eventing<EntityManager, EventSchemas> = createEventing({
     ...definition.eventingOptions,
     service: name,
-    database: client,
+    database: unitOfWork.client,
     ...(broker && { broker, subscribers }),
     events: { ...shopEvents, ...definition.events },
     maxTransactions: maxTransactionsOf(definition),
     retention: { inboxMs: Math.round(INBOX_RETENTION_DAYS * dayMs) },
     onError: (err, context) => log.warn({ err, ...context }, 'a handler or background task failed'),
   });
+  eventing.use(unitOfWork.middleware);
   let begin: (() => void) | undefined;
   hosts.set(eventing, {
     onConsumers: (consumers) => prepareConsumers(name, consumers, isApprover),
@@ -68,10 +71,9 @@ export const assembleTypeOrmService = async (
     },
   });
 
-  const unitOfWork = new AmbientUnitOfWork(database.dataSource.manager, client, eventing);
   const get = createContainer((wiring) => {
     wiring.value(TypeOrmUnitOfWork, unitOfWork);
-    definition.wire?.(wiring, settings);
+    checkNotAsync(`${name}: the result of wire()`, definition.wire?.(wiring, settings));
   });
   const returned = definition.adapters(get, eventing as ShopEventing<EventSchemas>) ?? {};
   // An arrow function without braces returns the result of `on`.
@@ -118,44 +120,6 @@ const attach = async (eventing: Eventing<EntityManager, EventSchemas>, options: 
     await sleep(attachPollMs, undefined, { signal: options.stopping });
     status = await eventing.status();
   }
-};
-
-/** Throws for an entity whose table no migration has created. */
-const checkTables = async (service: string, database: Database): Promise<void> => {
-  for (const { name, schema, tableName } of database.dataSource.entityMetadatas) {
-    const [table] = await database.query<{ exists: boolean }>({
-      text: `select to_regclass(concat_ws('.', quote_ident($1), quote_ident($2))) is not null as exists`,
-      values: [schema ?? null, tableName],
-    });
-    if (!table?.exists)
-      throw new ExplainedError(
-        `${service}: the table "${tableName}" of the entity ${name} does not exist. Add a migration that creates it`,
-      );
-  }
-};
-
-/** Throws for a handler that no event would ever reach, and for an approving service that cannot take its queue. */
-const prepareConsumers = (service: string, consumers: readonly HostedConsumer[], isApprover: boolean): void => {
-  const orders = consumers.find(({ name }) => name === `${service}.${approvalQueue.consumer}`);
-  // The order service binds all events of orders to this queue, whether or not they have handlers.
-  orders?.ignore(approvalQueue.pattern);
-  const takesOrders = orders?.patterns.some((pattern) => matchesTopic(pattern, 'order.created'));
-  if (isApprover && !(takesOrders && orders?.options.ordered))
-    throw new ExplainedError(
-      `${service} is listed in ORDER_APPROVALS, so it needs eventing.consumer('orders', { ordered: true }).on('order.created', …)`,
-    );
-  for (const { name, patterns, options } of consumers) {
-    if (options.exchange !== undefined || options.decode) continue;
-    const misspelt = patterns.find(isUnknownShopEvent);
-    if (misspelt !== undefined)
-      throw new ExplainedError(`${name} has a handler for "${misspelt}", but the shop has no such event. Correct the type`);
-  }
-};
-
-const isUnknownShopEvent = (pattern: string): boolean => {
-  const types = Object.keys(catalog);
-  const isOfShop = types.some((type) => type.split('.')[0] === pattern.split('.')[0]);
-  return isOfShop && pattern.includes('.') && !types.some((type) => matchesTopic(pattern, type));
 };
 
 /** Answers 503 instead of 500 while the database cannot be reached, so that clients try again. */

@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { type DatabaseClient, type Eventing, type EventSchemas, type NewEvent } from '@ordermill/eventing';
-import type { EntityManager } from 'typeorm';
+import type { DatabaseClient, Middleware, NewEvent } from '@ordermill/eventing';
+import { fromTypeOrm } from '@ordermill/eventing/typeorm';
+import type { DataSource, EntityManager } from 'typeorm';
 
 /**
  * The current transaction of an added service. Adapters take it in their constructor, so that use cases never see a transaction.
@@ -33,36 +34,45 @@ interface Scope {
   manager: EntityManager | undefined;
 }
 
-/** Finds the current transaction in the asynchronous context. */
+/** PostgreSQL ends a transaction that sends nothing for this long, so that a frozen instance does not keep its locks. */
+const limitIdleTime = `set local idle_in_transaction_session_timeout = '60s'`;
+
+/** Finds the current transaction in the asynchronous context. The service's `eventing` must use `client` and `middleware`. */
 export class AmbientUnitOfWork extends TypeOrmUnitOfWork {
+  /** Gives each transaction a scope of its own, which code that continues after the transaction does not see. */
+  readonly client: DatabaseClient<EntityManager>;
   private readonly scopes = new AsyncLocalStorage<Scope>();
 
   constructor(
-    private readonly plainManager: EntityManager,
-    private readonly client: DatabaseClient<EntityManager>,
-    private readonly eventing: Eventing<EntityManager, EventSchemas>,
+    private readonly dataSource: DataSource,
+    private readonly publishIn: (tx: EntityManager, events: readonly NewEvent[]) => Promise<void>,
   ) {
     super();
-    eventing.use(({ tx, onTransaction }, next) => {
-      const scope: Scope = { manager: tx };
-      // A handler with `transaction: false` gets its transaction later, from `context.transaction(work)`.
-      onTransaction((manager) => {
-        scope.manager = manager;
-      });
-      return this.scopes.run(scope, next);
-    });
+    const client = fromTypeOrm(dataSource);
+    this.client = {
+      ...client,
+      transaction: (work, options) => client.transaction((tx) => this.scopes.run({ manager: undefined }, work, tx), options),
+    };
   }
 
+  readonly middleware: Middleware<EntityManager> = ({ tx, onTransaction }, next) => {
+    // A handler with `transaction: false` gets its transaction later, from `context.transaction(work)`.
+    onTransaction((manager) => this.enter(manager));
+    return this.scopes.run({ manager: tx }, next);
+  };
+
   get manager(): EntityManager {
-    return this.current ?? this.plainManager;
+    return this.current ?? this.dataSource.manager;
   }
 
   async run<Result>(work: () => Promise<Result>): Promise<Result> {
     if (this.current) return work();
     return this.client.transaction(async (tx) => {
+      await this.client.queryIn(tx, { text: limitIdleTime });
       const loan = this.client.lend?.(tx);
+      this.enter(loan?.tx ?? tx);
       try {
-        return await this.scopes.run({ manager: loan?.tx ?? tx }, work);
+        return await work();
       } finally {
         loan?.close();
       }
@@ -71,10 +81,15 @@ export class AmbientUnitOfWork extends TypeOrmUnitOfWork {
 
   async publish(events: NewEvent | readonly NewEvent[]): Promise<void> {
     if (!this.current) throw new Error('No open transaction, so nothing was published. Call publish() inside unitOfWork.run()');
-    await this.eventing.publish(this.current, events);
+    await this.publishIn(this.current, [events].flat());
   }
 
   private get current(): EntityManager | undefined {
     return this.scopes.getStore()?.manager;
+  }
+
+  private enter(manager: EntityManager): void {
+    const scope = this.scopes.getStore();
+    if (scope) scope.manager = manager;
   }
 }

@@ -3,6 +3,7 @@ import { catalog } from '@ordermill/contracts';
 import type { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { Clock } from '@ordermill/kernel';
 import { expect } from 'chai';
+import sinon from 'sinon';
 import {
   approvalSettings,
   defineTypeOrmService,
@@ -23,11 +24,19 @@ class LoggedClock {
   now = () => this.inner.now();
 }
 
+class AddNotes {
+  up = nothing;
+  down = nothing;
+}
+
+const guarded = (sensitive: boolean) =>
+  new Router<PrincipalState>({ prefix: '/api/orders/admin', sensitive }).use(nothing).get('/report', nothing);
+
 describe('A mistake in an extension', () => {
   const base = bareService('order', { router: routeAt('/api/orders/:id'), timers: { 'order.dispatch-due': nothing } });
   const assemble = (extension: object) => {
     const module = extendService(base, extension);
-    module.adapters(wireService(module, readEnvironment({}, module.settings), {} as PostgresUnitOfWork, {} as EventBus));
+    return module.adapters(wireService(module, readEnvironment({}, module.settings), {} as PostgresUnitOfWork, {} as EventBus));
   };
   const returning = (adapters: object) => ({ adapters: () => adapters });
   const wiring = (wire: (wiring: Wiring) => void) => ({ wire });
@@ -35,6 +44,9 @@ describe('A mistake in an extension', () => {
     ['a misspelt key', { adaptors: nothing }, 'unknown key "adaptors"'],
     ['a misspelt key of the adapters', returning({ routes: routeAt('/api/orders/x') }), 'unknown key "routes"'],
     ['async adapters', { adapters: () => Promise.resolve({}) }, 'Remove "async"'],
+    ['an async wire', { wire: nothing }, 'the result of wire() is a promise'],
+    ['a migration without a timestamp', { migrations: [AddNotes] }, 'as in AddNotes1770000000000'],
+    ['middleware that capitals would skip', returning({ router: guarded(false) }), '{ sensitive: true }'],
     ['an unknown event', returning({ handlers: { 'order.shipped': nothing } }), 'unknown event "order.shipped"'],
     ['an unknown timer', returning({ timers: { 'order.due': nothing } }), 'Its timers: order.dispatch-due'],
     ['a redefined event', { catalog: { 'order.sent': { ...catalog['order.sent'] } } }, 'defines it already'],
@@ -52,6 +64,19 @@ describe('A mistake in an extension', () => {
   ];
   for (const [mistake, extension, message] of mistakes)
     it(`stops the start: ${mistake}`, () => expect(() => assemble(extension)).to.throw(message));
+
+  it('is not found in a guarded router that minds the letter case', () => {
+    expect(() => assemble(returning({ router: guarded(true) }))).not.to.throw();
+  });
+
+  it('fails a handler that never ends, so that the service continues', async () => {
+    const { handlers } = assemble(returning({ handlers: { 'order.sent': () => new Promise(() => undefined) } }));
+    const clock = sinon.useFakeTimers({ toFake: ['setTimeout'] });
+    const outcome = handlers['order.sent']?.({} as never).catch(String);
+    clock.tick(60_000);
+    clock.restore();
+    expect(await outcome).to.contain('did not end within 60 seconds');
+  });
 });
 
 describe('The name of an added service', () => {

@@ -4,6 +4,7 @@ import { Database } from '@ordermill/eventing/event-sourcing';
 import { Arrivals } from '@ordermill/eventing/testing';
 import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
+import { pino } from 'pino';
 import { EntitySchema, type QueryRunner } from 'typeorm';
 import {
   defineTypeOrmService,
@@ -52,6 +53,10 @@ describe('An added service', () => {
       })
       .on('notes.refused', () => Promise.reject(new PermanentError('refused')))
       .onDeadLetter(({ subject }) => write(`dead ${subject}`));
+    eventing.consumer('steps', { transaction: false }).on('notes.stepped', async (_event, { transaction }) => {
+      await transaction(() => write('first step'));
+      await write('second step');
+    });
     eventing.consumer('calls', { transaction: false }).on('notes.called', ({ subject }, { transaction, attempt }) =>
       transaction(async () => {
         await write(subject);
@@ -97,6 +102,16 @@ describe('An added service', () => {
     const sameTransaction = `select from note, eventing.inbox
                              where text = 'called' and inbox.service = 'notes.calls' and inbox.xmin::text = note.xmin::text`;
     expect(await unitOfWork.manager.query(sameTransaction)).not.to.have.length(0);
+  });
+
+  it('runs them in a new transaction after that one has ended', async () => {
+    await publish('notes.stepped', 'steps');
+    await heard.until((all) => all.includes('first step') && all.includes('second step'));
+  });
+
+  it('lets PostgreSQL end the transaction of a frozen instance', async () => {
+    const limit = await unitOfWork.run(() => unitOfWork.manager.query<unknown>('show idle_in_transaction_session_timeout'));
+    expect(limit).to.deep.equal([{ idle_in_transaction_session_timeout: '1min' }]);
   });
 
   it('runs them in the transaction of onDeadLetter', async () => {
@@ -153,6 +168,27 @@ describe('A mistake in an added service', () => {
   it('stops the start: an entity without a table', async () => {
     const service = defineTypeOrmService({ name: 'notes', entities: [Note], adapters: ignore });
     expect(await failureOf(() => startHost([service]))).to.contain('the table "note" of the entity note does not exist');
+  });
+
+  it('stops the start: an entity with a column that its table lacks', async () => {
+    const entity = new EntitySchema<{ body: string }>({ name: 'note', columns: { body: { type: 'text', primary: true } } });
+    const service = defineTypeOrmService({
+      name: 'notes',
+      entities: [entity],
+      migrations: [CreateNotes1770000000000],
+      adapters: ignore,
+    });
+    expect(await failureOf(() => startHost([service]))).to.contain('the column "body" of the entity note does not exist');
+  });
+
+  it('is logged once: a published type that the service does not declare', async () => {
+    const lines: string[] = [];
+    const log = pino({ level: 'warn' }, { write: (line) => void lines.push(line) });
+    const service = notes((_get, eventing) => void eventing.on('notes.*', ignore));
+    const unitOfWork = (await startHost([service], { log })).get(service, TypeOrmUnitOfWork);
+    const types = ['notes.order-approved', 'notes.order-aproved', 'notes.order-aproved'];
+    await unitOfWork.run(() => unitOfWork.publish(types.map((type) => ({ type, subject: 'one', data: {} }))));
+    expect(lines.map((line) => (JSON.parse(line) as { type?: string }).type)).to.deep.equal(['notes.order-aproved']);
   });
 
   it("stops the start: a route outside the service's path", async () => {
