@@ -17,5 +17,8 @@ export const shopSettings = {
 
 /** Sets the environment variables that are unset or empty. */
 export const useDefaults = (defaults: Readonly<Record<string, string>>): void => {
-  for (const [name, value] of Object.entries(defaults)) if (!process.env[name]) process.env[name] = value;
+  for (const [name, value] of Object.entries(defaults)) {
+    const given = process.env[name] ?? '';
+    if (given.trim() === '') process.env[name] = value;
+  }
 };

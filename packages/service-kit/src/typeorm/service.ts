@@ -22,7 +22,7 @@ import { retryWhileUnavailable } from '../service/database.js';
 import { checkRoutes, type Routers } from '../service/routers.js';
 import { authenticationOf, checkReadiness, createListener, type Service, type ServiceOptions } from '../service/service-parts.js';
 import { createContainer } from '../service/wiring.js';
-import { maxTransactionsOf, type ShopEventing, type TypeOrmService } from './definition.js';
+import { maxTransactionsOf, type TypeOrmService } from './definition.js';
 import { checkTables, prepareConsumers, warnAboutUndeclaredTypes } from './mistakes.js';
 import { AmbientUnitOfWork, TypeOrmUnitOfWork } from './unit-of-work.js';
 
@@ -75,7 +75,7 @@ export const assembleTypeOrmService = async (
     wiring.value(TypeOrmUnitOfWork, unitOfWork);
     checkNotAsync(`${name}: the result of wire()`, definition.wire?.(wiring, settings));
   });
-  const returned = definition.adapters(get, eventing as ShopEventing<EventSchemas>) ?? {};
+  const returned = definition.adapters(get, eventing) ?? {};
   // An arrow function without braces returns the result of `on`.
   const isResultOfOn = 'on' in returned && !('routes' in returned);
   const routers: Routers = isResultOfOn ? {} : returned;
