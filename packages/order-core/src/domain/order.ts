@@ -32,8 +32,7 @@ export {
 /** What a merchant changes. */
 export type OrderChange =
   | { readonly type: 'change-address'; readonly shippingAddress: ShippingAddress }
-  | { readonly type: 'hold-by-admin' }
-  | ({ readonly type: 'release-by-admin' } & Release)
+  | ({ readonly type: 'hold-by-admin' | 'release-by-admin' } & Release)
   | ({ readonly type: 'cancel-items' } & ItemsToCancel)
   | ({ readonly type: 'open-return' } & NewReturn)
   | ({ readonly type: 'receive-return' } & Arrival)
