@@ -3,6 +3,7 @@ import { Database, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/
 import { Clock, IdGenerator } from '@ordermill/kernel';
 import { defineService } from '@ordermill/service-kit';
 import { PostgresBackOffice } from './adapters/back-office.js';
+import { CheckedGateway } from './adapters/checked-gateway.js';
 import { GatewayPolls } from './adapters/gateway-polls.js';
 import { gatewayAdapters, wireGateway } from './adapters/gateways.js';
 import { PaymentHttpSettings, paymentRoutes } from './adapters/http.js';
@@ -52,6 +53,7 @@ export const paymentModule = defineService({
     value(PaymentSettings, payment);
     value(PaymentHttpSettings, http ?? { cardEntry: 'direct', publicUrl: undefined, trustsHost: !stripe });
     wireGateway(wiring, settings);
+    use(CheckedGateway, PaymentGateway);
     provide(PaymentRepository, PostgresPaymentRepository, PostgresUnitOfWork);
     provide(CreditRepository, PostgresCreditRepository, PostgresUnitOfWork);
     provide(PaymentQueries, PostgresPaymentQueries, Database);
@@ -59,15 +61,15 @@ export const paymentModule = defineService({
     use(PostgresBackOffice, PostgresUnitOfWork);
     use(RequestPayment, PaymentRepository, CreditRepository, Clock, PaymentSettings);
     use(FreeCredit, CreditRepository, Clock);
-    use(PayByCard, PaymentRepository, PaymentGateway, Clock);
-    use(PayOnPage, PaymentRepository, PaymentGateway, IdGenerator, Clock);
+    use(PayByCard, PaymentRepository, CheckedGateway, Clock);
+    use(PayOnPage, PaymentRepository, CheckedGateway, IdGenerator, Clock);
     use(StartCheckout, PayOnPage, PaymentHttpSettings);
     use(ConfirmPayment, PaymentRepository, CreditRepository, PayOnPage, Clock);
-    use(ResolveAttempt, PaymentRepository, PaymentGateway, Clock);
-    use(RefundPayment, PaymentRepository, PaymentGateway, PostgresBackOffice, RefundIds, Clock, PostgresUnitOfWork);
-    use(RefundItems, PaymentRepository, PaymentGateway, IdGenerator, Clock);
+    use(ResolveAttempt, PaymentRepository, CheckedGateway, Clock);
+    use(RefundPayment, PaymentRepository, CheckedGateway, PostgresBackOffice, RefundIds, Clock, PostgresUnitOfWork);
+    use(RefundItems, PaymentRepository, CheckedGateway, IdGenerator, Clock);
     use(CloseCase, PaymentRepository, Clock);
-    use(CarryOutRefunds, PaymentRepository, PaymentGateway, Clock);
+    use(CarryOutRefunds, PaymentRepository, CheckedGateway, Clock);
     use(ResolveStoppedRefund, PaymentRepository, CarryOutRefunds, Clock);
     use(SyncPayment, PaymentRepository, ResolveAttempt, PayOnPage, CarryOutRefunds, PostgresUnitOfWork);
     use(GatewayPolls, PostgresUnitOfWork, Clock);

@@ -136,14 +136,21 @@ export interface GatewayRefund {
 /** A pending refund succeeds or fails later: request it again to find out. */
 export type RefundOutcome = { readonly status: 'succeeded' | 'pending' } | { readonly status: 'failed'; readonly code: string };
 
-/** `cause` must not contain card data. */
-export const gatewayUnavailable = (cause?: Error): DomainError =>
+/** Says that the outcome of a request is unknown. `cause` can be anything that was caught. It is logged, so it must not contain card data. */
+export const gatewayUnavailable = (cause?: unknown): DomainError =>
   new DomainError(
     'unavailable',
     'gateway_unavailable',
     'The payment gateway did not answer. Check the status of the payment in a moment.',
-    cause ? { cause } : {},
+    { cause: asLoggedCause(cause) },
   );
+
+/** The log shows only causes that are errors, and some SDKs throw strings or plain objects. */
+const asLoggedCause = (cause: unknown): unknown => {
+  if (cause instanceof Error) return cause;
+  const message = typeof cause === 'object' && cause !== null && 'message' in cause ? cause.message : cause;
+  return typeof message === 'string' ? new Error(message) : cause;
+};
 
 export const amountTooSmall = ({ amount, currency }: Charge): DomainError =>
   new DomainError('payment-required', 'amount_too_small', `${amount} ${currency} is too small an amount to pay by card.`);

@@ -13,7 +13,7 @@ export interface GatewayReport {
 export interface ReportedRefund extends Pick<Refund, 'id' | 'amount' | 'status'> {
   /** The request of ours that it answers. Null if it was made at the gateway. */
   readonly request: { readonly refundId: string; readonly refusals: number } | null;
-  /** Why it failed. */
+  /** Why it failed. Empty for a refund that has not failed. */
   readonly code: string;
 }
 

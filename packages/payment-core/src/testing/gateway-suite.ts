@@ -45,7 +45,7 @@ const moments = ['before', 'after'] as const;
 /** A forgotten option would leave a part of the gateway unchecked, and the suite would still pass. */
 const coverageCheck = (provider: TestProvider): GatewayCheck =>
   check('is checked in all that it implements', async () => {
-    const gateway = provider.gateway();
+    const gateway = provider.options.createGateway();
     const { payOnPage, cards, refundInDashboard } = provider.options;
     if (gateway.pages) assert.ok(payOnPage, 'The gateway has pages, so give the suite payOnPage.');
     if (gateway.charge !== PaymentGateway.prototype.charge)

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { inspect } from 'node:util';
 import { orderNumberOf } from '@ordermill/contracts';
 import { DomainError, formatMoney, parseMoney } from '@ordermill/kernel';
+import { CheckedGateway } from '../adapters/checked-gateway.js';
 import type { GatewayCharge, GatewayCheckout, GatewayRefund, PaymentGateway, PaymentPages } from '../application/ports.js';
 import { Card, type CardInput } from '../domain/card.js';
 import type { PageState } from '../domain/checkout.js';
@@ -44,6 +45,8 @@ export interface GatewayCheck {
 
 export type OpenPage = Extract<PageState, { status: 'open' }>;
 
+class InvalidAnswer extends Error {}
+
 /** The requests and assertions that the checks share. */
 export class TestProvider {
   readonly currency: string;
@@ -59,8 +62,9 @@ export class TestProvider {
     return formatMoney({ minor, currency: this.currency });
   }
 
+  /** The gateway as the payment service sees it, except that an invalid answer fails the check. */
   gateway(): PaymentGateway {
-    return this.options.createGateway();
+    return new CheckedGateway(this.options.createGateway(), (message) => new InvalidAnswer(message));
   }
 
   pages(): PaymentPages {
@@ -149,6 +153,7 @@ export const unlessUnavailable = async <Answer>(request: Promise<Answer>): Promi
     return await request;
   } catch (error) {
     if (isUnavailable(error)) return undefined;
+    if (error instanceof InvalidAnswer) throw error;
     throw new Error(`Without an answer, the gateway must reject with gatewayUnavailable(), not with ${String(error)}`, {
       cause: error,
     });

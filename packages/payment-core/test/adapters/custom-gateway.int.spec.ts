@@ -148,6 +148,33 @@ describe('Payments through a gateway of your own', () => {
     expect(await typesOf(orderId)).to.deep.equal(['payment.requested']);
   });
 
+  it('answers 503 to an invalid answer, logs its field, and asks again', async () => {
+    const orderId = await service.place();
+    const open = sinon.stub(gateway, 'open').resolves({ status: 'created' } as never);
+    const { status, body } = await service.checkout(orderId);
+    expect([status, body.code]).to.deep.equal([503, 'gateway_unavailable']);
+    expect(service.output().join()).to.include('PaymentGateway.pages.open() gave an invalid answer: status must be');
+    open.restore();
+    expect((await service.checkout(orderId)).body.url).to.include('https://pay.example/');
+  });
+
+  it('does not confirm a payment until its capture is valid, in a currency of any letter case', async () => {
+    const { orderId, page } = await openPage();
+    const capture = { reference: randomUUID(), amount: '20.00', currency: 'eur' };
+    const read = sinon.stub(gateway, 'read');
+    for (const change of [{ reference: null }, { reference: 7 }, { amount: 20 }]) {
+      read.withArgs(page.pageId).resolves({ status: 'paid', capture: { ...capture, ...change } } as never);
+      expect(await sync({ orderId, page }).catch((caught: unknown) => caught)).to.include({ code: 'gateway_unavailable' });
+      expect(await typesOf(orderId)).to.deep.equal(['payment.requested']);
+    }
+    read.withArgs(page.pageId).resolves({ status: 'paid', capture });
+    expect(await sync({ orderId, page })).to.deep.include({ status: 'confirmed', currency: 'EUR', refunds: [] });
+  });
+
+  it("resolves PaymentGateway with the team's own instance", () => {
+    expect(service.get(PaymentGateway)).to.equal(gateway);
+  });
+
   it('forgets that Stripe has refused a key, because no later request would clear that problem', async () => {
     await service.database.query({ text: `insert into gateway_refusals (request, status) values ('write refunds', 401)` });
     const { background } = paymentModule.adapters(service.get);

@@ -54,9 +54,24 @@ const defects: readonly (readonly [name: string, failure: RegExp, defect: Defect
     (correct) => ({ read: async (pageId) => changeCapture(await correct.read(pageId), { amount: '2000' }) }),
   ],
   [
-    'reports a currency in lower case',
+    'reports another currency',
     /^reports a paid page.*The currency/,
-    (correct) => ({ read: async (pageId) => changeCapture(await correct.read(pageId), { currency: 'eur' }) }),
+    (correct) => ({ read: async (pageId) => changeCapture(await correct.read(pageId), { currency: 'USD' }) }),
+  ],
+  [
+    'reports a paid page without a reference',
+    /^reports a paid page.*pages.read\(\) gave an invalid answer: capture.reference/,
+    (correct) => ({ read: async (pageId) => changeCapture(await correct.read(pageId), { reference: null }) }),
+  ],
+  [
+    'reports a paid amount as a number',
+    /^reports a paid page.*pages.read\(\) gave an invalid answer: capture.amount/,
+    (correct) => ({ read: async (pageId) => changeCapture(await correct.read(pageId), { amount: 20 }) }),
+  ],
+  [
+    'resolves with nothing when the connection breaks',
+    /^carries out a refund once when the connection breaks[^:]*: Error: PaymentGateway.refund\(\) gave an invalid answer/,
+    (correct) => ({ refund: (refund) => correct.refund(refund).catch(() => undefined as never) }),
   ],
   [
     'invents a reference at each reading',
@@ -177,6 +192,13 @@ describe('gatewaySuite', () => {
       close: (pageId) => correct.read(pageId).then((state) => (state.status === 'open' ? { status: 'processing' } : state)),
     });
     expect(await runSuite(optionsFor(cannotClose))).to.deep.equal([]);
+  });
+
+  it('passes a gateway that gives currencies in lower case', async () => {
+    const lowerCase: Defect = (correct) => ({
+      read: async (pageId) => changeCapture(await correct.read(pageId), { currency: 'eur' }),
+    });
+    expect(await runSuite(optionsFor(lowerCase))).to.deep.equal([]);
   });
 
   for (const [name, failure, defect] of defects)
