@@ -49,7 +49,7 @@ export class PaywellGateway extends PaymentGateway {
       if (!response.ok) throw new Error(`Paywell answered ${method} ${path} with the status ${response.status}`);
       return await response.json();
     } catch (error) {
-      throw gatewayUnavailable(error as Error);
+      throw gatewayUnavailable(error);
     }
   }
 }

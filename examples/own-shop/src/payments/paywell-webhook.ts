@@ -2,6 +2,7 @@ import { timingSafeEqual } from 'node:crypto';
 import Router from '@koa/router';
 import type { SyncPayment } from '@ordermill/payment-core';
 import { HttpProblem, type PrincipalState, readBytes } from '@ordermill/service-kit';
+import { z } from 'zod';
 import { paywellPayment, signWebhook } from './paywell-api.js';
 
 export abstract class PaywellWebhookSettings {
@@ -10,6 +11,8 @@ export abstract class PaywellWebhookSettings {
 
 /** The gateway forwards every path below /api/payments to the payment service. */
 export const webhookPath = '/api/payments/paywell/webhook';
+
+const announcedPayment = z.object({ id: z.string(), metadata: z.unknown().optional() });
 
 /** Paywell sends a payment here when it has changed. SyncPayment reads the state again, so a late or repeated request does no harm. */
 export const paywellWebhook = (
@@ -22,8 +25,16 @@ export const paywellWebhook = (
     if (!isSigned(body, ctx.get('Paywell-Signature'), secret))
       throw new HttpProblem(400, 'invalid_signature', 'The signature does not match the body.');
 
-    const { id: pageId, metadata } = paywellPayment.parse(JSON.parse(body.toString()));
-    const { orderId, checkoutId } = metadata;
+    const { id: pageId, metadata } = announcedPayment.parse(JSON.parse(body.toString()));
+    const ourIds = paywellPayment.shape.metadata.safeParse(metadata).data;
+    if (!ourIds) {
+      // Another program may use the same Paywell account. After an error, Paywell would send this request again and again.
+      ctx.state.log.warn({ pageId }, 'Paywell has a payment that this shop did not create');
+      ctx.status = 204;
+      return;
+    }
+
+    const { orderId, checkoutId } = ourIds;
     const payment = await syncPayment.execute({ orderId, page: { checkoutId, pageId } });
     if (!payment) ctx.state.log.error({ orderId, pageId }, 'Paywell has a payment for an order that this shop does not know');
     ctx.status = 204;

@@ -17,10 +17,11 @@ const body = JSON.stringify(payment);
 
 describe('The webhook of Paywell', () => {
   const execute = sinon.stub();
+  const log = createLogger('silent');
   const server = new HttpServer(
     createApp({
       service: 'payment',
-      log: createLogger('silent'),
+      log,
       ready: async () => ({ ok: true, checks: {} }),
       middleware: [paywellWebhook({ execute }, { secret }).routes()],
     }),
@@ -30,10 +31,13 @@ describe('The webhook of Paywell', () => {
     url = `http://127.0.0.1:${await server.listen('127.0.0.1', 0)}${webhookPath}`;
   });
   after(() => server.drain(0));
-  afterEach(() => execute.reset());
+  afterEach(() => {
+    execute.reset();
+    sinon.restore();
+  });
 
-  const send = async (signature: string): Promise<number> =>
-    (await fetch(url, { method: 'POST', headers: { 'Paywell-Signature': signature }, body })).status;
+  const send = async (signature: string, sent = body): Promise<number> =>
+    (await fetch(url, { method: 'POST', headers: { 'Paywell-Signature': signature }, body: sent })).status;
 
   it('syncs the page that a signed request names', async () => {
     expect(await send(signWebhook(body, secret))).to.equal(204);
@@ -41,6 +45,19 @@ describe('The webhook of Paywell', () => {
       orderId: 'order-1',
       page: { checkoutId: 'checkout-1', pageId: 'pw_1' },
     });
+  });
+
+  it('logs and acknowledges a payment without our metadata', async () => {
+    const warn = sinon.stub(log, 'warn');
+    // Each request logs through a child of this logger.
+    sinon.stub(log, 'child').returnsThis();
+    for (const metadata of [undefined, null, {}, { orderId: 7 }]) {
+      warn.resetHistory();
+      const foreign = JSON.stringify({ ...payment, metadata });
+      expect(await send(signWebhook(foreign, secret), foreign)).to.equal(204);
+      sinon.assert.calledOnceWithMatch(warn, { pageId: 'pw_1' });
+    }
+    sinon.assert.notCalled(execute);
   });
 
   it('refuses a request without the right signature', async () => {
