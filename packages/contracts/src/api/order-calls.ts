@@ -5,7 +5,7 @@ import { placeOrderBody } from './orders.js';
 
 const ifVersions = z.array(z.int()).optional();
 
-/** What the use cases of the order service get in place of a request's path, token and headers. The bodies are those of the routes. */
+/** What the use cases of the order service get in place of a request's path, token and headers. They take the same bodies as the routes. */
 export const orderCalls = {
   place: placeOrderBody.extend({
     userId,

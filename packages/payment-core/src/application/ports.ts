@@ -78,6 +78,9 @@ export interface UnitOfWork {
  * }
  */
 export abstract class PaymentGateway {
+  /** A binding in another service stops its start. */
+  static readonly usedBy: string = 'payment';
+
   /** Absent if the gateway has no payment pages. */
   declare readonly pages?: PaymentPages;
   /** Charges the card once for each attempt. Only `CARD_ENTRY=direct` needs it, together with `resolve`. The default declines every card. */

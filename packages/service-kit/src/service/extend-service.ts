@@ -20,7 +20,7 @@ export interface ServiceExtension<Settings = unknown, Events extends Catalog = N
   readonly catalog?: Events;
   /** Migrations of the service's database. */
   readonly migrations?: readonly Migration[];
-  /** Adds bindings, or replaces those of the service. */
+  /** Adds bindings, or replaces the service's bindings. */
   wire?(wiring: Wiring, settings: Settings): void;
   /** Call `get` here and not inside a handler, so that a missing binding stops the start. */
   adapters?(get: Resolve, base: BaseAdapters<NoInfer<Events>>): ExtensionAdapters<NoInfer<Events>>;

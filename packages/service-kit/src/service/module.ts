@@ -80,12 +80,12 @@ export type Subscriptions<Service extends ServiceName> = {
 
 /** Creates the objects of a service on a database and a bus. Throws when a class needs one that is not bound. */
 export const wireService = <Settings>(
-  module: { wire(wiring: Wiring, settings: Settings): void },
+  module: { readonly name?: string; wire(wiring: Wiring, settings: Settings): void },
   settings: Settings,
   unitOfWork: PostgresUnitOfWork,
   bus: EventBus,
 ): Resolve =>
-  createContainer((wiring) => {
+  createContainer(module.name, (wiring) => {
     wiring.value(Database, unitOfWork.database);
     wiring.value(PostgresUnitOfWork, unitOfWork);
     wiring.value(EventBus, bus);

@@ -43,8 +43,9 @@ interface Binding {
 type Bindings = ReadonlyMap<Token<unknown>, Binding>;
 
 /** Creates an Inversify container with Clock, IdGenerator and the bindings of `wire`. Throws if a class cannot be created from them. */
-export const createContainer = (wire: (wiring: Wiring) => void): Resolve => {
+export const createContainer = (service: string | undefined, wire: (wiring: Wiring) => void): Resolve => {
   const bindings = collectBindings(wire);
+  if (service !== undefined) checkOwners(service, bindings);
   checkComplete(bindings);
   checkNoCycle(bindings);
   const container = new Container({ defaultScope: 'Singleton' });
@@ -92,6 +93,17 @@ const checkTokens = (method: string, tokens: readonly unknown[]): void => {
     if (typeof token === 'function') continue;
     const advice = token === undefined ? 'Check its import' : 'Bind an instance with value(Port, instance)';
     throw new TypeError(`${method} needs classes, but got a value of type ${typeof token}. ${advice}`);
+  }
+};
+
+/** A port names the one service that uses it in its static member `usedBy`. In any other service, its binding would silently do nothing. */
+const checkOwners = (service: string, bindings: Bindings): void => {
+  for (const token of bindings.keys()) {
+    const owner: unknown = Object.getOwnPropertyDescriptor(token, 'usedBy')?.value;
+    if (typeof owner === 'string' && owner !== service)
+      throw new ExplainedError(
+        `${token.name} has no effect in the service ${service}. Bind it in an extension of the ${owner} service`,
+      );
   }
 };
 

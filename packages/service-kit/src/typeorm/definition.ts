@@ -29,7 +29,7 @@ export interface TypeOrmServiceDefinition<Settings = unknown, Events extends Eve
   readonly migrations?: readonly Migration[];
   /** An object schema over the names of environment variables. */
   readonly settings?: z.ZodType<Settings>;
-  /** Schemas of the events that the service publishes or handles, by type, beyond those of the shop. */
+  /** Schemas of the events that the service publishes or handles, by type. The shop's events are known already. */
   readonly events?: Events;
   /** Options of `createEventing`. `maxTransactions` is 8 by default, and the pool has four more connections. */
   readonly eventingOptions?: HandlingOptions & Pick<EventingOptions<EntityManager, Events>, 'maxTransactions' | 'extensions'>;

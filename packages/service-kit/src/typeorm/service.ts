@@ -71,7 +71,7 @@ export const assembleTypeOrmService = async (
     },
   });
 
-  const get = createContainer((wiring) => {
+  const get = createContainer(name, (wiring) => {
     wiring.value(TypeOrmUnitOfWork, unitOfWork);
     checkNotAsync(`${name}: the result of wire()`, definition.wire?.(wiring, settings));
   });

@@ -25,6 +25,9 @@ export interface SentOrder extends EarningOrder {
  * });
  */
 export abstract class VoucherPolicy {
+  /** A binding in another service stops its start. */
+  static readonly usedBy: string = 'voucher';
+
   /** Resolves with undefined for no voucher. It may be called more than once for an order, so it must have no side effects. */
   abstract ruleFor(order: SentOrder): Promise<VoucherRule | undefined>;
 }
