@@ -64,7 +64,8 @@ describe('a consumer with a rate limit', () => {
     await worker.start();
     await services.publish(worker, ['a'], 'other.made');
     await begun.opened;
-    await services.publish(worker, subjects(6));
+    // Further events would compete with the other instance for the slots, and keep them while they wait for a transaction.
+    await services.publish(worker, subjects(2));
     await until(async () => (await countOf(services, `rates where slots @> '[{"calls": 2}]'`)) === 1);
     // The process stands still for longer than the lease, and another instance takes the slots.
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3_300);
@@ -72,6 +73,7 @@ describe('a consumer with a rate limit', () => {
     for (const permit of await Promise.all([other.take(0, 1), other.take(0, 1)]))
       if (permit?.use()) starts.push(performance.now());
     finish.open();
+    await services.publish(worker, subjects(4, 'later'));
     await worker.idle();
     await other.drain();
     expect([starts.length, services.errors.all]).to.deep.equal([8, []]);
