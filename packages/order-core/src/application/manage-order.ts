@@ -78,7 +78,7 @@ export class ManageOrder {
     return this.change(request, { type: 'hold-by-admin' }, body.note);
   }
 
-  /** Ends the hold of `hold` or of a lost dispute, whoever began it. */
+  /** Ends the hold of any admin, or of a lost dispute. */
   async release(input: ReleaseOrderInput): Promise<Order> {
     const { request, body } = parseRequest(backOfficeOperations.releaseOrder, input);
     return this.change(request, { type: 'release-by-admin', approvals: body.approvals }, body.note);

@@ -142,7 +142,7 @@ describe('The exported use cases of payments', () => {
   });
 
   describe('ReadPayments', () => {
-    it('finds any payment, or only that of the named customer', async () => {
+    it('finds any payment, or only the payments of the named customer', async () => {
       const orderId = await service.place();
       const find = (request: object) => service.get(ReadPayments).find({ orderId, ...request });
       expect(await find({})).to.include({ orderId, amount: '20.00' });

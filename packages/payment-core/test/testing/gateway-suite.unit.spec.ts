@@ -165,7 +165,7 @@ const defects: readonly (readonly [name: string, failure: RegExp, defect: Defect
     }),
   ],
   [
-    'reports our refunds as those of the dashboard',
+    'reports our refunds as if they were made in the dashboard',
     /^reports our refunds/,
     (correct) => ({
       report: async (capture) => {
