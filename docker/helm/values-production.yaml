@@ -1,5 +1,5 @@
 # Production: several replicas, with your own RabbitMQ and PostgreSQL. Change the values marked "Yours".
-# docs/guides/run-on-kubernetes.md explains the accounts.
+# docs/guides/shop/run-on-kubernetes.md explains the accounts.
 
 trial: false
 
@@ -29,7 +29,7 @@ env:
     ORDER_PLACEMENT: storefront
     FULFILMENT: manual
     CARD_ENTRY: hosted
-    # Yours: the sign-in, see docs/guides/sign-in.md. This is Google's.
+    # Yours: the sign-in, see docs/guides/shop/sign-in.md. This is Google's.
     AUTH_MODE: oidc
     OIDC_ISSUER: https://accounts.google.com
     OIDC_AUDIENCE: CLIENT_ID.apps.googleusercontent.com
@@ -39,7 +39,7 @@ env:
     DATABASE_URL: 'postgres://ordermill_{{ .program }}:$(DATABASE_PASSWORD)@ordermill-postgresql-rw:5432/postgres'
   services:
     AMQP_URL: amqp://$(AMQP_USERNAME):$(AMQP_PASSWORD)@ordermill-rabbitmq:5672
-    # Yours: where your storefront receives events, see docs/guides/webhooks.md. Delete the line if it needs none.
+    # Yours: where your storefront receives events, see docs/guides/shop/webhooks.md. Delete the line if it needs none.
     WEBHOOK_URL: https://www.example.org/webhooks
   payment:
     PAYMENT_GATEWAY: stripe

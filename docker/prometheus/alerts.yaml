@@ -49,7 +49,7 @@ groups:
         annotations:
           summary: '{{ $labels.service }}{{ with $labels.consumer }} (consumer {{ . }}){{ end }} could not handle some messages'
           description: Run `yarn ordermill dead-letters groups` to see why. Fix the cause, then redrive them.
-          runbook: docs/guides/dead-letters.md
+          runbook: docs/guides/operating/dead-letters.md
 
       - alert: SubjectsHeld
         expr: max by (service, consumer) (ordermill_held_subjects) > 0
@@ -58,7 +58,7 @@ groups:
         annotations:
           summary: 'Subjects that {{ $labels.service }}{{ with $labels.consumer }} (consumer {{ . }}){{ end }} holds back: {{ $value }}'
           description: Run `yarn ordermill consumers held` to see what holds them. A redrive or discard of its dead letter frees a subject.
-          runbook: docs/guides/dead-letters.md#held-subjects
+          runbook: docs/guides/operating/dead-letters.md#held-subjects
 
       - alert: ConsumerPaused
         expr: max by (service, consumer) (ordermill_consumer_paused) == 1
@@ -67,7 +67,7 @@ groups:
         annotations:
           summary: '{{ $labels.service }}{{ with $labels.consumer }} (consumer {{ . }}){{ end }} has been paused for an hour'
           description: Its events, timers and schedules wait. Run `yarn ordermill consumers` to see when the pause ends, or resume it.
-          runbook: docs/guides/monitor-a-system.md#pause-a-consumer
+          runbook: docs/guides/operating/monitor-a-system.md#pause-a-consumer
 
       - alert: ScheduleLate
         expr: |
@@ -78,7 +78,7 @@ groups:
         annotations:
           summary: The schedule {{ $labels.schedule }} of {{ $labels.service }} is {{ $value | humanizeDuration }} late
           description: Run `yarn ordermill schedules`. Its last run may not have ended, or its consumer has no free place.
-          runbook: docs/guides/monitor-a-system.md#schedules-and-timers
+          runbook: docs/guides/operating/monitor-a-system.md#schedules-and-timers
 
       - alert: EventsUnrouted
         expr: sum by (service) (increase(ordermill_unrouted_events_total[10m])) > 0
@@ -86,7 +86,7 @@ groups:
         annotations:
           summary: 'Events of {{ $labels.service }} reached no queue'
           description: If a subscriber was missing, start it. `yarn ordermill status` shows the command that sends them again.
-          runbook: docs/guides/monitor-a-system.md
+          runbook: docs/guides/operating/monitor-a-system.md
 
       - alert: ServiceProblem
         expr: max by (service, code) (ordermill_problems) > 0
@@ -95,7 +95,7 @@ groups:
         annotations:
           summary: '{{ $labels.service }} reports {{ $labels.code }}'
           description: Run `yarn ordermill status`, and read the log of the service.
-          runbook: docs/guides/monitor-a-system.md
+          runbook: docs/guides/operating/monitor-a-system.md
 
       - alert: RefundsStopped
         expr: max(ordermill_payment_cases{kind="refund"}) > 0
@@ -103,7 +103,7 @@ groups:
         annotations:
           summary: 'Refunds that have stopped: {{ $value }}'
           description: Customers wait for their money. The portal lists the orders under Operations. Repeat each refund, or record that it was paid in another way.
-          runbook: docs/guides/card-payments.md#stopped-refunds
+          runbook: docs/guides/shop/card-payments.md#stopped-refunds
 
       - alert: DisputesOpen
         expr: max(ordermill_payment_cases{kind="dispute"}) > 0
@@ -111,7 +111,7 @@ groups:
         annotations:
           summary: 'Open disputes: {{ $value }}'
           description: The portal lists the orders under Operations. Answer each dispute at the payment gateway before its deadline.
-          runbook: docs/guides/card-payments.md#disputes
+          runbook: docs/guides/shop/card-payments.md#disputes
 
       - alert: TimersLate
         expr: max by (service) (ordermill_timers_late_seconds) > 60 unless on (service) ordermill_consumer_paused{consumer=""} == 1
@@ -128,7 +128,7 @@ groups:
         annotations:
           summary: 'Timers of {{ $labels.service }} that fail: {{ $value }}'
           description: Run `yarn ordermill timers --failing` to see their errors. Fix the cause. Timers that are never due must then be started again.
-          runbook: docs/guides/monitor-a-system.md#start-a-timer-again
+          runbook: docs/guides/operating/monitor-a-system.md#start-a-timer-again
 
       - alert: RequestsFail
         expr: |

@@ -4,7 +4,7 @@ import { notice } from './files.mjs';
 /** @type {(services: readonly string[]) => string} */
 export const postgresqlAccounts = (services) => `# ${notice}
 # Three PostgreSQL nodes, and a database for each service and the gateway, with a role that owns it. Needs CloudNativePG.
-# Passwords are in Secrets of the type kubernetes.io/basic-auth, see docs/guides/run-on-kubernetes.md.
+# Passwords are in Secrets of the type kubernetes.io/basic-auth, see docs/guides/shop/run-on-kubernetes.md.
 apiVersion: postgresql.cnpg.io/v1
 kind: Cluster
 metadata:

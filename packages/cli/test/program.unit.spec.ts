@@ -30,7 +30,8 @@ describe('the command line', () => {
 
   it('has every command that the guides name', async () => {
     const guides = new URL('../../../../docs/guides/', import.meta.url);
-    const texts = await Promise.all((await readdir(guides)).map((name) => readFile(new URL(name, guides), 'utf8')));
+    const pages = (await readdir(guides, { recursive: true })).filter((name) => name.endsWith('.md'));
+    const texts = await Promise.all(pages.map((name) => readFile(new URL(name, guides), 'utf8')));
     const commands = new Set([...texts.join('\n').matchAll(/yarn ordermill ([^`#\n]+)/g)].map(([, args = '']) => args.trim()));
     expect(commands).to.have.property('size').above(10);
     for (const command of commands) {

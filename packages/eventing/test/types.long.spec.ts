@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 import ts from 'typescript';
 
-const guide = await readFile(new URL('../../../../docs/guides/tenants-and-logs.md', import.meta.url), 'utf8');
+const guide = await readFile(new URL('../../../../docs/guides/library/tenants-and-logs.md', import.meta.url), 'utf8');
 const planted = '// does not compile';
 
 /** Compiles a user's program against the built declarations. Exactly the lines with planted mistakes must fail. */

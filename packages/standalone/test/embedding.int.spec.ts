@@ -29,7 +29,7 @@ const createDatabase = async (): Promise<string> => {
 
 describe('The order service in a Koa application', () => {
   it('is the program in its guide', async () => {
-    const guide = await readFile(new URL('docs/guides/embed-the-order-service.md', root), 'utf8');
+    const guide = await readFile(new URL('docs/guides/extending/embed-the-order-service.md', root), 'utf8');
     const source = new URL('packages/standalone/test/support/embedding-program.ts', root);
     expect(/```ts\n(.*?)```/s.exec(guide)?.[1]).to.equal(await readFile(source, 'utf8'));
   });

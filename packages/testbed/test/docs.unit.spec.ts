@@ -30,27 +30,78 @@ const anchorOf = (heading: string): string =>
     .replaceAll(/[^\p{L}\p{N}\s_-]/gu, '')
     .replaceAll(' ', '-');
 
+/** Whether a path from the root of the repository exists, with the heading that its `#anchor` names. */
+const exists = async (address: string): Promise<boolean> => {
+  const [path = '', anchor] = address.split('#');
+  if (!existsSync(join(root, path))) return false;
+  if (anchor === undefined) return true;
+  const headings = [...(await read(path)).matchAll(/^#+ (.+)$/gm)];
+  return headings.some(([, title = '']) => anchorOf(title) === anchor);
+};
+
+/** The files whose messages, alerts and comments may name a page of the manual. */
+const sources = async (): Promise<readonly string[]> => {
+  const packages = await readdir(join(root, 'packages'));
+  const folders = ['docker', 'scripts', ...packages.map((name) => `packages/${name}/src`)];
+  const files: string[] = [];
+  for (const folder of folders.filter((path) => existsSync(join(root, path)))) {
+    const names = await readdir(join(root, folder), { recursive: true });
+    files.push(...names.filter((name) => /\.(ts|mjs|json|yaml|txt|tpl)$/.test(name)).map((name) => `${folder}/${name}`));
+  }
+  return files;
+};
+
+/** Named by the messages, alerts, dashboard and chart values of releases that people still run. A guide that moved leaves a short page here. */
+const releasedAddresses = [
+  'docs/upgrading.md',
+  'docs/guides/card-payments.md#disputes',
+  'docs/guides/card-payments.md#stopped-refunds',
+  'docs/guides/change-a-queue.md',
+  'docs/guides/dead-letters.md#held-subjects',
+  'docs/guides/monitor-a-system.md#pause-a-consumer',
+  'docs/guides/monitor-a-system.md#schedules-and-timers',
+  'docs/guides/monitor-a-system.md#start-a-timer-again',
+  'docs/guides/run-on-kubernetes.md',
+  'docs/guides/sign-in.md',
+  'docs/guides/webhooks.md',
+];
+
+/** Guides live in folders, so a page directly in `docs/guides` only points to the new address. */
+const hasMoved = (address: string): boolean => dirname(address) === 'docs/guides';
+
 describe('The documentation', () => {
   it('has only valid links', async () => {
     const broken: string[] = [];
     for (const page of await pages()) {
       for (const [, link = ''] of (await read(page)).matchAll(/\]\((?!https?:)([^)\s]+)\)/g)) {
-        const [path = '', anchor] = link.split('#');
-        const target = path === '' ? page : join(dirname(page), path);
-        const anchors = () =>
-          read(target).then((text) => [...text.matchAll(/^#+ (.+)$/gm)].map(([, title = '']) => anchorOf(title)));
-        if (!existsSync(join(root, target)) || (anchor !== undefined && !(await anchors()).includes(anchor)))
-          broken.push(`${page}: ${link}`);
+        const address = link.startsWith('#') ? page + link : join(dirname(page), link);
+        if (!(await exists(address)) || (address.includes('.md') && hasMoved(address))) broken.push(`${page}: ${link}`);
       }
     }
     expect(broken).to.deep.equal([]);
   });
 
-  it('links every page from the README, and every decision from the architecture', async () => {
-    const [readme, architecture] = await Promise.all([read('README.md'), read('docs/architecture.md')]);
+  it('has every page and heading that a message, an alert or a comment names', async () => {
+    const broken: string[] = [];
+    for (const file of await sources()) {
+      for (const [address] of (await read(file)).matchAll(/\bdocs\/[\w/-]+\.md(#[\w-]+)?/g)) {
+        if (!(await exists(address)) || hasMoved(address)) broken.push(`${file}: ${address}`);
+      }
+    }
+    expect(broken).to.deep.equal([]);
+  });
+
+  it('keeps the addresses that earlier releases print', async () => {
+    for (const address of releasedAddresses) expect(await exists(address), address).to.equal(true);
+  });
+
+  it('links every page from the index, and every decision from the architecture', async () => {
+    const [index, architecture] = await Promise.all([read('docs/README.md'), read('docs/architecture.md')]);
     const isLinked = (page: string): boolean =>
-      page.startsWith('docs/adr/') ? architecture.includes(`](${page.slice('docs/'.length)}`) : readme.includes(`](${page}`);
-    expect((await pages()).filter((page) => page.startsWith('docs/') && !isLinked(page))).to.deep.equal([]);
+      (page.startsWith('docs/adr/') ? architecture : index).includes(`](${page.slice('docs/'.length)}`);
+    const unlisted = new Set(['docs/README.md', ...releasedAddresses.filter(hasMoved).map((address) => address.split('#')[0])]);
+    const manual = (await pages()).filter((page) => page.startsWith('docs/') && !unlisted.has(page));
+    expect(manual.filter((page) => !isLinked(page))).to.deep.equal([]);
   });
 
   it('shows the events and the reference as the code defines them', () =>

@@ -93,7 +93,7 @@ const differenceLines = (items: readonly TopologyItem[]): readonly string[] => {
 
 const stepsFor = (queues: readonly string[]): readonly string[] => [
   '',
-  'RabbitMQ cannot change a queue. To create it again without losing messages (docs/guides/change-a-queue.md):',
+  'RabbitMQ cannot change a queue. To create it again without losing messages (docs/guides/operating/change-a-queue.md):',
   ...(queues.some((name) => name.endsWith('.dlq')) ? ['  First redrive or discard the dead letters.'] : []),
   '  1. Stop all publishing on this RabbitMQ: rabbitmqctl set_vm_memory_high_watermark 0',
   '  2. Wait until the queue and its retry queues are empty: rabbitmqctl list_queues name messages',

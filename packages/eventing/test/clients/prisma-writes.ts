@@ -148,7 +148,7 @@ export const joinsHandlersTransaction = (connect: (url: string) => Promise<Prism
     });
 
     it('sets the tenant as the guide says', async () => {
-      const guide = await readFile(new URL('../../../../../docs/guides/tenants-and-logs.md', import.meta.url), 'utf8');
+      const guide = await readFile(new URL('../../../../../docs/guides/library/tenants-and-logs.md', import.meta.url), 'utf8');
       const addMiddleware = compileFunction(/^```mjs\n([^]*?)^```$/m.exec(guide)?.[1] ?? '', ['eventing', 'PermanentError']);
       await services.pool.query(`alter table note add column tenant text default current_setting('app.tenant', true)`);
       const outcome = await handle(

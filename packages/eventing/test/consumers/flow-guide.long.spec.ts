@@ -8,7 +8,7 @@ import { expect } from 'chai';
 import { Services, subjects, countOf } from '../support/services.js';
 import { until } from '../support/test-log.js';
 
-const guide = await readFile(new URL('../../../../../docs/guides/control-the-flow.md', import.meta.url), 'utf8');
+const guide = await readFile(new URL('../../../../../docs/guides/library/control-the-flow.md', import.meta.url), 'utf8');
 const [program, pause, resume] = [...guide.matchAll(/^```js\n([^]*?)^```$/gm)].map(([, code]) => code);
 
 describe('guide to flow control', () => {

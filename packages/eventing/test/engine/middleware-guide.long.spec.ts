@@ -8,7 +8,7 @@ import pg from 'pg';
 import { countOf, Services } from '../support/services.js';
 import { until } from '../support/test-log.js';
 
-const guide = await readFile(new URL('../../../../../docs/guides/tenants-and-logs.md', import.meta.url), 'utf8');
+const guide = await readFile(new URL('../../../../../docs/guides/library/tenants-and-logs.md', import.meta.url), 'utf8');
 const codeOf = (language: string): string =>
   [...guide.matchAll(new RegExp(`^\`\`\`${language}\n([^]*?)^\`\`\`$`, 'gm'))].map(([, code]) => code).join('\n');
 

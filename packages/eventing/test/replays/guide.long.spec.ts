@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import { Services } from '../support/services.js';
 import { until } from '../support/test-log.js';
 
-const guide = await readFile(new URL('../../../../../docs/guides/replay-events.md', import.meta.url), 'utf8');
+const guide = await readFile(new URL('../../../../../docs/guides/library/replay-events.md', import.meta.url), 'utf8');
 const [publisher, ...steps] = [...guide.matchAll(/^```js\n([^]*?)^```$/gm)].map(([, code]) => code);
 const command = /^npx @ordermill\/eventing (.*) \S+$/m.exec(guide)?.[1]?.split(' ') ?? [];
 

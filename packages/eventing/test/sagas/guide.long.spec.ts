@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { expect } from 'chai';
 import { Services } from '../support/services.js';
 
-const guide = await readFile(new URL('../../../../../docs/guides/sagas.md', import.meta.url), 'utf8');
+const guide = await readFile(new URL('../../../../../docs/guides/library/sagas.md', import.meta.url), 'utf8');
 const program = [...guide.matchAll(/^```js\n([^]*?)^```$/gm)].map(([, code]) => code).join('\n');
 
 describe('guide to sagas', () => {

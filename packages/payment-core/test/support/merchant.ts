@@ -44,7 +44,7 @@ export const startMerchant = async (mode: 'development' | 'production', ends: ((
   const [port = 0, storefrontPort = 0] = await freePorts(2);
   const [ordermillUrl, storefrontUrl] = [`http://localhost:${port}`, `http://localhost:${storefrontPort}`];
 
-  const guide = (await readFile(join(repository, 'docs/guides/connect-a-storefront.md'), 'utf8'))
+  const guide = (await readFile(join(repository, 'docs/guides/shop/connect-a-storefront.md'), 'utf8'))
     .replaceAll('localhost:8000', `localhost:${port}`)
     .replaceAll('localhost:8104', `localhost:${storefrontPort}`)
     .replace('npm run -s ordermill --', `node '${mainOf('cli')}'`); // the tests run on a finished build

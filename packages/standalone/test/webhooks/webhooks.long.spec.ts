@@ -114,7 +114,7 @@ describe('The guide to webhooks', () => {
   after(cleanUp);
 
   it('has a receiver that accepts the events of an order', async () => {
-    const guide = await readFile(new URL('../../../../../docs/guides/webhooks.md', import.meta.url), 'utf8');
+    const guide = await readFile(new URL('../../../../../docs/guides/shop/webhooks.md', import.meta.url), 'utf8');
     const [, source = ''] = /```js\n(.+?)```/s.exec(guide) ?? [];
     const [PORT, WEBHOOK_SECRET] = [String(await freePort()), `whsec_${btoa(randomUUID())}`];
     const receiver = startProgram('--input-type=module', { PORT, WEBHOOK_SECRET }, ['--eval', source]);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { outputOf } from '../../src/commands.js';
 import { repository } from '../../src/index.js';
 
-const guide = readFileSync(join(repository, 'docs/guides/run-on-kubernetes.md'), 'utf8');
+const guide = readFileSync(join(repository, 'docs/guides/shop/run-on-kubernetes.md'), 'utf8');
 
 /** The text of the guide that the pattern matches. Throws if the guide no longer has it. */
 export const fromGuide = (pattern: RegExp): string => {

@@ -7,7 +7,7 @@ import { ShellCommand } from '../../../src/shell-command.js';
 import { tarballOf } from '../support.js';
 
 const guides = ['use-eventing', 'consumers', 'timers-and-schedules', 'test-your-handlers'].map(
-  (name) => new URL(`../../../../../../docs/guides/${name}.md`, import.meta.url),
+  (name) => new URL(`../../../../../../docs/guides/library/${name}.md`, import.meta.url),
 );
 
 /** What the snippets of the guide use without saying where it comes from. */

@@ -6,7 +6,7 @@ import { createEmptyDatabase } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
 import { installedExample } from '../support.js';
 
-const guide = await readFile(new URL('../../../../../../docs/guides/job-recipes.md', import.meta.url), 'utf8');
+const guide = await readFile(new URL('../../../../../../docs/guides/library/job-recipes.md', import.meta.url), 'utf8');
 const codeIn = (language: string): string =>
   [...guide.matchAll(/^```(\w+)\n([^]*?)^```$/gm)].map(([, found, code]) => (found === language ? code : '')).join('');
 

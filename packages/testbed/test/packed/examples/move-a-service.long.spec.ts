@@ -7,7 +7,7 @@ import pg from 'pg';
 import { ShellCommand, skipWithoutRabbitmq } from '../../../src/index.js';
 import { sharedBroker, tarballOf } from '../support.js';
 
-const guide = await readFile(new URL('../../../../../../docs/guides/move-a-service.md', import.meta.url), 'utf8');
+const guide = await readFile(new URL('../../../../../../docs/guides/library/move-a-service.md', import.meta.url), 'utf8');
 
 describe('guide to moving a service', function () {
   this.timeout(900_000); // installing from npm may take long on the first run

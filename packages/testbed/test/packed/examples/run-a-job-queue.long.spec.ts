@@ -9,7 +9,7 @@ import pg from 'pg';
 import { freePort, ShellCommand } from '../../../src/index.js';
 import { installedExample } from '../support.js';
 
-const guide = await readFile(new URL('../../../../../../docs/guides/run-a-job-queue.md', import.meta.url), 'utf8');
+const guide = await readFile(new URL('../../../../../../docs/guides/library/run-a-job-queue.md', import.meta.url), 'utf8');
 const blocksOf = (language: string): readonly string[] =>
   [...guide.matchAll(/^```(\w+)\n([^]*?)^```$/gm)].filter((block) => block[1] === language).map(([, , code = '']) => code);
 

@@ -10,7 +10,7 @@ import pg from 'pg';
 import { freePort, ShellCommand, skipWithoutRabbitmq } from '../../../src/index.js';
 import { installedExample, sharedBroker } from '../support.js';
 
-const guide = await readFile(new URL('../../../../../../docs/guides/run-workers.md', import.meta.url), 'utf8');
+const guide = await readFile(new URL('../../../../../../docs/guides/library/run-workers.md', import.meta.url), 'utf8');
 const blocks = [...guide.matchAll(/^```(\w+)\n((?:\/\/ (\S+)\n)?[^]*?)^```$/gm)];
 
 const until = async (condition: () => boolean | Promise<boolean>): Promise<void> => {

@@ -18,7 +18,7 @@ const createProject = async (type: 'module' | 'commonjs', packages: string): Pro
   await mkdir(join(project, 'src'), { recursive: true });
   await writeFile(join(project, 'package.json'), JSON.stringify({ type }));
   await cp(join(example, 'tsconfig.json'), join(project, 'tsconfig.json'));
-  const guide = await readFile(join(root, 'docs/guides/use-nestjs.md'), 'utf8');
+  const guide = await readFile(join(root, 'docs/guides/library/use-nestjs.md'), 'utf8');
   for (const [, code = ''] of guide.matchAll(/^```ts\n([^]*?)^```$/gm)) {
     const name = /^\/\/ (\S+\.ts)\n/.exec(code)?.[1];
     expect(name, `the file name of ${code}`).to.be.a('string');

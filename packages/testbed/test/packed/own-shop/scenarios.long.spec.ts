@@ -24,7 +24,7 @@ import { env as newcomer } from '../../support/newcomer.js';
 import { installedOwnShop } from '../support.js';
 import { clientOf, eventually } from './shop-client.js';
 
-const readGuide = (name: string) => readFile(join(repository, 'docs/guides', `${name}.md`), 'utf8');
+const readGuide = (name: string) => readFile(join(repository, 'docs/guides/extending', `${name}.md`), 'utf8');
 const blocksOf = (guide: string, language: string) =>
   [...guide.matchAll(/^```(\w+)\n([^]*?)^```$/gm)].filter((block) => block[1] === language).map(([, , code = '']) => code);
 
