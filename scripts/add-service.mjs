@@ -30,7 +30,7 @@ const change = async (file, edit, target = file) => {
   await writeFile(join(root, target), text);
 };
 
-// `yarn derive` writes all other lists from this one.
+// `npm run derive` writes all other lists from this one.
 await change('packages/contracts/src/events/definition.ts', (text) => {
   const end = text.indexOf('} as const', text.indexOf('export const servicePaths'));
   return `${text.slice(0, end)}  ${name}: '/api/${name}',\n${text.slice(end)}`;

@@ -48,7 +48,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.service }}{{ with $labels.consumer }} (consumer {{ . }}){{ end }} could not handle some messages'
-          description: Run `yarn ordermill dead-letters groups` to see why. Fix the cause, then redrive them.
+          description: Run `ordermill dead-letters groups` to see why. Fix the cause, then redrive them.
           runbook: docs/guides/operating/dead-letters.md
 
       - alert: SubjectsHeld
@@ -57,7 +57,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Subjects that {{ $labels.service }}{{ with $labels.consumer }} (consumer {{ . }}){{ end }} holds back: {{ $value }}'
-          description: Run `yarn ordermill consumers held` to see what holds them. A redrive or discard of its dead letter frees a subject.
+          description: Run `ordermill consumers held` to see what holds them. A redrive or discard of its dead letter frees a subject.
           runbook: docs/guides/operating/dead-letters.md#held-subjects
 
       - alert: ConsumerPaused
@@ -66,7 +66,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.service }}{{ with $labels.consumer }} (consumer {{ . }}){{ end }} has been paused for an hour'
-          description: Its events, timers and schedules wait. Run `yarn ordermill consumers` to see when the pause ends, or resume it.
+          description: Its events, timers and schedules wait. Run `ordermill consumers` to see when the pause ends, or resume it.
           runbook: docs/guides/operating/monitor-a-system.md#pause-a-consumer
 
       - alert: ScheduleLate
@@ -77,7 +77,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The schedule {{ $labels.schedule }} of {{ $labels.service }} is {{ $value | humanizeDuration }} late
-          description: Run `yarn ordermill schedules`. Its last run may not have ended, or its consumer has no free place.
+          description: Run `ordermill schedules`. Its last run may not have ended, or its consumer has no free place.
           runbook: docs/guides/operating/monitor-a-system.md#schedules-and-timers
 
       - alert: EventsUnrouted
@@ -85,7 +85,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Events of {{ $labels.service }} reached no queue'
-          description: If a subscriber was missing, start it. `yarn ordermill status` shows the command that sends them again.
+          description: If a subscriber was missing, start it. `ordermill status` shows the command that sends them again.
           runbook: docs/guides/operating/monitor-a-system.md
 
       - alert: ServiceProblem
@@ -94,7 +94,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.service }} reports {{ $labels.code }}'
-          description: Run `yarn ordermill status`, and read the log of the service.
+          description: Run `ordermill status`, and read the log of the service.
           runbook: docs/guides/operating/monitor-a-system.md
 
       - alert: RefundsStopped
@@ -127,7 +127,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Timers of {{ $labels.service }} that fail: {{ $value }}'
-          description: Run `yarn ordermill timers --failing` to see their errors. Fix the cause. Timers that are never due must then be started again.
+          description: Run `ordermill timers --failing` to see their errors. Fix the cause. Timers that are never due must then be started again.
           runbook: docs/guides/operating/monitor-a-system.md#start-a-timer-again
 
       - alert: RequestsFail

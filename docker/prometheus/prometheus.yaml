@@ -1,4 +1,4 @@
-# For docker/compose.yaml. `yarn derive` writes this file from the services in packages/contracts.
+# For docker/compose.yaml. `npm run derive` writes this file from the services in packages/contracts.
 global:
   scrape_interval: 15s
 

@@ -4,7 +4,7 @@ import { applyEdits, findNodeAtLocation, getNodeValue, modify, parseTree } from 
 
 /** @typedef {Record<string, (present: string) => string>} DerivedFiles The new text of each file, by its path. */
 
-export const notice = '`yarn derive` writes this file from the services in packages/contracts.';
+export const notice = '`npm run derive` writes this file from the services in packages/contracts.';
 
 /**
  * Replaces one value of a JSON text, and keeps the layout of the rest.

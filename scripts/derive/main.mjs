@@ -1,5 +1,5 @@
 // @ts-check
-// Writes the files that repeat the list of services or of dependencies: yarn derive. With --check it only fails if one is outdated.
+// Writes the files that repeat the list of services or of dependencies: npm run derive. With --check it only fails if one is outdated.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compile } from '../build/compile.mjs';
@@ -19,7 +19,7 @@ for (const [path, derive] of Object.entries({ ...workspaceFiles(serviceNames), .
   const present = existsSync(filepath) ? readFileSync(filepath, 'utf8') : '';
   const wanted = await formatText(filepath, derive(present));
   if (wanted === present) continue;
-  if (isCheck) fail(`${path} is outdated: run yarn derive, then yarn install`);
+  if (isCheck) fail(`${path} is outdated: run "npm run derive", and then "yarn install" to update yarn.lock`);
   writeFileSync(filepath, wanted);
   console.log(`ordermill: wrote ${path}`);
 }

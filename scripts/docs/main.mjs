@@ -1,5 +1,5 @@
 // @ts-check
-// Updates the parts of the manual that come from the code: yarn docs. With --check it only fails if a page is outdated.
+// Updates the parts of the manual that come from the code: npm run docs. With --check it only fails if a page is outdated.
 // --check and --no-build use the packages as they are built.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -31,7 +31,7 @@ for (const [path, update] of Object.entries(pages)) {
     const present = readFileSync(file, 'utf8');
     const page = await formatText(file, await update(present));
     if (page === present) continue;
-    if (values.check) throw new Error('outdated: run yarn docs');
+    if (values.check) throw new Error('outdated: run "npm run docs"');
     writeFileSync(file, page);
   } catch (error) {
     console.error(`${path}: ${error instanceof Error ? error.message : String(error)}`);

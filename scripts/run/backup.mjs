@@ -8,7 +8,7 @@ const fail = (message) => {
 };
 
 const [target] = process.argv.slice(2);
-if (!target || target.startsWith('-')) fail('Pass the directory for the backup: yarn backup DIRECTORY');
+if (!target || target.startsWith('-')) fail('Pass the directory for the backup: npm run backup -- DIRECTORY');
 const directory = resolve(target);
 if (existsSync(directory)) fail(`${directory} already exists. Choose a new directory`);
 if (!URL.canParse(process.env.DATABASE_URL ?? '')) fail('Set DATABASE_URL to the PostgreSQL server: postgres://…');

@@ -36,7 +36,7 @@ const SUITES = {
 
 const usage = `Measures Ordermill against hand-written code and other libraries, side by side.
 
-Usage: yarn bench [SUITE...] [--rounds N] [--size N] [--long] [--json FILE] [--write]
+Usage: npm run bench -- [SUITE...] [--rounds N] [--size N] [--long] [--json FILE] [--write]
 
   --rounds N   rounds of each suite (default 5)
   --size N     orders or messages per round (default: each suite has its own)

@@ -3,8 +3,8 @@ import { onInterrupt, run } from '../shared/processes.mjs';
 
 const usage = `Changes the databases of all services.
 
-Usage: yarn db:migrate   to the newest version
-       yarn db:revert    undoes the newest migration of each service, and deletes the data that only this version has`;
+Usage: npm run db:migrate   to the newest version
+       npm run db:revert    undoes the newest migration of each service, and deletes the data that only this version has`;
 
 const [flag, ...others] = process.argv.slice(2);
 if (others.length > 0 || (flag !== '--migrate' && flag !== '--revert')) {

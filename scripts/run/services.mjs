@@ -15,7 +15,7 @@ const planFor = ({ replicas, firstPort }, gateway, hasWebhook) =>
 
 const usage = `Runs each service, the operations API and the gateway as separate processes, on RabbitMQ and PostgreSQL.
 
-Usage: yarn start:services [--replicas N] [--first-port N]
+Usage: npm run start:services -- [--replicas N] [--first-port N]
 
   --replicas N     run N processes of each service (default 1); the gateway spreads requests over them
   --first-port N   the port of the first service (default ${FIRST_PORT})

@@ -1,4 +1,4 @@
-# `yarn derive` writes this file from the services in packages/contracts.
+# `npm run derive` writes this file from the services in packages/contracts.
 # Three PostgreSQL nodes, and a database for each service and the gateway, with a role that owns it. Needs CloudNativePG.
 # Passwords are in Secrets of the type kubernetes.io/basic-auth, see docs/guides/shop/run-on-kubernetes.md.
 apiVersion: postgresql.cnpg.io/v1

@@ -1,4 +1,4 @@
-# `yarn derive` writes this file from the services in packages/contracts.
+# `npm run derive` writes this file from the services in packages/contracts.
 # Three RabbitMQ nodes, and an account for each service. Needs the RabbitMQ Cluster Operator and the Messaging Topology Operator, which
 # generates each password in the Secret ordermill-SERVICE-user-credentials.
 #

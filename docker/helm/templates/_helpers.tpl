@@ -1,4 +1,4 @@
-{{/* The services, separated by spaces. `yarn derive` writes the file. */}}
+{{/* The services, separated by spaces. `npm run derive` writes the file. */}}
 {{- define "ordermill.services" -}}
 {{ .Files.Get "services.txt" | trim }}
 {{- end }}

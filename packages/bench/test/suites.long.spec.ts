@@ -2,7 +2,7 @@ import { skipWithoutRabbitmq } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { runSuites, suites } from '../src/index.js';
 
-describe('yarn bench', () => {
+describe('npm run bench', () => {
   it('measures every contender of a suite', async function () {
     skipWithoutRabbitmq(this);
     const lines: string[] = [];

@@ -12,8 +12,8 @@ import { runChaos } from './run.js';
 
 const usage = `Places orders while processes, servers and connections fail. Then looks for lost and repeated effects.
 
-Usage: yarn chaos [--orders N] [--minutes N] [--seed N] [--faults KIND,...] [--json FILE]
-       yarn chaos --library [--minutes N] [--seed N] [--broker NAME] [--release NAME] [--json FILE]
+Usage: npm run chaos -- [--orders N] [--minutes N] [--seed N] [--faults KIND,...] [--json FILE]
+       npm run chaos -- --library [--minutes N] [--seed N] [--broker NAME] [--release NAME] [--json FILE]
 
   --orders N         orders to place, evenly over the time (default 5000)
   --minutes N        length of the run, also fractions (default 3)
@@ -131,7 +131,7 @@ const readOptions = () => {
     minutes: numberOf('minutes', minutes, { ...decimal, least: 0.1, most: 600 }),
     seed,
     kinds: kindsOf(faults),
-    command: `yarn chaos ${flags.join(' ')}`,
+    command: `npm run chaos -- ${flags.join(' ')}`,
   };
 };
 

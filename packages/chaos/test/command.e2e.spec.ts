@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { allFaultKinds } from '../src/faults.js';
 import { run } from './command.js';
 
-describe('yarn chaos', () => {
+describe('npm run chaos', () => {
   it('lists its options and every kind of fault', async () => {
     const { code, stdout } = await run('--help');
     expect(code).to.equal(0);

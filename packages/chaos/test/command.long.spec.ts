@@ -22,7 +22,7 @@ const left = async (group: number | undefined, part: string): Promise<readonly s
   return lines.filter((line) => (line.startsWith(`${group} `) && !/^\d+ +Z/.test(line)) || line.includes(part));
 };
 
-describe('yarn chaos', () => {
+describe('npm run chaos', () => {
   it('names a wrong option before it starts anything', async () => {
     const wrong = {
       '--orders=0': '--orders must be a whole number from 1 to 1000000, not "0"',
@@ -37,7 +37,7 @@ describe('yarn chaos', () => {
     for (const [option, message] of Object.entries(wrong)) {
       const { code, stdout, stderr } = await run(...option.split(' '));
       expect({ code, stdout }, option).to.deep.equal({ code: 1, stdout: '' });
-      expect(stderr, option).to.include(message).and.to.include('Usage: yarn chaos');
+      expect(stderr, option).to.include(message).and.to.include('Usage: npm run chaos');
     }
   });
 
@@ -48,7 +48,9 @@ describe('yarn chaos', () => {
     const json = join(directory, 'outcome.json');
     const { code, stdout, stderr } = await run('--orders=150', '--minutes=0.34', '--seed=3', `--json=${json}`);
     expect(code, stdout + stderr).to.equal(0);
-    expect(stdout).to.include('Nothing was lost or repeated. To repeat the run: yarn chaos --orders 150 --minutes 0.34 --seed 3');
+    expect(stdout).to.include(
+      'Nothing was lost or repeated. To repeat the run: npm run chaos -- --orders 150 --minutes 0.34 --seed 3',
+    );
     const { findings, errors, accepted, unknown, events, delivered, cancelled, faults } = JSON.parse(
       await readFile(json, 'utf8'),
     ) as Outcome;

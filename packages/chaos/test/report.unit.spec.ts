@@ -24,7 +24,7 @@ const flawless: Outcome = {
 
 describe('The report', () => {
   it('has the counts and the command that repeats the run', () => {
-    const report = reportOf(flawless, 'yarn chaos --seed 1');
+    const report = reportOf(flawless, 'npm run chaos -- --seed 1');
     for (const line of [
       /accepted.* \| 100 /,
       /finished +\| 101 \(80 delivered, 21 cancelled\)/,
@@ -34,7 +34,7 @@ describe('The report', () => {
       /2\.5 s after kill of order-2/,
       /3\.2 s/,
       /10\.0 orders\/s over 10\.0 s/,
-      /^Nothing was lost or repeated\. To repeat the run: yarn chaos --seed 1$/m,
+      /^Nothing was lost or repeated\. To repeat the run: npm run chaos -- --seed 1$/m,
     ])
       expect(report).to.match(line);
   });

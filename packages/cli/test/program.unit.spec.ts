@@ -32,7 +32,9 @@ describe('the command line', () => {
     const guides = new URL('../../../../docs/guides/', import.meta.url);
     const pages = (await readdir(guides, { recursive: true })).filter((name) => name.endsWith('.md'));
     const texts = await Promise.all(pages.map((name) => readFile(new URL(name, guides), 'utf8')));
-    const commands = new Set([...texts.join('\n').matchAll(/yarn ordermill ([^`#\n]+)/g)].map(([, args = '']) => args.trim()));
+    const commands = new Set(
+      [...texts.join('\n').matchAll(/(?:^ *|`)npm run -s ordermill -- ([^`#\n]+)/gm)].map(([, args = '']) => args.trim()),
+    );
     expect(commands).to.have.property('size').above(10);
     for (const command of commands) {
       const interrupt = new AbortController();

@@ -1,4 +1,4 @@
-// `yarn derive` writes this file from the services in packages/contracts.
+// `npm run derive` writes this file from the services in packages/contracts.
 import type { ServiceName } from '@ordermill/contracts';
 import type { ServiceModule } from '@ordermill/service-kit';
 import { orderModule } from '@ordermill/order-core';

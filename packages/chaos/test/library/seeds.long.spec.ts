@@ -4,7 +4,7 @@ import { libraryReportOf } from '../../src/library/report.js';
 import { runLibraryChaos } from '../../src/library/run.js';
 import { progressOn } from '../../src/report.js';
 
-describe('yarn chaos --library', () => {
+describe('npm run chaos -- --library', () => {
   // The first has an outage that is long enough for a stall. The second has two deploys and a freeze among short faults. In the third, the publisher
   // changes first, and the consumers' old instances stop before the new ones start.
   for (const [broker, seed] of [
@@ -23,7 +23,10 @@ describe('yarn chaos --library', () => {
         progress: progressOn(process.stdout),
         signal: new AbortController().signal,
       });
-      const report = libraryReportOf(outcome, `yarn chaos --library --broker ${broker} --minutes ${minutes} --seed ${seed}`);
+      const report = libraryReportOf(
+        outcome,
+        `npm run chaos -- --library --broker ${broker} --minutes ${minutes} --seed ${seed}`,
+      );
       expect(outcome.violations.length, report).to.equal(0);
       expect(outcome.history.effects.length, report).to.be.above(200);
       expect(outcome.history.sagaEffects.length, report).to.be.above(20);
