@@ -1,7 +1,7 @@
 export { LiveUpdates } from './adapters/live/live-updates.js';
 export { PostgresTimeline, timersAfter } from './adapters/postgres.js';
 export { CancelOrder, type CancelOrderInput } from './application/cancel-order.js';
-export { FulfilOrder, type SendParcelInput, type ShipmentInput } from './application/fulfil-order.js';
+export { type ChangeTrackingInput, FulfilOrder, type SendParcelInput, type ShipmentInput } from './application/fulfil-order.js';
 export {
   type AddNoteInput,
   type CancelItemsInput,

@@ -13,6 +13,7 @@ import { OrderDetails1764000100002 } from './adapters/migrations/1764000100002-o
 import { KeysOfStoredOrders1764000100004, OrderKeys1764000100003 } from './adapters/migrations/1764000100003-order-keys.js';
 import { LostDisputes1764000100005 } from './adapters/migrations/1764000100005-lost-disputes.js';
 import { Parcels1764000100006 } from './adapters/migrations/1764000100006-parcels.js';
+import { OpenReturns1764000100007 } from './adapters/migrations/1764000100007-open-returns.js';
 import { otherStreams } from './adapters/operations.js';
 import { orderStreams } from './adapters/order-view.js';
 import { noteEvents, PostgresNotes } from './adapters/postgres-notes.js';
@@ -56,6 +57,7 @@ export const orderModule = defineService<OrderSettings>({
     KeysOfStoredOrders1764000100004,
     LostDisputes1764000100005,
     Parcels1764000100006,
+    OpenReturns1764000100007,
   ],
   otherStreams,
 

@@ -27,7 +27,10 @@ const itemInput = z.strictObject({
   sku: text(200).trim().nullish(),
   kind: inAnyCase(z.enum(['goods', 'shipping', 'fee']))
     .nullish()
-    .meta({ description: 'The default is `goods`. Only goods are packed, sent and returned.' }),
+    .meta({
+      description:
+        'The default is `goods`. Only goods are packed, sent and returned. With a negative price, it says which lines get the discount first.',
+    }),
 });
 
 export const placeOrderBody = z
@@ -149,6 +152,9 @@ export const orderListQuery = listQuery.extend({
   fulfilment: inAnyCase(fulfilmentState)
     .optional()
     .meta({ description: '`partial` finds the sent orders that still have goods to send.' }),
+  returns: inAnyCase(z.enum(['open']))
+    .optional()
+    .meta({ description: '`open` finds the orders that have an open return.' }),
   sort: inAnyCase(z.enum(['newest', 'oldest']))
     .optional()
     .meta({ description: 'By the time of creation. The default is `newest`.' }),
@@ -306,6 +312,7 @@ export const orderOperations = {
         leadsTo: 200,
       },
       partlySent: { summary: 'Partly sent orders', query: { all: true, fulfilment: 'partial' }, role: 'admin', leadsTo: 200 },
+      returning: { summary: 'Orders with an open return', query: { all: true, returns: 'open' }, role: 'admin', leadsTo: 200 },
       customer: { summary: 'One customer', query: { userId: 'demo' }, role: 'admin', leadsTo: 200 },
       number: { summary: 'By short number', query: { number: '#150FB667' }, role: 'admin', leadsTo: 200 },
       search: { summary: 'By email', query: { all: true, search: 'ada@example.org' }, role: 'admin', leadsTo: 200 },
@@ -432,7 +439,7 @@ export const orderOperations = {
     tag: 'Orders',
     summary: 'Mark a confirmed order as sent',
     description:
-      'Sends all goods that were not cancelled, without waiting for the dispatch delay. Sending again changes nothing, but a given shipment replaces the old one.',
+      'Sends all goods that were not cancelled, without waiting for the dispatch delay. Sending again changes nothing, but a given shipment replaces that of the first parcel, unless it has the tracking number of a later parcel.',
     ...fulfilmentStep,
     headers: ifMatch('Send'),
     responses: { 200: { description: 'The order, sent.', ...order } },
@@ -453,7 +460,8 @@ export const orderOperations = {
     path: '/api/orders/{id}/deliver',
     tag: 'Orders',
     summary: 'Mark a sent order as delivered',
-    description: 'Delivers all its parcels. Delivering again changes nothing, but a given shipment replaces the old one.',
+    description:
+      'Delivers all its parcels. Delivering again changes nothing. A given shipment replaces that of the first parcel, unless it has the tracking number of a later parcel.',
     ...fulfilmentStep,
     responses: { 200: { description: 'The order, delivered.', ...order } },
     problems: ['order_not_found', 'order_not_deliverable', 'partly_sent', 'order_erased'],

@@ -40,6 +40,7 @@ const always = ['order_not_found', 'version_mismatch', 'concurrent_update'] as c
 const { orderWithItems, partlySentOrder } = exampleIds;
 const onePiece = [{ line: 0, quantity: 1 }];
 const first = { id: partlySentOrder, number: '1' };
+const tracking = { carrier: 'Post', trackingNumber: 'PX456' };
 
 /** Work on a part of an order: cancelled items, parcels and returns. */
 export const parcelOperations = {
@@ -112,6 +113,23 @@ export const parcelOperations = {
     examples: {
       first: { summary: 'The first parcel', params: first, leadsTo: 200 },
       unknown: { summary: 'An unknown parcel', params: { ...first, number: '9' }, leadsTo: 'parcel_not_found' },
+    },
+  }),
+
+  changeParcelTracking: defineOperation({
+    ...onOrder,
+    path: '/api/orders/{id}/parcels/{number}/tracking',
+    summary: 'Replace the tracking data of a parcel',
+    description:
+      'Fields that you leave out are cleared. The data of the first parcel is also the `shipment` of the order. The same data again changes nothing.',
+    alsoFor: ['warehouse'],
+    params: numbered('parcel'),
+    body: shipmentInput,
+    responses: { 200: { description: 'The order.', ...order } },
+    problems: [...always, 'parcel_not_found', 'order_erased'],
+    examples: {
+      first: { summary: 'The first parcel', params: first, body: tracking, leadsTo: 200 },
+      unknown: { summary: 'An unknown parcel', params: { ...first, number: '9' }, body: tracking, leadsTo: 'parcel_not_found' },
     },
   }),
 

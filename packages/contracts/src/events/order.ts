@@ -11,7 +11,10 @@ export const orderItem = z.object({
     .boolean()
     .optional()
     .meta({ description: 'True if the price is subtracted from the total.', examples: [false] }),
-  kind: z.enum(['shipping', 'fee']).optional().meta({ description: 'Without it: goods, or a discount.' }),
+  kind: z
+    .enum(['shipping', 'fee'])
+    .optional()
+    .meta({ description: 'Without it: goods. With `isDiscount`: the kind of the lines that get the discount first.' }),
 });
 
 export const customer = z.object({
@@ -166,7 +169,7 @@ export const orderEvents = {
     consumers: ['voucher'],
   }),
   'order.shipment-changed': defineEvent('order.shipment-changed', order.extend({ shipment: shipment.nullish() }), {
-    description: 'The carrier or the tracking data of a sent order were replaced.',
+    description: 'The carrier or the tracking data of a sent order, or of its first parcel, were replaced.',
   }),
   'order.delivered': defineEvent('order.delivered', order, {
     description: 'The order was delivered. It can no longer be cancelled.',
@@ -184,6 +187,9 @@ export const orderEvents = {
   }),
   'order.parcel-sent': defineEvent('order.parcel-sent', part.extend({ shipment: shipment.nullish() }), {
     description: 'A parcel with these pieces was sent.',
+  }),
+  'order.parcel-tracking-changed': defineEvent('order.parcel-tracking-changed', part.extend({ shipment: shipment.nullish() }), {
+    description: 'The carrier or the tracking data of a parcel were replaced.',
   }),
   'order.parcel-delivered': defineEvent('order.parcel-delivered', part, { description: 'A parcel was delivered.' }),
   'order.return-opened': defineEvent('order.return-opened', part.extend({ reason: textLike('Too small').nullable() }), {

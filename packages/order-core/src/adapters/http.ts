@@ -133,6 +133,11 @@ export const orderRoutes = (get: Resolve) => {
     sendParcel: async ({ body, ...request }) =>
       answer(request.ctx, await fulfilOrder.sendParcel({ ...body, ...conditional(request) })),
 
+    changeParcelTracking: async ({ body, ...request }) => {
+      const input = { ...body, ...conditional(request), number: request.params.number };
+      return answer(request.ctx, await fulfilOrder.changeTracking(input));
+    },
+
     deliverParcel: async (request) =>
       answer(request.ctx, await fulfilOrder.deliverParcel({ ...conditional(request), number: request.params.number })),
 

@@ -15,6 +15,7 @@ import { PostgresApprovalAnswers } from './approvals.js';
 import { candidatesOf, needsKeys } from './keys/candidates.js';
 import type { OrderKeys } from './keys/order-keys.js';
 import { withMilestones } from './milestones.js';
+import { candidatesWithOpenReturn } from './open-returns.js';
 import { fromRow, hasFulfilment, type OrderRow, orderStreams, orderView } from './order-view.js';
 import { recordedCategories, recordedStreamOf } from './recorded-streams.js';
 
@@ -69,6 +70,7 @@ export const timersAfter = (event: OrderEvent, orderId: string, delays: Fulfilme
     case 'order.shipment-changed':
     case 'order.items-cancelled':
     case 'order.parcel-sent':
+    case 'order.parcel-tracking-changed':
     case 'order.parcel-delivered':
     case 'order.return-opened':
     case 'order.return-received':
@@ -91,19 +93,22 @@ export class PostgresOrderQueries extends OrderQueries {
   }
 
   override async list(userId: string | undefined, query: OrderListQuery): Promise<Page<Order>> {
-    const usesKeys = needsKeys(query);
-    if (usesKeys) await this.keys.catchUp();
-    const { fulfilment } = query;
+    if (needsKeys(query)) await this.keys.catchUp();
+    const { rows, nextCursor } = await this.readRows({ ...query, userId });
+    return { data: await withMilestones(this.database, rows.map(fromRow)), nextCursor };
+  }
+
+  private readRows(query: OrderListQuery): Promise<{ readonly rows: readonly OrderRow[]; readonly nextCursor: string | null }> {
+    if (query.returns === 'open') return readPage(this.database, orderView, 'id', [], query, candidatesWithOpenReturn(query));
+    if (needsKeys(query)) return readPage(this.database, orderView, 'id', [], query, candidatesOf(query));
+    const { userId, fulfilment } = query;
     const where = [
       ['user_id =', userId],
       ['status =', query.status],
       ['right(id::text, 8) =', query.number],
       ...(fulfilment ? [(): string => hasFulfilment[fulfilment]] : []),
     ] as const;
-    const { rows, nextCursor } = await (usesKeys
-      ? readPage(this.database, orderView, 'id', [], query, candidatesOf({ ...query, userId }))
-      : readPage(this.database, orderView, 'id', where, query));
-    return { data: await withMilestones(this.database, rows.map(fromRow)), nextCursor };
+    return readPage(this.database, orderView, 'id', where, query);
   }
 }
 

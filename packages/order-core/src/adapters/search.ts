@@ -1,4 +1,4 @@
-import { compactCode, withoutOrderLabel } from '@ordermill/contracts';
+import { compactCode, orderNumberIn, uuidParam, withoutOrderLabel } from '@ordermill/contracts';
 import type { Order } from '../domain/order.js';
 
 /** Only instances of earlier releases search these columns. */
@@ -44,6 +44,12 @@ export const keysFor = (typed: string): { readonly exact: readonly string[]; rea
   // A reference may itself look like `Order 7`, so the text also counts as it was typed.
   const exact = [typed, unwrapped(typed)].flatMap((text) => [textKey(text), codeKey(text)]);
   return { exact: [...new Set(exact)], prefix: words.length > 0 ? wordsKey(words) : undefined };
+};
+
+/** The short number or the id of an order, if the typed text is one. */
+export const idsFor = (typed: string): { readonly number: string | undefined; readonly id: string | undefined } => {
+  const bare = unwrapped(typed);
+  return { number: orderNumberIn(bare), id: uuidParam.safeParse(bare.replaceAll(/\p{Dash}/gu, '-')).data };
 };
 
 /** The address in `Ada <ada@example.org>`, `mailto:ada@example.org` or `(ada@example.org),`. */

@@ -4,7 +4,7 @@ import { wasDisputed } from '../domain/holds.js';
 import { decide, expectVersion, type Order, type OrderStep, type Paid } from '../domain/order.js';
 import { awaitsSending } from '../domain/pieces.js';
 import type { ShopRules } from '../domain/rules.js';
-import { expectPossible, type NewParcel } from '../domain/shipping.js';
+import { expectPossible, type NewParcel, type NewTracking } from '../domain/shipping.js';
 import type { OrderRepository, PaymentSummaries } from './ports.js';
 
 /** The steps of an order from payment to delivery. */
@@ -63,6 +63,10 @@ export class AdvanceOrder {
 
   deliver(orderId: string, requestedBy?: string, shipment?: Shipment, ifVersions?: readonly number[]): Promise<Order> {
     return this.advance(orderId, { type: 'deliver', shipment }, { requestedBy, ifVersions });
+  }
+
+  changeTracking(orderId: string, requestedBy: string, tracking: NewTracking, ifVersions?: readonly number[]): Promise<Order> {
+    return this.advance(orderId, { type: 'change-tracking', ...tracking }, { requestedBy, ifVersions });
   }
 
   deliverParcel(orderId: string, requestedBy: string, number: number, ifVersions?: readonly number[]): Promise<Order> {

@@ -2,7 +2,7 @@ import { orderCalls, orderOperations, parcelOperations, type Shipment } from '@o
 import { parseInput } from '@ordermill/kernel';
 import type { Lines, Order } from '../domain/order.js';
 import type { AdvanceOrder } from './advance-order.js';
-import { type NumberedRequest, type OptionalText, type OrderRequest, parseRequest } from './requests.js';
+import { type NumberedRequest, type OptionalText, type OrderRequest, parseNumberedRequest, parseRequest } from './requests.js';
 
 /** Tracking data that you give replaces the earlier data. */
 export interface ShipmentInput extends OrderRequest {
@@ -15,6 +15,8 @@ export interface SendParcelInput extends ShipmentInput {
   /** By default all goods that are left. */
   readonly lines?: Lines | undefined;
 }
+
+export interface ChangeTrackingInput extends ShipmentInput, NumberedRequest {}
 
 /**
  * What a warehouse does with an order. Each method validates its input as its route does, and rejects with a DomainError that says why the
@@ -46,6 +48,12 @@ export class FulfilOrder {
       { lines, shipment: ifGiven(shipment) },
       request.ifVersions,
     );
+  }
+
+  /** Replaces the tracking data of one parcel. Fields that you leave out are cleared. */
+  async changeTracking(input: ChangeTrackingInput): Promise<Order> {
+    const { request, number, body } = parseNumberedRequest(parcelOperations.changeParcelTracking, input);
+    return this.steps.changeTracking(request.orderId, request.requestedBy, { number, shipment: body }, request.ifVersions);
   }
 
   async deliverParcel(input: NumberedRequest): Promise<Order> {

@@ -4,7 +4,17 @@ import { afterItemsCancelled, cancel, cancelItems, cancelUnsent, type Cause, typ
 import { afterHoldStep, type DisputeStep, followDispute, holdByAdmin, type Release, releaseByAdmin } from './holds.js';
 import { applyDiscount, confirm, created, type Discount, type NewOrder, type Paid, place } from './placement.js';
 import { afterReturnStep, type Arrival, cancelReturn, type NewReturn, openReturn, receiveReturn } from './returns.js';
-import { afterParcelStep, changeAddress, deliver, deliverParcel, type NewParcel, send, sendParcel } from './shipping.js';
+import {
+  afterParcelStep,
+  changeAddress,
+  changeTracking,
+  deliver,
+  deliverParcel,
+  type NewParcel,
+  type NewTracking,
+  send,
+  sendParcel,
+} from './shipping.js';
 import {
   expectNotErased,
   type Milestones,
@@ -47,6 +57,7 @@ export type OrderStep =
   | ({ readonly type: 'reject' } & Rejection)
   | { readonly type: 'send' | 'deliver'; readonly shipment?: Shipment | undefined }
   | ({ readonly type: 'send-parcel' } & NewParcel)
+  | ({ readonly type: 'change-tracking' } & NewTracking)
   | { readonly type: 'deliver-parcel'; readonly number: number };
 
 export type OrderCommand = Origin &
@@ -87,6 +98,8 @@ export const decide = (command: OrderCommand, order: OrderState): readonly Order
       return deliver(command, order);
     case 'send-parcel':
       return sendParcel(command, order);
+    case 'change-tracking':
+      return changeTracking(command, order);
     case 'deliver-parcel':
       return deliverParcel(command, order);
     case 'cancel':
@@ -139,6 +152,7 @@ const changeBy = (event: Exclude<OrderEvent, { type: 'order.created' }>, order: 
     case 'order.items-cancelled':
       return afterItemsCancelled(event, order);
     case 'order.parcel-sent':
+    case 'order.parcel-tracking-changed':
     case 'order.parcel-delivered':
       return afterParcelStep(event, order);
     case 'order.return-opened':

@@ -1,4 +1,4 @@
-import type { EventOf, HoldReason, Shipment, ShippingAddress } from '@ordermill/contracts';
+import { compactCode, type EventOf, type HoldReason, type Shipment, type ShippingAddress } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
 import { holdReasonOf, isOnHold, pendingApprovalsOf } from './holds.js';
 import {
@@ -66,12 +66,34 @@ export const delivered = ({ at: time, actor }: Origin, order: Order): OrderEvent
 
 const shipmentFields = ['carrier', 'trackingNumber', 'trackingUrl'] as const;
 
-const replaceShipment = ({ at: time, actor, shipment }: Origin & WithShipment, order: Order): readonly OrderEvent[] => {
-  const isNew = shipment !== undefined && shipmentFields.some((field) => shipment[field] !== order.shipment?.[field]);
-  return isNew && (order.status === 'sent' || order.status === 'delivered')
-    ? [{ type: 'order.shipment-changed', time, actor, data: { ...basicsOf(order), shipment } }]
-    : [];
+const isSameShipment = (given: Shipment, stored: Shipment | null | undefined): boolean =>
+  shipmentFields.every((field) => given[field] === (stored?.[field] ?? null));
+
+const replaceShipment = (command: Origin & WithShipment, order: Order): readonly OrderEvent[] => {
+  const { shipment } = command;
+  if (!shipment || (order.status !== 'sent' && order.status !== 'delivered')) return [];
+  if (isSameShipment(shipment, order.shipment) || namesLaterParcel(shipment, order)) return [];
+  return [shipmentChanged(command, shipment, order)];
 };
+
+/**
+ * The `shipment` of an order is that of its first parcel. A client that knows nothing of parcels reports a delivery with the number of
+ * whichever parcel arrived last, and that must not overwrite the first parcel's number. Without a number, the link identifies the parcel.
+ */
+const namesLaterParcel = ({ trackingNumber, trackingUrl }: Shipment, order: Order): boolean => {
+  const index = parcelsOf(order).findIndex(({ shipment }) => {
+    if (trackingNumber !== null) return compactCode(shipment?.trackingNumber ?? '') === compactCode(trackingNumber);
+    return trackingUrl !== null && shipment?.trackingUrl === trackingUrl;
+  });
+  return index > 0;
+};
+
+const shipmentChanged = ({ at: time, actor }: Origin, shipment: Shipment, order: Order): OrderEvent => ({
+  type: 'order.shipment-changed',
+  time,
+  actor,
+  data: { ...basicsOf(order), shipment },
+});
 
 /** Throws the reason why the whole order cannot be sent or delivered. A step that has happened already is possible. */
 export const expectPossible = (step: 'send' | 'deliver', order: Order): void => {
@@ -128,13 +150,37 @@ export const sendParcel = (command: Origin & NewParcel, order: Order): readonly 
   return number === 1 ? [sent(command, order, true), parcel] : [parcel];
 };
 
+export interface NewTracking {
+  readonly number: number;
+  readonly shipment: Shipment;
+}
+
+export const changeTracking = (command: Origin & NewTracking, order: Order): readonly OrderEvent[] => {
+  const { at: time, actor, number, shipment } = command;
+  const parcel = findParcel(order, number);
+  if (isSameShipment(shipment, parcel.shipment)) return [];
+  const changed: OrderEvent = {
+    type: 'order.parcel-tracking-changed',
+    time,
+    actor,
+    data: { ...basicsOf(order), number, lines: [...parcel.lines], shipment },
+  };
+  // With `order.shipment-changed`, a client that knows nothing of parcels still learns the new `shipment` of the order.
+  return number === 1 ? [shipmentChanged(command, shipment, order), changed] : [changed];
+};
+
+const findParcel = (order: Order, number: number): Parcel => {
+  const parcel = parcelsOf(order)[number - 1];
+  if (!parcel) throw new DomainError('not-found', 'parcel_not_found', `The order has no parcel ${number}.`);
+  return parcel;
+};
+
 export const deliverParcel = (command: Origin & { readonly number: number }, order: Order): readonly OrderEvent[] => {
-  const parcels = parcelsOf(order);
-  const parcel = parcels[command.number - 1];
-  if (!parcel) throw new DomainError('not-found', 'parcel_not_found', `The order has no parcel ${command.number}.`);
+  const parcel = findParcel(order, command.number);
   if (parcel.deliveredAt !== null) return [];
   if (order.status !== 'sent') throw notDeliverable(order);
-  const isLast = !isPartlySent(order) && parcels.every((other) => other === parcel || other.deliveredAt !== null);
+  const isLast =
+    !isPartlySent(order) && parcelsOf(order).every(({ number, deliveredAt }) => number === parcel.number || deliveredAt !== null);
   return [parcelDelivered(command, parcel, order), ...(isLast ? [delivered(command, order)] : [])];
 };
 
@@ -146,14 +192,14 @@ const parcelDelivered = ({ at: time, actor }: Origin, { number, lines }: Parcel,
 });
 
 export const afterParcelStep = (
-  { type, time, data }: EventOf<'order.parcel-sent' | 'order.parcel-delivered'>,
+  { type, time, data }: EventOf<'order.parcel-sent' | 'order.parcel-tracking-changed' | 'order.parcel-delivered'>,
   { parcels }: Order,
 ): Partial<Order> => {
   const { number, lines } = data;
   if (type === 'order.parcel-sent')
     return { parcels: [...(parcels ?? []), { number, lines, shipment: data.shipment ?? null, sentAt: time, deliveredAt: null }] };
-  // The only parcel of an order that was sent as a whole is delivered by the `order.delivered` that follows.
-  return parcels
-    ? { parcels: parcels.map((parcel) => (parcel.number === number ? { ...parcel, deliveredAt: time } : parcel)) }
-    : {};
+  // An order that was sent as a whole stores no parcel. The `order.shipment-changed` or `order.delivered` beside this event changes it.
+  if (!parcels) return {};
+  const change = type === 'order.parcel-delivered' ? { deliveredAt: time } : { shipment: data.shipment ?? null };
+  return { parcels: parcels.map((parcel) => (parcel.number === number ? { ...parcel, ...change } : parcel)) };
 };

@@ -25,6 +25,7 @@ export type OrderEvent = EventOf<
   | 'order.cancelled'
   | 'order.items-cancelled'
   | 'order.parcel-sent'
+  | 'order.parcel-tracking-changed'
   | 'order.parcel-delivered'
   | 'order.return-opened'
   | 'order.return-received'

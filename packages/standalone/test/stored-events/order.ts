@@ -23,6 +23,9 @@ export const orderEvents: StoredEvents = {
   'order.address-changed': [{ stored: { ...order, shippingAddress: address } }],
   'order.items-cancelled': [{ stored: refundedPart }],
   'order.parcel-sent': [{ stored: { ...part, shipment: { carrier: 'Post', trackingNumber: 'PX1', trackingUrl: null } } }],
+  'order.parcel-tracking-changed': [
+    { stored: { ...part, shipment: { carrier: null, trackingNumber: 'PX2', trackingUrl: null } } },
+  ],
   'order.parcel-delivered': [{ stored: part }],
   'order.return-opened': [{ stored: { ...part, reason: 'Too small' } }],
   'order.return-received': [{ stored: refundedPart }],

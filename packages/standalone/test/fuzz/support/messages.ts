@@ -30,6 +30,7 @@ const dataOf: Readonly<Record<EventType, object>> = {
   'order.cancelled': { ...charge, discount: '0.00', reason: 'whim' },
   'order.items-cancelled': refundedPart,
   'order.parcel-sent': part,
+  'order.parcel-tracking-changed': part,
   'order.parcel-delivered': part,
   'order.return-opened': { ...part, reason: null },
   'order.return-received': refundedPart,
