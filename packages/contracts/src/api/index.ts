@@ -30,6 +30,7 @@ export const operations: Readonly<Record<string, Operation>> = {
   ...parcelOperations,
   ...payments.paymentOperations,
   ...payments.stoppedRefundOperations,
+  ...payments.surplusOperations,
   ...checkout.checkoutOperations,
   ...checkout.simulatedPageOperations,
   ...payments.stripeOperations,

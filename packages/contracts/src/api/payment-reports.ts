@@ -34,13 +34,21 @@ export const ledgerEntry = z.object({
   time: timestamp,
   day: textLike('2026-11-21').meta({ description: 'The day of `time` in the time zone of the request.' }),
   orderId,
-  kind: z.enum(['payment', 'refund', 'refund_reversal', 'chargeback', 'chargeback_reversal']),
+  kind: z.enum(['payment', 'refund', 'refund_reversal', 'chargeback', 'chargeback_reversal', 'payment_reversal']),
   amount: signedDecimal.meta({ description: 'Negative for money that left.', examples: ['207.00'] }),
   currency,
   gatewayId: textLike('pi_3MtwBwLkdIwHu7ix').nullable().meta({
     description:
       'The payment at the payment gateway on which the money moved. Null if it moved in another way, such as by bank transfer.',
   }),
+  reference: textLike('transfer 2026-0147')
+    .nullable()
+    .exactOptional()
+    .meta({ description: 'What an admin entered for money that moved outside the payment gateway. Otherwise null.' }),
+  orderReference: textLike('WEB-1042')
+    .nullable()
+    .exactOptional()
+    .meta({ description: 'The `reference` of the order. Null for erased orders, and for those placed before 0.4.0.' }),
 });
 export const ledgerPage = pageOf(ledgerEntry);
 
@@ -54,18 +62,26 @@ export const paymentTotal = z.object({
     description: 'The sum of the ledger entries of this day. It can be negative.',
     examples: ['200.00'],
   }),
+  ledger: z
+    .object({
+      payments: signedDecimal.meta({ examples: ['207.00'] }),
+      refunds: signedDecimal.meta({ examples: ['-7.00'] }),
+      chargebacks: signedDecimal.meta({ examples: ['0.00'] }),
+    })
+    .exactOptional()
+    .meta({ description: 'The sums of the ledger entries of this day by kind, each with its reversals. They add up to `net`.' }),
 });
 export const paymentTotalList = z.object({ data: z.array(paymentTotal) });
 
 /** The `reason` of the cases that a dispute can leave after its end. */
 export const endedDisputeCases = {
-  /** A chargeback returned money that had been refunded already. */
+  /** A chargeback was lost on a charge that has a refund too, so both may have paid for the same thing. */
   paidTwice: 'paid_twice',
   /** The merchant has the money of a lost dispute again, and the customer may have neither goods nor money. */
   wonAfterLoss: 'won_after_loss',
 } as const;
 
-/** What waits for an admin: a stopped refund, an open dispute, or what a dispute has left after its end. */
+/** What waits for an admin: a stopped or held refund, an open dispute, or what a dispute has left after its end. */
 export const paymentCase = z.object({
   kind: z.enum(['refund', 'dispute']),
   id: textLike('du_1MtJUT2eZvKYlo2C').meta({ description: 'The id of the refund or dispute.' }),
@@ -74,9 +90,14 @@ export const paymentCase = z.object({
   currency,
   reason: textLike('fraudulent').nullable().meta({
     description:
-      'The `failureReason` of a refund, or the `reason` of an open dispute. After a dispute has ended: `paid_twice` if the customer got `amount` both as a refund and as a chargeback, or `won_after_loss` if a late win has left the customer without goods and money.',
+      'The `failureReason` or `pendingReason` of a refund, or the `reason` of an open dispute. After a dispute has ended: `paid_twice` if the customer may have got `amount` both as a refund and as a chargeback, or `won_after_loss` if a late win has left the customer without goods and money.',
   }),
-  dueBy: timestamp.nullable().meta({ description: 'The deadline for the answer to a dispute.' }),
+  dueBy: timestamp.nullable().meta({ description: 'The deadline for the answer to a dispute. Null once it is answered.' }),
+  answered: z.boolean().exactOptional().meta({ description: 'True for a dispute whose answer the bank is reviewing.' }),
+  pending: z
+    .boolean()
+    .exactOptional()
+    .meta({ description: 'True for a refund that has not stopped: the payment gateway holds it, and pays it when it can.' }),
   refundable: z.boolean().meta({ description: 'True for a dispute during which refunds are sent, such as an inquiry.' }),
   createdAt: timestamp,
 });
@@ -122,7 +143,7 @@ export const paymentReportOperations = {
     tag: 'Payments',
     summary: 'List the movements of money, oldest first',
     description:
-      'One entry for each payment, refund and chargeback, and for each reversal of a refund or chargeback. An entry never changes. Surplus payments count. Credit, waived amounts and the fees of the payment gateway do not.',
+      'One entry for each payment, refund and chargeback, and for each reversal of one of them. An entry never changes. Surplus payments count. Credit, waived amounts and the fees of the payment gateway do not.',
     access: 'admin',
     query: ledgerQuery,
     responses: { 200: { description: 'A page.', body: ledgerPage } },
@@ -148,7 +169,7 @@ export const paymentReportOperations = {
     method: 'get',
     path: '/api/payments/cases',
     tag: 'Payments',
-    summary: 'List stopped refunds and the disputes that need an admin',
+    summary: 'List the refunds and disputes that need an admin',
     description: 'The nearest deadline first, then the oldest.',
     access: 'admin',
     query: z.strictObject({ limit: pageLimit(500) }),

@@ -29,6 +29,20 @@ export const refund = z.object({
   failureReason: z.string().nullable().exactOptional().meta({
     description: 'Why a failed refund has stopped. `manual_refund`: return the money yourself, and record it as paid.',
   }),
+  pendingReason: z.string().nullable().exactOptional().meta({
+    description:
+      'Only for admins: why the payment gateway holds a pending refund. `insufficient_funds`: your balance there is too low.',
+  }),
+  number: z
+    .int()
+    .exactOptional()
+    .meta({ description: 'Which cancellation or return of the order the refund is for. `reason` says which of the two.' }),
+  requestedBy: userId
+    .nullable()
+    .exactOptional()
+    .meta({
+      description: 'Only for admins: who asked for the refund. Null if it followed from the order or the payment gateway.',
+    }),
   waitsForDispute: z
     .boolean()
     .exactOptional()
@@ -53,6 +67,11 @@ export const dispute = z.object({
     .exactOptional()
     .meta({ description: 'Whether refunds are sent while it is open, as during an inquiry. During a chargeback they wait.' }),
   dueBy: timestamp.nullable().exactOptional().meta({ description: 'The deadline for the answer at the payment gateway.' }),
+  answered: z.boolean().exactOptional().meta({ description: 'True while the bank reviews the answer of the merchant.' }),
+  returned: decimal
+    .nullable()
+    .exactOptional()
+    .meta({ description: 'The part of `amount` that the merchant got back, if a lost dispute was partly won.' }),
   createdAt: timestamp,
 });
 
@@ -104,6 +123,11 @@ export const confirmBody = z.strictObject({
     .boolean()
     .optional()
     .meta({ description: 'Records the money even if the order is cancelled, and then opens its refund.' }),
+});
+
+export const surplusBody = z.strictObject({
+  reference: confirmBody.shape.reference,
+  amount: amountInput.meta({ description: 'How much has arrived, in the currency of the payment.' }),
 });
 
 export const refundBody = z.strictObject({
@@ -252,7 +276,7 @@ export const paymentOperations = {
     tag: 'Payments',
     summary: 'Record money received elsewhere',
     description:
-      'For manual orders that were paid, for example, by bank transfer or in cash, and for orders on credit whose invoice was paid. Repeating the reference changes nothing. You return such money yourself: your own refund counts at once, and a cancellation or a return opens a refund that you record as paid. Money for a cancelled order needs `late`.',
+      'For manual orders that were paid, for example, by bank transfer or in cash, and for orders on credit whose invoice was paid. Repeating the reference changes nothing. You return such money yourself: your own refund counts at once, and a cancellation or a return opens a refund that you record as paid. Money for a cancelled order needs `late`. Record any other money that is not due as a surplus.',
     access: 'admin',
     params,
     body: confirmBody,
@@ -263,6 +287,7 @@ export const paymentOperations = {
       'payment_not_manual',
       'payment_not_payable',
       'payment_in_progress',
+      'reference_used',
       'gateway_unavailable',
     ],
     examples: {
@@ -359,6 +384,49 @@ export const stoppedRefundOperations = {
     responses: { 200: { description: 'The payment without the refund.', body: paymentResponse } },
     problems: ['payment_not_found', 'refund_not_found', 'refund_not_stopped', 'refund_owed', 'gateway_unavailable'],
     examples: { stopped: { summary: 'A stopped refund', params: stopped, leadsTo: 200 } },
+  }),
+} as const;
+
+export const surplusOperations = {
+  recordSurplus: defineOperation({
+    method: 'post',
+    path: '/api/payments/{orderId}/surplus',
+    tag: 'Payments',
+    summary: 'Record money that was not due',
+    description:
+      'For a second, late or wrong transfer, whatever the status of the payment, which does not change. The money enters the ledger, and a refund opens: return the money yourself, and record the refund as paid. A reference counts once per order, also if it confirmed the payment, so repeating it with the same amount changes nothing.',
+    access: 'admin',
+    params,
+    body: surplusBody,
+    responses: { 201: { description: 'The payment, with the open refund.', body: paymentResponse } },
+    problems: ['payment_not_found', 'reference_used'],
+    examples: {
+      second: {
+        summary: 'A second transfer',
+        params: { orderId: deliveredOrder },
+        body: { reference: 'transfer 2026-0153', amount: '95.00' },
+        leadsTo: 201,
+      },
+      unknown: {
+        summary: 'An unknown order',
+        params: { orderId: unknownOrder },
+        body: { reference: 'transfer 2026-0154', amount: '95.00' },
+        leadsTo: 'payment_not_found',
+      },
+    },
+  }),
+
+  withdrawSurplus: defineOperation({
+    ...onRefund,
+    path: '/api/payments/{orderId}/surplus/{refundId}/withdraw',
+    summary: 'Withdraw a surplus that was recorded by mistake',
+    description:
+      'Removes its open refund, and adds a `payment_reversal` to the ledger. The reference can then be used again. Repeating it changes nothing.',
+    responses: { 200: { description: 'The payment without the refund.', body: paymentResponse } },
+    problems: ['payment_not_found', 'refund_not_found', 'refund_not_stopped'],
+    examples: {
+      unknown: { summary: 'An unknown refund', params: { orderId: openOrder, refundId: 're_0' }, leadsTo: 'refund_not_found' },
+    },
   }),
 } as const;
 

@@ -26,7 +26,18 @@ const email = textLike('ada@example.org')
   .meta({ description: 'The email address of the customer, for the payment gateway.' });
 
 const refundId = textLike('01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e');
-const dispute = payment.extend({ disputeId: textLike('du_1MtJUT2eZvKYlo2C'), surplus });
+const number = z
+  .int()
+  .exactOptional()
+  .meta({ description: 'Which cancellation or return of the order the refund is for. `reason` says which of the two.' });
+
+const dispute = payment.extend({
+  disputeId: textLike('du_1MtJUT2eZvKYlo2C'),
+  surplus,
+  returned: decimal
+    .exactOptional()
+    .meta({ description: 'The part of `amount` that the merchant got back, if a lost dispute was partly won.' }),
+});
 
 export const paymentEvents = {
   'payment.requested': defineEvent(
@@ -63,7 +74,7 @@ export const paymentEvents = {
   /** For each `refundId`, the `payment.refunded` or `payment.refund-failed` with the highest `sequence` counts. */
   'payment.refunded': defineEvent(
     'payment.refunded',
-    payment.extend({ refundId, reason: textLike('order_cancelled'), surplus }),
+    payment.extend({ refundId, reason: textLike('order_cancelled'), surplus, number }),
     {
       description: 'Money was returned to the customer: all of it or a part.',
       consumers: ['order', 'payment'],
@@ -80,6 +91,10 @@ export const paymentEvents = {
       currency: currency.exactOptional(),
       reason: textLike('order_cancelled').exactOptional(),
       surplus,
+      number,
+      discarded: z.boolean().exactOptional().meta({
+        description: 'True if an admin has discarded the stopped refund for a cancellation or return, so it will not be paid.',
+      }),
     }),
     {
       description: 'A refund has stopped, possibly after `payment.refunded`. The customer does not have this money.',
@@ -91,7 +106,7 @@ export const paymentEvents = {
     description: 'A full refund has begun, other than that of a cancellation. The money may not have left yet.',
     consumers: ['order', 'voucher'],
   }),
-  /** Comes again with the same `disputeId` when its terms change, as when an inquiry becomes a chargeback, and when a lost dispute is appealed. */
+  /** Comes again with the same `disputeId` when its terms change, as when it is answered or an inquiry becomes a chargeback, and when a lost dispute is appealed. */
   'payment.disputed': defineEvent(
     'payment.disputed',
     dispute.extend({
@@ -101,6 +116,7 @@ export const paymentEvents = {
         .boolean()
         .exactOptional()
         .meta({ description: 'True if the payment gateway has taken the money from the merchant.' }),
+      answered: z.boolean().exactOptional().meta({ description: 'True while the bank reviews the answer of the merchant.' }),
       dueBy: timestamp.exactOptional().meta({ description: 'The deadline for the answer at the payment gateway.' }),
     }),
     { description: 'The customer disputes the payment at their bank. The order is not sent.', consumers: ['order'] },
@@ -108,12 +124,18 @@ export const paymentEvents = {
   /**
    * `reversed`: refunds cover all received money, so the order must not be sent. A lost dispute without it leaves a part of the money, and an admin
    * decides. One with `surplus` took none of the order's money. It comes again with `won` if a lost dispute is won later: the `payment.refunded` with the id of
-   * the dispute then no longer counts.
+   * the dispute then no longer counts. It also comes again with `lost` if `returned` changes.
    */
   'payment.dispute-closed': defineEvent(
     'payment.dispute-closed',
-    dispute.extend({ outcome: z.enum(['won', 'lost']), reversed: z.boolean() }),
-    { description: 'A dispute has ended. The amount of a lost dispute counts as refunded.', consumers: ['order'] },
+    dispute.extend({
+      outcome: z.enum(['won', 'lost']),
+      reversed: z.boolean(),
+      refundedBefore: decimal
+        .exactOptional()
+        .meta({ description: 'Only when a dispute is first lost: what had been refunded of the same charge, if anything.' }),
+    }),
+    { description: 'A dispute has ended. What a lost dispute took counts as refunded.', consumers: ['order'] },
   ),
   'payment.voided': defineEvent('payment.voided', payment.extend({ reason: textLike('payment_expired') }), {
     description: 'The payment ended without money: the order was cancelled or not paid in time.',

@@ -80,6 +80,7 @@ const Net = ({ period }: { readonly period: Period }): ReactNode => {
 
 const kinds: Readonly<Record<LedgerEntry['kind'], string>> = {
   payment: 'Payment',
+  payment_reversal: 'Payment withdrawn',
   refund: 'Refund',
   refund_reversal: 'Refund came back',
   chargeback: 'Chargeback',
