@@ -24,5 +24,5 @@ if (args[0] === 'start') {
   untilHandled(ignoreInterrupts);
   await importProduct('cli', 'main');
   if (['', '-h', '--help', 'help'].includes(args.join(' ')))
-    console.log('\nTo run the whole system in one process: ordermill start');
+    console.log('\nTo run the whole system in one process: ordermill start [--demo]');
 }

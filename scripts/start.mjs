@@ -4,13 +4,18 @@ import { onInterrupt, untilHandled } from './shared/processes.mjs';
 
 const usage = `Starts the whole system in one process, with a PostgreSQL of its own.
 
-Usage: npm start             in a checkout
-       npx ordermill start   where the package is installed
+Usage: npm start [-- --demo]          in a checkout
+       npx ordermill start [--demo]   where the package is installed
 
-It takes no options. Configure it with environment variables, such as PORT=9000 for another port, or DATA_DIR for another data directory.`;
+  --demo   run a shop with sample orders, in the folder demo inside the data directory
+
+Configure it with environment variables, such as PORT=9000 for another port, or DATA_DIR for another data directory.`;
+
+// npm keeps the option of `npm start --demo` for itself, and passes it on only as this variable.
+if (process.env.npm_config_demo === 'true') process.argv.push('--demo');
 
 const options = process.argv.slice(2);
-if (options.length > 0) {
+if (options.some((option) => option !== '--demo')) {
   const isHelp = options.includes('--help');
   console[isHelp ? 'log' : 'error'](usage);
   process.exit(isHelp ? 0 : 1);

@@ -1,3 +1,4 @@
+export { SimulatedGateway, SimulatedGatewaySettings } from './adapters/simulated/gateway.js';
 export { ConfirmPayment, type ConfirmPaymentInput } from './application/pay-by-card.js';
 export { StartCheckout, type StartCheckoutInput } from './application/pay-on-page.js';
 export {

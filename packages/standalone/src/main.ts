@@ -1,4 +1,6 @@
 #!/usr/bin/env node
+import { runDemo } from './demo/demo.js';
 import { runStandalone } from './standalone.js';
 
-await runStandalone();
+if (process.argv.includes('--demo')) await runDemo();
+else await runStandalone();

@@ -1,3 +1,4 @@
+import type { RequestListener } from 'node:http';
 import { catalog } from '@ordermill/contracts';
 import { type Database, InProcessEventBus } from '@ordermill/eventing/event-sourcing';
 import { accessSettings, createAccessControl, createGateway, gatewaySchema, type RunningAccessControl } from '@ordermill/gateway';
@@ -70,7 +71,7 @@ const standaloneSettings = z.object({
 // The in-process bus confirms an event after its handling, which may take all retries.
 const lagSeconds = { broker: 10, inProcess: 120 };
 
-const print = (line: string): void => void process.stdout.write(`ordermill ${line}\n`);
+export const print = (line: string): void => void process.stdout.write(`ordermill ${line}\n`);
 
 const migrate = async (stopping: AbortSignal, env: Environment, chosen: readonly Module[]): Promise<void> => {
   const { LOG_LEVEL, DATA_DIR, DATABASE_URL } = readEnvironment(env, standaloneSettings);
@@ -92,7 +93,20 @@ const migrate = async (stopping: AbortSignal, env: Environment, chosen: readonly
   }
 };
 
-const runUntil = async (stopping: AbortSignal, env: Environment, chosen: readonly Module[]): Promise<void> => {
+/** Further work during the start. The demo uses it. */
+export interface StartSteps {
+  /** Runs when PostgreSQL has started, before any database is opened. */
+  readonly beforeServices?: (databaseUrl: string) => Promise<void>;
+  /** Runs when the services have started, while the public port still answers that the system is starting. */
+  readonly beforeRequests?: (gateway: RequestListener, stopping: AbortSignal) => Promise<void>;
+}
+
+export const runUntil = async (
+  stopping: AbortSignal,
+  env: Environment,
+  chosen: readonly Module[],
+  startSteps: StartSteps = {},
+): Promise<void> => {
   const own = [standaloneSettings, authSettings, accessSettings, idempotencySettings, retentionSettings, approvalSettings];
   checkEnvironment(env, [...own, ...chosen.map(({ settings }) => settings)]);
   const { HOST: host, PORT, LOG_LEVEL, DATA_DIR, DATABASE_URL, AMQP_URL } = readEnvironment(env, standaloneSettings);
@@ -144,6 +158,7 @@ const runUntil = async (stopping: AbortSignal, env: Environment, chosen: readonl
       const server = await provideServer(DATABASE_URL, DATA_DIR, stopping, (error) => lost.abort(error));
       postgres = server;
       const databaseUrl = server.url;
+      await startSteps.beforeServices?.(databaseUrl);
       print('starting the services');
       const longestLagSeconds = AMQP_URL ? lagSeconds.broker : lagSeconds.inProcess;
       const common = { env, databaseUrl, bus, broker: AMQP_URL, subscribers, log, stopping: ending, longestLagSeconds };
@@ -166,16 +181,16 @@ const runUntil = async (stopping: AbortSignal, env: Environment, chosen: readonl
       await accessControl.connected;
       const upstreams = { ...services, operations };
       const extraUpstreams = Object.fromEntries(Object.entries(services).filter(([name]) => extraNames.includes(name)));
-      answerWith(
-        createGateway({
-          upstreams,
-          extraUpstreams,
-          paymentGateway: env['PAYMENT_GATEWAY'],
-          log: gatewayLog,
-          stopping: ending,
-          accessControl,
-        }),
-      );
+      const gateway = createGateway({
+        upstreams,
+        extraUpstreams,
+        paymentGateway: env['PAYMENT_GATEWAY'],
+        log: gatewayLog,
+        stopping: ending,
+        accessControl,
+      });
+      await startSteps.beforeRequests?.(gateway, ending);
+      answerWith(gateway);
       if (auth.mode === 'static') print('accepts development tokens (AUTH_MODE=static)');
       print(`ready on http://localhost:${port}`);
     });

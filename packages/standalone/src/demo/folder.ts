@@ -1,0 +1,43 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { ExplainedError } from '@ordermill/service-kit';
+import pg from 'pg';
+import { ignoring } from '../embedded-postgres/data-directory.js';
+
+const complete = 'complete\n';
+
+/** The data folder of the demo. Its file `samples` says that the databases beside it are a demo, and whether all samples were added. */
+export class DemoFolder {
+  private readonly stateFile: string;
+
+  constructor(readonly path: string) {
+    this.stateFile = join(path, 'samples');
+  }
+
+  /**
+   * Resolves with true if the samples have to be added. It then drops what an interrupted start has left, which nobody has used, because the
+   * demo takes no requests until it is complete. Call it when PostgreSQL has started, so that no other process uses the folder.
+   */
+  async prepare(databaseUrl: string): Promise<boolean> {
+    const state = await readFile(this.stateFile, 'utf8').catch(ignoring('ENOENT'));
+    const server = new pg.Client(databaseUrl);
+    await server.connect();
+    try {
+      const { rows } = await server.query<{ name: string }>(
+        `select datname as name from pg_database where starts_with(datname, 'ordermill_')`,
+      );
+      if (rows.length > 0 && state === complete) return false;
+      if (rows.length > 0 && state === undefined)
+        throw new ExplainedError(`${this.path} holds a shop that --demo did not create. Set DATA_DIR to another directory`);
+      await writeFile(this.stateFile, 'incomplete\n', { flush: true });
+      for (const { name } of rows) await server.query(`drop database ${server.escapeIdentifier(name)} with (force)`);
+      return true;
+    } finally {
+      await server.end();
+    }
+  }
+
+  markComplete(): Promise<void> {
+    return writeFile(this.stateFile, complete, { flush: true });
+  }
+}

@@ -1,0 +1,196 @@
+import { orderNumberOf, type OrderResponse } from '@ordermill/contracts';
+import { type Actors, SampleOrder } from './sample-order.js';
+
+// The orders of the demo. An admin can finish every one of them in the portal.
+
+const mug = { name: 'Mug', sku: 'MUG-1', price: '30.00' };
+const teapot = { name: 'Teapot', sku: 'POT-1', price: '70.00' };
+const tea = { name: 'Green tea, 100 g', sku: 'TEA-100', price: '8.50' };
+const strainer = { name: 'Tea strainer', sku: 'STR-1', price: '12.00' };
+const postage = { name: 'Postage', price: '4.90', kind: 'shipping' };
+const freePostage = { name: 'Free postage', price: '-4.90', kind: 'shipping' };
+
+const buildCustomer = (id: string, firstName: string, address: object): object => {
+  const name = `${firstName} Example`;
+  return { customer: { id, name, email: `${firstName.toLowerCase()}@example.org` }, shippingAddress: { name, ...address } };
+};
+
+/** Her id is that of the account `demo`, so that account shows the customer's side. */
+const ada = buildCustomer('demo', 'Ada', { line1: '1 Mill Lane', postalCode: 'LS1 1AA', city: 'Leeds', country: 'GB' });
+const ben = buildCustomer('storefront:2', 'Ben', { line1: 'Mühlenweg 2', postalCode: '04109', city: 'Leipzig', country: 'DE' });
+const cleo = buildCustomer('storefront:3', 'Cleo', {
+  line1: '3 rue du Moulin',
+  postalCode: '69001',
+  city: 'Lyon',
+  country: 'FR',
+});
+const dan = buildCustomer('storefront:4', 'Dan', { line1: 'Molenstraat 4', postalCode: '9000', city: 'Gent', country: 'BE' });
+
+/** The simulated gateway refuses the first refund to this card. */
+const cardThatRefusesRefund = '4000000000005126';
+
+const weekMs = 7 * 24 * 3_600_000;
+
+interface Sample {
+  /** The lists of the portal show it, so it names the state that the order illustrates. */
+  readonly description: string;
+  readonly buyer: object;
+  readonly items: readonly object[];
+  readonly advance: (order: SampleOrder, actors: Actors) => Promise<unknown>;
+}
+
+const payAndDeliver = async (order: SampleOrder): Promise<void> => {
+  await order.payByCard();
+  await order.sendParcel();
+  await order.deliver();
+};
+
+/** Oldest first. */
+const samples: readonly Sample[] = [
+  {
+    description: 'Delivered, and earned a voucher',
+    buyer: ada,
+    items: [teapot, { ...mug, quantity: 2 }],
+    advance: payAndDeliver,
+  },
+  {
+    description: 'The mug came back and was refunded',
+    buyer: ben,
+    items: [mug, teapot, postage, freePostage],
+    advance: async (order) => {
+      await payAndDeliver(order);
+      await order.openReturn(0, 'The colour is not what I expected.');
+      await order.changeOrder('returns/1/receive');
+      await order.waitForRefund('succeeded');
+    },
+  },
+  {
+    description: 'The teapot is on its way back',
+    buyer: ada,
+    items: [teapot, tea, postage],
+    advance: async (order) => {
+      await payAndDeliver(order);
+      await order.openReturn(0, 'The lid does not fit.');
+    },
+  },
+  {
+    description: 'Refunded, and then charged back too',
+    buyer: dan,
+    items: [mug, postage],
+    advance: async (order) => {
+      await payAndDeliver(order);
+      await order.changePayment('refunds', { amount: mug.price, note: 'The mug arrived broken.' });
+      await order.waitForRefund('succeeded');
+      await order.dispute({ status: 'lost', reason: 'product_unacceptable', withdrawn: true });
+    },
+  },
+  {
+    description: 'The bank asks about the payment',
+    buyer: cleo,
+    items: [{ ...tea, quantity: 2 }, postage],
+    advance: async (order) => {
+      await payAndDeliver(order);
+      const dueBy = new Date(Date.now() + weekMs).toISOString();
+      await order.dispute({ status: 'open', reason: 'unrecognized', refundable: true, dueBy });
+      await order.waitForOrder(({ payment }) => payment?.disputed === true);
+    },
+  },
+  {
+    description: 'The parcel was lost',
+    buyer: ben,
+    items: [strainer, postage],
+    advance: async (order, { admin }) => {
+      await order.payByCard();
+      await order.sendParcel();
+      const replacement = await admin.post<OrderResponse>('/api/orders', {
+        ...ben,
+        description: 'Free replacement for a lost parcel',
+        items: [{ ...strainer, price: '0' }],
+        paymentMode: 'manual',
+        metadata: { replaces: order.placed.id },
+      });
+      await order.changeOrder('notes', { text: `Sent again as order #${orderNumberOf(replacement.id)}.` });
+      await admin.waitFor<OrderResponse>(`/api/orders/${replacement.id}`, ({ status }) => status === 'confirmed');
+    },
+  },
+  {
+    description: 'On its way in two parcels',
+    buyer: ada,
+    items: [mug, teapot, postage],
+    advance: async (order) => {
+      await order.payByCard();
+      await order.sendParcel([{ line: 0, quantity: 1 }]);
+      await order.sendParcel();
+    },
+  },
+  {
+    description: 'Cancelled, and the refund to the card failed',
+    buyer: cleo,
+    items: [teapot, postage],
+    advance: async (order) => {
+      await order.payByCard(cardThatRefusesRefund);
+      await order.cancel();
+      await order.waitForRefund('failed');
+    },
+  },
+  {
+    description: 'Paid by transfer, and then cancelled',
+    buyer: dan,
+    items: [{ ...mug, quantity: 2 }, postage],
+    advance: async (order) => {
+      await order.payByTransfer();
+      await order.cancel();
+      await order.waitForRefund('failed');
+    },
+  },
+  {
+    description: 'A part of the payment was charged back',
+    buyer: ben,
+    items: [teapot, strainer, postage],
+    advance: async (order) => {
+      await order.payByCard();
+      await order.dispute({ status: 'lost', reason: 'general', amount: strainer.price, withdrawn: true });
+      await order.waitForOrder(({ holdReason }) => holdReason === 'dispute_lost');
+    },
+  },
+  {
+    description: 'Held until the address is checked',
+    buyer: dan,
+    items: [{ ...tea, quantity: 4 }, postage],
+    advance: async (order) => {
+      await order.payByCard();
+      await order.changeOrder('hold', { note: 'The customer may have moved. Ask before sending.' });
+    },
+  },
+  {
+    description: 'The teapot is still to be sent',
+    buyer: cleo,
+    items: [{ ...mug, quantity: 2 }, teapot, postage, freePostage],
+    advance: async (order) => {
+      await order.payByCard();
+      await order.sendParcel([{ line: 0, quantity: 2 }]);
+    },
+  },
+  {
+    description: 'The strainer was sold out',
+    buyer: ada,
+    items: [{ ...tea, quantity: 3 }, strainer, postage],
+    advance: async (order) => {
+      await order.payByCard();
+      await order.changeOrder('cancellations', { lines: [{ line: 1, quantity: 1 }], note: 'Sold out.' });
+      await order.waitForRefund('succeeded');
+    },
+  },
+  { description: 'Paid by card', buyer: ben, items: [mug, tea, postage], advance: (order) => order.payByCard() },
+  { description: 'Waiting for a transfer', buyer: ada, items: [teapot, postage], advance: (order) => order.waitForPayment() },
+];
+
+/** Places the sample orders through the API, and resolves when each has reached its state. */
+export const addSamples = async (actors: Actors): Promise<void> => {
+  const placed: { readonly order: OrderResponse; readonly advance: Sample['advance'] }[] = [];
+  for (const [index, { description, buyer, items, advance }] of samples.entries()) {
+    const body = { ...buyer, description, items, paymentMode: 'manual', reference: `WEB-${1001 + index}` };
+    placed.push({ order: await actors.storefront.post('/api/orders', body), advance });
+  }
+  await Promise.all(placed.map(({ order, advance }) => advance(new SampleOrder(actors, order), actors)));
+};
