@@ -3,88 +3,181 @@ import type { Candidates } from '@ordermill/eventing/event-sourcing';
 import { hasFulfilment } from '../order-view.js';
 import { keysFor, unwrapped } from '../search.js';
 
-/** Every order has this key. */
+/** Every order has this key, so a list without a search can read `order_keys` too. */
 export const keyOfAll = '';
 
-/** All that a list can filter by, as one value. */
+/** Combines everything that a list can filter by into one value, such as `confirmed confirmed held`, so that one index serves all filters. */
 export const stateOf = (status: string, payment: string | undefined, onHold: boolean): string =>
   `${status} ${payment ?? 'none'}${onHold ? ' held' : ''}`;
 
-/** Whether the indexes of the view are not enough for this query. */
+/** Lists every state that passes the filters of a query. */
+export const statesOf = (query: Pick<OrderListQuery, 'status' | 'paymentStatus' | 'onHold'>): readonly string[] => {
+  const statuses = query.status ? [query.status] : orderStatus.options;
+  const payments = query.paymentStatus ? [query.paymentStatus] : [undefined, ...paymentStatus.options];
+  const states: string[] = [];
+  for (const status of statuses) {
+    const canBeOnHold = status !== 'delivered' && status !== 'cancelled';
+    for (const payment of payments) {
+      if (query.onHold !== true) states.push(stateOf(status, payment, false));
+      if (query.onHold !== false && canBeOnHold) states.push(stateOf(status, payment, true));
+    }
+  }
+  return states;
+};
+
+/** Whether the query needs `order_keys`, because the indexes of `orders` cannot answer it. */
 export const needsKeys = ({ search, paymentStatus: payment, onHold }: OrderListQuery): boolean =>
   Boolean(search) || payment !== undefined || onHold !== undefined;
 
-/** Beyond this number of different words with the typed start, the rest of them are read as one range. */
-const mostWords = 8;
-
 /**
- * Finds a page in `order_keys`. It reads at most one page for each pair of a key and a state, and merges them. So the work does not grow with
- * the number of orders, and needs no statistics.
+ * Finds the orders of one page in `order_keys`. It reads at most one page for each pair of a key and a state, and merges these pages, so the
+ * work does not grow with the number of orders. docs/adr/0019-orders-are-searched-by-keys.md explains the table.
  */
 export const candidatesOf =
   (query: OrderListQuery): Candidates =>
-  (parameter, page) => {
-    const { userId, number, search, fulfilment } = query;
-    const states = `${parameter(statesOf(query))}::text[]`;
-    const own = [
-      ...(userId === undefined ? [] : [`user_id = ${parameter(userId)}`]),
-      ...(number === undefined ? [] : [`right(id::text, 8) = ${parameter(number)}`]),
-      ...(fulfilment === undefined ? [] : [hasFulfilment[fulfilment]]),
-    ];
-    const ofOrders = (conditions: readonly string[]): string => `
-      select created_at, id from orders where ${conditions.join(' and ')}
-        and (select state from order_keys where id = orders.id and key = '${keyOfAll}') = any(${states}) and ${page}`;
-    const isOwn = own.length > 0 ? `(select ${own.join(' and ')} from orders where id = entry.id)` : 'true';
-    const ofKeys = (keys: string): string => `
-      select found.* from (${keys}) wanted (key) cross join unnest(${states}) allowed (state) cross join lateral (
-        select created_at, id from order_keys entry where key = wanted.key and state = allowed.state and ${isOwn} and ${page}) found`;
-    const merged = (sources: readonly string[]): string => `select * from ((${sources.join(') union (')})) merged where ${page}`;
-    if (!search) return own.length > 0 ? ofOrders(own) : merged([ofKeys(`select '${keyOfAll}'::text`)]);
+  (parameter, page) =>
+    new CandidateQuery(query, parameter, page).toSql();
 
+/** If more keys than this begin with the typed text, the remaining keys are read as one range. */
+const maxPrefixKeys = 8;
+
+/** Sorts after every other character, so it ends the range of the keys that begin with a prefix. */
+const lastCharacter = '\u{10FFFF}';
+
+/**
+ * Each method returns a statement that selects `created_at` and `id` for one page of orders. `offset 0` and the scalar subqueries keep
+ * PostgreSQL from turning a lookup into a join, whose plan would depend on statistics.
+ */
+class CandidateQuery {
+  /** SQL for the array of states that pass the filters. */
+  private readonly states: string;
+  /** The filters that are not part of a state, as conditions on a row of `orders`. */
+  private readonly orderFilters: string[] = [];
+
+  /** `page` ends a `where` clause with the period, the cursor, the order and the limit. */
+  constructor(
+    private readonly query: OrderListQuery,
+    private readonly parameter: (value: unknown) => string,
+    private readonly page: string,
+  ) {
+    const { userId, number, fulfilment } = query;
+    this.states = `${parameter(statesOf(query))}::text[]`;
+    if (userId !== undefined) this.orderFilters.push(`user_id = ${parameter(userId)}`);
+    if (number !== undefined) this.orderFilters.push(`right(id::text, 8) = ${parameter(number)}`);
+    if (fulfilment !== undefined) this.orderFilters.push(hasFulfilment[fulfilment]);
+  }
+
+  toSql(): string {
+    const { search, fulfilment } = this.query;
+    if (!search) return this.listWithoutSearch();
+    if (fulfilment === 'partial') return this.searchPartlySentOrders(search);
+    return this.searchAllOrders(search);
+  }
+
+  private listWithoutSearch(): string {
+    if (this.orderFilters.length > 0) return this.readOrders(this.orderFilters);
+    return this.mergePages([this.readKeys(`select '${keyOfAll}'::text`)]);
+  }
+
+  /** Few orders are partly sent, while a common name can be in any number of other orders. So this checks each partly sent order. */
+  private searchPartlySentOrders(search: string): string {
     const { exact, prefix } = keysFor(search);
-    const bare = unwrapped(search);
-    const ids = [
-      ['user_id', search],
-      ['right(id::text, 8)', orderNumberIn(bare)],
-      ['id', uuidParam.safeParse(bare.replaceAll(/\p{Dash}/gu, '-')).data],
-    ] as const;
-    if (fulfilment === 'partial') {
-      // Few orders are partly sent, while a common name can be in any number of others. So each of the few is checked.
-      const isKey = `key = any(${parameter(exact)}::text[])${prefix === undefined ? '' : ` or starts_with(key, ${parameter(prefix)})`}`;
-      const matches = [
-        `exists (select from (select key from order_keys where id = orders.id offset 0) own where ${isKey})`,
-        ...ids.flatMap(([column, value]) => (value === undefined ? [] : [`${column} = ${parameter(value)}`])),
-      ];
-      return ofOrders([...own, `(${matches.join(' or ')})`]);
-    }
-    const sources = [
-      ofKeys(`select unnest(${parameter(exact)}::text[])`),
-      ...ids.flatMap(([column, value]) => (value === undefined ? [] : [ofOrders([...own, equals(column, parameter(value))])])),
-    ];
-    if (prefix === undefined) return merged(sources);
+    const keyMatches = [`key = any(${this.parameter(exact)}::text[])`];
+    if (prefix !== undefined) keyMatches.push(`starts_with(key, ${this.parameter(prefix)})`);
 
-    const [first, end] = [parameter(prefix), parameter(`${prefix}\u{10FFFF}`)];
-    const next = (condition: string): string =>
-      `(select key from order_keys where key ${condition} and key < ${end} order by key limit 1)`;
-    const rest = `
-      select distinct created_at, id from (
-        select created_at, id, state from order_keys where key > (select key from word where place = ${mostWords}) and key < ${end} offset 0) entry
-      where state = any(${states}) and ${isOwn} and ${page}`;
+    const hasMatchingKey = `
+      exists (
+        select from (select key from order_keys where id = orders.id offset 0) own
+        where ${keyMatches.join(' or ')})`;
+    const matches = [hasMatchingKey];
+    for (const { column, value } of parseIds(search)) matches.push(`${column} = ${this.parameter(value)}`);
+    return this.readOrders([...this.orderFilters, `(${matches.join(' or ')})`]);
+  }
+
+  /** Merges the orders that have an exact key, those that have the text as an id, and those with a key that begins with the text. */
+  private searchAllOrders(search: string): string {
+    const { exact, prefix } = keysFor(search);
+    const pages = [this.readKeys(`select unnest(${this.parameter(exact)}::text[])`)];
+    for (const id of parseIds(search)) pages.push(this.readOrdersWithId(id));
+    if (prefix === undefined) return this.mergePages(pages);
+
+    const start = this.parameter(prefix);
+    const end = this.parameter(prefix + lastCharacter);
+    // `prefix_key` jumps through the index from one distinct key to the next, and yields null when no further key has the prefix.
+    const firstKeys = this.readKeys('select key from prefix_key where key is not null');
+    const remainingKeys = `
+      select distinct created_at, id
+      from (
+        select created_at, id, state from order_keys
+        where key > (select key from prefix_key where position = ${maxPrefixKeys}) and key < ${end}
+        offset 0) entry
+      where state = any(${this.states}) and ${this.entryPassesOrderFilters()} and ${this.page}`;
     return `
-      with recursive word (key, place) as (
-        select ${next(`>= ${first}`)}, 1
-        union all select ${next('> word.key')}, place + 1 from word where key is not null and place < ${mostWords})
-      ${merged([...sources, ofKeys('select key from word where key is not null'), rest])}`;
-  };
+      with recursive prefix_key (key, position) as (
+        select (select key from order_keys where key >= ${start} and key < ${end} order by key limit 1), 1
+        union all
+        select (select key from order_keys where key > prefix_key.key and key < ${end} order by key limit 1), position + 1
+        from prefix_key
+        where key is not null and position < ${maxPrefixKeys})
+      ${this.mergePages([...pages, firstKeys, remainingKeys])}`;
+  }
 
-/** SQL. It first asks the column's index. Where one storefront places all orders, PostgreSQL would read them all to find no other user. */
-const equals = (column: string, value: string): string =>
-  `${column} = ${value} and (select ${column} from orders where ${column} >= ${value} order by 1 limit 1) = ${value}`;
+  /** Reads one page from the index of `order_keys` for each allowed state and each key that the statement `keys` selects. */
+  private readKeys(keys: string): string {
+    return `
+      select found.*
+      from (${keys}) wanted (key)
+      cross join unnest(${this.states}) allowed (state)
+      cross join lateral (
+        select created_at, id from order_keys entry
+        where key = wanted.key and state = allowed.state and ${this.entryPassesOrderFilters()} and ${this.page}) found`;
+  }
 
-export const statesOf = (query: Pick<OrderListQuery, 'status' | 'paymentStatus' | 'onHold'>): readonly string[] =>
-  (query.status ? [query.status] : orderStatus.options).flatMap((status) => {
-    const holds = status === 'delivered' || status === 'cancelled' ? [false] : [false, true];
-    return (query.paymentStatus ? [query.paymentStatus] : [undefined, ...paymentStatus.options]).flatMap((payment) =>
-      holds.filter((onHold) => onHold === (query.onHold ?? onHold)).map((onHold) => stateOf(status, payment, onHold)),
-    );
-  });
+  /** Reads one page from `orders`, and looks up the state of each order that meets the conditions. */
+  private readOrders(conditions: readonly string[]): string {
+    return `
+      select created_at, id from orders
+      where ${conditions.join(' and ')}
+        and (select state from order_keys where id = orders.id and key = '${keyOfAll}') = any(${this.states})
+        and ${this.page}`;
+  }
+
+  /**
+   * First asks the column's index whether any order has the value. If one storefront places all orders, the statistics know only one user, and
+   * PostgreSQL would otherwise read every order by time just to find that no other user exists.
+   */
+  private readOrdersWithId({ column, value }: SearchedId): string {
+    const wanted = this.parameter(value);
+    const isInIndex = `(select ${column} from orders where ${column} >= ${wanted} order by 1 limit 1) = ${wanted}`;
+    return this.readOrders([...this.orderFilters, `${column} = ${wanted}`, isInIndex]);
+  }
+
+  private mergePages(pages: readonly string[]): string {
+    const union = pages.map((page) => `(${page})`).join(' union ');
+    return `select * from (${union}) merged where ${this.page}`;
+  }
+
+  /** Returns a condition on a row of `order_keys` that is named `entry`. */
+  private entryPassesOrderFilters(): string {
+    if (this.orderFilters.length === 0) return 'true';
+    return `(select ${this.orderFilters.join(' and ')} from orders where id = entry.id)`;
+  }
+}
+
+interface SearchedId {
+  /** SQL for an indexed column or expression of `orders`. */
+  readonly column: string;
+  readonly value: string;
+}
+
+/** Returns the ids that the typed text could be: a user's id, an order's short number, or an order's id. */
+const parseIds = (search: string): readonly SearchedId[] => {
+  const text = unwrapped(search);
+  const orderNumber = orderNumberIn(text);
+  const orderId = uuidParam.safeParse(text.replaceAll(/\p{Dash}/gu, '-')).data;
+
+  const ids: SearchedId[] = [{ column: 'user_id', value: search }];
+  if (orderNumber !== undefined) ids.push({ column: 'right(id::text, 8)', value: orderNumber });
+  if (orderId !== undefined) ids.push({ column: 'id', value: orderId });
+  return ids;
+};
