@@ -7,8 +7,8 @@ const batchSize = 50;
 const maxUnconfirmedBatches = 4;
 
 /**
- * Sends the rest of a replay in batches, without waiting for each confirm. Stores the progress in order, after the confirms. So after a crash only
- * unconfirmed batches are sent again.
+ * Sends the remaining events of a replay in batches. A few batches may wait for their confirms at once, but progress is saved in order and only
+ * after the confirms, so a process that resumes after a crash repeats only those few batches.
  */
 export class RunReplay {
   constructor(
@@ -18,40 +18,64 @@ export class RunReplay {
     private readonly clock: Clock,
   ) {}
 
-  /** Resolves when all is sent, the replay was cancelled or claimed by another process, or after an abort. Rejects when it cannot continue. */
+  /**
+   * Resolves when all events are sent, when the claim is lost because the replay was cancelled or taken over, or after an abort. Rejects if
+   * reading, sending or saving fails.
+   */
   async execute(claimed: ClaimedReplay, signal: AbortSignal): Promise<void> {
     const { replay } = claimed;
-    let { position } = claimed;
-    // These events may have been sent before.
-    let repeats = claimed.isResumed ? batchSize * maxUnconfirmedBatches : 0;
-    let page: readonly ArchivedEvent[] = [];
-    let saved = Promise.resolve(true);
-    const unconfirmed: Promise<boolean>[] = [];
+    let position = claimed.position;
+    // The previous process may have sent this many events without saving its progress.
+    let possibleRepeats = claimed.isResumed ? batchSize * maxUnconfirmedBatches : 0;
+    let unsent: readonly ArchivedEvent[] = [];
+    // Each save resolves with whether this process still holds the claim. It waits for the save before it, so the last one covers them all.
+    const pendingSaves: Promise<boolean>[] = [];
+    let lastSave = Promise.resolve(true);
+
     while (!signal.aborted) {
-      if (unconfirmed.length === maxUnconfirmedBatches && !(await unconfirmed.shift())) return;
-      if (page.length === 0) page = await this.archive.next(replay, position, pageSize);
-      if (page.length === 0) return void ((await saved) && (await this.replays.finish(claimed, this.clock.now())));
+      if (pendingSaves.length === maxUnconfirmedBatches) {
+        const isStillOurs = await pendingSaves.shift();
+        if (!isStillOurs) return;
+      }
+
+      if (unsent.length === 0) unsent = await this.archive.next(replay, position, pageSize);
+      if (unsent.length === 0) {
+        const isStillOurs = await lastSave;
+        if (isStillOurs) await this.replays.finish(claimed, this.clock.now());
+        return;
+      }
+
+      // While the service's queue is full, the batch is empty, and saving it only extends the claim.
       const capacity = await this.queues.capacity(replay.service, signal);
-      const batch = page.slice(0, Math.min(capacity, batchSize));
-      page = page.slice(batch.length);
-      const sending = batch.map((event, index) => this.queues.send(replay.service, event, index < repeats));
-      repeats = Math.max(0, repeats - batch.length);
+      const batch = unsent.slice(0, Math.min(capacity, batchSize));
+      unsent = unsent.slice(batch.length);
+
+      const confirms = batch.map((event, index) => {
+        const mayBeRepeat = index < possibleRepeats;
+        return this.queues.send(replay.service, event, mayBeRepeat);
+      });
+      possibleRepeats = Math.max(0, possibleRepeats - batch.length);
       position = batch.at(-1)?.position ?? position;
-      saved = this.saveProgress(claimed, position, saved, sending);
-      saved.catch(() => undefined); // awaited later
-      unconfirmed.push(saved);
+
+      lastSave = this.saveProgress(claimed, position, lastSave, confirms);
+      // The failure is thrown where this save is awaited. Until then, Node must not report it as an unhandled rejection.
+      lastSave.catch(() => undefined);
+      pendingSaves.push(lastSave);
     }
-    if (await saved) await this.replays.release(claimed);
+
+    const isStillOurs = await lastSave;
+    if (isStillOurs) await this.replays.release(claimed);
   }
 
-  /** Waits for earlier batches and for the confirms of this one. An empty batch only extends the claim. Resolves with false when the claim is lost. */
+  /** Saves a batch's position once the batch is confirmed and the previous one is saved. Resolves with false if the claim is lost. */
   private async saveProgress(
     claimed: ClaimedReplay,
     position: number,
-    before: Promise<boolean>,
-    sending: readonly Promise<void>[],
+    previousSave: Promise<boolean>,
+    confirms: readonly Promise<void>[],
   ): Promise<boolean> {
-    const [isClaimed] = await Promise.all([before, ...sending]);
-    return isClaimed && this.replays.advance(claimed, position, sending.length);
+    const [isStillOurs] = await Promise.all([previousSave, ...confirms]);
+    if (!isStillOurs) return false;
+    return this.replays.advance(claimed, position, confirms.length);
   }
 }
