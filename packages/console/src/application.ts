@@ -51,7 +51,7 @@ export const anyApplication: Application = {
   problemsOf: () => Promise.resolve([]),
 };
 
-/** Adds knowledge and routes to a console. `expectWritable` throws if the console is read-only. */
+/** Adds knowledge and routes to a console. `expectWritable` throws if the console is read-only; pass it to `mountGuarded`. */
 export type Extend = (host: { readonly sources: Sources; readonly namespace: string; readonly expectWritable: () => void }) => {
   readonly application: Application;
   readonly routes: readonly AppMiddleware[];

@@ -8,6 +8,7 @@ export { boundTo, isDiscarded, readHandled } from './journey.js';
 export { readQueues } from './queues.js';
 export { RabbitMqDeadLetters } from './rabbitmq/dead-letters.js';
 export { applyTopology, planTopology, type TopologyItem } from './rabbitmq/topology.js';
+export { mountGuarded } from './read-only.js';
 export { RedriveJobs } from './redrive-jobs.js';
 export { namespaceOf, openConsole, readFlags, usageOf } from './run.js';
 export { ServiceDatabase } from './service-database.js';

@@ -8,6 +8,7 @@ import {
   deadLetterOperations,
   jobOperations,
   journeyOperations,
+  type Operation,
   problemOperations,
   sagaOperations,
   systemOperations,
@@ -19,9 +20,9 @@ import {
   apiRoutes,
   createApp,
   createLogger,
+  type Handlers,
   hostedRoutes,
   type Logger,
-  mount,
   type PrincipalState,
   type Readiness,
   runChecks,
@@ -39,6 +40,7 @@ import { findJourney } from './journey.js';
 import { onlyFromThisSite, pageRoutes } from './pages.js';
 import { readProblems } from './problems.js';
 import { readQueues } from './queues.js';
+import { mountGuarded } from './read-only.js';
 import { RedriveJobs } from './redrive-jobs.js';
 import { readReplays, Replays } from './replays.js';
 import { readSagaCounts, Sagas } from './sagas.js';
@@ -99,7 +101,7 @@ export class OperationsConsole {
     const broker = typeof options.broker === 'string' ? undefined : options.broker;
     this.broker = broker;
     this.namespace = options.namespace ?? broker?.namespace ?? defaultNamespace;
-    if (this.namespace !== (broker?.namespace ?? this.namespace))
+    if (broker?.namespace !== undefined && broker.namespace !== this.namespace)
       throw new RangeError(
         `namespace: the broker uses a different namespace. Use new RabbitMqBroker(urls, '${this.namespace}').`,
       );
@@ -158,7 +160,7 @@ export class OperationsConsole {
 
   private deadLetterRoutes(actions: DeadLetterActions): Router<PrincipalState> {
     const { jobs } = this;
-    return mount(deadLetterOperations, {
+    return this.mount(deadLetterOperations, {
       listDeadLetters: async ({ query }) => {
         const { letters, unavailable } = await actions.list(query, parseCursor(query.cursor));
         return { ...pageOf(letters, query.limit, ({ failedAt, id }) => ({ time: failedAt, key: id })), unavailable };
@@ -166,34 +168,22 @@ export class OperationsConsole {
       groupDeadLetters: ({ query }) => actions.groups(query),
       getDeadLetter: async ({ params }) => letterResponse(await actions.find(params.id)),
       redriveDeadLetter: async ({ params: { id }, body, user }) => {
-        this.expectWritable();
         await actions.redrive(id, body, user.userId);
         return { id, status: 'redriven' };
       },
       discardDeadLetter: async ({ params, user }) => {
-        this.expectWritable();
         await actions.discard(params.id, user.userId);
       },
-      redriveDeadLetters: ({ body, user }) => {
-        if (!body.dryRun) this.expectWritable();
-        return actions.redriveMany(body, user.userId);
-      },
-      discardDeadLetters: ({ body, user }) => {
-        if (!body.dryRun) this.expectWritable();
-        return actions.discardMany(body, user.userId);
-      },
+      redriveDeadLetters: ({ body, user }) => actions.redriveMany(body, user.userId),
+      discardDeadLetters: ({ body, user }) => actions.discardMany(body, user.userId),
       startRedrive: async ({ body, user, ctx }) => {
-        this.expectWritable();
         const job = await jobs.start(body, user.userId);
         ctx.set('Location', `/api/ops/dead-letters/redrives/${job.id}`);
         return job;
       },
       listRedrives: async () => ({ data: jobs.list() }),
       getRedrive: ({ params }) => jobs.find(params.id),
-      stopRedrive: ({ params }) => {
-        this.expectWritable();
-        return jobs.stop(params.id);
-      },
+      stopRedrive: ({ params }) => jobs.stop(params.id),
     });
   }
 
@@ -205,7 +195,7 @@ export class OperationsConsole {
       const queues = (await readQueues(broker, [database]).catch(() => [])).filter(({ role }) => role === 'events');
       return queues.length === 0 ? null : queues.reduce((sum, { ready }) => sum + ready, 0);
     };
-    return mount(systemOperations, {
+    return this.mount(systemOperations, {
       getConsole: () =>
         Promise.resolve({ services: this.databases.map(({ service }) => service), namespace: this.namespace, readOnly }),
       listQueues: async ({ query }) => ({ data: await readQueues(broker, this.databasesOf(query.service)), unavailable: [] }),
@@ -246,91 +236,65 @@ export class OperationsConsole {
       },
       listProjections: ({ query }) => this.list(query, (database) => database.projections()),
       rebuildProjection: async ({ params, query, user }) => {
-        this.expectWritable();
-        return (await databaseWith(this.databasesOf(query.service), params.name)).requestRebuild(params.name, user.userId);
+        const database = await databaseWith(this.databasesOf(query.service), params.name);
+        return database.requestRebuild(params.name, user.userId);
       },
       cancelRebuild: async ({ params, query }) => {
-        this.expectWritable();
-        return (await databaseWith(this.databasesOf(query.service), params.name)).cancelRebuild(params.name);
+        const database = await databaseWith(this.databasesOf(query.service), params.name);
+        return database.cancelRebuild(params.name);
       },
     });
   }
 
   private controlRoutes(controls: Controls): Router<PrincipalState> {
     const operations = { ...controlOperations, ...jobOperations };
-    return mount(operations, {
+    return this.mount(operations, {
       listSchedules: ({ query }) => this.list(query, readSchedules),
-      pauseConsumer: ({ params, body, user }) => {
-        this.expectWritable();
-        return controls.pause(params.consumer, body.forMs, user.userId);
-      },
-      resumeConsumer: ({ params, user }) => {
-        this.expectWritable();
-        return controls.resume(params.consumer, user.userId);
-      },
-      runSchedule: ({ body, user }) => {
-        this.expectWritable();
-        return controls.runSchedule(body.consumer, body.name, user.userId);
-      },
-      runTimer: ({ body, user }) => {
-        this.expectWritable();
-        return controls.changeTimer('run-timer', body.consumer, body.key, user.userId);
-      },
-      cancelTimer: ({ body, user }) => {
-        this.expectWritable();
-        return controls.changeTimer('cancel-timer', body.consumer, body.key, user.userId);
-      },
+      pauseConsumer: ({ params, body, user }) => controls.pause(params.consumer, body.forMs, user.userId),
+      resumeConsumer: ({ params, user }) => controls.resume(params.consumer, user.userId),
+      runSchedule: ({ body, user }) => controls.runSchedule(body.consumer, body.name, user.userId),
+      runTimer: ({ body, user }) => controls.changeTimer('run-timer', body.consumer, body.key, user.userId),
+      cancelTimer: ({ body, user }) => controls.changeTimer('cancel-timer', body.consumer, body.key, user.userId),
       listJobs: ({ params, query }) => controls.listJobs(params.consumer, query),
-      cancelJob: ({ body, user }) => {
-        this.expectWritable();
-        return controls.cancelJob(body, user.userId);
-      },
+      cancelJob: ({ body, user }) => controls.cancelJob(body, user.userId),
     });
   }
 
   private consumerRoutes(): Router<PrincipalState> {
-    return mount(consumerOperations, {
+    return this.mount(consumerOperations, {
       listConsumers: ({ query }) => this.list(query, readConsumers),
       listHeldSubjects: ({ query }) => this.list(query, (database) => readHeldSubjects(database, query.limit)),
       listRefusedEvents: ({ query }) => this.list(query, (database) => readRefusedEvents(database, query.limit)),
       discardRefusedEvent: async ({ params, user }) => {
-        this.expectWritable();
         for (const database of this.databasesOf(params.service)) await discardRefused(database, params.eventId, user.userId);
       },
     });
   }
 
   private replayRoutes(replays: Replays): Router<PrincipalState> {
-    return mount(consumerReplayOperations, {
+    return this.mount(consumerReplayOperations, {
       startConsumerReplay: async ({ body, user, ctx }) => {
-        this.expectWritable();
         const replay = await replays.start(body, user.userId);
         ctx.set('Location', `/api/ops/replays/${replay.id}`);
         return replay;
       },
       listConsumerReplays: ({ query }) => this.list(query, readReplays),
       getConsumerReplay: ({ params }) => replays.find(params.id),
-      cancelConsumerReplay: ({ params, user }) => {
-        this.expectWritable();
-        return replays.cancel(params.id, user.userId);
-      },
+      cancelConsumerReplay: ({ params, user }) => replays.cancel(params.id, user.userId),
     });
   }
 
   private sagaRoutes(sagas: Sagas): Router<PrincipalState> {
-    return mount(sagaOperations, {
+    return this.mount(sagaOperations, {
       countSagas: ({ query }) => this.list(query, readSagaCounts),
       listSagas: ({ params, query }) => sagas.list(params.consumer, query),
       getSaga: ({ params, query }) => sagas.find(params.consumer, query.subject),
-      failSaga: ({ params, body, user }) => {
-        this.expectWritable();
-        return sagas.fail(params.consumer, body.subject, body.reason, user.userId);
-      },
+      failSaga: ({ params, body, user }) => sagas.fail(params.consumer, body.subject, body.reason, user.userId),
     });
   }
 
   private applicationRoutes(sources: Sources, application: Application): Router<PrincipalState> {
-    return mount(
+    return this.mount(
       { ...journeyOperations, ...problemOperations },
       {
         getJourney: ({ params }) => findJourney(params.orderId, sources, application),
@@ -354,6 +318,13 @@ export class OperationsConsole {
   ): Promise<{ readonly data: readonly Item[]; readonly unavailable: readonly string[] }> {
     const { results, unavailable } = await readAll(this.databasesOf(service), read);
     return { data: results.flat().slice(0, limit), unavailable };
+  }
+
+  private mount<Operations extends Readonly<Record<string, Operation>>>(
+    operations: Operations,
+    handlers: Handlers<Operations>,
+  ): Router<PrincipalState> {
+    return mountGuarded(operations, handlers, () => this.expectWritable());
   }
 
   private expectWritable(): void {

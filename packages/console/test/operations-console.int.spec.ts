@@ -1,6 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ActivityResponse, RedriveJob } from '@ordermill/contracts';
+import {
+  type ActivityResponse,
+  crashTestOperations,
+  operations as documented,
+  type RedriveJob,
+  userOperations,
+} from '@ordermill/contracts';
 import { expect } from 'chai';
 import { DeadLetterActions } from '../src/dead-letter-actions.js';
 import { RabbitMqBroker } from '../src/rabbitmq/broker.js';
@@ -348,6 +354,22 @@ describe('The operations API in read-only mode', () => {
         ['DELETE', '/refused-events/voucher/1', undefined],
       ] as const)
         expect((await other.call(method, path, body)).body['code'], path).to.equal('read_only');
+      // The other two groups belong to @ordermill/operations.
+      const changes = Object.entries(documented).filter(
+        ([name, { method, path }]) =>
+          method !== 'get' && path.startsWith('/api/ops/') && !(name in userOperations) && !(name in crashTestOperations),
+      );
+      expect(changes).to.have.length.of.at.least(18);
+      for (const [name, { method, path, examples }] of changes) {
+        const { params = {}, body } = Object.values(examples)[0] ?? {};
+        const url = path.slice('/api/ops'.length).replaceAll(/\{(\w+)\}/g, (_match, key: string) => params[key] ?? '');
+        const input = body as object | undefined;
+        const withoutDryRun = input && 'dryRun' in input ? { ...input, dryRun: false } : input;
+        expect((await other.call(method.toUpperCase(), url, withoutDryRun)).body['code'], name).to.equal('read_only');
+      }
+      expect((await other.call('POST', '/dead-letters/discard', { type: 'order.sent', dryRun: true })).body).to.include({
+        matched: 1,
+      });
       expect((await other.call('POST', '/dead-letters/redrive', { all: true, dryRun: true })).body).to.include({ matched: 1 });
       expect((await other.call('GET', '/dead-letters')).body.data).to.have.length(1);
       expect((await other.call('GET', '')).body).to.deep.equal({

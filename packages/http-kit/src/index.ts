@@ -27,7 +27,7 @@ export { idempotentId } from './idempotency.js';
 export { parseInput, parseRequestBody } from './input.js';
 export { createLogger, type Logger, type LogLevel, logLevels, type RequestState } from './log.js';
 export { addPoolMetrics } from './metrics.js';
-export { mount, type OperationRequest } from './mount.js';
+export { type Handlers, mount, type OperationRequest } from './mount.js';
 export { announce, drainInOrder, type DrainStep, runProcess, serve, startingListener, unlessStopping } from './serve.js';
 export { HttpServer } from './server.js';
 export { readStaticFiles, sendFile, staticFile } from './static-files.js';

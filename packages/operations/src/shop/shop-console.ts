@@ -1,5 +1,5 @@
 import { type ConsoleOptions, OperationsConsole } from '@ordermill/console';
-import { anyApplication, type Extend, type Sources } from '@ordermill/console/internal';
+import { anyApplication, type Extend, mountGuarded, type Sources } from '@ordermill/console/internal';
 import { type CrashTest, crashTestOperations, userOperations } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
 import { type AppMiddleware, mount } from '@ordermill/service-kit';
@@ -33,13 +33,14 @@ const shopExtension =
   };
 
 const userRoutes = (sources: Sources, expectWritable: () => void): AppMiddleware =>
-  mount(userOperations, {
-    exportUser: ({ params }) => exportUser(params.userId, sources.databases),
-    eraseUser: ({ params, user }) => {
-      expectWritable();
-      return eraseUser(params.userId, user.userId, sources);
+  mountGuarded(
+    userOperations,
+    {
+      exportUser: ({ params }) => exportUser(params.userId, sources.databases),
+      eraseUser: ({ params, user }) => eraseUser(params.userId, user.userId, sources),
     },
-  }).routes();
+    expectWritable,
+  ).routes();
 
 const crashTestRoutes = (crashTest: NonNullable<OperationsOptions['crashTest']>): AppMiddleware =>
   mount(crashTestOperations, {
