@@ -76,7 +76,7 @@ export const sectionOf = (path, name) => {
   const overloads = file.statements.filter(ts.isFunctionDeclaration).filter((node) => node.name?.text === name && !node.body);
   const forms = overloads
     .toReversed()
-    .flatMap((node) => [commentOf(node), codeBlock('ts', `function ${name}${signatureOf(node)}`)]);
+    .flatMap((node) => [commentOf(node), codeBlock('ts', `function ${name}${signatureOf(node)}`), ...examplesOf(node)]);
   if (forms.length > 0) return [`### ${name}`, ...forms].join('\n\n');
   const declaration = findConstant(file, name) ?? typesIn(file).find((node) => node.name?.text === name);
   if (!declaration) throw new Error(`packages/${file.fileName} does not declare ${name}`);
@@ -114,7 +114,7 @@ const methodsOf = (members) => {
     const callable = all.filter((method) => all.length === 1 || !('body' in method && method.body));
     const signatures = callable.map((method) => `function ${name}${signatureOf(method)}`);
     const heading = all[0]?.questionToken ? `#### ${name} (optional)` : `#### ${name}`;
-    return [heading, codeBlock('ts', signatures.join('\n')), ...callable.map(commentOf)];
+    return [heading, codeBlock('ts', signatures.join('\n')), ...callable.map(commentOf), ...callable.flatMap(examplesOf)];
   });
 };
 
@@ -126,3 +126,10 @@ const signatureOf = ({ typeParameters, parameters, type }) => {
 
 /** @type {(node: ts.Node) => string} */
 const commentOf = (node) => ts.getTextOfJSDocComment(ts.getJSDocCommentsAndTags(node).find(ts.isJSDoc)?.comment) ?? '';
+
+/** @type {(node: ts.Node) => string[]} */
+const examplesOf = (node) =>
+  ts
+    .getJSDocTags(node)
+    .filter(({ tagName }) => tagName.text === 'example')
+    .flatMap(({ comment }) => ['For example:', codeBlock('ts', ts.getTextOfJSDocComment(comment) ?? '')]);

@@ -95,6 +95,10 @@ export function createEventing<Tx, Events extends EventSchemas>(
 /**
  * Adds reliable messaging to a service. An event is published if, and only if, the service's own transaction commits, and what a
  * handler writes in its transaction takes effect exactly once.
+ *
+ * @example
+ * const database = fromPg(pool);
+ * const eventing = createEventing({ service: 'billing', database, broker: 'postgres' });
  */
 export function createEventing<Tx, Events extends Schemas = undefined>(
   options: EventingOptions<Tx, Events>,
@@ -194,6 +198,12 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * Writes events to the outbox in the transaction `tx`. They are published at least once after `tx` commits, and never if it rolls
    * back. To keep the events of a subject in order, other transactions that publish for the same subject wait until `tx` ends. If
    * an event is invalid, the call rejects and writes nothing.
+   *
+   * @example
+   * await database.transaction(async (tx) => {
+   *   await tx.query('insert into invoice (id) values ($1)', ['A-1']);
+   *   await eventing.publish(tx, { type: 'invoice.created', subject: 'A-1', data: { total: '207.00' } });
+   * });
    */
   publish<Type extends string>(
     tx: Tx,
@@ -206,6 +216,9 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * Sets a timer that survives restarts. At the time `at`, or after `inMs` milliseconds, the handlers for its `type` run: the handlers of
    * `consumer` if you name one, and otherwise those added with `eventing.on`. An existing timer with the same key is replaced,
    * unless you pass `ifExists: 'keep'`. With `cron`, the timer repeats until you cancel or replace it.
+   *
+   * @example
+   * await eventing.schedule(tx, { key: 'reminder:A-1', inMs: 86_400_000, type: 'invoice.overdue', subject: 'A-1', data: {} });
    */
   async schedule<Type extends string>(
     tx: Tx,
@@ -216,7 +229,12 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     return this.writer.schedule(tx, first, repeat);
   }
 
-  /** Cancels the timer with this key. Resolves with false if there is no such timer, for example because it has already fired. */
+  /**
+   * Cancels the timer with this key. Resolves with false if there is no such timer, for example because it has already fired.
+   *
+   * @example
+   * eventing.on('invoice.paid', (event, tx) => eventing.cancel(tx, `reminder:${event.subject}`));
+   */
   cancel(tx: Tx, key: string): Promise<boolean> {
     return this.writer.cancel(tx, key);
   }
@@ -224,6 +242,10 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   /**
    * Reads the state and the result of a job of a consumer with `trackJobs`. Resolves with undefined until the job has reached the consumer's
    * queue, and after its record has expired. With `waitMs`, it waits up to that long for the job to end. It works without `start`.
+   *
+   * @example
+   * const job = await eventing.getJob({ consumer: 'convert', eventId: 'document-7', waitMs: 10_000 });
+   * if (job?.state === 'done') console.log(job.result);
    */
   async getJob(query: JobQuery): Promise<JobStatus | undefined> {
     const database = withDeadlines(this.database);
@@ -233,6 +255,9 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   /**
    * Cancels a job of a consumer with `trackJobs`, once `tx` has committed. A job that is waiting, or has not arrived yet, never runs. A running
    * handler is aborted, and its transaction rolls back. Resolves with false if the job is already done or a dead letter.
+   *
+   * @example
+   * await database.transaction((tx) => eventing.cancelJob(tx, { consumer: 'convert', eventId: 'document-7' }));
    */
   async cancelJob(tx: Tx, job: JobId): Promise<boolean> {
     const key = await this.trackedJob({ query: (statement) => this.database.queryIn(tx, statement) }, job, false);
@@ -242,6 +267,9 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   /**
    * Deletes what this service has stored in PostgreSQL about the matching events, except the inbox records that prevent repeats. It skips
    * unpublished events, running jobs and running sagas, so repeat the call until `remaining` is 0. It cannot reach messages in RabbitMQ.
+   *
+   * @example
+   * const { remaining } = await eventing.erase({ extensions: { tenant: 'acme' } });
    */
   async erase(filter: EraseFilter): Promise<EraseResult> {
     return eraseEvents(withDeadlines(this.database), this.options.service, filter).catch(explainMissingSchema);
@@ -251,6 +279,11 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * Adds a handler for an event type, or for a pattern such as `order.*`. The handler's writes through `tx`, the events that it publishes and the
    * inbox record that marks the event as handled all commit together. If the handler throws, they are rolled back and the event is retried. The
    * event becomes a dead letter after the last retry, or at once if the handler throws a `PermanentError`.
+   *
+   * @example
+   * eventing.on('invoice.paid', async (event, tx) => {
+   *   await tx.query('update invoice set paid_at = $2 where id = $1', [event.subject, event.time]);
+   * });
    */
   on<Type extends string>(
     type: Type,
@@ -263,6 +296,11 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   /**
    * Sets the handler that is called when an event or a schedule's run of the default consumer has become a dead letter, whatever the reason. Its
    * writes through `tx` take effect once for each dead letter. If it throws, it is retried after 1 and 10 seconds, and then every minute.
+   *
+   * @example
+   * eventing.onDeadLetter(async (event, tx, { error }) => {
+   *   await tx.query('update invoice set problem = $2 where id = $1', [event.subject, error]);
+   * });
    */
   onDeadLetter(handler: DeadLetterHandler<Tx>): this {
     this.consumers[0].onDeadLetter(handler);
@@ -273,6 +311,11 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * Adds a handler that runs on a cron schedule, with a transaction and retries like a handler of `on`. Each planned time takes
    * effect once across all instances, and the runs of one schedule never overlap. A run whose last retry fails becomes a dead
    * letter, and the schedule continues.
+   *
+   * @example
+   * eventing.cron('purge-drafts', { pattern: '0 3 * * *', timeZone: 'Europe/Berlin' }, async (event, tx) => {
+   *   await tx.query('delete from draft where expires_at < $1', [event.time]);
+   * });
    */
   cron(name: string, options: CronOptions, handler: (event: CronEvent, tx: Tx, context: JobContext) => unknown): this {
     this.consumers[0].cron(name, options, handler);
@@ -282,6 +325,12 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   /**
    * Adds middleware that wraps every attempt to handle an event, a batch, a timer or a schedule, in all consumers. It runs inside the handler's
    * transaction and counts towards `timeoutMs`. Middleware runs in the order in which it was added, whether to the service or to a consumer.
+   *
+   * @example
+   * eventing.use(async ({ consumer, events, attempt }, next) => {
+   *   console.log(`${consumer} starts attempt ${attempt} of ${events[0].type}`);
+   *   await next();
+   * });
    */
   use(middleware: Middleware<Tx>): this {
     this.checkStopped();
@@ -290,7 +339,20 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     return this;
   }
 
-  /** Adds a named consumer: a group of handlers with its own queue (`NAMESPACE.SERVICE.NAME`), inbox records, retries and dead letters. */
+  /**
+   * Adds a named consumer: a group of handlers with its own queue (`NAMESPACE.SERVICE.NAME`), inbox records, retries and dead letters.
+   *
+   * @example
+   * // A slow call to another system, which holds no database connection.
+   * eventing.consumer('mail', { transaction: false, concurrency: 20 }).on('invoice.created', async (event, { signal }) => {
+   *   await fetch('https://mail.example.org/invoices', { method: 'POST', body: JSON.stringify(event.data), signal });
+   * });
+   *
+   * // Many events in one transaction.
+   * eventing.consumer('statistics', { batchSize: 500 }).onBatch('page.viewed', async (events, tx) => {
+   *   await tx.query('insert into page_view (page) select unnest($1::text[])', [events.map((event) => event.subject)]);
+   * });
+   */
   consumer(name: string, options: ConsumerOptions & { readonly transaction: false }): EventConsumerWithoutTransaction<Tx, Events>;
   consumer(name: string, options?: ConsumerOptions & { readonly transaction?: true | undefined }): EventConsumer<Tx, Events>;
   consumer(name: string, options?: ConsumerOptions): EventConsumer<Tx, Events> | EventConsumerWithoutTransaction<Tx, Events> {
@@ -301,7 +363,18 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     return consumer;
   }
 
-  /** Adds a saga: a named consumer that keeps a step, a state and a deadline for each subject. */
+  /**
+   * Adds a saga: a named consumer that keeps a step, a state and a deadline for each subject.
+   *
+   * @example
+   * eventing
+   *   .saga('signup', { steps: ['charging'] })
+   *   .start('account.created', (_event, begin) => {
+   *     begin('charging').publish('charge.requested', {}).undoWith('account.closed', {}).deadline(60_000);
+   *   })
+   *   .on('charging', 'charge.succeeded', (_event, saga) => saga.done())
+   *   .on('charging', 'charge.declined', (_event, saga) => saga.fail('The card was declined'));
+   */
   saga<const Step extends string, State extends Schema | undefined = undefined>(
     name: string,
     options: SagaOptions<Step, State>,
@@ -322,6 +395,10 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   /**
    * Migrates the schema as `start` does, so that you can call `publish` and `schedule` before `start`. With `migrate: false`, it
    * only checks the schema.
+   *
+   * @example
+   * await eventing.prepare();
+   * await database.transaction((tx) => eventing.publish(tx, { type: 'import.finished', subject: 'prices', data: {} }));
    */
   async prepare(): Promise<void> {
     await prepareSchema(this.database, this.options.migrate !== false);
@@ -330,6 +407,10 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   /**
    * Migrates the schema, and then starts to publish events, handle events and fire timers. Resolves once the service's queues are bound, so that
    * it misses no later event. If the broker is unavailable, it resolves after 10 seconds and keeps trying to connect in the background.
+   *
+   * @example
+   * const { problems } = await eventing.start();
+   * for (const { message } of problems) console.warn(message);
    */
   async start(): Promise<EventingStatus> {
     const { stops } = this;
@@ -350,6 +431,12 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * Waits for the running handlers, and closes the connections that `start` opened. Your own database client stays open. Handlers
    * that are still running after `timeoutMs` are aborted, and their events are delivered again without using up an attempt. A
    * second call during a stop resolves together with the first.
+   *
+   * @example
+   * process.once('SIGTERM', async () => {
+   *   await eventing.stop({ timeoutMs: 20_000 });
+   *   await pool.end();
+   * });
    */
   stop(options?: StopOptions): Promise<void>;
   /** Other arguments are ignored, such as the name of the signal in `process.on('SIGTERM', eventing.stop.bind(eventing))`. */
@@ -371,13 +458,21 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * Pauses a consumer, including its timers and schedules. Without a name, it pauses the default consumer. Handlers that are
    * already running finish. The pause is stored in the database, so it reaches all instances within 2 seconds and survives
    * restarts. It replaces any earlier pause, and works without `start`.
+   *
+   * @example
+   * await eventing.pause('mail', { forMs: 30 * 60_000 });
    */
   async pause(name?: string, options: PauseOptions = {}): Promise<void> {
     checkPause(options);
     await this.changePause(name, (database, consumer) => pauseConsumer(database, consumer, options));
   }
 
-  /** Resumes a paused consumer. Without a name, it resumes the default consumer. Does nothing if the consumer is not paused. */
+  /**
+   * Resumes a paused consumer. Without a name, it resumes the default consumer. Does nothing if the consumer is not paused.
+   *
+   * @example
+   * await eventing.resume('mail');
+   */
   async resume(name?: string): Promise<void> {
     await this.changePause(name, resumeConsumer);
   }
@@ -386,6 +481,9 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * Sends this service's stored events again, to a single consumer, which skips the events that it has already handled. New events
    * take priority, so the replay waits while the consumer is paused or stopped. If you call `stop` meanwhile, this call rejects and
    * the replay continues in any running instance of the service.
+   *
+   * @example
+   * await eventing.replay({ to: 'search.index', since: new Date(Date.now() - 86_400_000), types: ['product.*'] });
    */
   async replay(options: ReplayOptions): Promise<ReplayResult> {
     const { stops } = this;
@@ -403,7 +501,13 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     return replayEvents(withDeadlines(this.database), publisher, options, instance).catch(explainMissingSchema);
   }
 
-  /** Reports the health of the service. It works without `start` and never rejects: a missing schema or a closed client is listed in `problems`. */
+  /**
+   * Reports the health of the service. It works without `start` and never rejects: a missing schema or a closed client is listed in `problems`.
+   *
+   * @example
+   * const { ready, problems } = await eventing.status();
+   * if (!ready) console.warn(problems);
+   */
   async status(): Promise<EventingStatus> {
     const { runtime, bus } = (await this.running?.catch(() => undefined)) ?? {};
     const log = { ...this.log, database: withDeadlines(this.database) };
@@ -425,6 +529,10 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * For tests without RabbitMQ. Resolves when all committed events, the events that they caused and all due timers have been
    * handled or dead-lettered. It waits for every service in this process or, with `broker: 'postgres'`, for every running service
    * with the same database and namespace.
+   *
+   * @example
+   * await database.transaction((tx) => eventing.publish(tx, { type: 'invoice.paid', subject: 'A-1', data: {} }));
+   * await eventing.idle(); // the handlers have committed, so the test can check their writes
    */
   async idle(): Promise<void> {
     const running = await this.running;
@@ -436,6 +544,9 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * For tests without RabbitMQ. Moves the clock forward by `ms` milliseconds for timers, schedules, deadlines, retries, pauses and rate limits.
    * It stops at each due time on the way, and waits until the work that is due has finished. Services in this process move together if they share
    * a database, or if they share a namespace and have no broker. Rejects when `NODE_ENV` is `production`.
+   *
+   * @example
+   * await eventing.advance(86_400_000); // runs the timers that are due within a day
    */
   async advance(ms: number): Promise<void> {
     checkAdvance(ms);

@@ -1,4 +1,11 @@
-/** The current time. Tests pass a fixed one. */
+/**
+ * The current time. Tests pass a fixed one.
+ *
+ * @example
+ * const orders = extendService(orderModule, {
+ *   wire: ({ value }) => value(Clock, { now: () => new Date('2030-01-01') }),
+ * });
+ */
 export abstract class Clock {
   abstract now(): Date;
 }
@@ -9,7 +16,14 @@ export class SystemClock extends Clock {
   }
 }
 
-/** New identifiers: UUIDs. */
+/**
+ * New identifiers: UUIDs.
+ *
+ * @example
+ * const orders = extendService(orderModule, {
+ *   wire: ({ value }) => value(IdGenerator, { next: () => randomUUID() }),
+ * });
+ */
 export abstract class IdGenerator {
   abstract next(): string;
 }

@@ -52,7 +52,12 @@ export interface EventDefinition<Type extends string = string, Schema extends z.
 type Options<Consumer extends ServiceName> = Pick<EventDefinition, 'description'> &
   Partial<Pick<EventDefinition, 'version' | 'upcasters' | 'formerConsumers'>> & { readonly consumers?: readonly Consumer[] };
 
-/** A version above 1 needs an upcaster for each version before it. */
+/**
+ * A version above 1 needs an upcaster for each version before it.
+ *
+ * @example
+ * const packed = defineEvent('warehouse.packed', z.object({ box: z.string() }), { description: 'The order was packed.' });
+ */
 export const defineEvent = <const Type extends string, Schema extends z.ZodType, Consumer extends ServiceName = never>(
   type: Type,
   data: Schema,

@@ -27,7 +27,12 @@ export interface RunServiceOptions {
   readonly subscribers?: Subscribers;
 }
 
-/** Runs one service as a process, configured by its environment. Never resolves: the process exits. */
+/**
+ * Runs one service as a process, configured by its environment. Never resolves: the process exits.
+ *
+ * @example
+ * await runService(orderModule);
+ */
 export const runService = (module: ServiceModule | TypeOrmService, options: RunServiceOptions = {}): Promise<never> =>
   runProgram(module, (env, stopping) => runUntil(stopping, module, env, options));
 

@@ -43,7 +43,16 @@ export interface EmbeddedServices {
   stop(): Promise<void>;
 }
 
-/** Runs services in another Koa application. Waits for databases that cannot be reached yet. */
+/**
+ * Runs services in another Koa application. Waits for databases that cannot be reached yet.
+ *
+ * @example
+ * const shop = await startServices({
+ *   services: [{ module: orderModule, database: 'postgres://localhost/shop' }],
+ *   authenticate: ({ state }) => (state.user ? { userId: String(state.user), roles: [] } : undefined),
+ * });
+ * app.use(shop.middleware);
+ */
 export const startServices = async (options: StartServicesOptions): Promise<EmbeddedServices> => {
   const { authenticate, broker, env = process.env, log = createLogger('warn') } = options;
   checkDistinctNames(options.services.map(({ module }) => module));

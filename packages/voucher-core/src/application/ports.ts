@@ -60,7 +60,16 @@ export abstract class VoucherQueries {
   abstract list(userId: string, query: VoucherListQuery): Promise<Page<Voucher>>;
 }
 
-/** Creates codes that are hard to guess and easy to read. */
+/**
+ * Creates codes that are hard to guess and easy to read. A code has the form `XXXX-XXXX-XXXX`, with digits and capital letters.
+ *
+ * @example
+ * const fourDigits = () => String(randomInt(10_000)).padStart(4, '0');
+ *
+ * const vouchers = extendService(voucherModule, {
+ *   wire: ({ value }) => value(VoucherCodes, { next: () => `${fourDigits()}-${fourDigits()}-${fourDigits()}` }),
+ * });
+ */
 export abstract class VoucherCodes {
   abstract next(): string;
 }
