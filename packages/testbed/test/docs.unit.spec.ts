@@ -104,6 +104,15 @@ describe('The documentation', () => {
     expect(manual.filter((page) => !isLinked(page))).to.deep.equal([]);
   });
 
+  it('quotes source files as they are', async () => {
+    const quotes = [...(await read('docs/architecture.md')).matchAll(/^```ts\n\/\/ (packages\/\S+)\n([^]*?)^```$/gm)];
+    expect(quotes).to.have.length.above(0);
+    for (const [, path = '', quote = ''] of quotes) {
+      const source = await read(path);
+      for (const line of quote.split('\n')) expect(source, path).to.include(line.trim());
+    }
+  });
+
   it('shows the events and the reference as the code defines them', () =>
     promisify(execFile)(process.execPath, [join(root, 'scripts/docs/main.mjs'), '--check'])).timeout(120_000);
 });
