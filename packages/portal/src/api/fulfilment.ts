@@ -82,6 +82,8 @@ export const useSendOrder = (order: Seen) => useStep<Shipment>(order, 'send');
 
 export const useSendParcel = (order: Seen) => useStep<Pieces & Shipment>(order, 'parcels');
 
+export const useCorrectTracking = (order: Seen, number: number) => useStep<Shipment>(order, `parcels/${number}/tracking`);
+
 export const useCancelItems = (order: Seen) => useStep<RefundedPieces>(order, 'cancellations');
 
 export const useOpenReturn = (order: Seen) => useStep<Pieces & { readonly reason: string | null }>(order, 'returns');

@@ -24,6 +24,8 @@ export const toSendQuery = (cursor?: string) =>
 
 export const heldOrdersQuery = shopOrdersQuery({ onHold: 'true', sort: 'oldest', limit: '100' });
 
+export const openReturnsQuery = shopOrdersQuery({ returns: 'open', sort: 'oldest', limit: '100' });
+
 export const customerVouchersQuery = (userId: string) => read<Page<VoucherResponse>>('/api/vouchers', { userId });
 
 export const searchOrders = async (search: string): Promise<readonly OrderResponse[]> =>

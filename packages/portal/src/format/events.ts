@@ -6,11 +6,23 @@ import { eventTitles, sentence } from './words.js';
 
 type Event = Pick<HistoryEntry, 'type' | 'data'>;
 
+export interface TimelineEntry {
+  readonly title: string;
+  readonly details: readonly string[];
+}
+
 /** Only admins get these entries of a history. */
 export const isNote = ({ type }: Pick<Event, 'type'>): boolean => type === 'order.noted' || type === 'payment.refund-noted';
 
-/** Notes have a panel of their own, and the `order.sent` of a first parcel would read as if everything had left. */
-export const isInTimeline = (event: Event): boolean => !isNote(event) && event.data['inParcels'] !== true;
+/**
+ * Notes have a panel of their own. The first parcel publishes its steps for the whole order too: its `order.sent` would read as if everything
+ * had left, and its `order.shipment-changed` would repeat the next entry.
+ */
+export const isInTimeline = (event: HistoryEntry, _index: number, history: readonly HistoryEntry[]): boolean => {
+  if (event.type === 'order.shipment-changed')
+    return !history.some(({ type, time }) => type === 'order.parcel-tracking-changed' && time === event.time);
+  return !isNote(event) && event.data['inParcels'] !== true;
+};
 
 /** `isOnCredit`: no money has come for the order. An event type that this version does not know is shown by its name. */
 export const eventTitle = ({ type, data = {} }: Pick<Event, 'type'> & Partial<Event>, isOnCredit = false): string => {

@@ -109,7 +109,7 @@ export const eventTitles: Readonly<Record<EventType, string>> = {
   'order.cancelled': 'Order cancelled',
   'order.items-cancelled': 'Items cancelled',
   'order.parcel-sent': 'Parcel sent',
-  'order.parcel-tracking-changed': 'Tracking of a parcel updated',
+  'order.parcel-tracking-changed': 'Parcel tracking updated',
   'order.parcel-delivered': 'Parcel delivered',
   'order.return-opened': 'Return opened',
   'order.return-received': 'Return received',

@@ -1,6 +1,6 @@
 import '@mantine/core/styles/Timeline.css';
 import { Box, Group, Skeleton, Table, Text, Timeline } from '@mantine/core';
-import type { OrderResponse, OrderStatus, PaymentResponse } from '@ordermill/contracts';
+import type { HistoryEntry, OrderResponse, OrderStatus, PaymentResponse } from '@ordermill/contracts';
 import { useQuery, useQueryClient, type UseQueryResult } from '@tanstack/react-query';
 import { Fragment, type ReactNode } from 'react';
 import { useParams } from 'react-router';
@@ -12,7 +12,7 @@ import { Failure, NotLoaded } from '../components/message.js';
 import { PageHeader, Panel, useIsNarrow } from '../components/page.js';
 import { Money, RelativeTime, StatusBadge } from '../components/values.js';
 import { dateAndTime } from '../format/dates.js';
-import { eventDetails, eventTitle, isInTimeline } from '../format/events.js';
+import { eventDetails, eventTitle, isInTimeline, type TimelineEntry } from '../format/events.js';
 import { isOnCredit, itemTotal } from '../format/money.js';
 import { progressText } from '../format/pieces.js';
 import { cancelReason, isPartlySent, orderBadge, orderName, orderStatuses, partlySent } from '../format/words.js';
@@ -151,12 +151,19 @@ export const ItemsPanel = ({ order }: OrderProps): ReactNode => {
   );
 };
 
-export const HistoryPanel = ({ order, payment }: OrderViewProps): ReactNode => {
+interface HistoryPanelProps extends OrderViewProps {
+  /** Changes the words of an entry for staff. */
+  readonly reword?: (entry: TimelineEntry, event: HistoryEntry) => TimelineEntry;
+}
+
+export const HistoryPanel = ({ order, payment, reword = (entry) => entry }: HistoryPanelProps): ReactNode => {
   const interval = usePollingInterval(order.id);
   const { data, error, isPending, refetch } = useQuery({
     ...historyQuery(order.id),
     refetchInterval: ({ state }) => (state.error ? false : interval()),
   });
+  const describe = (event: HistoryEntry): TimelineEntry =>
+    reword({ title: eventTitle(event, isOnCredit(payment.data)), details: eventDetails(event, order) }, event);
   return (
     <Panel title="What happened">
       {isPending && <Skeleton height={180} />}
@@ -169,7 +176,7 @@ export const HistoryPanel = ({ order, payment }: OrderViewProps): ReactNode => {
               role="listitem"
               title={
                 <Group justify="space-between" wrap="nowrap">
-                  {eventTitle(event, isOnCredit(payment.data))}
+                  {describe(event).title}
                   <Text component="time" size="xs" c="dimmed" dateTime={event.time} style={{ whiteSpace: 'nowrap' }}>
                     {dateAndTime(event.time)}
                   </Text>
@@ -177,7 +184,7 @@ export const HistoryPanel = ({ order, payment }: OrderViewProps): ReactNode => {
               }
             >
               <Text size="sm" c="dimmed" style={{ overflowWrap: 'anywhere' }}>
-                {eventDetails(event, order).join(' · ')}
+                {describe(event).details.join(' · ')}
               </Text>
             </Timeline.Item>
           ))}

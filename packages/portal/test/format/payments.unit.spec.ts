@@ -96,6 +96,12 @@ describe('The payment in a list of orders', () => {
     expect(text({ status: 'cancelled' })).to.equal('Refund open');
   });
 
+  it('is not just paid while a refund waits for an admin', () => {
+    const payment = { status: 'confirmed', refunded: '0.00' } as const;
+    expect(orderPaymentBadge({ ...order, payment }, true).text).to.equal('Refund open');
+    expect(orderPaymentBadge({ ...order, payment: { ...payment, disputed: true } }, true).text).to.equal('Disputed');
+  });
+
   it('is not paid while it is disputed', () => {
     expect(text({ status: 'sent', payment: { status: 'confirmed', refunded: '0.00', disputed: true } })).to.equal('Disputed');
   });

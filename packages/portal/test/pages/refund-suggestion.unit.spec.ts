@@ -1,5 +1,7 @@
+import type { OrderResponse } from '@ordermill/contracts';
 import { expect } from 'chai';
 import { openRefundWarning, otherRefundsOf, reducedInvoiceOf, suggestRefund } from '../../src/pages/shop/refund-suggestion.js';
+import { packingBadges } from '../../src/pages/shop/words.js';
 
 const mugs = { name: 'Mug', price: '12.00', quantity: 3, netAmount: '32.00' };
 const suggest = (item: object, quantity: number, currency = 'EUR') =>
@@ -28,6 +30,35 @@ describe('The refunds apart from those for pieces', () => {
     expect(otherRefundsOf(order, [open, paid])).to.equal('1000');
     expect(openRefundWarning([open, paid], 'JPY')).to.match(/an open refund of \D*1,000\. A new refund comes in addition/);
     expect(openRefundWarning([paid], 'JPY')).to.equal(undefined);
+  });
+});
+
+describe('The warning for a packer after the mug was cancelled', () => {
+  const items = [
+    { name: 'Mug', price: '30.00', quantity: 1, netAmount: '30.00', cancelled: 1 },
+    { name: 'Teapot', price: '70.00', quantity: 1, netAmount: '70.00' },
+    { name: 'Postage', price: '4.90', quantity: 1, netAmount: '4.90', kind: 'shipping' },
+  ];
+  const warningOf = (refund: string, refunded: string, more: object = {}): string | undefined => {
+    const cancellations = [{ number: 1, lines: [{ line: 0, quantity: 1 }], refund, createdAt: '' }];
+    const order = { amount: '104.90', discount: '0.00', currency: 'EUR', items, cancellations, payment: { refunded }, ...more };
+    return packingBadges(order as unknown as OrderResponse).find(({ tone }) => tone === 'bad')?.text;
+  };
+
+  for (const [name, refund, refunded, warning] of [
+    ['the mug', '30.00', '30.00', undefined],
+    ['the mug and the postage', '34.90', '34.90', undefined],
+    ['a part of the teapot too', '34.91', '34.91', 'Has a refund'],
+    ['everything', '104.90', '104.90', 'Nothing is paid'],
+    ['everything, while the money has not left', '104.90', '0.00', 'Nothing is paid'],
+    ['more than was paid', '3000.00', '104.90', 'Nothing is paid'],
+  ] as const)
+    it(`is ${warning ?? 'absent'} for a refund of ${name}`, () => {
+      expect(warningOf(refund, refunded)).to.equal(warning);
+    });
+
+  it('is absent if a voucher paid the order', () => {
+    expect(warningOf('0.00', '0.00', { discount: '104.90' })).to.equal(undefined);
   });
 });
 

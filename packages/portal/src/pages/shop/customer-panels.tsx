@@ -13,17 +13,20 @@ import { Loaded } from '../ops/parts.js';
 import { Facts } from '../order-details.js';
 import type { OrderProps } from '../order-view.js';
 import { OrderLink } from './order-link.js';
+import { otherMetadata } from './replacements.js';
 
-export const CustomerPanel = ({ order: { customer, userId, metadata } }: OrderProps): ReactNode => (
+export const CustomerPanel = ({ order }: OrderProps): ReactNode => (
   <Panel
     title="Customer"
     aside={
-      <Anchor component={Link} to={withQuery('/shop/orders', { search: userId })} size="sm">
+      <Anchor component={Link} to={withQuery('/shop/orders', { search: order.userId })} size="sm">
         All their orders
       </Anchor>
     }
   >
-    <Facts facts={[['Name', customer?.name], ['Email', customer?.email], ['Id', userId], ...Object.entries(metadata ?? {})]} />
+    <Facts
+      facts={[['Name', order.customer?.name], ['Email', order.customer?.email], ['Id', order.userId], ...otherMetadata(order)]}
+    />
   </Panel>
 );
 

@@ -16,6 +16,8 @@ export interface Field<Name extends string> {
   /** Unlike `value`, it may change while the dialog is open. The field follows it until the user types. */
   readonly suggestion?: string;
   readonly kind?: 'note' | 'amount' | 'short';
+  /** Its share of a row, as in CSS. By default, only short fields share a row. */
+  readonly flex?: string;
   /** The error to show for a text, or null. */
   readonly check?: (text: string) => string | null;
 }
@@ -122,37 +124,8 @@ const Form = <Name extends string, Body, Answer>(
     if (action.error) action.reset();
     setTexts({ ...texts, [name]: text });
   };
-  const paste = (name: Name, event: ClipboardEvent<HTMLInputElement>): void => {
-    const { currentTarget: field, clipboardData } = event;
-    const pasted = clipboardData.getData('text/plain');
-    if (oneLine(pasted) === pasted.trim()) return;
-    event.preventDefault();
-    field.setRangeText(oneLine(pasted), field.selectionStart ?? 0, field.selectionEnd ?? 0, 'end');
-    change(name, field.value);
-  };
-  const input = ({ name, label, description, kind, check }: Field<Name>): ReactNode => {
-    const shared = {
-      label,
-      description: typeof description === 'function' ? description(values[name]) : description,
-      flex: kind === 'short' ? '1 1 130px' : '1 1 100%',
-      autoComplete: 'off',
-      'data-autofocus': true,
-      value: values[name],
-      error: (isChecked ? check?.(values[name]) : null) ?? (refused[name] && `${label} ${refused[name]}`),
-      errorProps: { role: 'alert' },
-      onChange: ({ currentTarget }: ChangeEvent<HTMLInputElement | HTMLTextAreaElement>): void =>
-        change(name, currentTarget.value),
-    };
-    if (kind === 'note') return <Textarea key={name} {...shared} rows={3} />;
-    return (
-      <TextInput
-        key={name}
-        {...shared}
-        inputMode={kind === 'amount' ? 'decimal' : 'text'}
-        onPaste={(event) => paste(name, event)}
-      />
-    );
-  };
+  const errorAt = ({ name, label, check }: Field<Name>): string | undefined =>
+    (isChecked ? check?.(values[name]) : null) ?? (refused[name] && `${label} ${refused[name]}`);
   return (
     <form onSubmit={submit} noValidate>
       <Confirm
@@ -163,11 +136,50 @@ const Form = <Name extends string, Body, Answer>(
       >
         {children}
         <Group gap="sm" mt="sm" align="flex-start">
-          {fields.map(input)}
+          {fields.map((field) => (
+            <FieldInput
+              key={field.name}
+              field={field}
+              value={values[field.name]}
+              error={errorAt(field)}
+              onChange={(text) => change(field.name, text)}
+            />
+          ))}
         </Group>
       </Confirm>
       {/* Enter in a field presses this button. */}
       <input type="submit" hidden />
     </form>
   );
+};
+
+interface FieldInputProps {
+  readonly field: Field<string>;
+  readonly value: string;
+  readonly error: string | undefined;
+  readonly onChange: (text: string) => void;
+}
+
+export const FieldInput = ({ field: { label, description, kind, flex }, value, error, onChange }: FieldInputProps): ReactNode => {
+  const paste = (event: ClipboardEvent<HTMLInputElement>): void => {
+    const { currentTarget: input, clipboardData } = event;
+    const pasted = clipboardData.getData('text/plain');
+    if (oneLine(pasted) === pasted.trim()) return;
+    event.preventDefault();
+    input.setRangeText(oneLine(pasted), input.selectionStart ?? 0, input.selectionEnd ?? 0, 'end');
+    onChange(input.value);
+  };
+  const shared = {
+    label,
+    description: typeof description === 'function' ? description(value) : description,
+    flex: flex ?? (kind === 'short' ? '1 1 130px' : '1 1 100%'),
+    autoComplete: 'off',
+    'data-autofocus': true,
+    value,
+    error,
+    errorProps: { role: 'alert' },
+    onChange: ({ currentTarget }: ChangeEvent<HTMLInputElement | HTMLTextAreaElement>): void => onChange(currentTarget.value),
+  };
+  if (kind === 'note') return <Textarea {...shared} rows={3} />;
+  return <TextInput {...shared} inputMode={kind === 'amount' ? 'decimal' : 'text'} onPaste={paste} />;
 };

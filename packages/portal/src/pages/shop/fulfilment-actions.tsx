@@ -1,8 +1,8 @@
 import { Button } from '@mantine/core';
 import { useDisclosure } from '@mantine/hooks';
-import type { OrderResponse, ParcelResponse, Shipment } from '@ordermill/contracts';
+import type { OrderResponse, ParcelResponse, Shipment, ShippingAddress } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
-import { useChangeAddress, useSendOrder, useSendParcel } from '../../api/fulfilment.js';
+import { useChangeAddress, useCorrectTracking, useSendOrder, useSendParcel } from '../../api/fulfilment.js';
 import { useIsAdmin, useSession } from '../../api/session.js';
 import { useDeliverOrder, useHoldOrder, useReleaseOrder } from '../../api/shop.js';
 import { ConfirmDialog } from '../../components/dialog.js';
@@ -13,7 +13,7 @@ import { Notice } from '../ops/parts.js';
 import type { OrderProps } from '../order-view.js';
 import { type Field, FormDialog, noteField, required, useAsOpened, withNote } from './form-dialog.js';
 import { PiecesField, usePieces } from './pieces-field.js';
-import { hasOtherRefund } from './refund-suggestion.js';
+import { hasOtherRefund, isNothingPaid } from './refund-suggestion.js';
 import { approverNames } from './words.js';
 
 export const isPaidAndOpen = (order: OrderResponse): boolean => order.status === 'confirmed' || isPartlySent(order);
@@ -27,7 +27,15 @@ export const isReadyToSend = (order: OrderResponse): boolean => isPaidAndOpen(or
 export const PackingNotice = ({ order }: OrderProps): ReactNode => {
   const isAdmin = useIsAdmin();
   const reasons = [order.hasNote && 'a note', hasOtherRefund(order) && 'a refund'].filter(Boolean).join(' and ');
-  if (!reasons || !isReadyToSend(order)) return null;
+  if (!isReadyToSend(order)) return null;
+  if (isNothingPaid(order))
+    return (
+      <Notice color="red" title="Nothing is paid for this order" role="status" mb="lg">
+        The customer gets all their money back, although pieces are left to send.{' '}
+        {isAdmin ? 'Send them only if they are meant as a gift, and otherwise cancel them.' : 'Ask an admin before you pack.'}
+      </Notice>
+    );
+  if (!reasons) return null;
   return (
     <Notice color="yellow" title={`This order has ${reasons}`} role="status" mb="lg">
       {isAdmin ? 'Check that before you pack it.' : 'Ask an admin whether that changes what you pack.'}
@@ -36,26 +44,28 @@ export const PackingNotice = ({ order }: OrderProps): ReactNode => {
   );
 };
 
+export const addressFields: readonly Field<keyof ShippingAddress>[] = [
+  { name: 'name', label: 'Name', check: required },
+  { name: 'company', label: 'Company' },
+  { name: 'line1', label: 'Street and number', check: required },
+  { name: 'line2', label: 'Second line' },
+  { name: 'postalCode', label: 'Postal code', kind: 'short' },
+  { name: 'city', label: 'City', kind: 'short', check: required },
+  { name: 'region', label: 'Region', kind: 'short' },
+  { name: 'country', label: 'Country code', kind: 'short', check: required },
+  { name: 'phone', label: 'Phone' },
+];
+
 export const ChangeAddress = ({ order: current }: OrderProps): ReactNode => {
   const [order, onOpen] = useAsOpened(current);
-  const { shippingAddress: address, customer } = order;
+  const address: Partial<ShippingAddress> = order.shippingAddress ?? { name: order.customer?.name ?? '' };
   return (
     <FormDialog
       label={current.shippingAddress ? 'Correct address…' : 'Add address…'}
       button={{ size: 'compact-sm' }}
       title={`Address of ${orderName(order)}`}
       size="lg"
-      fields={[
-        { name: 'name', label: 'Name', value: address?.name ?? customer?.name, check: required },
-        { name: 'company', label: 'Company', value: address?.company },
-        { name: 'line1', label: 'Street and number', value: address?.line1, check: required },
-        { name: 'line2', label: 'Second line', value: address?.line2 },
-        { name: 'postalCode', label: 'Postal code', value: address?.postalCode, kind: 'short' },
-        { name: 'city', label: 'City', value: address?.city, kind: 'short', check: required },
-        { name: 'region', label: 'Region', value: address?.region, kind: 'short' },
-        { name: 'country', label: 'Country code', value: address?.country, kind: 'short', check: required },
-        { name: 'phone', label: 'Phone', value: address?.phone },
-      ]}
+      fields={addressFields.map((field) => ({ ...field, value: address[field.name] }))}
       act="Save address"
       failed="The address was not changed"
       onOpen={onOpen}
@@ -131,18 +141,18 @@ const shipmentFields = (shipment?: Shipment | null): readonly Field<keyof Shipme
   { name: 'trackingUrl', label: 'Tracking link', value: shipment?.trackingUrl },
 ];
 
-const hasLeft = ({ status }: OrderResponse): boolean => status === 'sent' || status === 'delivered';
+export const hasLeft = ({ status }: OrderResponse): boolean => status === 'sent' || status === 'delivered';
 
-/** Sends a whole order, or corrects the tracking data of a sent one. Those are the data of its first parcel. */
+/** Sends a whole order, or corrects the tracking data of an order that left in one parcel. */
 export const SendOrder = ({ order: current }: OrderProps): ReactNode => {
   const [order, onOpen] = useAsOpened(current);
   const isCorrection = hasLeft(order);
   return (
     <FormDialog
       label={hasLeft(current) ? 'Edit tracking…' : 'Mark as sent…'}
-      isOffered={!isPartlySent(current) && (hasLeft(current) || isReadyToSend(current))}
+      isOffered={!isInParcels(current) && (hasLeft(current) || isReadyToSend(current))}
       button={{ variant: hasLeft(current) ? 'default' : 'filled' }}
-      title={`${isInParcels(order) ? 'Parcel 1' : 'Shipment'} of ${orderName(order)}`}
+      title={`Shipment of ${orderName(order)}`}
       fields={shipmentFields(order.shipment)}
       act={isCorrection ? 'Save' : 'Mark as sent'}
       failed="The order was not changed"
@@ -154,6 +164,27 @@ export const SendOrder = ({ order: current }: OrderProps): ReactNode => {
       done={() => (isCorrection ? 'The tracking data are saved.' : `Order ${orderName(order)} is marked as sent.`)}
     >
       The customer sees this at once. {!isCorrection && 'Sending cannot be undone. You can add the tracking data later.'}
+    </FormDialog>
+  );
+};
+
+export const CorrectTracking = (current: OrderProps & { readonly parcel: ParcelResponse }): ReactNode => {
+  const [{ order, parcel }, onOpen] = useAsOpened(current);
+  return (
+    <FormDialog
+      label={`Edit tracking of parcel ${parcel.number}…`}
+      isOffered={hasLeft(current.order)}
+      button={{ size: 'xs' }}
+      title={`Parcel ${parcel.number} of ${orderName(order)}`}
+      fields={shipmentFields(parcel)}
+      act="Save"
+      failed="The parcel was not changed"
+      onOpen={onOpen}
+      action={useCorrectTracking(order, parcel.number)}
+      toBody={(values) => values}
+      done={() => `The tracking data of parcel ${parcel.number} are saved.`}
+    >
+      The customer sees this at once. If the link contains the old number, correct the link too.
     </FormDialog>
   );
 };

@@ -2,6 +2,7 @@ import { Anchor, Group, Stack, Text } from '@mantine/core';
 import type { Dispute, OrderResponse, PaymentResponse } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
 import { Link } from 'react-router';
+import { useUser } from '../../api/session.js';
 import { CopyIcon } from '../../components/copy-button.js';
 import { PageHeader, Panel, useIsNarrow } from '../../components/page.js';
 import { dateAndTime } from '../../format/dates.js';
@@ -26,6 +27,7 @@ import { CustomerPanel, VouchersPanel } from './customer-panels.js';
 import { DisputeCases } from './dispute-case.js';
 import {
   ChangeAddress,
+  CorrectTracking,
   DeliverOrder,
   HoldOrder,
   isOpen,
@@ -41,6 +43,8 @@ import { NotesPanel } from './notes-panel.js';
 import { BackLink } from './order-link.js';
 import { PrintSlips } from './packing-slips.js';
 import { CancelReturn, OpenReturn, ReceiveReturn } from './return-actions.js';
+import { ReplacementLinks, SendAgain } from './send-again.js';
+import { describeForStaff } from './timeline.js';
 import { approverNames, customerName } from './words.js';
 
 /** An order, for the merchant. */
@@ -50,7 +54,8 @@ const Order = (view: OrderViewProps): ReactNode => {
   const { order } = view;
   const payment = view.payment.data ?? undefined;
   const isNarrow = useIsNarrow();
-  const history = <HistoryPanel {...view} />;
+  const user = useUser();
+  const history = <HistoryPanel {...view} reword={(entry, event) => describeForStaff(entry, event, order, user)} />;
   return (
     <>
       <PageHeader
@@ -77,6 +82,7 @@ const Order = (view: OrderViewProps): ReactNode => {
             <HoldOrder order={order} />
             {payment && <RefundOrder order={order} payment={payment} />}
             <OpenReturn order={order} />
+            <SendAgain order={order} />
             <CancelItems order={order} payment={payment} />
             <CancelOrder order={order} payment={payment} />
           </>
@@ -90,6 +96,7 @@ const Order = (view: OrderViewProps): ReactNode => {
         </Notice>
       )}
       <PackingNotice order={order} />
+      <ReplacementLinks order={order} />
       <DisputeCases order={order} payment={payment} />
       {payment?.refunds.some(({ status }) => status === 'failed') && (
         <Notice color="yellow" title="A refund is open" role="status" mb="lg">
@@ -106,7 +113,13 @@ const Order = (view: OrderViewProps): ReactNode => {
           )}
           <OrderParts
             order={order}
-            parcelActions={(parcel) => <DeliverOrder order={order} parcel={parcel} />}
+            parcelActions={(parcel) => (
+              <>
+                <DeliverOrder order={order} parcel={parcel} />
+                <CorrectTracking order={order} parcel={parcel} />
+                <SendAgain order={order} parcel={parcel} />
+              </>
+            )}
             returnActions={(announced) => (
               <>
                 <ReceiveReturn order={order} payment={payment} announced={announced} />

@@ -2,7 +2,8 @@ import { Button, Group, NativeSelect, Paper, Table, Text } from '@mantine/core';
 import type { OrderResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
-import { orderExportAddress } from '../../api/books.js';
+import { Link } from 'react-router';
+import { casesQuery, orderExportAddress } from '../../api/books.js';
 import { shopOrdersQuery } from '../../api/shop.js';
 import { Message } from '../../components/message.js';
 import { PageHeader, useIsNarrow } from '../../components/page.js';
@@ -12,14 +13,16 @@ import { dateAndTime, dayWindow } from '../../format/dates.js';
 import { periodProblem } from '../../format/periods.js';
 import { isZero } from '../../format/money.js';
 import { paymentStatuses } from '../../format/payments.js';
-import { choicesOf, orderBadge, orderStatuses, orderTitle } from '../../format/words.js';
+import { type Badge, choicesOf, orderBadge, orderStatuses, orderTitle } from '../../format/words.js';
 import { Loaded, SearchField } from '../ops/parts.js';
+import { DemoHint } from './demo-hint.js';
 import { OrderLink } from './order-link.js';
 import { ExportButtons, PeriodFields } from './period.js';
 import { searchTextOf } from './slip-code.js';
 import { customerName, orderPaymentBadge } from './words.js';
 
 const held = 'on-hold';
+const openReturn = 'open-return';
 
 const known = (choices: object, value = ''): string | undefined => (Object.hasOwn(choices, value) ? value : undefined);
 
@@ -31,6 +34,7 @@ const useFilter = () => {
     search: (filter.search && searchTextOf(filter.search)) ?? filter.number ?? filter.userId,
     status: known(orderStatuses, filter.status),
     onHold: filter.status === held ? 'true' : undefined,
+    returns: filter.status === openReturn ? 'open' : undefined,
     paymentStatus: known(paymentStatuses, filter.payment),
     ...dayWindow(filter.from, filter.to),
   };
@@ -45,7 +49,14 @@ export const OrdersPage = (): ReactNode => {
     <>
       <PageHeader
         title="Orders"
-        actions={<ExportButtons addressOf={(format) => orderExportAddress(parameters, format)} problem={problem} />}
+        actions={
+          <>
+            <ExportButtons addressOf={(format) => orderExportAddress(parameters, format)} problem={problem} />
+            <Button component={Link} to="/shop/orders/new">
+              Enter an order
+            </Button>
+          </>
+        }
       />
       <Filters />
       <Loaded query={orders} what="orders">
@@ -74,7 +85,11 @@ const Filters = (): ReactNode => {
       />
       <NativeSelect
         label="Status"
-        data={[...choicesOf('Any', orderStatuses), { value: held, label: 'On hold' }]}
+        data={[
+          ...choicesOf('Any', orderStatuses),
+          { value: held, label: 'On hold' },
+          { value: openReturn, label: 'Open return' },
+        ]}
         value={status}
         flex="1 1 130px"
         onChange={({ currentTarget }) => choose({ status: currentTarget.value })}
@@ -105,13 +120,15 @@ const NoOrders = ({ isFiltered, hasMore }: { readonly isFiltered: boolean; reado
     </Message>
   ) : (
     <Message icon="orders" title="The shop has no orders yet">
-      The orders of all customers appear here.
+      The orders of all customers appear here. <DemoHint />
     </Message>
   );
 
 const OrderTable = ({ orders }: { readonly orders: readonly OrderResponse[] }): ReactNode => {
   const isNarrow = useIsNarrow();
   const Row = isNarrow ? NarrowRow : WideRow;
+  const cases = useQuery(casesQuery).data?.data ?? [];
+  const withOpenRefund = new Set(cases.filter(({ kind }) => kind === 'refund').map(({ orderId }) => orderId));
   return (
     <Paper withBorder style={{ overflow: 'hidden' }}>
       <Table aria-label="Orders, newest first" verticalSpacing="sm" horizontalSpacing="sm" highlightOnHover>
@@ -125,7 +142,7 @@ const OrderTable = ({ orders }: { readonly orders: readonly OrderResponse[] }): 
         </Table.Thead>
         <Table.Tbody>
           {orders.map((order) => (
-            <Row key={order.id} order={order} />
+            <Row key={order.id} order={order} payment={orderPaymentBadge(order, withOpenRefund.has(order.id))} />
           ))}
         </Table.Tbody>
       </Table>
@@ -135,9 +152,10 @@ const OrderTable = ({ orders }: { readonly orders: readonly OrderResponse[] }): 
 
 interface RowProps {
   readonly order: OrderResponse;
+  readonly payment: Badge;
 }
 
-const WideRow = ({ order }: RowProps): ReactNode => (
+const WideRow = ({ order, payment }: RowProps): ReactNode => (
   <Table.Tr>
     <Table.Td maw={0} miw={110} w="50%">
       <OrderLink id={order.id} />
@@ -157,13 +175,13 @@ const WideRow = ({ order }: RowProps): ReactNode => (
       <StatusBadge badge={orderBadge(order)} />
     </Table.Td>
     <Table.Td>
-      <StatusBadge badge={orderPaymentBadge(order)} />
+      <StatusBadge badge={payment} />
     </Table.Td>
     <AmountCell order={order} />
   </Table.Tr>
 );
 
-const NarrowRow = ({ order }: RowProps): ReactNode => (
+const NarrowRow = ({ order, payment }: RowProps): ReactNode => (
   <Table.Tr style={{ verticalAlign: 'top' }}>
     <Table.Td maw={0} w="100%">
       <OrderLink id={order.id} />
@@ -173,14 +191,14 @@ const NarrowRow = ({ order }: RowProps): ReactNode => (
       <Small>{dateAndTime(order.createdAt)}</Small>
       <Group gap={6} mt={6} wrap="nowrap">
         <StatusBadge badge={orderBadge(order)} />
-        <StatusBadge badge={orderPaymentBadge(order)} />
+        <StatusBadge badge={payment} />
       </Group>
     </Table.Td>
     <AmountCell order={order} />
   </Table.Tr>
 );
 
-const AmountCell = ({ order: { amount, currency, payment } }: RowProps): ReactNode => (
+const AmountCell = ({ order: { amount, currency, payment } }: Pick<RowProps, 'order'>): ReactNode => (
   <Table.Td ta="right" fw={600}>
     <Money amount={amount} currency={currency} />
     {payment && !payment.onCredit && !isZero(payment.refunded) && (

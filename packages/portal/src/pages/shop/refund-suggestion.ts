@@ -1,6 +1,7 @@
 import type { LineQuantity, OrderResponse, Refund } from '@ordermill/contracts';
 import { decimalsOf, defaultRefundOf, formatMoney, parseMoney } from '@ordermill/kernel';
-import { isZero, itemTotal, showMoney } from '../../format/money.js';
+import { isZero, itemTotal, lessVoucher, showMoney } from '../../format/money.js';
+import { piecesLeft } from '../../format/pieces.js';
 
 interface LineRefund {
   readonly line: number;
@@ -63,7 +64,7 @@ export const otherRefundsOf = (
   order: Pick<OrderResponse, 'currency' | 'payment' | 'cancellations' | 'returns'>,
   refunds?: readonly RefundFacts[],
 ): string => {
-  const { currency, payment, cancellations = [], returns = [] } = order;
+  const { currency, payment } = order;
   const minorOf = (amount: string | null | undefined): number => parseMoney(amount ?? 0, currency).minor;
   if (refunds) {
     const others = refunds.filter(
@@ -71,7 +72,7 @@ export const otherRefundsOf = (
     );
     return formatMoney({ minor: others.reduce((total, { amount }) => total + minorOf(amount), 0), currency });
   }
-  const forPieces = [...cancellations, ...returns].reduce((total, { refund }) => total + minorOf(refund), 0);
+  const forPieces = sumRefundsForPieces(order);
   const other = minorOf(payment?.refunded) - forPieces;
   const isRounding = forPieces > 0 && other < refundStepOf(currency);
   return formatMoney({ minor: isRounding ? 0 : other, currency });
@@ -91,4 +92,26 @@ export const openRefundWarning = (refunds: readonly RefundFacts[], currency: str
   return `This order still has ${open.length > 1 ? 'open refunds' : 'an open refund'} of ${amounts}. A new refund comes in addition. To finish an open one, use its buttons under Payment instead.`;
 };
 
-export const hasOtherRefund = (order: OrderResponse): boolean => !isZero(otherRefundsOf(order));
+/** Whether more money goes back than the pieces that were cancelled or returned explain, so that the slip may list refunded goods. */
+export const hasOtherRefund = (order: OrderResponse): boolean => {
+  if (!isZero(otherRefundsOf(order))) return true;
+  const forPieces = sumRefundsForPieces(order);
+  if (forPieces === 0) return false;
+  // Postage and fees are often refunded with a piece, and leave the other goods paid.
+  const goodsMinor = parseMoney(suggestRefund(order, piecesLeft(order)).total, order.currency).minor;
+  return chargeOf(order) - forPieces < goodsMinor;
+};
+
+/** Whether refunds, paid or not, take all that the customer was charged. A free order is meant to be free, so it does not count. */
+export const isNothingPaid = (order: OrderResponse): boolean => {
+  const refunded = Math.max(sumRefundsForPieces(order), parseMoney(order.payment?.refunded ?? 0, order.currency).minor);
+  return refunded > 0 && refunded >= chargeOf(order);
+};
+
+const chargeOf = ({ amount, discount, currency }: OrderResponse): number =>
+  parseMoney(lessVoucher(amount, discount, currency), currency).minor;
+
+const sumRefundsForPieces = (order: Pick<OrderResponse, 'currency' | 'cancellations' | 'returns'>): number => {
+  const { currency, cancellations = [], returns = [] } = order;
+  return [...cancellations, ...returns].reduce((total, { refund }) => total + parseMoney(refund ?? 0, currency).minor, 0);
+};

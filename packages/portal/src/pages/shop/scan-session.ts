@@ -1,6 +1,6 @@
 import type { OrderResponse, Shipment } from '@ordermill/contracts';
 import { isPartlySent, orderName } from '../../format/words.js';
-import { hasOtherRefund } from './refund-suggestion.js';
+import { hasOtherRefund, isNothingPaid } from './refund-suggestion.js';
 import { compact, readSlipCode, searchTextOf, whyOutdated } from './slip-code.js';
 import { messageOf, recipientOf } from './words.js';
 
@@ -96,8 +96,8 @@ export class ScanSession {
 
   private async send(order: OrderResponse, shipment: Partial<Shipment>): Promise<void> {
     const tracking = shipment.trackingNumber ? `, with tracking number ${shipment.trackingNumber}` : '';
-    const needsCheck = hasOtherRefund(order);
-    const warning = needsCheck ? ' It has a refund. Before the parcel leaves, check that it holds no refunded pieces.' : '';
+    const warning = refundWarning(order);
+    const needsCheck = warning !== '';
     await this.ports.send(order, shipment).then(
       () => this.ports.report({ isSent: true, needsCheck, text: `${titleOf(order)} is sent${tracking}.${warning}` }),
       (error: unknown) => this.refuse(`${titleOf(order)} is not marked as sent. ${messageOf(error)}`),
@@ -108,6 +108,11 @@ export class ScanSession {
     this.ports.report({ isSent: false, text });
   }
 }
+
+const refundWarning = (order: OrderResponse): string => {
+  if (isNothingPaid(order)) return ' Nothing is paid for it. Ask an admin before the parcel leaves.';
+  return hasOtherRefund(order) ? ' It has a refund. Before the parcel leaves, check that it holds no refunded pieces.' : '';
+};
 
 export const titleOf = (order: OrderResponse): string => `${orderName(order)} for ${recipientOf(order)}`;
 

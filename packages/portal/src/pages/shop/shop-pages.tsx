@@ -4,6 +4,7 @@ import type { ReactNode } from 'react';
 import { Navigate, Route, Routes } from 'react-router';
 import { useIsAdmin } from '../../api/session.js';
 import { SectionTab } from '../ops/parts.js';
+import { EnterOrderPage } from './enter-order-page.js';
 import { LedgerPage } from './ledger-page.js';
 import { OnTheWayPage } from './on-the-way-page.js';
 import { OrderPage } from './order-page.js';
@@ -55,6 +56,7 @@ const AdminPages = (): ReactNode => (
     <Route index element={<TodayPage />} />
     <Route path="ledger" element={<LedgerPage />} />
     <Route path="orders" element={<OrdersPage />} />
+    <Route path="orders/new" element={<EnterOrderPage />} />
     <Route path="orders/:id" element={<OrderPage />} />
     <Route path="to-send" element={<ToSendPage />} />
     <Route path="on-the-way" element={<OnTheWayPage />} />

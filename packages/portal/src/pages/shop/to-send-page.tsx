@@ -14,6 +14,7 @@ import { Loaded, Notice } from '../ops/parts.js';
 import { counted } from '../ops/words.js';
 import { ChoiceTable, MarkChosen, useChoice } from './order-choice.js';
 import { PrintSlips } from './packing-slips.js';
+import { isNothingPaid } from './refund-suggestion.js';
 import { Scanner } from './scanner.js';
 import { packingBadges } from './words.js';
 
@@ -91,8 +92,12 @@ export const ToSendPage = (): ReactNode => {
 
 const aboutSending = (orders: readonly OrderResponse[]): string => {
   const partlySent = orders.filter(isPartlySent).map(orderName).join(', ');
-  const tracking = partlySent
-    ? `All pieces that are left of ${partlySent} go into one more parcel, which cannot get a tracking number later.`
-    : 'You can add tracking numbers later.';
-  return `The customers see this at once, and it cannot be undone. ${tracking}`;
+  const unpaid = orders.filter(isNothingPaid).map(orderName).join(', ');
+  return [
+    unpaid && `Nothing is paid for ${unpaid}.`,
+    partlySent && `All pieces that are left of ${partlySent} go into one more parcel.`,
+    'The customers see this at once, and it cannot be undone. You can add tracking numbers later.',
+  ]
+    .filter(Boolean)
+    .join(' ');
 };

@@ -6,14 +6,16 @@ import { type ReactNode, useState } from 'react';
 import { Link } from 'react-router';
 import { casesQuery, orderExportAddress } from '../../api/books.js';
 import { partlySentQuery } from '../../api/fulfilment.js';
-import { heldOrdersQuery, toSendQuery } from '../../api/shop.js';
+import { heldOrdersQuery, openReturnsQuery, toSendQuery } from '../../api/shop.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { Money, RelativeTime } from '../../components/values.js';
 import { dateAndTime, dateOnly, dayWindow } from '../../format/dates.js';
 import { calendarDay } from '../../format/periods.js';
 import { manualRefund } from '../../format/payments.js';
+import { piecesText } from '../../format/pieces.js';
 import { awaitsOnlyApprovals, sentence } from '../../format/words.js';
 import { Loaded } from '../ops/parts.js';
+import { EmptyShopNotice } from './demo-hint.js';
 import { endedDisputeTitle } from './dispute-case.js';
 import { OrderLink } from './order-link.js';
 import { TotalsPanel } from './totals-panel.js';
@@ -35,12 +37,14 @@ export const TodayPage = (): ReactNode => {
           </Button>
         }
       />
+      <EmptyShopNotice />
       <Box
         mb="md"
         style={{ display: 'grid', gridTemplateColumns: 'repeat(auto-fit, minmax(min(100%, 24rem), 1fr))', gap: '1rem' }}
       >
         <ToSend />
         <Held now={now} />
+        <Returns />
         <Cases kind="refund" title="Open refunds" none="No refund waits for you." />
         <Cases kind="dispute" title="Open disputes" none="No payment is disputed." />
       </Box>
@@ -147,6 +151,36 @@ const WhyHeld = ({ order }: { readonly order: OrderResponse }): ReactNode => {
   );
 };
 
+const Returns = (): ReactNode => {
+  const orders = useQuery(openReturnsQuery);
+  const open = (orders.data?.data ?? [])
+    .flatMap((order) => (order.returns ?? []).filter(({ status }) => status === 'open').map((each) => ({ order, ...each })))
+    .toSorted((a, b) => Date.parse(a.openedAt) - Date.parse(b.openedAt));
+  const hasMore = Boolean(orders.data?.nextCursor);
+  return (
+    <Panel title="Open returns" aside={orders.data && <Count count={open.length} hasMore={hasMore} />}>
+      <Loaded query={orders} what="returns">
+        {() => (
+          <>
+            <Entries none="No goods are on their way back.">
+              {open.slice(0, mostShown).map(({ order, number, lines, openedAt }) => (
+                <Entry key={`${order.id} ${number}`} orderId={order.id} label={customerName(order)}>
+                  {piecesText(order, lines)}, opened <RelativeTime value={openedAt} />
+                </Entry>
+              ))}
+            </Entries>
+            {(open.length > mostShown || hasMore) && (
+              <Anchor component={Link} to="/shop/orders?status=open-return" size="sm">
+                Show all open returns
+              </Anchor>
+            )}
+          </>
+        )}
+      </Loaded>
+    </Panel>
+  );
+};
+
 interface CasesProps {
   readonly kind: PaymentCase['kind'];
   readonly title: string;
@@ -211,18 +245,18 @@ const Entries = ({ none, children }: { readonly none: string; readonly children:
 interface EntryProps {
   readonly orderId: string;
   readonly label: string;
-  readonly money: { readonly amount: string; readonly currency: string };
+  readonly money?: { readonly amount: string; readonly currency: string };
   readonly children: ReactNode;
 }
 
-const Entry = ({ orderId, label, money: { amount, currency }, children }: EntryProps): ReactNode => (
+const Entry = ({ orderId, label, money, children }: EntryProps): ReactNode => (
   <li>
     <Group gap="xs" wrap="nowrap" align="flex-start">
       <OrderLink id={orderId} />
       <Text inherit flex={1} miw={0} style={{ overflowWrap: 'anywhere' }}>
         {label}
       </Text>
-      <Money amount={amount} currency={currency} />
+      {money && <Money amount={money.amount} currency={money.currency} />}
     </Group>
     <None>{children}</None>
   </li>

@@ -6,16 +6,25 @@ import { Notice } from '../ops/parts.js';
 import { DeliveryPanel, Facts } from '../order-details.js';
 import { ParcelsPanel } from '../order-parts.js';
 import { LoadedOrder, OrderLabels, OrderProgress, type OrderProps, OrderStatusBadge } from '../order-view.js';
-import { DeliverOrder, isOpen, isReadyToSend, PackingNotice, SendOrder, SendParcel } from './fulfilment-actions.js';
+import {
+  CorrectTracking,
+  DeliverOrder,
+  isOpen,
+  isReadyToSend,
+  PackingNotice,
+  SendOrder,
+  SendParcel,
+} from './fulfilment-actions.js';
 import { BackLink } from './order-link.js';
 import { PrintSlips } from './packing-slips.js';
+import { otherMetadata } from './replacements.js';
 import { recipientOf } from './words.js';
 
 /** An order, for a person who packs it. It has no money and no notes. */
 export const WarehouseOrderPage = (): ReactNode => <LoadedOrder>{({ order }) => <Order order={order} />}</LoadedOrder>;
 
 const Order = ({ order }: OrderProps): ReactNode => {
-  const details = Object.entries(order.metadata ?? {});
+  const details = otherMetadata(order);
   return (
     <>
       <PageHeader
@@ -42,7 +51,15 @@ const Order = ({ order }: OrderProps): ReactNode => {
       <Group align="flex-start">
         <Stack flex="3 1 400px" miw={0}>
           <PiecesPanel order={order} />
-          <ParcelsPanel order={order} actions={(parcel) => <DeliverOrder order={order} parcel={parcel} />} />
+          <ParcelsPanel
+            order={order}
+            actions={(parcel) => (
+              <>
+                <DeliverOrder order={order} parcel={parcel} />
+                <CorrectTracking order={order} parcel={parcel} />
+              </>
+            )}
+          />
           {(order.description || details.length > 0) && (
             <Panel title="Details">
               <Facts facts={[['Description', order.description], ...details]} />

@@ -3,7 +3,7 @@ import { oneLine } from '../../format/address.js';
 import { isZero, lessVoucher } from '../../format/money.js';
 import { disputed, onCredit, partlyRefunded, paymentStatuses, refundMoney, refundOpen } from '../../format/payments.js';
 import { type Badge, orderName } from '../../format/words.js';
-import { hasOtherRefund } from './refund-suggestion.js';
+import { hasOtherRefund, isNothingPaid } from './refund-suggestion.js';
 
 export const customerName = ({ customer, shippingAddress, userId }: OrderResponse): string =>
   oneLine(customer?.name ?? shippingAddress?.name ?? customer?.email ?? userId);
@@ -12,11 +12,13 @@ export const customerName = ({ customer, shippingAddress, userId }: OrderRespons
 export const approverNames = ({ pendingApprovals = [] }: OrderResponse): string =>
   new Intl.ListFormat('en-GB').format(pendingApprovals);
 
-/** For lists, which know only what the order knows about its payment. */
+/** For lists, which do not load each payment. The order knows only of paid refunds, so `hasOpenRefund` comes from the list of cases. */
 export const orderPaymentBadge = (
   order: Pick<OrderResponse, 'status' | 'amount' | 'discount' | 'currency' | 'payment'>,
+  hasOpenRefund = false,
 ): Badge => {
   const { payment, status, amount, discount, currency } = order;
+  if (hasOpenRefund && !payment?.disputed) return refundOpen;
   if (isZero(lessVoucher(amount, discount, currency))) return { text: 'Nothing to pay', tone: 'neutral' };
   if (!payment) return { text: 'Not known yet', tone: 'neutral' };
   if (payment.onCredit) return status === 'cancelled' ? paymentStatuses.voided : onCredit;
@@ -42,7 +44,9 @@ export const recipientOf = (order: OrderResponse): string => oneLine(order.shipp
 export const packingBadges = (order: OrderResponse): readonly Badge[] => {
   const badges: readonly (Badge | false)[] = [
     order.hasNote === true && { text: 'Has a note', tone: 'waiting' },
-    hasOtherRefund(order) && { text: 'Has a refund', tone: 'bad' },
+    isNothingPaid(order)
+      ? { text: 'Nothing is paid', tone: 'bad' }
+      : hasOtherRefund(order) && { text: 'Has a refund', tone: 'bad' },
     Boolean(order.cancellations?.length) && { text: 'Items cancelled', tone: 'neutral' },
   ];
   return badges.filter((badge) => badge !== false);

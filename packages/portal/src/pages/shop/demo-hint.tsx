@@ -1,0 +1,33 @@
+import { Code } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+import { useSession } from '../../api/session.js';
+import { shopOrdersQuery } from '../../api/shop.js';
+import { Notice } from '../ops/parts.js';
+
+/** Accounts without a password do not start in production, so a shop that has them is somebody's first try or their test system. */
+const useIsDevelopment = (): boolean => useSession().mode === 'static';
+
+export const DemoHint = (): ReactNode =>
+  useIsDevelopment() && (
+    <>
+      To see a shop with work to do, stop Ordermill and run <Command>npm start -- --demo</Command>, or in your own project{' '}
+      <Command>npx ordermill start --demo</Command>. The demo keeps its sample orders apart from your data.
+    </>
+  );
+
+/** Shows until the shop has its first order. */
+export const EmptyShopNotice = (): ReactNode => {
+  const isDevelopment = useIsDevelopment();
+  const { data } = useQuery({ ...shopOrdersQuery({ limit: '1' }), enabled: isDevelopment });
+  if (!isDevelopment || data?.data.length !== 0) return null;
+  return (
+    <Notice color="blue" role="note" title="This shop has no orders yet" mb="md">
+      <DemoHint />
+    </Notice>
+  );
+};
+
+const Command = ({ children }: { readonly children: string }): ReactNode => (
+  <Code style={{ whiteSpace: 'nowrap' }}>{children}</Code>
+);
