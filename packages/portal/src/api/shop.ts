@@ -62,6 +62,30 @@ export interface PaymentReceipt {
 export const useRecordPayment = (orderId: string) =>
   usePaymentAction<PaymentReceipt, PaymentResponse>(orderId, paymentPath(orderId, 'confirm'));
 
+interface Surplus {
+  readonly reference: string;
+  readonly amount: string;
+}
+
+/**
+ * `seen` is the payment that the admin has read. The API accepts a known reference and changes nothing, but a customer who pays twice
+ * usually writes the same reference twice, so the admin must be told.
+ */
+export const useRecordSurplus = (seen: PaymentResponse) => {
+  const recording = usePaymentAction<Surplus, PaymentResponse>(seen.orderId, paymentPath(seen.orderId, 'surplus'));
+  const isNew = ({ id, surplus }: Refund): boolean => Boolean(surplus) && !seen.refunds.some((known) => known.id === id);
+  return useMutation({
+    mutationFn: async (surplus: Surplus): Promise<PaymentResponse> => {
+      const payment = await recording.mutateAsync(surplus);
+      if (payment.refunds.some(isNew)) return payment;
+      throw new Error('This transfer is recorded already. If it is another one, add its date to the reference.');
+    },
+  });
+};
+
+export const useWithdrawSurplus = (orderId: string, refundId: string) =>
+  usePaymentAction<object, PaymentResponse>(orderId, paymentPath(orderId, 'surplus', refundId, 'withdraw'));
+
 export const useRefund = (orderId: string) =>
   usePaymentAction<{ readonly amount: string; readonly note?: string }, Refund>(orderId, paymentPath(orderId, 'refunds'));
 

@@ -1,7 +1,7 @@
 import type { EventType, HistoryEntry, LineQuantity, OrderResponse } from '@ordermill/contracts';
 import { lessVoucher, refundText, showMoney } from './money.js';
 import { piecesText } from './pieces.js';
-import { reasonText } from './payments.js';
+import { manualRefund, reasonText } from './payments.js';
 import { eventTitles, sentence } from './words.js';
 
 type Event = Pick<HistoryEntry, 'type' | 'data'>;
@@ -30,7 +30,10 @@ export const eventTitle = ({ type, data = {} }: Pick<Event, 'type'> & Partial<Ev
   if (type === 'payment.confirmed' && policy === 'credit-limit') return 'Approved on credit';
   const isAllWaived = policy === 'waived' || (data['waived'] !== undefined && data['waived'] === data['amount']);
   if (type === 'payment.confirmed' && (policy === 'none' || isAllWaived)) return 'Nothing to pay';
-  if (type === 'payment.refunded' && isOnCredit) return 'Debt cancelled';
+  if (type === 'payment.refund-failed' && data['discarded'] === true) return 'Refund discarded';
+  if (type === 'payment.disputed' && data['answered'] === true) return 'Dispute answered';
+  if (type === 'payment.refund-failed' && data['code'] === manualRefund) return 'Refund opened';
+  if (type === 'payment.refunded' && isOnCredit && data['surplus'] !== true) return 'Debt cancelled';
   if (type === 'payment.refunded' && data['reason'] === 'dispute_lost') return 'Payment charged back';
   const approval = approvalTitle({ type, data });
   if (approval) return approval;
@@ -68,8 +71,16 @@ const explanations: ReadonlyMap<string, string> = new Map([
 
 const explanation = (code: string): string => explanations.get(code) ?? reasonText(code);
 
+type OrderParts = Pick<OrderResponse, 'items' | 'cancellations' | 'returns'>;
+
+/** The event has the refund that was asked for, and the order has the one that is really paid. */
+const findRefund = ({ type, data }: Event, { cancellations = [], returns = [] }: OrderParts): string | null | undefined => {
+  const parts = type === 'order.items-cancelled' ? cancellations : returns;
+  return parts.find(({ number }) => number === data['number'])?.refund;
+};
+
 /** The pieces, amount, voucher code and reasons in an event. */
-export const eventDetails = ({ type, data }: Event, order: Pick<OrderResponse, 'items'> = { items: [] }): readonly string[] => {
+export const eventDetails = ({ type, data }: Event, order: OrderParts = { items: [] }): readonly string[] => {
   const text = (name: string): string => (typeof data[name] === 'string' ? data[name] : '');
   const [amount, discount, currency] = [text('amount'), text('discount'), text('currency')];
   // The reason of a rejection is free text, and not a code.
@@ -81,7 +92,7 @@ export const eventDetails = ({ type, data }: Event, order: Pick<OrderResponse, '
     return [
       piecesText(order, data['lines'] as readonly LineQuantity[]),
       text('reason'),
-      text('refund') && refundText(text('refund'), currency),
+      text('refund') && refundText(findRefund({ type, data }, order) ?? text('refund'), currency),
     ].filter(Boolean);
   // A corrected invoice is paid with less than its amount.
   const waived = type === 'payment.confirmed' ? text('waived') : '';

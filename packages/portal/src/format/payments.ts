@@ -33,7 +33,7 @@ export const paymentBadge = (payment: Pick<PaymentResponse, 'status' | 'policy' 
   const refunds = payment.refunds.filter(({ surplus }) => !surplus);
   if (isOnCredit(payment)) return status === 'confirmed' ? onCredit : paymentStatuses.voided;
   if (disputes.some((dispute) => dispute.status === 'open')) return disputed;
-  if (refunds.some((refund) => refund.status !== 'succeeded')) return refundOpen;
+  if (status !== 'pending' && payment.refunds.some((refund) => refund.status !== 'succeeded')) return refundOpen;
   return status === 'confirmed' && refunds.length > 0 ? partlyRefunded : paymentStatuses[status];
 };
 
@@ -68,10 +68,15 @@ export const attemptBadge = (attempt: PaymentAttempt, policy: string | null | un
 /** Why a refund was made. The code `requested` would read like the status of a refund that has not been paid. */
 export const reasonText = (code: string): string => (code === 'requested' ? 'By the shop' : sentence(code));
 
-export const disputeStatuses: Readonly<Record<Dispute['status'], Badge>> = {
+const disputeStatuses: Readonly<Record<Dispute['status'], Badge>> = {
   open: { text: 'Open', tone: 'waiting' },
   won: { text: 'Payment upheld', tone: 'neutral' },
   lost: { text: 'Charged back', tone: 'bad' },
+};
+
+export const disputeBadge = ({ status, answered, returned }: Dispute): Badge => {
+  if (status === 'open' && answered) return { text: 'Answered', tone: 'active' };
+  return status === 'lost' && returned ? { text: 'Partly charged back', tone: 'bad' } : disputeStatuses[status];
 };
 
 export const refundBadge = (refund: Refund): Badge => {

@@ -10,7 +10,7 @@ import { breakdownOf, isOnCredit, isZero, showMoney } from '../format/money.js';
 import {
   attemptBadge,
   attemptTitle,
-  disputeStatuses,
+  disputeBadge,
   isManual,
   paymentBadge,
   reasonText,
@@ -86,7 +86,7 @@ export const PaymentPanel = (props: PaymentPanelProps): ReactNode => {
   const { data: payment, error, refetch } = props.payment;
   const { attempts = [], disputes = [] } = payment ?? {};
   // Cancelling an order on credit frees the credit as a refund, but no money moves.
-  const refunds = payment && !isOnCredit(payment) ? payment.refunds : [];
+  const refunds = payment?.refunds.filter(({ surplus }) => Boolean(surplus) || !isOnCredit(payment)) ?? [];
   // No live update announces that a refund waits, or goes on.
   useQuery({ ...paymentQuery(order.id), enabled: refunds.some(({ status }) => status === 'pending'), refetchInterval: 3_000 });
   if (payment === undefined)
@@ -122,7 +122,7 @@ export const PaymentPanel = (props: PaymentPanelProps): ReactNode => {
             title={`Dispute over ${showMoney(dispute.amount, order.currency)}`}
             reason={dispute.reason}
             time={dispute.createdAt}
-            badge={disputeStatuses[dispute.status]}
+            badge={disputeBadge(dispute)}
           >
             {aboutDispute?.(dispute)}
           </PaymentEntry>

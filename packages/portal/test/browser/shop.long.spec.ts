@@ -290,5 +290,7 @@ const exportDay = async ({ page, look, url }: Day): Promise<void> => {
   expect([exported.received, exported.refunded]).to.deep.equal([106_250, 17_920].map((sum) => (sum * rows.length) / 7));
   const euros = (amount: number): string => (amount / 100).toLocaleString('en-GB', { style: 'currency', currency: 'EUR' });
   const figures = page.getByRole('group', { name: 'Today' });
-  for (const amount of [exported.received, exported.refunded]) await figures.getByText(euros(amount)).waitFor();
+  const [refunds = 0, chargebacks = 0] = [-8_000, -9_920].map((sum) => (sum * rows.length) / 7);
+  for (const amount of [exported.received, refunds, chargebacks, exported.received - exported.refunded])
+    await figures.getByText(euros(amount), { exact: true }).waitFor();
 };

@@ -14,9 +14,15 @@ const eventOf = (type: string, actor: string | null, data: HistoryEntry['data'] 
   data,
 });
 
+const context = {
+  order: { userId: 'ada' },
+  refunds: [{ id: 'r1', requestedBy: 'admin' }],
+  reader: { id: 'f81d4fae', name: 'Ben Sample' },
+};
+
 const lineOf = (event: HistoryEntry): string => {
   const entry = { title: eventTitle(event), details: eventDetails(event) };
-  const { title, details } = describeForStaff(entry, event, { userId: 'ada' }, { id: 'f81d4fae', name: 'Ben Sample' });
+  const { title, details } = describeForStaff(entry, event, context);
   return [title, ...details].join(' · ');
 };
 
@@ -34,11 +40,17 @@ describe('The timeline for staff', () => {
     expect(lineOf(eventOf('order.cancelled', 'admin', { reason: 'cancelled_by_admin' }))).to.equal('Order cancelled · By admin');
   });
 
+  it('names the admin who asked for a refund that the payment gateway paid', () => {
+    const refunded = eventOf('payment.refunded', 'payment', { refundId: 'r1', reason: 'requested' });
+    expect(lineOf(refunded)).to.equal('Payment refunded · By admin');
+  });
+
   it('says how a dispute ended', () => {
-    const closed = (outcome: string): string =>
-      lineOf(eventOf('payment.dispute-closed', 'payment', { outcome, amount: '30.00', currency: 'EUR' }));
+    const closed = (outcome: string, more = {}): string =>
+      lineOf(eventOf('payment.dispute-closed', 'payment', { outcome, amount: '30.00', currency: 'EUR', ...more }));
     expect(closed('won')).to.match(/^Dispute won · \D*30.00/);
     expect(closed('lost')).to.match(/^Dispute lost · \D*30.00/);
+    expect(closed('lost', { returned: '12.00' })).to.match(/^Dispute partly won · \D*12.00\D* of \D*30.00/);
   });
 
   it('has one entry for the corrected tracking of the first parcel', () => {
@@ -46,5 +58,16 @@ describe('The timeline for staff', () => {
     const history = [forOrder, eventOf('order.parcel-tracking-changed', 'order', { number: 1 })];
     expect(history.filter(isInTimeline).map(lineOf)).to.deep.equal(['Parcel 1 tracking updated']);
     expect([forOrder].filter(isInTimeline).map(lineOf)).to.deep.equal(['Tracking updated']);
+  });
+});
+
+describe('The timeline for everyone', () => {
+  it('has the refund that is paid, not the one that was asked for', () => {
+    const part = { number: 1, lines: [], createdAt: '' };
+    const event = eventOf('order.items-cancelled', 'admin', { ...part, refund: '3000.00', currency: 'EUR' });
+    const detailsWith = (refund: string): string =>
+      eventDetails(event, { items: [], cancellations: [{ ...part, refund }] }).join();
+    expect(detailsWith('100.00')).to.match(/^Refund of \D*100.00/);
+    expect(detailsWith('0.00')).to.equal('No refund');
   });
 });

@@ -19,9 +19,9 @@ const endedDisputes: ReadonlyMap<string | null, CaseWords> = new Map([
   [
     'paid_twice',
     {
-      title: 'The customer was paid twice',
+      title: 'The customer may have been paid twice',
       explain: (money: string) =>
-        `The bank charged back ${money} that you had refunded already. Appeal at the payment gateway, or ask the customer for the money.`,
+        `This payment has both a refund and a chargeback. If they were for the same thing, the customer got ${money} twice: appeal at the payment gateway, or ask the customer for the money. Otherwise, close the case.`,
     },
   ],
   [

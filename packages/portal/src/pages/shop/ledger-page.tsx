@@ -96,12 +96,12 @@ const EntryTable = ({ entries }: { readonly entries: readonly LedgerEntry[] }): 
           <Table.Tr>
             <Table.Th>Movement</Table.Th>
             <Table.Th>Order</Table.Th>
-            {!isNarrow && <Table.Th>Id at the payment gateway</Table.Th>}
+            {!isNarrow && <Table.Th>Transfer, or id at the payment gateway</Table.Th>}
             <Table.Th ta="right">Amount</Table.Th>
           </Table.Tr>
         </Table.Thead>
         <Table.Tbody>
-          {entries.map(({ id, time, orderId, kind, amount, currency, gatewayId }) => (
+          {entries.map(({ id, time, orderId, kind, amount, currency, gatewayId, reference }) => (
             <Table.Tr key={id}>
               <Table.Td>
                 {kinds[kind]}
@@ -114,7 +114,7 @@ const EntryTable = ({ entries }: { readonly entries: readonly LedgerEntry[] }): 
               </Table.Td>
               {!isNarrow && (
                 <Table.Td c="dimmed" style={{ overflowWrap: 'anywhere' }}>
-                  {gatewayId ?? 'Outside the gateway'}
+                  {reference ?? gatewayId ?? 'Outside the gateway'}
                 </Table.Td>
               )}
               <Table.Td ta="right" fw={600}>

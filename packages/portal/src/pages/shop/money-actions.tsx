@@ -18,6 +18,7 @@ import { orderName, sentence } from '../../format/words.js';
 import type { OrderProps } from '../order-view.js';
 import { type Field, FormDialog, noteField, required, withNote } from './form-dialog.js';
 import { openRefundWarning, reducedInvoiceOf } from './refund-suggestion.js';
+import { WithdrawSurplus } from './surplus-actions.js';
 import { refundOutcome } from './words.js';
 
 interface PaymentProps extends OrderProps {
@@ -59,6 +60,7 @@ export const RecordPayment = ({ order, payment }: PaymentProps): ReactNode => {
     >
       Do this only when all of the {reduced === undefined ? money : 'corrected invoice'} is in your account. Cash counts too.
       {isLate && ' The order stays cancelled, and a refund opens: return the money, then record it as paid.'}
+      {reduced === undefined && ' For any other amount, use “Record money not due” under Payment.'}
     </FormDialog>
   );
 };
@@ -147,13 +149,18 @@ export const OpenRefundActions = ({ order, refund }: RefundProps): ReactNode => 
           This moves no money. Return the {money} yourself first.
         </FormDialog>
         {!isManual(refund) && <RepeatOrDiscard order={order} refund={refund} />}
+        {isManual(refund) && refund.surplus && <WithdrawSurplus order={order} refund={refund} />}
       </Group>
     </>
   );
 };
 
 const advice = (refund: Refund): string => {
+  if (isManual(refund) && refund.surplus)
+    return `Received as “${refund.surplus.reference}”. Return this money yourself, then record it as paid.`;
   if (isManual(refund)) return 'Return this money yourself, then record it as paid.';
+  if (refund.failureReason === 'charged_back')
+    return 'The chargeback may have paid the customer for the same thing. If it has, discard this refund, and otherwise repeat it.';
   if (refund.failureReason === 'outcome_unknown')
     return 'The payment gateway may still pay this refund. Check there before you act.';
   return `The customer does not have this money. ${sentence(refund.failureReason ?? 'refund_failed')}.`;

@@ -1,5 +1,5 @@
-import { Anchor, Group, Stack, Text } from '@mantine/core';
-import type { Dispute, OrderResponse, PaymentResponse } from '@ordermill/contracts';
+import { Anchor, Box, Group, Stack, Text } from '@mantine/core';
+import type { Dispute, OrderResponse, PaymentResponse, Refund } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
 import { Link } from 'react-router';
 import { useUser } from '../../api/session.js';
@@ -44,8 +44,9 @@ import { BackLink } from './order-link.js';
 import { PrintSlips } from './packing-slips.js';
 import { CancelReturn, OpenReturn, ReceiveReturn } from './return-actions.js';
 import { ReplacementLinks, SendAgain } from './send-again.js';
+import { RecordSurplus } from './surplus-actions.js';
 import { describeForStaff } from './timeline.js';
-import { approverNames, customerName } from './words.js';
+import { approverNames, customerName, explainHeldRefund } from './words.js';
 
 /** An order, for the merchant. */
 export const OrderPage = (): ReactNode => <LoadedOrder>{(view) => <Order {...view} />}</LoadedOrder>;
@@ -54,8 +55,8 @@ const Order = (view: OrderViewProps): ReactNode => {
   const { order } = view;
   const payment = view.payment.data ?? undefined;
   const isNarrow = useIsNarrow();
-  const user = useUser();
-  const history = <HistoryPanel {...view} reword={(entry, event) => describeForStaff(entry, event, order, user)} />;
+  const context = { order, refunds: payment?.refunds ?? [], reader: useUser() };
+  const history = <HistoryPanel {...view} reword={(entry, event) => describeForStaff(entry, event, context)} />;
   return (
     <>
       <PageHeader
@@ -98,9 +99,9 @@ const Order = (view: OrderViewProps): ReactNode => {
       <PackingNotice order={order} />
       <ReplacementLinks order={order} />
       <DisputeCases order={order} payment={payment} />
-      {payment?.refunds.some(({ status }) => status === 'failed') && (
+      {payment?.refunds.some(({ status, pendingReason }) => status === 'failed' || pendingReason) && (
         <Notice color="yellow" title="A refund is open" role="status" mb="lg">
-          The customer is owed money. Settle it under Payment.
+          The customer is owed money. See under Payment what to do.
         </Notice>
       )}
       <Group align="flex-start">
@@ -136,9 +137,16 @@ const Order = (view: OrderViewProps): ReactNode => {
           <PaymentPanel
             {...view}
             aboutDispute={aboutDispute}
-            aboutRefund={(refund) => refund.status === 'failed' && <OpenRefundActions order={order} refund={refund} />}
+            aboutRefund={(refund) =>
+              refund.status === 'failed' ? <OpenRefundActions order={order} refund={refund} /> : aboutHeldRefund(refund)
+            }
           >
             {payment?.gatewayId && <GatewayId id={payment.gatewayId} />}
+            {payment && (
+              <Box mt="md">
+                <RecordSurplus order={order} payment={payment} />
+              </Box>
+            )}
           </PaymentPanel>
           <CustomerPanel order={order} />
           <VouchersPanel order={order} />
@@ -175,13 +183,18 @@ const HoldNotice = ({
   );
 };
 
-const aboutDispute = ({ status, dueBy, refundable }: Dispute): ReactNode =>
+const aboutDispute = ({ status, dueBy, refundable, answered }: Dispute): ReactNode =>
   status === 'open' && (
     <Text size="sm">
-      Answer it at the payment gateway{dueBy && ` by ${dateAndTime(dueBy)}`}.{' '}
+      {answered
+        ? 'The bank is reviewing your answer.'
+        : `Answer it at the payment gateway${dueBy ? ` by ${dateAndTime(dueBy)}` : ''}.`}{' '}
       {refundable ? 'It is an inquiry: a full refund settles it.' : 'Refunds wait until it ends.'}
     </Text>
   );
+
+const aboutHeldRefund = ({ pendingReason }: Refund): ReactNode =>
+  pendingReason && <Text size="sm">{explainHeldRefund(pendingReason)}</Text>;
 
 const GatewayId = ({ id }: { readonly id: string }): ReactNode => (
   <>

@@ -216,16 +216,18 @@ const Cases = ({ kind, title, none }: CasesProps): ReactNode => {
   );
 };
 
-const caseLabel = ({ kind, reason, refundable }: PaymentCase): string => {
+const caseLabel = ({ kind, reason, refundable, pending }: PaymentCase): string => {
   if (reason === manualRefund) return 'Return it yourself';
-  const what = kind === 'refund' ? 'Stopped' : refundable ? 'Inquiry' : 'Chargeback';
+  const refund = pending ? 'Pending' : 'Stopped';
+  const dispute = refundable ? 'Inquiry' : 'Chargeback';
+  const what = kind === 'refund' ? refund : dispute;
   return reason === null ? what : `${what}: ${sentence(reason).toLowerCase()}`;
 };
 
-const CaseTime = ({ dueBy, createdAt }: PaymentCase): ReactNode =>
+const CaseTime = ({ dueBy, answered, createdAt }: PaymentCase): ReactNode =>
   dueBy === null ? (
     <>
-      Opened <RelativeTime value={createdAt} />
+      {answered && 'Answered. '}Opened <RelativeTime value={createdAt} />
     </>
   ) : (
     <Text span inherit fw={600} c="bright">

@@ -4,24 +4,32 @@ import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { Link } from 'react-router';
 import { type Period, totalsQuery } from '../../api/books.js';
-import { Panel } from '../../components/page.js';
+import { Panel, useIsNarrow } from '../../components/page.js';
 import { useAddressFilter } from '../../components/pager.js';
 import { Money } from '../../components/values.js';
 import { dateOnly } from '../../format/dates.js';
 import { calendarDay, daysOf, mostDaysOfBooks, periodProblem } from '../../format/periods.js';
-import { showMoney, signedSum } from '../../format/money.js';
+import { showMoney } from '../../format/money.js';
 import { Loaded } from '../ops/parts.js';
+import { counted } from '../ops/words.js';
+import { sumDays, type SumName, sumNames, type Sums } from './day-sums.js';
 import { PeriodFields } from './period.js';
 
 const usualDays = 30;
 
-const colors = { received: 'var(--mantine-color-indigo-6)', refunded: 'var(--mantine-color-orange-6)' } as const;
+const parts: readonly SumName[] = ['payments', 'refunds', 'chargebacks'];
+
+const bars = {
+  payments: { x: 0.05, width: 0.4, fill: 'var(--mantine-color-indigo-6)' },
+  refunds: { x: 0.45, width: 0.25, fill: 'var(--mantine-color-yellow-6)' },
+  chargebacks: { x: 0.7, width: 0.25, fill: 'var(--mantine-color-red-7)' },
+} as const;
 
 const dayText = (day: string): string => dateOnly(`${day}T12:00:00`);
 
 const ledgerAddress = ({ from, to }: Period): string => `/shop/ledger?from=${from}&to=${to}`;
 
-/** Money received and refunded in a period, by default the last 30 days, in one currency at a time. */
+/** The money that moved in a period, by default the last 30 days, in one currency at a time. */
 export const TotalsPanel = ({ now }: { readonly now: number }): ReactNode => {
   const { filter, choose } = useAddressFilter(['currency', 'from', 'to']);
   const today = calendarDay(now);
@@ -61,13 +69,13 @@ export const TotalsPanel = ({ now }: { readonly now: number }): ReactNode => {
               );
             return (
               <>
-                <Group gap="md" grow align="flex-start" maw={560}>
+                <Group align="flex-start" maw={560} style={{ columnGap: '3rem' }}>
                   {period.to === today && (
                     <Figures title="Today" totals={own.filter(({ day }) => day === today)} currency={currency} />
                   )}
                   <Figures title={days === 1 ? '1 day' : `${days} days`} totals={own} currency={currency} />
                 </Group>
-                <Chart totals={own} period={period} />
+                <Chart totals={own} period={period} currency={currency} />
                 <DayTable totals={own.toReversed()} />
                 <Anchor component={Link} to={ledgerAddress(period)} size="sm">
                   Open the ledger of these days
@@ -96,134 +104,140 @@ interface FiguresProps {
 
 const Figures = ({ title, totals, currency }: FiguresProps): ReactNode => {
   const count = totals.reduce((sum, total) => sum + total.count, 0);
-  const sumOf = (name: 'received' | 'refunded' | 'net'): string =>
-    signedSum(
-      totals.map((total) => total[name]),
-      currency,
-    );
+  const sums = sumDays(totals, currency);
   return (
-    <div role="group" aria-label={title}>
+    <Box role="group" aria-label={title} flex="1 1 200px">
       <Text size="sm" c="dimmed">
-        {title}
+        {title}, {counted(count, 'paid order')}
       </Text>
-      <Text size="xl" fw={700}>
-        <Money amount={sumOf('received')} currency={currency} />
-      </Text>
-      <Text size="sm" c="dimmed">
-        from {count} {count === 1 ? 'payment' : 'payments'}
-        <br />
-        <Money amount={sumOf('refunded')} currency={currency} /> refunded
-        {sumOf('net') !== sumOf('received') && (
-          <>
-            <br />
-            <Money amount={sumOf('net')} currency={currency} /> net
-          </>
-        )}
-      </Text>
-    </div>
+      {parts.map((name) => (
+        <Group key={name} justify="space-between" fz="sm">
+          {sumNames[name]}
+          <Money amount={sums[name]} currency={currency} />
+        </Group>
+      ))}
+      <Group justify="space-between" fz="lg" fw={700}>
+        Net
+        <Money amount={sums.net} currency={currency} />
+      </Group>
+    </Box>
   );
+};
+
+const listParts = (sums: Sums, currency: string): readonly string[] =>
+  parts.filter((name) => Number(sums[name]) !== 0).map((name) => `${sumNames[name]} ${showMoney(sums[name], currency)}`);
+
+/** Money that came back on a day, as from a won chargeback, has no bar in the colour of money that left. */
+const barAmount = (sums: Sums, name: SumName): string => {
+  const hasLeft = sums[name].startsWith('-');
+  return hasLeft === (name !== 'payments') ? sums[name].replace('-', '') : '0';
 };
 
 /** Drawn in a box that is one unit wide for each day, and 100 high. The table has the same values for keyboards and screen readers. */
-const Chart = ({ totals, period }: { readonly totals: readonly PaymentTotal[]; readonly period: Period }): ReactNode => {
-  const days = daysOf(period.from, period.to);
-  const amounts = totals.flatMap(({ received, refunded }) => [received, refunded]);
+const Chart = ({ totals, period, currency }: Omit<FiguresProps, 'title'> & { readonly period: Period }): ReactNode => {
+  const days = totals.map((total) => ({ day: total.day, sums: sumDays([total], currency) }));
+  const amounts = days.flatMap(({ sums }) => parts.map((name) => barAmount(sums, name)));
   const highest = amounts.reduce((a, b) => (Number(b) > Number(a) ? b : a));
-  const [first] = totals;
-  const column = (x: number, width: number, amount: string, fill: string): ReactNode => {
-    const height = Math.max(1, (Number(amount) / Number(highest)) * 100);
-    return Number(amount) > 0 && <rect x={x} width={width} y={100 - height} height={height} fill={fill} />;
+  const width = daysOf(period.from, period.to);
+  const bar = (sums: Sums, name: SumName): ReactNode => {
+    const amount = Number(barAmount(sums, name));
+    const height = Math.max(1, (amount / Number(highest)) * 100);
+    return amount > 0 && <rect key={name} {...bars[name]} y={100 - height} height={height} />;
   };
   return (
-    first && (
-      <Box fz="xs" c="dimmed">
-        <Group justify="space-between" mb={4}>
-          <Money amount={highest} currency={first.currency} />
-          <Group gap="sm">
-            {Object.entries(colors).map(([name, color]) => (
-              <Group key={name} gap={6}>
-                <Box w={10} h={10} bg={color} bdrs={3} />
-                {name}
-              </Group>
-            ))}
-          </Group>
-        </Group>
-        <svg
-          viewBox={`0 0 ${days} 100`}
-          preserveAspectRatio="none"
-          width="100%"
-          height={140}
-          role="img"
-          aria-label="Money received and refunded on each day"
-        >
-          {[0, 50, 100].map((y) => (
-            <line
-              key={y}
-              x2={days}
-              y1={y}
-              y2={y}
-              stroke="var(--mantine-color-default-border)"
-              vectorEffect="non-scaling-stroke"
-            />
+    <Box fz="xs" c="dimmed">
+      <Group justify="space-between" gap={4} mb={4}>
+        <Money amount={highest} currency={currency} />
+        <Group gap="sm">
+          {parts.map((name) => (
+            <Group key={name} gap={6}>
+              <Box w={10} h={10} bg={bars[name].fill} bdrs={3} />
+              {sumNames[name]}
+            </Group>
           ))}
-          {totals.map(({ day, received, refunded, currency }) => (
-            <g key={day} transform={`translate(${daysOf(period.from, day) - 1})`}>
-              <title>{`${dayText(day)}: ${showMoney(received, currency)} received, ${showMoney(refunded, currency)} refunded`}</title>
-              <rect width={1} height={100} fill="transparent" />
-              {column(0.1, 0.5, received, colors.received)}
-              {column(0.6, 0.3, refunded, colors.refunded)}
-            </g>
-          ))}
-        </svg>
-        <Group justify="space-between">
-          <span>{dayText(period.from)}</span>
-          <span>{dayText(period.to)}</span>
         </Group>
-      </Box>
-    )
+      </Group>
+      <svg
+        viewBox={`0 0 ${width} 100`}
+        preserveAspectRatio="none"
+        width="100%"
+        height={140}
+        role="img"
+        aria-label="Money received, refunded and charged back on each day"
+      >
+        {[0, 50, 100].map((y) => (
+          <line key={y} x2={width} y1={y} y2={y} stroke="var(--mantine-color-default-border)" vectorEffect="non-scaling-stroke" />
+        ))}
+        {days.map(({ day, sums }) => (
+          <g key={day} transform={`translate(${daysOf(period.from, day) - 1})`}>
+            <title>{[dayText(day), ...listParts(sums, currency)].join('\n')}</title>
+            <rect width={1} height={100} fill="transparent" />
+            {parts.map((name) => bar(sums, name))}
+          </g>
+        ))}
+      </svg>
+      <Group justify="space-between">
+        <span>{dayText(period.from)}</span>
+        <span>{dayText(period.to)}</span>
+      </Group>
+    </Box>
   );
 };
 
-const DayTable = ({ totals }: { readonly totals: readonly PaymentTotal[] }): ReactNode => (
-  <details>
-    <Text component="summary" size="sm" style={{ cursor: 'pointer' }}>
-      Show the days as a table
-    </Text>
-    <Table aria-label="Money by day" horizontalSpacing={4} ta="right" mt="xs">
-      <Table.Thead>
-        <Table.Tr>
-          <Table.Th>Day</Table.Th>
-          <Table.Th ta="right" visibleFrom="sm">
-            Payments
-          </Table.Th>
-          <Table.Th ta="right">Received</Table.Th>
-          <Table.Th ta="right" visibleFrom="sm">
-            Refunded
-          </Table.Th>
-          <Table.Th ta="right">Net</Table.Th>
-        </Table.Tr>
-      </Table.Thead>
-      <Table.Tbody>
-        {totals.map(({ day, count, received, refunded, net, currency }) => (
-          <Table.Tr key={day}>
-            <Table.Td ta="left">
-              <Anchor component={Link} to={ledgerAddress({ from: day, to: day })} inherit>
-                {dayText(day)}
-              </Anchor>
-            </Table.Td>
-            <Table.Td visibleFrom="sm">{count}</Table.Td>
-            <Table.Td>
-              <Money amount={received} currency={currency} />
-            </Table.Td>
-            <Table.Td visibleFrom="sm">
-              <Money amount={refunded} currency={currency} />
-            </Table.Td>
-            <Table.Td fw={600}>
-              <Money amount={net} currency={currency} />
-            </Table.Td>
+/** A phone has no room for the columns, so it lists the parts below the day. */
+const DayTable = ({ totals }: { readonly totals: readonly PaymentTotal[] }): ReactNode => {
+  const isNarrow = useIsNarrow();
+  return (
+    <details>
+      <Text component="summary" size="sm" style={{ cursor: 'pointer' }}>
+        Show the days as a table
+      </Text>
+      <Table aria-label="Money by day" horizontalSpacing={4} ta="right" mt="xs">
+        <Table.Thead>
+          <Table.Tr>
+            <Table.Th>Day</Table.Th>
+            {(isNarrow ? ['Net'] : ['Paid orders', ...Object.values(sumNames), 'Net']).map((title) => (
+              <Table.Th key={title} ta="right">
+                {title}
+              </Table.Th>
+            ))}
           </Table.Tr>
+        </Table.Thead>
+        <Table.Tbody>
+          {totals.map((total) => (
+            <DayRow key={total.day} total={total} isNarrow={isNarrow} />
+          ))}
+        </Table.Tbody>
+      </Table>
+    </details>
+  );
+};
+
+const DayRow = ({ total, isNarrow }: { readonly total: PaymentTotal; readonly isNarrow: boolean }): ReactNode => {
+  const { day, count, currency } = total;
+  const sums = sumDays([total], currency);
+  return (
+    <Table.Tr style={{ verticalAlign: 'top' }}>
+      <Table.Td ta="left">
+        <Anchor component={Link} to={ledgerAddress({ from: day, to: day })} inherit>
+          {dayText(day)}
+        </Anchor>
+        {isNarrow && (
+          <Text size="xs" c="dimmed" style={{ whiteSpace: 'pre-line' }}>
+            {listParts(sums, currency).join('\n')}
+          </Text>
+        )}
+      </Table.Td>
+      {!isNarrow && <Table.Td>{count}</Table.Td>}
+      {!isNarrow &&
+        parts.map((name) => (
+          <Table.Td key={name}>
+            <Money amount={sums[name]} currency={currency} />
+          </Table.Td>
         ))}
-      </Table.Tbody>
-    </Table>
-  </details>
-);
+      <Table.Td fw={600}>
+        <Money amount={sums.net} currency={currency} />
+      </Table.Td>
+    </Table.Tr>
+  );
+};

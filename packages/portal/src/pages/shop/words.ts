@@ -2,7 +2,7 @@ import type { OrderResponse, Refund } from '@ordermill/contracts';
 import { oneLine } from '../../format/address.js';
 import { isZero, lessVoucher } from '../../format/money.js';
 import { disputed, onCredit, partlyRefunded, paymentStatuses, refundMoney, refundOpen } from '../../format/payments.js';
-import { type Badge, orderName } from '../../format/words.js';
+import { type Badge, orderName, sentence } from '../../format/words.js';
 import { hasOtherRefund, isNothingPaid } from './refund-suggestion.js';
 
 export const customerName = ({ customer, shippingAddress, userId }: OrderResponse): string =>
@@ -35,6 +35,16 @@ export const refundOutcome = (refund: Refund, order: Pick<OrderResponse, 'id' | 
   if (refund.status === 'failed') return `${subject} has stopped. No money has moved.`;
   return refund.waitsForDispute ? `${subject} waits until the dispute ends.` : `${subject} has started.`;
 };
+
+const heldRefunds: ReadonlyMap<string, string> = new Map([
+  ['insufficient_funds', 'Your balance at the payment gateway is too low. Top it up, and the refund continues.'],
+  ['charge_pending', 'The payment itself has not settled yet. The refund continues when it has.'],
+  ['requires_action', 'The payment gateway waits for details from the customer, such as their bank account.'],
+]);
+
+/** Why the payment gateway has not paid a pending refund, and what ends the wait. */
+export const explainHeldRefund = (reason: string): string =>
+  heldRefunds.get(reason) ?? `The payment gateway holds this refund: ${sentence(reason).toLowerCase()}.`;
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 

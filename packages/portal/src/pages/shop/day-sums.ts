@@ -1,0 +1,27 @@
+import type { PaymentTotal } from '@ordermill/contracts';
+import { signedSum } from '../../format/money.js';
+
+/** The parts of the net amount, with their names on screen. */
+export const sumNames = { payments: 'Received', refunds: 'Refunds', chargebacks: 'Chargebacks' } as const;
+
+export type SumName = keyof typeof sumNames;
+
+/** Signed amounts, which add up to `net`. */
+export type Sums = Readonly<Record<SumName | 'net', string>>;
+
+export const sumDays = (totals: readonly PaymentTotal[], currency: string): Sums => {
+  const days = totals.map(splitNet);
+  const sum = (name: keyof Sums): string =>
+    signedSum(
+      days.map((day) => day[name]),
+      currency,
+    );
+  return { payments: sum('payments'), refunds: sum('refunds'), chargebacks: sum('chargebacks'), net: sum('net') };
+};
+
+/** A replica of 0.3.0 answers without `ledger`. What its figures leave unexplained is nearly always a chargeback. */
+const splitNet = ({ ledger, received, refunded, net, currency }: PaymentTotal): Sums => {
+  if (ledger) return { ...ledger, net };
+  const chargebacks = signedSum([net, `-${received}`, refunded], currency);
+  return { payments: received, refunds: `-${refunded}`, chargebacks, net };
+};
