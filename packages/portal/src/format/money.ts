@@ -54,14 +54,6 @@ const combine =
 const sum = combine(addMoney);
 const difference = combine(subtractMoney);
 
-/** The sum of amounts that may be negative. */
-export const signedSum = (amounts: readonly string[], currency: string): string => {
-  const minorOf = (amount: string): number =>
-    parseMoney(amount.replace('-', ''), currency).minor * (amount.startsWith('-') ? -1 : 1);
-  const minor = amounts.reduce((total, amount) => total + minorOf(amount), 0);
-  return (minor < 0 ? '-' : '') + formatMoney({ minor: Math.abs(minor), currency });
-};
-
 /** The amount to pay after a voucher. The voucher may be worth more than the order. */
 export const lessVoucher = combine((total, voucher) => subtractMoney(total, voucher.minor < total.minor ? voucher : total));
 

@@ -19,7 +19,7 @@ describe('The books in the back office', function () {
     skipWithoutBrowser(this);
   });
 
-  it('show a late win and a late transfer, and the ledger of the day', async () => {
+  it('show an answered dispute, a late win, a late transfer, the ledger of the day and a pending refund', async () => {
     stripe = await startStripe();
     const { url } = await openShop({ FULFILMENT: 'manual', ...stripe.settings });
     const api = apiOf(url, 'thisisanadmintoken');
@@ -32,7 +32,13 @@ describe('The books in the back office', function () {
 
     const { page, complaints, leave } = await visit(url, look, 'en-GB', timeZoneAtNoon);
     await signIn(page, 'admin');
-    await page.waitForURL('**/shop');
+    await panel(page, 'Open disputes').getByText('Answer by').waitFor();
+    await stripe.dispute(url, byCard.id, { status: 'under_review', amount: 10_000 });
+    await panel(page, 'Open disputes').getByText('Answered').waitFor();
+    await panel(page, 'Open disputes').getByRole('link').click();
+    await panel(page, 'Payment').getByText('The bank is reviewing your answer.').waitFor();
+    expect(await page.getByRole('main').innerText()).not.to.match(/Answer (it|by)/);
+    await judge(page, 'shop-answered', look);
     await openTab(page, 'Orders');
     await page
       .getByRole('row', { name: orderName(byCard) })
@@ -59,6 +65,8 @@ describe('The books in the back office', function () {
     await panel(page, 'Open disputes').getByText('A lost dispute was won later').waitFor();
     await panel(page, 'Open disputes').getByRole('link').click();
     await page.getByText('may be owed up to €100.00').waitFor();
+    await panel(page, 'What happened').getByText('Dispute lost').waitFor();
+    await panel(page, 'What happened').getByText('Dispute won').waitFor();
     await judge(page, 'shop-late-win', look);
     await page.getByRole('button', { name: 'Refund…' }).waitFor();
     await press(page, 'Close case…');
@@ -81,21 +89,33 @@ describe('The books in the back office', function () {
       page.waitForEvent('download'),
       page.getByRole('link', { name: 'Export as xlsx' }).click(),
     ]);
-    expect(download.suggestedFilename()).to.equal('ledger.xlsx');
+    expect(download.suggestedFilename()).to.match(/^ledger-\d{4}-\d\d-\d\d\.xlsx$/);
+
+    await api.call(`/api/payments/${byCard.id}/refunds`, { amount: '25.00' });
+    await openTab(page, 'Today');
+    await panel(page, 'Open refunds').getByText('Pending: insufficient funds').waitFor();
+    await panel(page, 'Open refunds')
+      .getByRole('link', { name: orderName(byCard) })
+      .click();
+    await panel(page, 'Payment').getByText('Your balance at the payment gateway is too low.').waitFor();
+    await judge(page, 'shop-pending-refund', look);
     expect(complaints).to.deep.equal([]);
     await leave();
   });
 
-  it('record the smaller amount of an invoice whose order has lost items', async () => {
+  it('point to the demo while they are empty, and record the smaller amount of an invoice whose order has lost items', async () => {
     const { url } = await openShop({ FULFILMENT: 'manual', PAYMENT_POLICY: 'credit-limit' });
+    const { page, complaints, leave } = await visit(url, look, 'en-GB', timeZoneAtNoon);
+    await signIn(page, 'admin');
+    await page.getByRole('note').getByText('npm start -- --demo').waitFor();
+    await judge(page, 'shop-empty', look);
+
     const api = apiOf(url, 'thisisanadmintoken');
     const { id } = await api.call<OrderResponse>('/api/orders', { items: [{ name: 'Mug', price: '10.00', quantity: 3 }] });
     await api.until<OrderResponse>('/api/orders', (order) => order.id === id && order.status === 'confirmed');
     await api.call(`/api/orders/${id}/cancellations`, { lines: [{ line: 0, quantity: 1 }], refund: 0 });
+    await page.getByRole('note').waitFor({ state: 'hidden' });
 
-    const { page, complaints, leave } = await visit(url, look, 'en-GB', timeZoneAtNoon);
-    await signIn(page, 'admin');
-    await page.waitForURL('**/shop');
     await page.goto(`${url}/shop/orders/${id}`);
     await press(page, 'Record bank transfer…');
     expect(await page.getByLabel('Amount received in EUR').inputValue()).to.equal('20.00');

@@ -1,6 +1,7 @@
 import type { OrderResponse } from '@ordermill/contracts';
 import { expect } from 'chai';
-import { hasLostGoods, isWholeOrder, piecesLeft, piecesToReturn } from '../../src/format/pieces.js';
+import { piecesLeft } from '../../src/format/pieces.js';
+import { hasLostGoods, isWholeOrder, piecesToReturn } from '../../src/pages/shop/changeable-pieces.js';
 
 const items: OrderResponse['items'] = [
   { name: 'Shipping', price: '4.90', quantity: 1, kind: 'shipping' },

@@ -7,7 +7,10 @@ const orderOf = (number: string, more: Partial<OrderResponse> = {}): OrderRespon
     id: `01a1fcaa-8b52-7417-a60b-52b7${number.toLowerCase()}`,
     userId: 'ada',
     status: 'confirmed',
+    amount: '90.00',
+    discount: '0.00',
     currency: 'EUR',
+    items: [{ name: 'Mug', price: '9.00', quantity: 10, cancelled: more.cancellations ? 3 : 0 }],
     ...more,
   }) as OrderResponse;
 
@@ -103,6 +106,7 @@ describe('Scanning', () => {
     const { sent, refusals } = await scanAll(['CCCC3333V9'], false, refunded('30.00'));
     expect(sent).to.deep.equal(['cccc']);
     expect(refusals[0]).to.contain('is sent. It has a refund.');
+    expect((await scanAll(['CCCC3333V9'], false, refunded('90.00'))).refusals[0]).to.contain('Nothing is paid for it.');
   });
 
   it('refuses a label that another order has', async () => {

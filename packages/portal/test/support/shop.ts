@@ -10,8 +10,8 @@ const ready = /^ordermill ready on (http:\/\/localhost:\d+)$/m;
 
 type Environment = Readonly<Record<string, string>>;
 
-const run = async (program: string, env: Environment) => {
-  const child = spawn(process.execPath, [fileURLToPath(new URL(program, standalone))], {
+const run = async (program: string, env: Environment, flags: readonly string[]) => {
+  const child = spawn(process.execPath, [fileURLToPath(new URL(program, standalone)), ...flags], {
     env,
     stdio: ['ignore', 'pipe', 'inherit'],
   });
@@ -37,12 +37,12 @@ type Ends = (() => Promise<void>)[];
 const ownEnds: Ends = [];
 const sharedEnds: Ends = [];
 
-const start = async (more: Environment, ends: Ends, program = 'src/main.js') => {
+const start = async (more: Environment, ends: Ends, program = 'src/main.js', flags: readonly string[] = []) => {
   const dataDir = await mkdtemp(join(tmpdir(), 'ordermill-portal-'));
   await chmod(dataDir, 0o711); // for the user that runs PostgreSQL when the tests run as root
   const fixed = { PATH: process.env['PATH'] ?? '', DATA_DIR: dataDir, DISPATCH_DELAY_MS: '400', DELIVERY_DELAY_MS: '600' };
   const env = { ...fixed, PORT: '0', ...more };
-  let running = await run(program, env);
+  let running = await run(program, env, flags);
   const { url } = running;
   ends.push(async () => {
     await running.end();
@@ -54,7 +54,7 @@ const start = async (more: Environment, ends: Ends, program = 'src/main.js') => 
     dataDir,
     goAway: () => running.end(),
     comeBack: async (): Promise<void> => {
-      running = await run(program, { ...env, PORT: new URL(url).port });
+      running = await run(program, { ...env, PORT: new URL(url).port }, flags);
     },
   };
 };
@@ -66,7 +66,10 @@ const endAll = async (ends: Ends): Promise<void> => void (await Promise.all(ends
 /** Starts Ordermill with the portal in its own process. `program` is another built file of the standalone. */
 export const openShop = (more: Environment, program?: string): Promise<Shop> => start(more, ownEnds, program);
 
-/** Stops the shops of `openShop`. Call it in `after`, because an idle shop still polls its database. */
+/** Starts Ordermill with `--demo`, and resolves when it has its sample orders. */
+export const openDemo = (): Promise<Shop> => start({}, ownEnds, 'src/main.js', ['--demo']);
+
+/** Stops the shops of `openShop` and `openDemo`. Call it in `after`, because an idle shop still polls its database. */
 export const closeShops = (): Promise<void> => endAll(ownEnds);
 
 let shop: Promise<Shop> | undefined;

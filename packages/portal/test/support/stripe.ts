@@ -13,18 +13,35 @@ interface Intent {
 }
 
 interface Dispute {
-  readonly status: 'needs_response' | 'lost' | 'won';
+  readonly status: 'needs_response' | 'under_review' | 'lost' | 'won';
   /** In cents of a euro. */
   readonly amount: number;
 }
 
-/** The little of Stripe's API that a disputed payment needs: the simulated gateway has no disputes. Every card pays. */
+/** The little of Stripe's API that a disputed payment needs: the simulated gateway has no disputes. Every card pays, and every refund stays pending. */
 export const startStripe = async () => {
   const intents = new Map<string, Intent>();
   const disputes = new Map<string, object>();
+  const refunds: { readonly payment_intent: string | null }[] = [];
+  const holdRefund = (form: URLSearchParams): object => {
+    const refund = {
+      id: `re_${randomUUID().slice(-12)}`,
+      payment_intent: form.get('payment_intent'),
+      amount: Number(form.get('amount')),
+      status: 'pending',
+      pending_reason: 'insufficient_funds',
+      metadata: { refundId: form.get('metadata[refundId]'), refusals: form.get('metadata[refusals]') },
+    };
+    refunds.push(refund);
+    return refund;
+  };
   const answer = ({ pathname, searchParams }: URL, form: URLSearchParams): object | undefined => {
     const [, , resource, id] = pathname.split('/');
     if (resource === 'payment_methods') return { id: 'pm_1' };
+    if (resource === 'refunds') {
+      const data = refunds.filter(({ payment_intent: intent }) => intent === searchParams.get('payment_intent'));
+      return form.has('amount') ? holdRefund(form) : { object: 'list', data, has_more: false };
+    }
     if (resource !== 'payment_intents') {
       const dispute = resource === 'disputes' ? disputes.get(searchParams.get('payment_intent') ?? '') : undefined;
       return { object: 'list', data: dispute ? [dispute] : [], has_more: false };

@@ -107,9 +107,9 @@ const samples: readonly Sample[] = [
         description: 'Free replacement for a lost parcel',
         items: [{ ...strainer, price: '0' }],
         paymentMode: 'manual',
+        reference: `Replaces #${orderNumberOf(order.placed.id)}`,
         metadata: { replaces: order.placed.id },
       });
-      await order.changeOrder('notes', { text: `Sent again as order #${orderNumberOf(replacement.id)}.` });
       await admin.waitFor<OrderResponse>(`/api/orders/${replacement.id}`, ({ status }) => status === 'confirmed');
     },
   },

@@ -1,10 +1,11 @@
 import type { ReactNode } from 'react';
 import { useCancelItems } from '../../api/fulfilment.js';
 import { cancellationText } from '../../format/payments.js';
-import { isWholeOrder, piecesText, piecesToCancel } from '../../format/pieces.js';
+import { piecesText } from '../../format/pieces.js';
 import { orderName } from '../../format/words.js';
 import { Notice } from '../ops/parts.js';
 import type { PaidOrder } from '../payment-actions.js';
+import { isWholeOrder, piecesToCancel } from './changeable-pieces.js';
 import { FormDialog, noteField, useAsOpened, withNote } from './form-dialog.js';
 import { isPaidAndOpen } from './fulfilment-actions.js';
 import { PiecesField, usePieces } from './pieces-field.js';

@@ -4,9 +4,9 @@ import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { casesQuery, useCloseCase } from '../../api/books.js';
 import { showMoney } from '../../format/money.js';
-import { hasLostGoods } from '../../format/pieces.js';
 import { orderName } from '../../format/words.js';
 import { Notice } from '../ops/parts.js';
+import { hasLostGoods } from './changeable-pieces.js';
 import { FormDialog } from './form-dialog.js';
 
 interface CaseWords {

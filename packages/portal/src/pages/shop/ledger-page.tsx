@@ -9,10 +9,10 @@ import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
 import { Money } from '../../components/values.js';
 import { dateAndTime } from '../../format/dates.js';
 import { calendarDay, mostDaysOfBooks, periodProblem } from '../../format/periods.js';
-import { signedSum } from '../../format/money.js';
 import { Loaded } from '../ops/parts.js';
 import { OrderLink } from './order-link.js';
 import { ExportButtons, PeriodFields } from './period.js';
+import { signedSum } from './sums.js';
 
 /** Each movement of money in a period, by default today. */
 export const LedgerPage = (): ReactNode => {

@@ -1,10 +1,10 @@
 import type { ReturnResponse } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
 import { useCancelReturn, useOpenReturn, useReceiveReturn } from '../../api/fulfilment.js';
-import { piecesToReturn } from '../../format/pieces.js';
 import { orderName } from '../../format/words.js';
 import type { OrderProps } from '../order-view.js';
 import type { PaidOrder } from '../payment-actions.js';
+import { piecesToReturn } from './changeable-pieces.js';
 import { FormDialog, noteField, useAsOpened, withNote } from './form-dialog.js';
 import { PiecesField, usePieces } from './pieces-field.js';
 import { piecesRefund } from './pieces-refund.js';

@@ -12,8 +12,8 @@ import { calendarDay, daysOf, mostDaysOfBooks, periodProblem } from '../../forma
 import { showMoney } from '../../format/money.js';
 import { Loaded } from '../ops/parts.js';
 import { counted } from '../ops/words.js';
-import { sumDays, type SumName, sumNames, type Sums } from './day-sums.js';
 import { PeriodFields } from './period.js';
+import { sumDays, type SumName, sumNames, type Sums } from './sums.js';
 
 const usualDays = 30;
 

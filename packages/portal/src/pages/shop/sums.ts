@@ -1,5 +1,13 @@
 import type { PaymentTotal } from '@ordermill/contracts';
-import { signedSum } from '../../format/money.js';
+import { formatMoney, parseMoney } from '@ordermill/kernel';
+
+/** The sum of amounts that may be negative. */
+export const signedSum = (amounts: readonly string[], currency: string): string => {
+  const minorOf = (amount: string): number =>
+    parseMoney(amount.replace('-', ''), currency).minor * (amount.startsWith('-') ? -1 : 1);
+  const minor = amounts.reduce((total, amount) => total + minorOf(amount), 0);
+  return (minor < 0 ? '-' : '') + formatMoney({ minor: Math.abs(minor), currency });
+};
 
 /** The parts of the net amount, with their names on screen. */
 export const sumNames = { payments: 'Received', refunds: 'Refunds', chargebacks: 'Chargebacks' } as const;

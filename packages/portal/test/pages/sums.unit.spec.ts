@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { sumDays } from '../../src/pages/shop/day-sums.js';
+import { sumDays } from '../../src/pages/shop/sums.js';
 
 const day = { day: '2026-11-21', currency: 'EUR', count: 9, received: '839.30', refunded: '9.20', net: '730.10' };
 

@@ -1,0 +1,260 @@
+import { readFile } from 'node:fs/promises';
+import type { LedgerEntry, OrderResponse, Page as ListPage } from '@ordermill/contracts';
+import { expect } from 'chai';
+import type { Locator, Page } from 'playwright-core';
+import { orderName } from '../../src/format/words.js';
+import { type Look, signIn, skipWithoutBrowser, type Visit, visit } from '../support/browser.js';
+import { apiOf } from '../support/customer.js';
+import { judge } from '../support/judge.js';
+import { closeShops, openDemo } from '../support/shop.js';
+import { confirm, openTab, panel, press, timeZoneAtNoon as timeZone } from '../support/staff.js';
+
+const guideFile = new URL('../../../../../docs/guides/shop/run-the-shop.md', import.meta.url);
+
+const looks: readonly Look[] = [
+  { screen: 'desktop', scheme: 'light' },
+  { screen: 'phone', scheme: 'dark' },
+];
+
+const workPanels = ['To send', 'On hold', 'Open returns', 'Open refunds', 'Open disputes'];
+
+for (const look of looks)
+  describe(`The demo on a ${look.screen}`, function () {
+    this.timeout(300_000);
+    let url = '';
+    let guide = '';
+    let seen: Visit;
+    let page: Page;
+
+    before(async function () {
+      skipWithoutBrowser(this);
+      guide = await readFile(guideFile, 'utf8');
+      ({ url } = await openDemo());
+    });
+    beforeEach(async () => {
+      seen = await visit(url, look, 'en-GB', timeZone);
+      page = seen.page;
+      await signIn(page, 'admin');
+    });
+    afterEach(async () => {
+      expect(seen.complaints).to.deep.equal([]);
+      await seen.leave();
+    });
+    after(closeShops);
+
+    const admin = () => apiOf(url, 'thisisanadmintoken');
+    const reaching = (id: string, isWanted: (order: OrderResponse) => boolean): Promise<OrderResponse> =>
+      admin().until(`/api/orders?all=true&search=${id}`, isWanted);
+    const openSample = async (description: string): Promise<OrderResponse> => {
+      const { data } = await admin().call<ListPage<OrderResponse>>('/api/orders?all=true&limit=100');
+      const order = data.find((each) => each.description === description) ?? expect.fail(`no sample "${description}"`);
+      await page.goto(`/shop/orders/${order.id}`);
+      return order;
+    };
+
+    /** Presses a button that the guide names in bold or in its table of buttons. */
+    const follow = async (label: string): Promise<void> => {
+      expect(guide).to.match(new RegExp(`\\*\\*${label}\\*\\*|^\\| ${label} +\\|`, 'm'));
+      await press(page, `${label}…`);
+    };
+
+    /** Opens each order in a panel of Today, does the work, and waits until the order has left the panel. */
+    const clear = async (title: string, work: (entry: string) => Promise<void>): Promise<void> => {
+      const entries = panel(page, title).getByRole('listitem');
+      await entries.first().waitFor();
+      for (let left = await entries.count(); left > 0; left -= 1) {
+        const entry = await entries.first().innerText();
+        await entries.first().getByRole('link').click();
+        await work(entry);
+        await page.getByRole('link', { name: 'Back to Today' }).click();
+        await countIn(page, title)
+          .getByText(String(left - 1), { exact: true })
+          .waitFor();
+      }
+    };
+
+    it('has work in every panel of Today, which the guide clears', async () => {
+      for (const title of workPanels)
+        await countIn(page, title)
+          .getByText(/^[1-9]$/)
+          .waitFor();
+      const titles = await page.getByRole('main').getByRole('heading', { level: 2 }).allInnerTexts();
+      expect(titles).to.deep.equal([...workPanels, 'Money by day']);
+      for (const title of titles) expect(guide).to.match(new RegExp(`^\\| ${title} +\\|`, 'm'));
+      await panel(page, 'Money by day').getByRole('img').waitFor();
+      await judge(page, 'demo-today', look);
+
+      await clear('On hold', async () => {
+        await follow('Release');
+        await confirm(page, 'Release order');
+      });
+      await clear('Open returns', async () => {
+        await follow('Receive');
+        await confirm(page, 'Receive return');
+        await panel(page, 'What happened').getByText('Payment refunded').waitFor();
+      });
+      await clear('Open refunds', async (entry) => {
+        if (entry.includes('Return it yourself')) {
+          await follow('Record as paid');
+          await page.getByLabel('Reference').fill('Transfer 2026-0201');
+          await confirm(page, 'Record as paid');
+        } else {
+          await follow('Repeat refund');
+          await confirm(page, 'Repeat refund');
+        }
+      });
+      await clear('Open disputes', async (entry) => {
+        const action = entry.includes('Inquiry') ? 'Refund' : 'Close case';
+        await follow(action);
+        await confirm(page, action);
+      });
+      await page.getByRole('link', { name: 'Pack and send' }).click();
+      await page.getByRole('checkbox', { name: 'Choose all' }).check();
+      await page.getByRole('checkbox', { name: 'Choose every partly sent order' }).check();
+      await page.getByRole('button', { name: /^Mark \d+ as sent…$/ }).click();
+      await confirm(page, 'Mark as sent');
+
+      await openTab(page, 'Today');
+      for (const title of workPanels) await countIn(page, title).getByText('0', { exact: true }).waitFor();
+      await page.getByText('Show the days as a table').click();
+      await judge(page, 'demo-today-cleared', look);
+
+      const today = new Intl.DateTimeFormat('sv', { timeZone }).format();
+      const query = new URLSearchParams({ from: today, to: today, timeZone, limit: '500' }).toString();
+      const { data: ledger } = await admin().call<ListPage<LedgerEntry>>(`/api/payments/ledger?${query}`);
+      const sumOf = (kind: string): number =>
+        ledger.filter((entry) => entry.kind.startsWith(kind)).reduce((sum, { amount }) => sum + readCents(amount), 0);
+      const figures = (await page.getByRole('group', { name: 'Today' }).innerText()).match(/-?€[\d,.]+/g) ?? [];
+      expect(figures.map(readCents)).to.deep.equal(['payment', 'refund', 'chargeback', ''].map(sumOf));
+      expect(sumOf('chargeback')).to.be.below(0);
+    });
+
+    it('takes an order for a known customer, and the money that they send twice', async () => {
+      await openTab(page, 'Orders');
+      await page.getByRole('link', { name: 'Enter an order' }).click();
+      await press(page, 'Place order');
+      await panel(page, 'Customer').getByText('Fill this in').waitFor();
+      await page.getByLabel('Email').fill(' Ben@example.org');
+      await press(page, 'Use their id and address');
+      await page.getByLabel('Country code').fill('Germany');
+      const lines = [
+        ['Mug <b>large</b>', '1.030,50 €', '2', 'Goods'],
+        ['Postage', '4,9', '1', 'Postage'],
+        ['Free postage', '-4.90', '1', 'Postage discount'],
+      ] as const;
+      for (const [index, [name, price, quantity, kind]] of lines.entries()) {
+        if (index > 0) await press(page, 'Add line');
+        const line = page.getByRole('group', { name: `Line ${index + 1}` });
+        await line.getByLabel('Item').fill(name);
+        await line.getByLabel('Price in EUR').fill(price);
+        await line.getByLabel('Quantity').fill(quantity);
+        await line.getByLabel('Kind').selectOption(kind);
+      }
+      await page.getByLabel('Total').getByText('€2,061.00').waitFor();
+      await press(page, 'Place order');
+      await panel(page, 'Address').getByText('Country code must be').waitFor();
+      await page.evaluate(() => window.scrollTo(0, 0));
+      await judge(page, 'demo-enter-order', look);
+      await page.getByLabel('Country code').fill('de');
+      await press(page, 'Place order');
+
+      await follow('Record bank transfer');
+      await page.getByLabel('Reference').fill('Mugs');
+      await confirm(page, 'Record €2,061.00 as received');
+      const order = await reaching(page.url().slice(-36), ({ status }) => status === 'confirmed');
+      expect([order.userId, order.shippingAddress?.city]).to.deep.equal(['storefront:2', 'Leipzig']);
+      expect(order.items.map(({ netAmount }) => netAmount)).to.deep.equal(['2061.00', '0.00', '0.00']);
+
+      await follow('Record money not due');
+      await page.getByLabel('Amount in EUR').fill('2.061,00');
+      await page.getByLabel('Reference').fill('Mugs');
+      await press(page, 'Record and open refund');
+      await page.getByRole('alert').getByText('This transfer is recorded already.').waitFor();
+      await judge(page, 'demo-not-due', look, false);
+      await page.getByLabel('Reference').fill('Mugs, 2 March');
+      await confirm(page, 'Record and open refund');
+      await panel(page, 'Payment').getByText('Refund open').waitFor();
+      await judge(page, 'demo-not-due-refund', look);
+      await openTab(page, 'Orders');
+      const row = page.getByRole('row', { name: orderName(order) });
+      await row.getByText('Refund open').waitFor();
+      await judge(page, 'demo-orders', look);
+      await row.getByRole('link').click();
+      await follow('Withdraw');
+      await confirm(page, 'Withdraw €2,061.00');
+      await panel(page, 'Payment').getByText('Refund open').waitFor({ state: 'hidden' });
+      await openTab(page, 'Ledger');
+      await page.getByRole('row', { name: /Payment withdrawn.*-€2,061\.00/ }).waitFor();
+      await judge(page, 'demo-ledger', look);
+    });
+
+    it('corrects the number of one parcel, sends it again, and finds its return', async () => {
+      const original = await openSample('On its way in two parcels');
+      await press(page, 'Edit tracking of parcel 2…');
+      await page.getByLabel('Tracking number').fill('PX777');
+      await confirm(page, 'Save');
+      const { parcels = [] } = await reaching(original.id, ({ version }) => version > original.version);
+      expect(parcels.map(({ carrier, trackingNumber }) => [carrier, trackingNumber])).to.deep.equal([
+        ['Post', original.parcels?.[0]?.trackingNumber],
+        ['Post', 'PX777'],
+      ]);
+      const timeline = panel(page, 'What happened').getByRole('listitem');
+      await timeline.filter({ hasText: /Parcel 2 sent.*By packer/ }).waitFor();
+      await timeline.filter({ hasText: /Parcel 2 tracking updated.*By admin/ }).waitFor();
+
+      await page.getByRole('link', { name: 'Send parcel 2 again…' }).click();
+      await page.getByText('There is nothing to pay.').waitFor();
+      await judge(page, 'demo-send-again', look);
+      await press(page, 'Place order');
+      await page.getByRole('status', { name: 'Status' }).getByText('Confirmed').waitFor();
+      const replacement = await reaching(page.url().slice(-36), () => true);
+      expect(replacement).to.deep.include({ amount: '0.00', userId: original.userId, shippingAddress: original.shippingAddress });
+      expect(replacement.items.map(({ sku, quantity }) => [sku, quantity])).to.deep.equal([['POT-1', 1]]);
+      await page
+        .getByRole('note')
+        .getByRole('link', { name: orderName(original) })
+        .click();
+      await page
+        .getByRole('note')
+        .getByRole('link', { name: orderName(replacement) })
+        .waitFor();
+      await judge(page, 'demo-parcels', look);
+
+      await admin().call(`/api/orders/${original.id}/returns`, { lines: [{ line: 1, quantity: 1 }] });
+      await openTab(page, 'Orders');
+      await page.getByLabel('Status').selectOption('Open return');
+      await page.getByRole('row', { name: orderName(replacement) }).waitFor({ state: 'hidden' });
+      await page.getByRole('row', { name: orderName(original) }).waitFor();
+    });
+
+    it('tells customer and packer the truth after a refund of 3000 for a mug', async () => {
+      const items = [
+        { name: 'Mug', price: '30.00' },
+        { name: 'Teapot', price: '70.00' },
+      ];
+      const customer = apiOf(url, 'thisisajwttoken');
+      const { id } = await customer.call<OrderResponse>('/api/orders', { items, description: 'test' });
+      await reaching(id, ({ status }) => status === 'confirmed');
+      await admin().call(`/api/orders/${id}/cancellations`, { lines: [{ line: 0, quantity: 1 }], refund: '3000' });
+
+      const [buyer, packer] = [await visit(url, look), await visit(url, look)];
+      await signIn(buyer.page, 'demo', `/orders/${id}`);
+      for (const title of ['Cancelled items', 'What happened'])
+        await panel(buyer.page, title).getByText('Refund of €100.00').waitFor();
+      expect(await buyer.page.getByRole('main').innerText()).not.to.match(/3,000|By admin/);
+      await signIn(packer.page, 'packer');
+      const row = packer.page.getByRole('row', { name: orderName({ id }) });
+      await row.getByText('Nothing is paid').waitFor();
+      await judge(packer.page, 'demo-nothing-paid-list', look);
+      await row.getByRole('link').click();
+      await packer.page.getByText('Nothing is paid for this order').waitFor();
+      await judge(packer.page, 'demo-nothing-paid', look);
+      expect([...buyer.complaints, ...packer.complaints]).to.deep.equal([]);
+      await Promise.all([buyer.leave(), packer.leave()]);
+    });
+  });
+
+/** The number next to the title of a panel. */
+const countIn = (page: Page, title: string): Locator => panel(page, title).locator('h2 + p');
+
+const readCents = (amount: string): number => Math.round(Number(amount.replaceAll(/[€,]/g, '')) * 100);
