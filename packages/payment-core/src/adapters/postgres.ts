@@ -14,7 +14,8 @@ import { EntitySchema } from 'typeorm';
 import { z } from 'zod';
 import { type CreditRepository, PaymentQueries, type PaymentRepository } from '../application/ports.js';
 import { type Credit, type CreditEvent, evolveCredit } from '../domain/credit.js';
-import { evolve, type Payment, type PaymentEvent, type PaymentState } from '../domain/payment.js';
+import { evolve } from '../domain/evolve.js';
+import type { Payment, PaymentEvent, PaymentState } from '../domain/payment.js';
 import { timersAfter } from './payment-timers.js';
 
 type PaymentRow = ViewRow<Payment>;

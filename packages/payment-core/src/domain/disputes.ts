@@ -1,118 +1,125 @@
-// What a payment remembers about its disputes. A lost dispute counts as a refund, and takes the place of refunds that the customer was due. If the
-// dispute is won later, the merchant has the money again, and the customer is owed those refunds.
-import type { Dispute, EventData, PaymentStatus, Refund } from '@ordermill/contracts';
-import { formatMoney, type Money, parseMoney } from '@ordermill/kernel';
-
-export interface StoredDispute extends Dispute {
-  /** Whether the gateway has taken the money. Releases up to 0.2.0 did not record it. */
-  readonly withdrawn?: boolean;
-  /** What the customer is still owed since this dispute was won after a loss. While it is set, the dispute is a case. */
-  readonly owed?: string;
-  /** The status that the dispute had when an admin closed its case. */
-  readonly caseClosedAs?: Dispute['status'];
-}
-
-export interface DisputeHistory {
-  readonly disputes?: readonly StoredDispute[];
-  /** In minor units: how much of other refunds was not paid because a lost dispute had returned the money. */
-  readonly displaced?: number;
-  /** The newest dispute that was won after its loss, and how much of its money, in minor units, the customer has no claim to so far. */
-  readonly lateWin?: { readonly disputeId: string; readonly unclaimed: number };
-  /** Whether the order is known to be cancelled. */
-  readonly isCancelled?: boolean;
-  /** Whether a release up to 0.2.0 recorded a loss. The order may have been cancelled because of it, which those releases did not record. */
-  readonly mayLackGoods?: boolean;
-  /** Whether the status stays `refunded` although a late win has brought money back. The order and its vouchers have followed that status. */
-  readonly staysRefunded?: boolean;
-}
-
-interface Disputed extends DisputeHistory {
-  readonly status: PaymentStatus;
-  readonly currency: string;
-  readonly refunds: readonly Refund[];
-  readonly owesAll?: boolean;
-}
-
-/** The refund that stands for a lost dispute over the order's own money. It has the id of the dispute. */
-export const countedLoss = ({ refunds }: Pick<Disputed, 'refunds'>): Refund | undefined =>
-  refunds.find(({ reason, surplus }) => reason === 'dispute_lost' && !surplus);
-
-/**
- * Records that the customer gets `minor` units less than they are due, if a lost dispute is the cause. The order's event may arrive only after the
- * late win, and then adds to the case at once. `left` is the money that no refund covers.
- */
-export const withDisplaced = (payment: Disputed, minor: number, left: Money): DisputeHistory => {
-  const { displaced = 0, lateWin, isCancelled, currency } = payment;
-  if (minor <= 0) return {};
-  if (countedLoss(payment)) return { displaced: displaced + minor };
-  if (!lateWin) return {};
-  const claimed = Math.min(minor, lateWin.unclaimed);
-  return {
-    ...withDispute(payment, lateWin.disputeId, (dispute) =>
-      owing(dispute, isCancelled ? left.minor : parseMoney(dispute.owed ?? 0, currency).minor + claimed, left),
-    ),
-    lateWin: { ...lateWin, unclaimed: lateWin.unclaimed - claimed },
-  };
-};
+// How disputes move the money of a payment.
+//
+// A lost dispute counts as a refund, called the loss, which has the id of the dispute. Refunds never exceed the payment, so the loss can replace
+// refunds that the customer was due. If the dispute is won later, the merchant has the money again, and owes the customer those refunds.
+//
+// For example, a customer has paid 100.00 for a mug of 30.00 and a teapot of 70.00:
+//
+//   what happens                    step                  refunds       left    replaced   owed
+//   A dispute over 100.00 is lost   loseDispute           loss 100.00     0.00      0.00    0.00
+//   The mug comes back              replaceByChargeback   loss 100.00     0.00     30.00    0.00
+//   The dispute is won on appeal    winDispute            none          100.00      0.00   30.00
+//   An admin refunds 30.00          payWhatIsOwed         30.00          70.00      0.00    0.00
+//
+// While something is owed, the dispute is a case for an admin. If the order had been cancelled, all 100.00 would be owed after the win.
+import type { Refund } from '@ordermill/contracts';
+import { formatMoney } from '@ordermill/kernel';
+import type { PaymentEventOf } from './events.js';
+import { inMinorUnits, leftOf, type StoredDispute, type StoredPayment } from './payment.js';
 
 /** A dispute opens, its terms change, or a lost one is appealed. */
-export const withOpenDispute = (
-  { disputes = [] }: Disputed,
-  { disputeId: id, amount, reason, refundable = false, dueBy, withdrawn }: EventData<'payment.disputed'>,
-  time: string,
-): DisputeHistory => {
-  const known = disputes.find((dispute) => dispute.id === id);
+export const openDispute = (payment: StoredPayment, { time, data }: PaymentEventOf<'payment.disputed'>): StoredPayment => {
+  const { disputeId: id, amount, reason, refundable = false, dueBy = null, withdrawn } = data;
+  const known = findDispute(payment, id);
   const createdAt = known && known.status !== 'won' ? known.createdAt : time;
-  const terms = { amount, reason, refundable, dueBy: dueBy ?? null, ...(withdrawn !== undefined && { withdrawn }) };
-  return {
-    disputes: [...disputes.filter((dispute) => dispute !== known), { ...known, id, status: 'open', ...terms, createdAt }],
-  };
+  const terms = { amount, reason, refundable, dueBy, ...(withdrawn !== undefined && { withdrawn }) };
+  const others = (payment.disputes ?? []).filter((dispute) => dispute !== known);
+  return { ...payment, disputes: [...others, { ...known, id, status: 'open', ...terms, createdAt }] };
 };
 
-/** A dispute ends. `left` is the money that no refund covers before this. */
-export const withClosedDispute = (
-  payment: Disputed,
-  { disputeId, outcome: status }: EventData<'payment.dispute-closed'>,
-  left: Money,
-): Partial<Disputed> => {
-  const { disputes = [], refunds, currency, displaced = 0, isCancelled = false } = payment;
-  const changed = (owed?: string) => withDispute(payment, disputeId, (known) => ({ ...known, status, ...(owed && { owed }) }));
-  if (status === 'lost') {
-    const isOfEarlierRelease = disputes.find(({ id }) => id === disputeId)?.withdrawn === undefined;
-    return { ...changed(), ...(isOfEarlierRelease && { mayLackGoods: true }) };
-  }
-  const loss = refunds.find(({ id }) => id === disputeId);
-  const others = refunds.filter((refund) => refund !== loss);
-  if (!loss || loss.surplus) return { ...changed(), refunds: others };
-  const back = parseMoney(loss.amount, currency).minor;
-  const isAllOwed = isCancelled || (payment.mayLackGoods && payment.owesAll);
-  const minor = isAllOwed ? left.minor + back : Math.min(displaced, back);
+/** The bank keeps the money. The events before this one have added the loss to the refunds. */
+export const loseDispute = (payment: StoredPayment, { data }: PaymentEventOf<'payment.dispute-closed'>): StoredPayment => {
+  const isOfEarlierRelease = findDispute(payment, data.disputeId)?.withdrawn === undefined;
+  const lost = changeDispute(payment, data.disputeId, (dispute) => ({ ...dispute, status: 'lost' }));
+  return isOfEarlierRelease ? { ...lost, mayLackGoods: true } : lost;
+};
+
+/** The merchant keeps the money, or gets it back if the dispute had been lost. */
+export const winDispute = (payment: StoredPayment, { data }: PaymentEventOf<'payment.dispute-closed'>): StoredPayment => {
+  const { disputeId } = data;
+  const loss = payment.refunds.find(({ id }) => id === disputeId);
+  const refunds = payment.refunds.filter((refund) => refund !== loss);
+  const won = changeDispute({ ...payment, refunds }, disputeId, (dispute) => ({ ...dispute, status: 'won' }));
+  if (!loss || loss.surplus) return won;
+  return regainLoss(won, disputeId, inMinorUnits(payment, loss.amount), leftOf(payment).minor);
+};
+
+/** A late win brings `regained` minor units back, on top of the `left` that the merchant still had. The refunds that they replaced are now owed. */
+const regainLoss = (payment: StoredPayment, disputeId: string, regained: number, left: number): StoredPayment => {
+  const replaced = payment.displaced ?? 0;
+  const owed = mayHaveNoGoods(payment) ? left + regained : Math.min(replaced, regained);
   return {
-    ...changed(minor > 0 ? formatMoney({ minor, currency }) : undefined),
-    refunds: others,
-    displaced: Math.max(0, displaced - back),
-    lateWin: { disputeId, unclaimed: Math.max(0, back - minor) },
+    ...(owed > 0 ? setOwed(payment, disputeId, owed) : payment),
+    displaced: Math.max(0, replaced - regained),
+    lateWin: { disputeId, unclaimed: Math.max(0, regained - owed) },
     ...(payment.status === 'refunded' && { staysRefunded: true }),
   };
 };
 
-export const withClosedCase = (payment: Disputed, disputeId: string): DisputeHistory =>
-  withDispute(payment, disputeId, ({ owed: _owed, ...dispute }) => ({ ...dispute, caseClosedAs: dispute.status }));
-
-/** A new refund pays `paid` minor units of what the customer is owed. `left` is the money that no refund covers after it. */
-export const withOwedPaid = ({ disputes, currency }: Disputed, paid: number, left: Money): DisputeHistory =>
-  disputes?.some(({ owed }) => owed)
-    ? { disputes: disputes.map((dispute) => owing(dispute, parseMoney(dispute.owed ?? 0, currency).minor - paid, left)) }
-    : {};
-
-/** The customer is never owed more than is `left`. */
-const owing = ({ owed: _owed, ...dispute }: StoredDispute, minor: number, left: Money): StoredDispute => {
-  const owed = { ...left, minor: Math.min(minor, left.minor) };
-  return owed.minor > 0 ? { ...dispute, owed: formatMoney(owed) } : dispute;
+/**
+ * The customer gets `minor` units less than they are due. That is remembered only if a lost dispute is the cause. The order's event may arrive after
+ * the late win, and the amount is then owed at once.
+ */
+export const replaceByChargeback = (payment: StoredPayment, minor: number): StoredPayment => {
+  const { displaced: replaced = 0, lateWin } = payment;
+  if (minor <= 0) return payment;
+  if (lossOf(payment)) return { ...payment, displaced: replaced + minor };
+  if (!lateWin) return payment;
+  const { disputeId, unclaimed } = lateWin;
+  const claimed = Math.min(minor, unclaimed);
+  const left = leftOf(payment).minor;
+  const owedBefore = inMinorUnits(payment, findDispute(payment, disputeId)?.owed);
+  const owed = isCancellationKnown(payment) ? left : Math.min(left, owedBefore + claimed);
+  return { ...setOwed(payment, disputeId, owed), lateWin: { disputeId, unclaimed: unclaimed - claimed } };
 };
 
-const withDispute = (
-  { disputes = [] }: Disputed,
+/** A new refund pays `minor` units of what the customer is owed. The customer is never owed more than is left of the payment. */
+export const payWhatIsOwed = (payment: StoredPayment, minor: number): StoredPayment => {
+  let paid = payment;
+  for (const { id, owed } of payment.disputes ?? [])
+    if (owed) paid = setOwed(paid, id, Math.min(inMinorUnits(payment, owed) - minor, leftOf(payment).minor));
+  return paid;
+};
+
+/** An admin has settled what the dispute left, without a refund. */
+export const endCase = (payment: StoredPayment, { data }: PaymentEventOf<'payment.case-closed'>): StoredPayment =>
+  changeDispute(payment, data.disputeId, ({ owed: _owed, ...dispute }) => ({ ...dispute, caseClosedAs: dispute.status }));
+
+export const noteCancellation = (payment: StoredPayment): StoredPayment => ({ ...payment, isCancelled: true });
+
+export const findDispute = ({ disputes }: StoredPayment, disputeId: string): StoredDispute | undefined =>
+  disputes?.find(({ id }) => id === disputeId);
+
+/** The refund that stands for a lost dispute over the order's own money. */
+export const lossOf = ({ refunds }: StoredPayment): Refund | undefined =>
+  refunds.find(({ reason, surplus }) => reason === 'dispute_lost' && !surplus);
+
+export const isCancellationKnown = ({ isCancelled = false }: StoredPayment): boolean => isCancelled;
+
+export const wasWonAfterLoss = ({ lateWin }: StoredPayment): boolean => lateWin !== undefined;
+
+/** The order and its vouchers have followed the status `refunded` and do not change back, so a late win does not change the status either. */
+export const keepsRefundedStatus = ({ staysRefunded = false }: StoredPayment): boolean => staysRefunded;
+
+/** Whether an admin has closed the case of a late win whose loss an earlier release recorded, and so may have settled the order's cancellation. */
+export const hasSettledEarlierLoss = ({ mayLackGoods = false, disputes = [] }: StoredPayment): boolean =>
+  mayLackGoods && disputes.some(({ caseClosedAs }) => caseClosedAs === 'won');
+
+/** Whether the order is cancelled, or may be because a loss that an earlier release recorded took all its money. */
+const mayHaveNoGoods = ({ isCancelled = false, mayLackGoods = false, owesAll = false }: StoredPayment): boolean =>
+  isCancelled || (mayLackGoods && owesAll);
+
+/** Owing nothing ends the case. */
+const setOwed = (payment: StoredPayment, disputeId: string, minor: number): StoredPayment =>
+  changeDispute(payment, disputeId, ({ owed: _owed, ...dispute }) =>
+    minor > 0 ? { ...dispute, owed: formatMoney({ minor, currency: payment.currency }) } : dispute,
+  );
+
+const changeDispute = (
+  payment: StoredPayment,
   disputeId: string,
   change: (dispute: StoredDispute) => StoredDispute,
-): DisputeHistory => ({ disputes: disputes.map((dispute) => (dispute.id === disputeId ? change(dispute) : dispute)) });
+): StoredPayment => ({
+  ...payment,
+  disputes: (payment.disputes ?? []).map((dispute) => (dispute.id === disputeId ? change(dispute) : dispute)),
+});

@@ -44,5 +44,7 @@ export type PaymentEvent =
   | EventOf<Extract<EventType, `payment.${string}`>>
   | { [Type in keyof InternalData]: DomainEvent<Type, Readonly<InternalData[Type]>> }[keyof InternalData];
 
+export type PaymentEventOf<Type extends PaymentEvent['type']> = Extract<PaymentEvent, { readonly type: Type }>;
+
 /** When an event happened, and the user or service that caused it. */
 export type EventMetadata = Pick<PaymentEvent, 'time' | 'actor'>;

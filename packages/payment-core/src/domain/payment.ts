@@ -1,5 +1,6 @@
+// The state of a payment, and the questions that decisions ask about it. `evolve.ts` builds it from events.
 import {
-  manualRefund,
+  type Dispute,
   type PaymentAttempt,
   type PaymentMode,
   type PaymentStatus,
@@ -7,15 +8,6 @@ import {
   orderNumberOf,
 } from '@ordermill/contracts';
 import { addMoney, DomainError, formatMoney, type Money, parseMoney, subtractMoney } from '@ordermill/kernel';
-import {
-  type DisputeHistory,
-  type StoredDispute,
-  withClosedCase,
-  withClosedDispute,
-  withDisplaced,
-  withOpenDispute,
-  withOwedPaid,
-} from './disputes.js';
 import type { OrderLabel, PaymentEvent } from './events.js';
 
 export type { PaymentEvent };
@@ -79,6 +71,29 @@ export interface StoredPayment extends Payment, DisputeHistory {
   readonly claims?: readonly { readonly reason: string; readonly number: number; readonly amount: string }[];
 }
 
+export interface StoredDispute extends Dispute {
+  /** Whether the gateway has taken the money. Releases up to 0.2.0 did not record it. */
+  readonly withdrawn?: boolean;
+  /** What the customer is still owed since this dispute was won after a loss. While it is set, the dispute is a case. */
+  readonly owed?: string;
+  /** The status that the dispute had when an admin closed its case. */
+  readonly caseClosedAs?: Dispute['status'];
+}
+
+/** What a payment remembers in case a lost dispute is won later. Only `disputes.ts` reads it, and its example explains it. */
+interface DisputeHistory {
+  /** In minor units: how much of the refunds that the customer was due a chargeback has replaced. */
+  readonly displaced?: number;
+  /** The newest dispute that was won after its loss, and how much of its money, in minor units, the customer has no claim to so far. */
+  readonly lateWin?: { readonly disputeId: string; readonly unclaimed: number };
+  /** Whether the order is known to be cancelled. */
+  readonly isCancelled?: boolean;
+  /** Whether a release up to 0.2.0 recorded a loss. The order may have been cancelled because of it, which those releases did not record. */
+  readonly mayLackGoods?: boolean;
+  /** Whether the status was `refunded` when a late win brought money back. */
+  readonly staysRefunded?: boolean;
+}
+
 /** Money that the gateway has received. */
 export interface Capture {
   /** The gateway's id of the charge. */
@@ -115,213 +130,9 @@ export const labelOf = ({ orderId, email }: StoredPayment): OrderLabel => ({
 /** Undefined until the service receives the order or its cancellation. */
 export type PaymentState = StoredPayment | undefined;
 
-/** `id` is the id of the order. */
-export const evolve = (payment: PaymentState, event: PaymentEvent, id: string): PaymentState => {
-  const before = payment ?? newPayment(event, id);
-  return before && { ...before, ...changeBy(event, before), updatedAt: event.time, version: before.version + 1 };
-};
-
-/** The first event is `payment.requested`, or `payment.voided` if the order was cancelled before it arrived. */
-const newPayment = (event: PaymentEvent, orderId: string): PaymentState => {
-  if (event.type !== 'payment.requested' && event.type !== 'payment.voided') return undefined;
-  const { userId, amount, currency } = event.data;
-  return {
-    orderId,
-    userId,
-    amount,
-    currency,
-    status: 'pending',
-    reason: null,
-    policy: null,
-    attempts: [],
-    refunds: [],
-    disputes: [],
-    ...(event.type === 'payment.requested'
-      ? { paymentMode: event.data.paymentMode, expiresAt: event.data.expiresAt }
-      : { paymentMode: 'auto', expiresAt: null }),
-    reference: null,
-    receipt: null,
-    refusals: {},
-    createdAt: event.time,
-    updatedAt: event.time,
-    version: 0,
-  };
-};
-
-const changeBy = (event: PaymentEvent, before: StoredPayment): Partial<StoredPayment> => {
-  const { attempts, refunds, refusals, surpluses = [], checkout, checkouts = 0 } = before;
-  switch (event.type) {
-    case 'payment.requested': {
-      const { discount, email } = event.data;
-      return { ...(discount !== undefined && { isDiscounted: true }), ...(email !== undefined && { email }) };
-    }
-    case 'payment.checkout-requested':
-      return { checkout: { ...event.data, startedAt: event.time, page: null }, checkouts: checkouts + 1 };
-    case 'payment.checkout-opened':
-      return checkout ? { checkout: { ...checkout, page: event.data } } : {};
-    case 'payment.checkout-closed':
-      return { checkout: null };
-    case 'payment.attempted': {
-      const { attemptId: id, card, label } = event.data;
-      const attempt: PaymentAttempt = {
-        id,
-        number: attempts.length + 1,
-        status: 'processing',
-        reason: null,
-        card,
-        createdAt: event.time,
-      };
-      return { attempts: [...attempts, attempt], attemptLabel: label };
-    }
-    case 'payment.attempt-failed': {
-      const { attemptId, code: reason } = event.data;
-      const settled = settle(attempts, attemptId, 'declined', reason);
-      return before.status === 'pending' ? { reason, attempts: settled } : { attempts: settled };
-    }
-    case 'payment.confirmed': {
-      const { decision, attemptId, reference, waived } = event.data;
-      const { policy, reason } = decision;
-      if (attemptId === null)
-        return {
-          status: 'confirmed',
-          policy,
-          reason,
-          receipt: reference,
-          ...(waived !== undefined && { waived }),
-          attempts: [...attempts, decidedAttempt(event, before)],
-        };
-      const settled = attempts.some(({ id }) => id === attemptId)
-        ? settle(attempts, attemptId, 'succeeded', reason)
-        : [...attempts, decidedAttempt(event, before)];
-      return { status: 'confirmed', policy, reason, reference, attempts: settled, ...(waived !== undefined && { waived }) };
-    }
-    case 'payment.surplus-received': {
-      const { attemptId, ...capture } = event.data;
-      return { surpluses: [...surpluses, capture], attempts: settle(attempts, attemptId, 'succeeded', 'the card was charged') };
-    }
-    case 'payment.declined': {
-      const { policy, reason } = event.data.decision;
-      return { status: 'declined', policy, reason, attempts: [...attempts, decidedAttempt(event, before)] };
-    }
-    case 'payment.refund-requested': {
-      const { refundId: id, manual, ...request } = event.data;
-      const state = manual ? ({ status: 'failed', failureReason: manualRefund } as const) : ({ status: 'pending' } as const);
-      const refund: Refund = { id, ...request, ...state, createdAt: event.time };
-      return {
-        ...withNewRefund(before, refund),
-        refusals: { ...refusals, [id]: 0 },
-        ...(refund.reason === 'order_cancelled' && { owesAll: true, isCancelled: true }),
-      };
-    }
-    case 'payment.refund-claimed': {
-      const { covered = 0, ...claim } = event.data;
-      const left = leftOf(before);
-      const unpaid = Math.max(0, parseMoney(claim.amount, left.currency).minor - left.minor);
-      return {
-        claims: [...(before.claims ?? []), claim],
-        ...withDisplaced(before, unpaid + parseMoney(covered, left.currency).minor, left),
-      };
-    }
-    case 'payment.refund-pending': {
-      const { refundId, refusals: count = refusals[refundId] ?? 0 } = event.data;
-      return { refunds: withStatus(refunds, refundId, { status: 'pending' }), refusals: { ...refusals, [refundId]: count } };
-    }
-    case 'payment.refund-failed': {
-      const { refundId, code: failureReason } = event.data;
-      return {
-        ...withRefunds(before, withStatus(refunds, refundId, { status: 'failed', failureReason })),
-        refusals: { ...refusals, [refundId]: (refusals[refundId] ?? 0) + 1 },
-      };
-    }
-    case 'payment.refund-resized': {
-      const { refundId, amount } = event.data;
-      const resized = refunds.map((refund) => (refund.id === refundId ? { ...refund, amount } : refund));
-      const refund = refunds.find(({ id, surplus }) => id === refundId && !surplus);
-      // An admin who discards a refund no longer wants to pay it.
-      const isDisplaced = refund && refund.reason !== 'dispute_lost' && event.actor === 'payment';
-      const { currency } = before;
-      const rest = resized.filter((each) => Number(each.amount) > 0);
-      const less = isDisplaced ? parseMoney(refund.amount, currency).minor - parseMoney(amount, currency).minor : 0;
-      return { ...withRefunds(before, rest), ...withDisplaced(before, less, leftOf({ ...before, refunds: rest })) };
-    }
-    case 'payment.refund-paid-elsewhere': {
-      const { [event.data.refundId]: _paid, ...others } = refusals;
-      return { refusals: others };
-    }
-    case 'payment.refunded': {
-      const { refundId: id, amount, reason } = event.data;
-      const all: readonly Refund[] = refunds.some((refund) => refund.id === id)
-        ? withStatus(refunds, id, { status: 'succeeded' })
-        : [...refunds, { id, amount, status: 'succeeded', reason, createdAt: event.time }];
-      return withRefunds(before, all, reason);
-    }
-    case 'payment.reversed':
-      return { owesAll: true };
-    case 'payment.disputed':
-      return withOpenDispute(before, event.data, event.time);
-    case 'payment.dispute-closed':
-      return withClosedDispute(before, event.data, leftOf(before));
-    case 'payment.case-closed':
-      return withClosedCase(before, event.data.disputeId);
-    case 'payment.voided':
-      return { status: 'voided', reason: event.data.reason };
-  }
-};
-
-/** An attempt without a card: a policy decided, an admin received the money, or the customer used a payment page. */
-const decidedAttempt = (
-  { type, time, data }: Extract<PaymentEvent, { type: 'payment.confirmed' | 'payment.declined' }>,
-  { attempts }: StoredPayment,
-): PaymentAttempt => ({
-  id: 'attemptId' in data ? data.attemptId : null,
-  number: attempts.length + 1,
-  status: type === 'payment.confirmed' ? 'succeeded' : 'declined',
-  reason: data.decision.reason,
-  card: null,
-  createdAt: time,
-});
-
-const settle = (
-  attempts: readonly PaymentAttempt[],
-  attemptId: string,
-  status: PaymentAttempt['status'],
-  reason: string,
-): readonly PaymentAttempt[] => attempts.map((attempt) => (attempt.id === attemptId ? { ...attempt, status, reason } : attempt));
-
-const withStatus = (
-  refunds: readonly Refund[],
-  refundId: string,
-  change: Pick<Refund, 'status' | 'failureReason'>,
-): readonly Refund[] =>
-  refunds.map((refund) => {
-    const { failureReason: _earlier, ...rest } = refund;
-    return refund.id === refundId ? { ...rest, ...change } : refund;
-  });
-
 /** Whether a refund is for cancelled items or for a return. */
 export const isForItems = ({ reason }: Pick<Refund, 'reason'>): boolean =>
   reason === 'items_cancelled' || reason === 'items_returned';
-
-/** After a late win, a new refund pays what the customer is owed, unless it is for further items. */
-const withNewRefund = (before: StoredPayment, refund: Refund): Partial<StoredPayment> => {
-  const refunds = [...before.refunds, refund];
-  if (refund.surplus) return { refunds };
-  const paid = isForItems(refund) ? 0 : parseMoney(refund.amount, before.currency).minor;
-  return { refunds, ...withOwedPaid(before, paid, leftOf({ ...before, refunds })) };
-};
-
-/** A payment is `refunded` while refunds of all received money have succeeded. */
-const withRefunds = (before: StoredPayment, refunds: readonly Refund[], reason = before.reason): Partial<StoredPayment> => {
-  const { currency } = before;
-  const succeeded = refunds.filter(({ status, surplus }) => status === 'succeeded' && !surplus);
-  const isAll = !isAllWaived(before) && sumOf(succeeded, currency).minor >= receivedOf(before).minor;
-  if (before.staysRefunded || isAll === (before.status === 'refunded')) return { refunds };
-  return isAll ? { refunds, status: 'refunded', reason } : { refunds, status: 'confirmed' };
-};
-
-/** The payment after events that are not stored yet. */
-export const after = (payment: StoredPayment, events: readonly PaymentEvent[]): StoredPayment =>
-  events.reduce((state, event) => evolve(state, event, state.orderId) ?? state, payment);
 
 export const isDisputed = ({ disputes = [] }: Payment): boolean => disputes.some(({ status }) => status === 'open');
 
@@ -342,10 +153,15 @@ export const leftOf = (payment: StoredPayment): Money => {
   return subtractMoney(receivedOf(payment), sumOf(own, payment.currency));
 };
 
-const receivedOf = ({ amount, waived, currency }: StoredPayment): Money =>
+/** What the customer paid for the order. */
+export const receivedOf = ({ amount, waived, currency }: StoredPayment): Money =>
   subtractMoney(parseMoney(amount, currency), parseMoney(waived ?? 0, currency));
 
 export const isAllWaived = (payment: StoredPayment): boolean => Boolean(payment.waived) && receivedOf(payment).minor === 0;
 
 export const sumOf = (refunds: readonly Pick<Refund, 'amount'>[], currency: string): Money =>
   refunds.reduce<Money>((sum, { amount }) => addMoney(sum, parseMoney(amount, currency)), { minor: 0, currency });
+
+/** An amount in the currency of the payment, in minor units. A missing amount is 0. */
+export const inMinorUnits = ({ currency }: Charge, amount: string | null | undefined): number =>
+  parseMoney(amount ?? 0, currency).minor;

@@ -1,8 +1,8 @@
 import type { EventData, Refund } from '@ordermill/contracts';
 import { formatMoney, parseMoney } from '@ordermill/kernel';
-import type { StoredDispute } from './disputes.js';
 import type { EventMetadata, PaymentEvent } from './events.js';
-import { after, type Capture, hasChargeback, type StoredPayment, sumOf } from './payment.js';
+import { after } from './evolve.js';
+import { type Capture, hasChargeback, type StoredDispute, type StoredPayment, sumOf } from './payment.js';
 import { goesThroughGateway, isOwed, isReversed, refunded, refundOf, reversed, stopped } from './refunds.js';
 import { type GatewayReport, refusalsBefore, type ReportedDispute, type ReportedRefund, withAssumedRefunds } from './report.js';
 

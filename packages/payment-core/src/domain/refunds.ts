@@ -1,9 +1,9 @@
 import { isPseudonym, manualRefund, type Refund } from '@ordermill/contracts';
 import { compareMoney, DomainError, formatMoney, type Money, parseMoney } from '@ordermill/kernel';
-import { countedLoss } from './disputes.js';
+import { hasSettledEarlierLoss, isCancellationKnown, lossOf, wasWonAfterLoss } from './disputes.js';
 import type { EventMetadata, PaymentEvent } from './events.js';
+import { after } from './evolve.js';
 import {
-  after,
   type Charge,
   conflict,
   isAllWaived,
@@ -92,24 +92,25 @@ export const refundCancelled = (
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
   const request = { refundId, reason: 'order_cancelled' };
-  const { status, currency, isCancelled = false, lateWin, mayLackGoods = false, disputes = [] } = payment;
+  const { status, currency } = payment;
   // A lost dispute takes the place of the refund. This is recorded, in events that 0.2.0 knows, because the refund is owed after a late win.
-  const displaced = (amount: string): readonly PaymentEvent[] => [
+  const replacedRefund = (amount: string): readonly PaymentEvent[] => [
     { type: 'payment.refund-requested', ...metadata, data: { ...request, amount } },
     { type: 'payment.refund-resized', ...metadata, data: { refundId, amount: formatMoney({ minor: 0, currency }) } },
   ];
   const left = leftOf(payment);
   if (left.minor === 0) {
-    const loss = countedLoss(payment);
+    const loss = lossOf(payment);
     return [
       ...(status === 'confirmed' ? refundRest(payment, request, metadata) : []),
-      ...(loss && !isCancelled ? displaced(loss.amount) : []),
+      ...(loss && !isCancellationKnown(payment) ? replacedRefund(loss.amount) : []),
     ];
   }
+  if (!wasWonAfterLoss(payment)) return refundRest(payment, request, metadata);
   // A late win has brought money back. If the order was cancelled before it, an admin decides, even if that event arrives only now.
-  if (lateWin && isCancelled) return [];
-  const mayBeOld = mayLackGoods && disputes.some(({ caseClosedAs }) => caseClosedAs === 'won');
-  return lateWin && (followsRefund || mayBeOld) ? displaced(formatMoney(left)) : refundRest(payment, request, metadata);
+  if (isCancellationKnown(payment)) return [];
+  const wasCancelledBeforeWin = followsRefund || hasSettledEarlierLoss(payment);
+  return wasCancelledBeforeWin ? replacedRefund(formatMoney(left)) : refundRest(payment, request, metadata);
 };
 
 /** Refunds what is left of a captured payment, if anything is. */

@@ -7,7 +7,8 @@ import sinon from 'sinon';
 import { CarryOutRefunds } from '../../src/application/carry-out-refunds.js';
 import { type GatewayRefund, gatewayUnavailable, type PaymentGateway, type RefundOutcome } from '../../src/application/ports.js';
 import { decide } from '../../src/domain/decide.js';
-import { evolve, leftOf, type PaymentEvent, type PaymentState, type StoredPayment } from '../../src/domain/payment.js';
+import { evolve } from '../../src/domain/evolve.js';
+import { leftOf, type PaymentEvent, type PaymentState, type StoredPayment } from '../../src/domain/payment.js';
 import type { GatewayReport, ReportedDispute, ReportedRefund } from '../../src/domain/report.js';
 import { confirmRefund, retryRefund } from '../../src/domain/refunds.js';
 

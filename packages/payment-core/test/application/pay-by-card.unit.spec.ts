@@ -7,7 +7,8 @@ import { ConfirmPayment, PayByCard, ResolveAttempt } from '../../src/application
 import type { GatewayCharge } from '../../src/application/ports.js';
 import { type Credit, type CreditEvent, creditVerdict, decideCredit, evolveCredit } from '../../src/domain/credit.js';
 import type { ChargeOutcome } from '../../src/domain/decide.js';
-import { evolve, type PaymentEvent, type PaymentState } from '../../src/domain/payment.js';
+import { evolve } from '../../src/domain/evolve.js';
+import type { PaymentEvent, PaymentState } from '../../src/domain/payment.js';
 import { Card } from '../../src/domain/card.js';
 
 const orderId = '01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e';

@@ -3,7 +3,8 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 import { closeCase } from '../../src/domain/cases.js';
 import { decide } from '../../src/domain/decide.js';
-import { after, evolve, type PaymentEvent, type StoredPayment, sumOf } from '../../src/domain/payment.js';
+import { after, evolve } from '../../src/domain/evolve.js';
+import { type PaymentEvent, type StoredPayment, sumOf } from '../../src/domain/payment.js';
 import { reconcile } from '../../src/domain/reconcile.js';
 import { type ItemRefund, refundItems } from '../../src/domain/refunds.js';
 

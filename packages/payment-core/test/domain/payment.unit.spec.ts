@@ -1,7 +1,8 @@
 import { given } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
 import { decide, type PaymentCommand } from '../../src/domain/decide.js';
-import { evolve, type PaymentEvent, type PaymentState } from '../../src/domain/payment.js';
+import { evolve } from '../../src/domain/evolve.js';
+import type { PaymentEvent, PaymentState } from '../../src/domain/payment.js';
 import type { Verdict } from '../../src/domain/policy.js';
 
 const at = '2026-01-02T03:04:05.678Z';
