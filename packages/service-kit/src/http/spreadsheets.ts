@@ -36,9 +36,22 @@ export async function* csvOf<Row>({ columns, pages }: Table<Row>): AsyncGenerato
   for await (const rows of pages) yield rows.map((row) => lineOf(readers.map((read) => read(row)))).join('');
 }
 
-/** Text needs no apostrophe here, because the cell says that it is text. In xlsx, `_x0041_` stands for `A` unless its underscore is escaped. */
+/**
+ * One character that XML forbids makes a spreadsheet refuse the file, or silently drop all later rows. So xlsx writes such a character as
+ * `_xFFFF_`, and does the same to an underscore that could be read as the start of such a code. The second class lists what XML 1.0 allows,
+ * except for the carriage return, which a parser would turn into a line feed.
+ */
+const needsEscape = /_(?=[xX][\dA-Fa-f])|[^\t\n\u{20}-\u{D7FF}\u{E000}-\u{FFFD}\u{10000}-\u{10FFFF}]/gu;
+
+/** Half of a surrogate pair is no character, so it becomes U+FFFD, as it does in CSV. */
+const escapeForXlsx = (text: string): string =>
+  text
+    .replaceAll(/\p{Surrogate}/gu, '\uFFFD')
+    .replaceAll(needsEscape, (character) => `_x${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}_`);
+
+/** Text needs no apostrophe here, because the cell says that it is text. */
 const xlsxCellOf = (cell: Cell): string | number | null => {
-  if (typeof cell === 'string') return cell === '' ? null : shortened(cell).replaceAll(/_(?=x[\dA-Fa-f]{4}_)/g, '_x005F_');
+  if (typeof cell === 'string') return cell === '' ? null : escapeForXlsx(shortened(cell));
   return cell ? Number(cell.amount) : null;
 };
 

@@ -3,7 +3,9 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ExportFormat, exportTypes } from '@ordermill/contracts';
 import { expect } from 'chai';
+import { unzipSync } from 'fflate';
 import { readXlsx } from 'hucre/xlsx';
+import { SaxesParser } from 'saxes';
 import { csvCellOf } from '../../src/http/spreadsheets.js';
 import { type Cell, createApp, createLogger, HttpServer, sendTable } from '../../src/index.js';
 
@@ -64,6 +66,21 @@ describe('An export', () => {
     expect(response.headers.get('Content-Disposition')).to.equal('attachment; filename="things.xlsx"');
     const { sheets } = await readXlsx(new Uint8Array(await response.arrayBuffer()));
     expect(sheets[0]?.rows.flat()).to.deep.equal(['value', ...texts, -7.5]);
+  });
+
+  it('as xlsx is well-formed XML, and keeps every character', async () => {
+    const characters = Array.from({ length: 0x10000 }, (_, code) => String.fromCharCode(code)).filter(
+      (each) => !/\p{Surrogate}/u.test(each),
+    );
+    const blocks = Array.from({ length: 8 }, (_, index) => characters.slice(index * 8_192, (index + 1) * 8_192).join(''));
+    const texts = [...blocks, '\u{1FFFF}\u{10FFFF}', '_x0041\uFFFF', '_x0041\u0007', '_x005F_x0041_', ']]>'];
+    const response = await download(pagesOf([texts, ['a\uD83Db', 'last']]), 'xlsx');
+    const file = new Uint8Array(await response.arrayBuffer());
+    // The reader of the library accepts malformed XML. This parser throws.
+    const parts = Object.values(unzipSync(file));
+    for (const part of parts) new SaxesParser().write(new TextDecoder('utf-8', { fatal: true }).decode(part)).close();
+    const { sheets } = await readXlsx(file);
+    expect(sheets[0]?.rows.flat()).to.deep.equal(['value', ...texts, 'a\uFFFDb', 'last']);
   });
 
   for (const format of ['csv', 'xlsx'] as const) {
