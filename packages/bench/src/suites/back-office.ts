@@ -31,21 +31,19 @@ export const backOffice = (bench: Bench): Promise<readonly Check[]> =>
       const day = new Date(Date.now() - (daysOfFew / 2) * dayMs).toISOString().slice(0, 10);
       const toSend = `${order.url}/api/orders?all=true&onHold=false&sort=oldest&limit=100`;
 
+      const measure = async (): Promise<Times> => ({
+        'ms To send': await time([`${toSend}&status=confirmed`, `${toSend}&fulfilment=partial`], waiting.whole + waiting.partly),
+        'ms a ledger': await time([`${payment.url}/api/payments/ledger?from=${day}&to=${day}&limit=100`], perDay),
+      });
+
       let stored = 0;
       const measureAt = async (orders: number) => {
         bench.print(`  storing ${orders} orders`);
         const copies = { model, from: stored + 1, to: orders, perDay, signal: bench.signal };
         await Promise.all([copyOrder(order.database, orderTables, copies), copyOrder(payment.database, paymentTables, copies)]);
         stored = orders;
-        const { Ordermill } = await compare(bench, {
-          Ordermill: async () => ({
-            'ms To send': await time(
-              [`${toSend}&status=confirmed`, `${toSend}&fulfilment=partial`],
-              waiting.whole + waiting.partly,
-            ),
-            'ms a ledger': await time([`${payment.url}/api/payments/ledger?from=${day}&to=${day}&limit=100`], perDay),
-          }),
-        });
+        await warmUp(bench, measure);
+        const { Ordermill } = await compare(bench, { Ordermill: measure });
         return Ordermill;
       };
 
@@ -58,6 +56,20 @@ export const backOffice = (bench: Bench): Promise<readonly Check[]> =>
     },
     { FULFILMENT: 'manual' },
   );
+
+type Times = Readonly<Record<'ms To send' | 'ms a ledger', number>>;
+
+/** With fewer rounds, Node.js is still optimizing the services and this client. */
+const warmUpRounds = 40;
+
+/** Both sizes run in the same processes, one after the other. Without a warm-up, the second size would seem faster just because it is second. */
+const warmUp = async ({ print, signal }: Bench, measure: () => Promise<Times>): Promise<void> => {
+  print(`  warming up with ${warmUpRounds * reads} reads of each list`);
+  for (let round = 0; round < warmUpRounds; round += 1) {
+    signal.throwIfAborted();
+    await measure();
+  }
+};
 
 const call = async <Answer>(url: string, body?: object): Promise<Answer> => {
   const headers = { authorization: 'Bearer admin', 'content-type': 'application/json' };
