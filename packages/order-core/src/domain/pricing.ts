@@ -60,7 +60,7 @@ export const priceOrder = ({ currency, amount, items, mayDiscount = false }: Pri
       quantity,
       ...(sku && { sku }),
       ...(isDiscount && { isDiscount }),
-      ...(kind && kind !== 'goods' && !isDiscount && { kind }),
+      ...(kind && kind !== 'goods' && { kind }),
     })),
   };
 };

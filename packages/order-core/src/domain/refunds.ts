@@ -2,7 +2,7 @@ import { type EventData, maximumAmount } from '@ordermill/contracts';
 import { defaultRefundOf, DomainError, formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
 import type { PaymentSummary } from './payment.js';
 import { type Line, linesOf, tally } from './pieces.js';
-import { netAmountsOf, sumOf } from './shares.js';
+import { type GrossLine, netAmountsOf, sumOf } from './shares.js';
 import type { Lines, Order } from './state.js';
 
 // The money for pieces that are cancelled or returned.
@@ -15,11 +15,11 @@ export interface PricedLine extends Line {
 export const pricedLinesOf = (order: Order): readonly PricedLine[] => {
   const lines = linesOf(order);
   if (lines.length === 0) return [];
-  const gross = lines.map(({ item, kind, quantity }) => ({
-    gross: kind === 'discount' ? 0 : parseMoney(item.price, order.currency).minor * quantity,
-    isGoods: kind === 'goods',
+  const gross = lines.map(({ item: { price, quantity, kind, isDiscount } }): GrossLine => ({
+    gross: parseMoney(price, order.currency).minor * (isDiscount ? -quantity : quantity),
+    kind: kind ?? 'goods',
   }));
-  const net = netAmountsOf(gross, sumOf(gross.map((line) => line.gross)) - chargeOf(order));
+  const net = netAmountsOf(gross, chargeOf(order));
   return lines.map((line, index) => ({ ...line, netMinor: net[index] ?? 0 }));
 };
 

@@ -1,21 +1,30 @@
 // The arithmetic of discounts, in minor units. It knows nothing about orders.
 
 export interface GrossLine {
-  /** Price times quantity. */
+  /** Price times quantity. It is negative for a discount. */
   readonly gross: number;
-  readonly isGoods: boolean;
+  readonly kind: 'goods' | 'shipping' | 'fee';
 }
 
 /**
- * What the customer pays for each line after `discount`, which is at most the sum of the lines. The discount falls on the goods, and what they
- * cannot absorb falls on the other lines.
+ * What the customer pays for each line, so that the lines add up to `charge`. A discount of the kind `shipping` or `fee` falls on the lines of
+ * its kind, so that free postage does not lower the refund for goods. Its excess and all other discounts fall on the goods, and what the
+ * goods cannot absorb falls on the other lines.
  */
-export const netAmountsOf = (lines: readonly GrossLine[], discount: number): readonly number[] => {
-  const goods = lines.map(({ gross, isGoods }) => (isGoods ? gross : 0));
-  const others = lines.map(({ gross, isGoods }) => (isGoods ? 0 : gross));
-  const onGoods = Math.min(discount, sumOf(goods));
-  const [ofGoods, ofOthers] = [spread(onGoods, goods), spread(discount - onGoods, others)];
-  return lines.map(({ gross }, index) => gross - (ofGoods[index] ?? 0) - (ofOthers[index] ?? 0));
+export const netAmountsOf = (lines: readonly GrossLine[], charge: number): readonly number[] => {
+  let net: readonly number[] = lines.map(({ gross }) => Math.max(0, gross));
+  const deduct = (discount: number, kinds: readonly GrossLine['kind'][]): void => {
+    const weights = lines.map(({ kind }, index) => (kinds.includes(kind) ? (net[index] ?? 0) : 0));
+    const shares = spread(Math.min(discount, sumOf(weights)), weights);
+    net = net.map((amount, index) => amount - (shares[index] ?? 0));
+  };
+  for (const kind of ['shipping', 'fee'] as const) {
+    const discounts = lines.filter((line) => line.kind === kind && line.gross < 0);
+    deduct(sumOf(discounts.map(({ gross }) => -gross)), [kind]);
+  }
+  deduct(sumOf(net) - charge, ['goods']);
+  deduct(sumOf(net) - charge, ['shipping', 'fee']);
+  return net;
 };
 
 /** Splits `total` in proportion to the weights, by largest remainder. Ties go to the lower index. */

@@ -9,6 +9,11 @@ import { type PlacedOrder, placedOrder, type Step } from './placed-order.js';
 const prices = fc.oneof(fc.nat(9), fc.nat(5_000), fc.nat(2_000_000));
 const fraction = fc.oneof(fc.constantFrom(0, 1), fc.double({ min: 0, max: 1, noNaN: true }));
 
+const kinds = ['goods', 'shipping', 'fee'] as const;
+
+const grossOf = (lines: readonly { readonly kind: string; readonly gross: number }[], wanted: string): number =>
+  sumOf(lines.filter(({ kind }) => kind === wanted).map(({ gross }) => gross));
+
 const baskets = fc
   .record({
     currency: fc.constantFrom('EUR', 'JPY', 'KWD', 'CLF'),
@@ -20,27 +25,41 @@ const baskets = fc
       }),
       { minLength: 1, maxLength: 6 },
     ),
+    // Up to one and a half times the lines of their kind, so that some have an excess.
+    offShipping: fraction,
+    offFees: fraction,
     coupon: fraction,
     voucher: fraction,
   })
-  .map(({ currency, lines, coupon, voucher }) => {
+  .map(({ currency, lines, offShipping, offFees, coupon, voucher }) => {
     const scale = currency === 'CLF' ? 9_973 : 1;
     const priced = lines.map(({ price, ...line }) => ({ ...line, price: price * scale, gross: price * scale * line.quantity }));
     const gross = sumOf(priced.map((line) => line.gross));
-    const ofCoupon = Math.floor(gross * coupon * 0.9);
-    const ofVoucher = Math.floor((gross - ofCoupon) * voucher);
-    return { currency, lines: priced, ofCoupon, ofVoucher, charge: gross - ofCoupon - ofVoucher };
+    const shipping = Math.min(Math.floor(grossOf(priced, 'shipping') * offShipping * 1.5), Math.floor(gross * 0.9));
+    const fee = Math.min(Math.floor(grossOf(priced, 'fee') * offFees * 1.5), Math.floor((gross - shipping) * 0.9));
+    const rest = gross - shipping - fee;
+    const ofCoupon = Math.floor(rest * coupon * 0.9);
+    const ofVoucher = Math.floor((rest - ofCoupon) * voucher);
+    return {
+      currency,
+      lines: priced,
+      discounts: { goods: ofCoupon, shipping, fee },
+      ofVoucher,
+      charge: rest - ofCoupon - ofVoucher,
+    };
   });
 
 type Basket = typeof baskets extends fc.Arbitrary<infer Value> ? Value : never;
 
 const minorOf = (amount: string | null | undefined): number => Number(amount?.replace('.', '') ?? 0);
 
-const paidOrder = ({ currency, lines, ofCoupon, ofVoucher, charge }: Basket): PlacedOrder => {
+const paidOrder = ({ currency, lines, discounts, ofVoucher, charge }: Basket): PlacedOrder => {
   const money = (minor: number): string => formatMoney({ minor, currency });
   const items = lines.map(({ price, quantity, kind }) => ({ name: 'x', price: money(price), quantity, kind }));
-  const coupon = ofCoupon > 0 ? [{ name: 'coupon', price: `-${money(ofCoupon)}`, quantity: 1 }] : [];
-  const order = placedOrder({ currency, items: [...items, ...coupon] }, money(ofVoucher));
+  const negative = kinds
+    .filter((kind) => discounts[kind] > 0)
+    .map((kind) => ({ name: 'discount', price: `-${money(discounts[kind])}`, quantity: 1, kind }));
+  const order = placedOrder({ currency, items: [...items, ...negative] }, money(ofVoucher));
   order.pay(money(charge));
   return order;
 };
@@ -113,6 +132,8 @@ const expectConsistent = (order: PlacedOrder, { charge }: Basket): void => {
   if (refunds.length > 0) expect(minorOf(refunds.at(-1)?.kept)).to.equal(kept);
 };
 
+const partOf = (total: number, weight: number, whole: number): number => (whole === 0 ? 0 : total * (weight / whole));
+
 describe('The money of any order', () => {
   it('is spread over its lines in proportion, and adds up to the charge', () => {
     const property = fc.property(baskets, (basket) => {
@@ -120,18 +141,35 @@ describe('The money of any order', () => {
         .answer()
         .items.map(({ netAmount }) => minorOf(netAmount));
       expect(sumOf(net)).to.equal(basket.charge);
-      const grossOf = (isGoods: boolean): number =>
-        sumOf(basket.lines.filter(({ kind }) => (kind === 'goods') === isGoods).map(({ gross }) => gross));
-      const discount = basket.ofCoupon + basket.ofVoucher;
-      const onGoods = Math.min(discount, grossOf(true));
-      for (const [index, { gross, kind }] of basket.lines.entries()) {
-        const [whole, part] = kind === 'goods' ? [grossOf(true), onGoods] : [grossOf(false), discount - onGoods];
-        // The share differs from the exact one by less than one minor unit.
-        const error = BigInt(gross - (net[index] ?? 0)) * BigInt(whole) - BigInt(part) * BigInt(gross);
-        expect(Math.abs(Number(error))).to.be.below(Math.max(whole, 1));
+      const { lines, discounts, charge } = basket;
+      const goods = grossOf(lines, 'goods');
+      const leftOf = (kind: 'shipping' | 'fee'): number => Math.max(0, grossOf(lines, kind) - discounts[kind]);
+      const others = leftOf('shipping') + leftOf('fee');
+      const ofGoods = Math.max(0, charge - others);
+      const ofOthers = charge - ofGoods;
+      for (const [index, { gross, kind }] of lines.entries()) {
+        const exact =
+          kind === 'goods'
+            ? partOf(ofGoods, gross, goods)
+            : partOf(ofOthers, partOf(leftOf(kind), gross, grossOf(lines, kind)), others);
+        // Each rounding moves a share by less than one minor unit. Postage and fees are rounded twice if two discounts reach them.
+        const roundings = kind !== 'goods' && discounts[kind] > 0 && ofOthers < others ? 2 : 1;
+        expect(Math.abs((net[index] ?? 0) - exact)).to.be.below(roundings);
       }
     });
     fc.assert(property, { seed: 44, numRuns: 300 });
+  });
+
+  it('leaves goods their full price if the only discounts fit on postage and fees', () => {
+    const property = fc.property(baskets, ({ currency, lines, discounts }) => {
+      const shipping = Math.min(discounts.shipping, grossOf(lines, 'shipping'));
+      const fee = Math.min(discounts.fee, grossOf(lines, 'fee'));
+      const charge = sumOf(lines.map(({ gross }) => gross)) - shipping - fee;
+      const { items } = paidOrder({ currency, lines, discounts: { goods: 0, shipping, fee }, ofVoucher: 0, charge }).answer();
+      const paidForGoods = items.filter(({ kind }) => kind === 'goods').map(({ netAmount }) => minorOf(netAmount));
+      expect(paidForGoods).to.deep.equal(lines.filter(({ kind }) => kind === 'goods').map(({ gross }) => gross));
+    });
+    fc.assert(property, { seed: 44, numRuns: 100 });
   });
 
   it('keeps counts, status, net amounts and `kept` consistent after every step', () => {

@@ -1,5 +1,7 @@
 import { expect } from 'chai';
+import { created } from '../../src/domain/placement.js';
 import type { PriceInput } from '../../src/domain/pricing.js';
+import { pricedLinesOf } from '../../src/domain/refunds.js';
 import { at, type PlacedOrder, placedOrder, type Step } from './placed-order.js';
 
 type Item = NonNullable<PriceInput['items']>[number];
@@ -10,6 +12,8 @@ const lines = (...pairs: readonly (readonly [line: number, quantity: number])[])
 
 /** Three mugs, a teapot and postage. After a coupon, the mugs cost 26.00 and the teapot 17.33. */
 const basket = [item('10.00', 3), item('20.00'), item('4.90', 1, 'shipping'), item('-6.67')];
+
+const withFreePostage = [item('30.00'), item('70.00'), item('4.90', 1, 'shipping'), item('-4.90', 1, 'shipping')];
 
 const paidOrder = (items: readonly Item[] = basket, ...steps: readonly Step[]): PlacedOrder => {
   const order = placedOrder({ currency: 'EUR', ...(items.length > 0 ? { items } : { amount: 5 }) });
@@ -52,7 +56,25 @@ describe('The net amounts of an order', () => {
       '6',
       ['0.00', '2.00', '1.00'],
     ],
-    'count a negative fee as a discount': ['KWD', [item('1'), item('-0.001', 1, 'fee')], '0', ['0.999', '0.000']],
+    'put free postage on the postage': ['EUR', withFreePostage, '0', ['30.00', '70.00', '0.00', '0.00']],
+    'put the excess of a discount on postage on the goods, and not on fees': [
+      'EUR',
+      [item('10'), item('4', 1, 'shipping'), item('2', 1, 'fee'), item('-2.50', 2, 'shipping')],
+      '0',
+      ['9.00', '0.00', '2.00', '0.00'],
+    ],
+    'put a voucher on what a discount leaves of postage and fees': [
+      'EUR',
+      [item('1'), item('4', 1, 'shipping'), item('2', 1, 'fee'), item('-1', 1, 'fee'), item('-2', 1, 'shipping')],
+      '2.50',
+      ['0.00', '1.00', '0.50', '0.00', '0.00'],
+    ],
+    'put a negative fee on the goods if there is no other fee': [
+      'KWD',
+      [item('1'), item('-0.001', 1, 'fee')],
+      '0',
+      ['0.999', '0.000'],
+    ],
     'are exact for the largest amounts': ['EUR', [item('49999999.99'), item('50000000.00')], '99999999.98', ['0.00', '0.01']],
   }))
     it(what, () => {
@@ -62,6 +84,27 @@ describe('The net amounts of an order', () => {
           .items.map(({ netAmount }) => netAmount),
       ).to.deep.equal(expected);
     });
+
+  it('refund all goods in full after free postage', () => {
+    const order = paidOrder(withFreePostage, send, open(lines([0, 1], [1, 1])));
+    expect(dataOf(order, receive(1))).to.include({ refund: '100.00', kept: '0.00' });
+    expect(order.answer().items.map(({ kind }) => kind)).to.deep.equal(['goods', 'goods', 'shipping', 'discount']);
+  });
+
+  it('stay as they were for an order of 0.3.0, which stored its discounts without a kind', () => {
+    const items = [
+      { name: 'mug', price: '30.00', quantity: 1 },
+      { name: 'teapot', price: '70.00', quantity: 1 },
+      { name: 'postage', price: '4.90', quantity: 1, kind: 'shipping' as const },
+      { name: 'free postage', price: '4.90', quantity: 1, isDiscount: true },
+    ];
+    const terms = { userId: 'ada', amount: '100.00', currency: 'EUR', description: '', discount: '0.00', voucherCode: null };
+    const order = created(
+      { type: 'order.created', time: at, actor: 'ada', data: { ...terms, paymentMode: 'auto', items } },
+      'o1',
+    );
+    expect(pricedLinesOf(order).map(({ netMinor }) => netMinor)).to.deep.equal([2_853, 6_657, 490, 0]);
+  });
 });
 
 describe('Cancelling items', () => {
@@ -127,6 +170,57 @@ describe('Parcels', () => {
       'delivered null',
       'delivered null',
     ]);
+  });
+
+  const tracked = (trackingNumber: string) => ({
+    ...shipment,
+    trackingNumber,
+    trackingUrl: `https://post.example.org/${trackingNumber}`,
+  });
+  const inTwoParcels = (first = tracked('T1')): PlacedOrder =>
+    after({ type: 'send-parcel', lines: oneMug, shipment: first }, { type: 'send-parcel', shipment: tracked('T2') });
+  const numbersOf = (order: PlacedOrder) => order.answer().parcels.map(({ trackingNumber }) => trackingNumber);
+
+  for (const type of ['send', 'deliver'] as const) {
+    it(`keep their numbers when \`${type}\` names a later parcel, however it is written`, () => {
+      for (const given of [tracked('T2'), tracked('t - 2'), { ...tracked('T2'), trackingNumber: null }]) {
+        const order = inTwoParcels();
+        expect(typesOf(order, { type, shipment: given })).to.not.contain('changed');
+        expect(numbersOf(order)).to.deep.equal(['T1', 'T2']);
+      }
+    });
+
+    it(`let \`${type}\` correct the first parcel, also if all parcels share their number`, () => {
+      const order = inTwoParcels();
+      order.take({ type, shipment: tracked('T3') });
+      expect(numbersOf(order)).to.deep.equal(['T3', 'T2']);
+      const shared = inTwoParcels(tracked('T2'));
+      shared.take({ type, shipment: { ...tracked('T2'), carrier: 'Courier' } });
+      expect(shared.answer().parcels.map(({ carrier }) => carrier)).to.deep.equal(['Courier', 'Post']);
+    });
+  }
+
+  it('take new tracking data one by one, and the first also changes the shipment of the order', () => {
+    const order = inTwoParcels();
+    const correctSecond: Step = { type: 'change-tracking', number: 2, shipment: tracked('T9') };
+    expect(dataOf(order, correctSecond)).to.deep.include({ number: 2, lines: lines([0, 2], [1, 1]), shipment: tracked('T9') });
+    expect(typesOf(order, correctSecond)).to.equal('');
+    expect(order.answer().shipment).to.deep.equal(tracked('T1'));
+    const correctFirst: Step = { type: 'change-tracking', number: 1, shipment: tracked('T8') };
+    expect(typesOf(order, correctFirst)).to.equal('shipment-changed parcel-tracking-changed');
+    expect(numbersOf(order)).to.deep.equal(['T8', 'T9']);
+    expect(order.answer().shipment).to.deep.equal(tracked('T8'));
+    expect(numbersOf(after(send, correctFirst))).to.deep.equal(['T8']);
+    expect(() => after(send, correctSecond)).to.throw('The order has no parcel 2.');
+    expect(() => after(correctFirst)).to.throw('The order has no parcel 1.');
+  });
+
+  it('lose tracking data that was entered by mistake', () => {
+    const order = inTwoParcels();
+    const none = { carrier: null, trackingNumber: null, trackingUrl: null };
+    for (const number of [1, 2]) order.take({ type: 'change-tracking', number, shipment: none });
+    expect(numbersOf(order)).to.deep.equal([null, null]);
+    expect(typesOf(after(send), { type: 'change-tracking', number: 1, shipment: none })).to.equal('');
   });
 
   it('show an order that was sent as a whole as one parcel, and publish nothing new for it', () => {
