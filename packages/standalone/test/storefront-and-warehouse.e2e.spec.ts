@@ -332,6 +332,7 @@ describe('A shop with a storefront and a warehouse', () => {
     const steps = [
       ['cancellations', { lines, note: 'Sold out.' }, admin, [storefront, warehouse], 201],
       ['parcels', { lines, trackingNumber: 'PX1' }, warehouse, [storefront], 201],
+      ['parcels/1/tracking', { trackingNumber: 'PX2' }, warehouse, [storefront], 200],
       ['parcels/1/deliver', {}, warehouse, [storefront], 200],
       ['returns', { lines }, storefront, [warehouse], 201],
       ['returns/1/cancel', {}, admin, [storefront, warehouse], 200],

@@ -70,5 +70,9 @@ export const sendMails = (eventing: MailEventing, database: Pick<TypeOrmUnitOfWo
     })
     .on('order.parcel-sent', (event, context) => send(event, context, shipmentMessage(event.subject, event.data)))
     .on('order.shipment-changed', (event, context) => send(event, context, trackingMessage(event.subject, event.data)))
+    .on('order.parcel-tracking-changed', async (event, context) => {
+      // The first parcel also has order.shipment-changed.
+      if (event.data.number > 1) await send(event, context, trackingMessage(event.subject, event.data));
+    })
     .on('voucher.issued', (event, context) => send(event, context, voucherMessage(event.subject, event.data)));
 };

@@ -18,8 +18,11 @@ export const shipmentMessage = (orderId: string, { number, shipment }: Sent): Me
   return withTracking(subject, shipment);
 };
 
-export const trackingMessage = (orderId: string, { shipment }: Sent): Message =>
-  withTracking(`Your order #${orderNumberOf(orderId)} has new tracking details`, shipment);
+export const trackingMessage = (orderId: string, { number, shipment }: Sent): Message => {
+  const order = `order #${orderNumberOf(orderId)}`;
+  const what = number === undefined ? `Your ${order}` : `Parcel ${number} of your ${order}`;
+  return withTracking(`${what} has new tracking details`, shipment);
+};
 
 const withTracking = (subject: string, shipment: Sent['shipment']): Message => {
   const lines = [`${subject}.`];

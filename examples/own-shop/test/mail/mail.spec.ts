@@ -101,6 +101,16 @@ describe('The mail service', () => {
     expect(smtp.mails[0]?.text).to.contain('new tracking details').and.contain('Tracking number: PX456');
   });
 
+  it('sends one mail for each parcel whose tracking number is corrected', async () => {
+    await publish('order.created', created);
+    await publish('order.shipment-changed', { ...order, shipment });
+    await publish('order.parcel-tracking-changed', { ...order, shipment, number: 1, lines: [] });
+    const second = { ...shipment, trackingNumber: 'PX789' };
+    await publish('order.parcel-tracking-changed', { ...order, shipment: second, number: 2, lines: [] });
+    expect(smtp.mails).to.have.lengthOf(2);
+    expect(smtp.mails[1]?.text).to.contain('Parcel 2 of').and.contain('Tracking number: PX789');
+  });
+
   it('tells the customer about a voucher, also if its event overtakes the order', async () => {
     await publish('voucher.issued', voucher);
     await publish('order.created', created);

@@ -16,6 +16,7 @@ interface OrdersOptions {
   readonly status?: OrderStatus;
   readonly paymentStatus?: PaymentStatus;
   readonly onHold?: true;
+  readonly openReturn?: true;
   readonly oldest?: true;
   readonly limit: number;
 }
@@ -31,6 +32,7 @@ export const addOrderCommands = (program: Command, connect: () => Session): void
       new Option('--payment-status <status>', 'only orders whose payment has this status').choices(paymentStatus.options),
     )
     .option('--on-hold', 'only orders that are on hold')
+    .option('--open-return', 'only orders with an open return')
     .option('--oldest', 'oldest first')
     .option('--limit <n>', 'maximum number of orders', wholeNumber, 50)
     .action((options: OrdersOptions) => listOrders(connect(), options));
@@ -38,12 +40,13 @@ export const addOrderCommands = (program: Command, connect: () => Session): void
 
 const listOrders = async (
   session: Session,
-  { user: userId, onHold, oldest, limit, ...filters }: OrdersOptions,
+  { user: userId, onHold, openReturn, oldest, limit, ...filters }: OrdersOptions,
 ): Promise<void> => {
   const query = {
     ...(userId === undefined ? { all: 'true' } : { userId }),
     ...filters,
     onHold: onHold && 'true',
+    returns: openReturn && ('open' as const),
     sort: oldest && ('oldest' as const),
   };
   const page = await session.client.list(orderOperations.listOrders, orderPage, query, limit);

@@ -34,6 +34,12 @@ describe('ordermill orders', () => {
     );
   });
 
+  it('lists the orders with an open return', async () => {
+    api.answerWith([200, { data: [], nextCursor: null }]);
+    await api.ordermill(['orders', '--open-return']);
+    expect(api.lines).to.deep.equal(['GET /api/orders?all=true&returns=open&limit=50']);
+  });
+
   it('lists the orders of one customer', async () => {
     api.answerWith([200, { data: [], nextCursor: null }]);
     expect((await api.ordermill(['orders', '--user', 'demo'])).stdout).to.equal('No orders.\n');

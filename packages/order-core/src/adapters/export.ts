@@ -4,6 +4,7 @@ import type { Cell, Table } from '@ordermill/service-kit';
 import type { PaymentSummaries } from '../application/ports.js';
 import { holdReasonOf, type Order } from '../domain/order.js';
 import type { PaymentSummary } from '../domain/payment.js';
+import { parcelsOf } from '../domain/pieces.js';
 import { signedPriceOf } from '../domain/pricing.js';
 
 type Column = (order: Order, payment: PaymentSummary | undefined) => Cell;
@@ -51,16 +52,24 @@ const columns: Readonly<Record<string, Column>> = {
   items: ({ items }) => items.map((item) => `${item.quantity} × ${item.name} (${signedPriceOf(item)})`).join(' | '),
 };
 
+/** These columns follow `day`, so that scripts find every older column in its place. */
+const laterColumns: Readonly<Record<string, Column>> = {
+  trackingNumbers: (order) =>
+    parcelsOf(order)
+      .flatMap(({ shipment }) => shipment?.trackingNumber ?? [])
+      .join(' | '),
+};
+
 type Row = Readonly<Parameters<Column>>;
 
-/** With a time zone, the table ends with the local day of each order. */
+/** With a time zone, the table also has the local day of each order. */
 export const orderTable = (
   pages: AsyncIterable<readonly Order[]>,
   summaries: PaymentSummaries,
   timeZone: string | undefined,
 ): Table<Row> => {
   const dayOf = timeZone === undefined ? undefined : dayIn(timeZone);
-  const all: typeof columns = dayOf ? { ...columns, day: ({ createdAt }) => dayOf(createdAt) } : columns;
+  const all: typeof columns = { ...columns, ...(dayOf && { day: ({ createdAt }) => dayOf(createdAt) }), ...laterColumns };
   return {
     name: 'orders',
     columns: Object.fromEntries(Object.entries(all).map(([heading, column]) => [heading, (row: Row) => column(...row)])),

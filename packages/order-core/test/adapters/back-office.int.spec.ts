@@ -179,7 +179,7 @@ describe('The back office of orders', () => {
     expect(rows.map((row) => columns['unpaidInvoice']?.(row))).to.deep.equal(
       ['100.00', '95.00', '0.00', '0.00', '0.00'].map((amount) => ({ amount })),
     );
-    expect(Object.keys(columns).at(-1)).to.equal('day');
+    expect(Object.keys(columns).slice(-3)).to.deep.equal(['items', 'day', 'trackingNumbers']);
     expect(columns['day']?.([{ ...open, createdAt: '2026-11-21T10:00:00.000Z' }, undefined])).to.equal('2026-11-22');
   });
 
@@ -400,6 +400,59 @@ describe('The back office of orders', () => {
       for (const search of ['second 2', 'partri', `Order #${partly.slice(-8)}`])
         expect(await found({ search, fulfilment: 'partial' }), search).to.deep.equal([partly]);
       expect(toResponse(await stored(recalled), undefined).parcels).to.have.length(1);
+    });
+
+    it('finds and exports a corrected tracking number in place of the old one', async () => {
+      const orderId = await place([paid], { items });
+      for (const trackingNumber of ['FIRST-1', null, 'WRONG-3']) await sendOne(orderId, trackingNumber);
+      const order = await get(FulfilOrder).changeTracking({ ...byAdmin(orderId), number: 3, trackingNumber: ' RIGHT-3 ' });
+      expect(await stored(orderId)).to.deep.equal(order);
+      expect([await found({ search: 'right 3' }), await found({ search: 'wrong 3' })]).to.deep.equal([[orderId], []]);
+      const { columns } = orderTable(Readable.from([]), get(PaymentSummaries), undefined);
+      const cells = ['trackingNumber', 'trackingNumbers'].map((heading) => columns[heading]?.([order, undefined]));
+      expect(cells).to.deep.equal(['FIRST-1', 'FIRST-1 | RIGHT-3']);
+    });
+
+    it('lists the orders with an open return, with every other filter and in pages', async () => {
+      const userId = 'returns';
+      const withReturn = async (name: string): Promise<string> => {
+        const orderId = await place([paid], { items, userId, shippingAddress: { ...address, name } });
+        await sendOne(orderId);
+        await get(ManageOrder).openReturn({ ...byAdmin(orderId), lines });
+        return orderId;
+      };
+      const first = await withReturn('Rita Returner');
+      const received = await withReturn('Rita Returner');
+      const reopened = await withReturn('Otto Other');
+      await place([paid], { items, userId });
+      await get(ManageOrder).receiveReturn({ ...byAdmin(received), number: 1 });
+      await get(ManageOrder).cancelReturn({ ...byAdmin(reopened), number: 1 });
+      await get(ManageOrder).openReturn({ ...byAdmin(reopened), lines });
+      await get(ManageOrder).hold(byAdmin(reopened));
+      await warehouse.sendParcel(first, 'depot', {});
+      await warehouse.deliver(first, 'depot');
+
+      const cases: readonly (readonly [Partial<OrderListQuery>, readonly string[]])[] = [
+        [{}, [reopened, first]],
+        [{ sort: 'oldest' }, [first, reopened]],
+        [{ status: 'delivered' }, [first]],
+        [{ fulfilment: 'partial' }, [reopened]],
+        [{ fulfilment: 'complete' }, [first]],
+        [{ onHold: true }, [reopened]],
+        [{ paymentStatus: 'refunded' }, []],
+        [{ number: first.slice(-8) }, [first]],
+        [{ search: 'retu' }, [first]],
+        [{ search: userId }, [reopened, first]],
+        [{ search: `Order #${reopened.slice(-8)}` }, [reopened]],
+        [{ search: first.toUpperCase() }, [first]],
+        [{ search: received }, []],
+        [{ search: '?' }, []],
+      ];
+      for (const [filters, expected] of cases)
+        expect(await found({ returns: 'open', ...filters }, userId), JSON.stringify(filters)).to.deep.equal(expected);
+      expect(await found({ returns: 'open' }, 'nobody')).to.deep.equal([]);
+      const { nextCursor } = await get(ReadOrders).list({ returns: 'open', limit: 1 });
+      expect(await found({ returns: 'open', cursor: nextCursor ?? '' }, userId)).to.deep.equal([first]);
     });
 
     it('holds the rest after a lost dispute, and cancels it when no money remains', async () => {

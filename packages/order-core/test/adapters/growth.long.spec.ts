@@ -20,17 +20,25 @@ const generate = (from: number, to: number): string => `
     from generate_series(${from}, ${to}) n),
   stored as (
     insert into orders (id, user_id, amount, currency, description, items, status, payment_mode, discount, created_at, updated_at, version,
-      customer, shipment, disputes, partly_sent)
+      customer, shipment, disputes, partly_sent, returns)
     select id, 'user-' || n / 3, 10, 'EUR', '', '[]', status, 'auto', 0, at, at, 1,
       jsonb_build_object('name', name, 'email', n || '@example.org'), jsonb_build_object('trackingNumber', 'PX' || n),
-      case when n <= 300 and n % 4 = 0 then '{"du": "open"}'::jsonb end, nullif(status = 'sent', false) from made)
+      case when n <= 300 and n % 4 = 0 then '{"du": "open"}'::jsonb end, nullif(status = 'sent', false),
+      case when n <= 300 and n % 13 = 0 then '[{"status": "open"}]'::jsonb when n % 9 = 0 then '[{"status": "received"}]' end from made)
   insert into eventing.event_log (stream, id, type, schema_version, subject, time, data, metadata, internal)
   select 'timeline-' || id, type || n, type, 1, id, at, jsonb_build_object('amount', '10.00', 'refundId', 'r', 'reference', 'pi_' || n, 'decision', '{}'::jsonb),
     '{"sequence": "1"}', true
   from made, unnest(array['payment.confirmed', 'payment.refunded']) type where type = 'payment.confirmed' or (n <= 300 and n % 11 = 0)`;
 
 const choices: readonly (readonly Partial<OrderListQuery>[])[] = [
-  [{}, { status: 'confirmed' }, { status: 'delivered' }, { fulfilment: 'partial' }],
+  [
+    {},
+    { status: 'confirmed' },
+    { status: 'delivered' },
+    { fulfilment: 'partial' },
+    { returns: 'open' },
+    { returns: 'open', status: 'delivered' },
+  ],
   [{}, { paymentStatus: 'confirmed' }, { paymentStatus: 'refunded' }],
   [{}, { onHold: true }, { onHold: false }],
   [{}, { sort: 'oldest' }, { createdFrom: '2026-01-01T02:00:00Z', createdTo: '2026-01-01T04:00:00Z' }],
@@ -44,6 +52,7 @@ const choices: readonly (readonly Partial<OrderListQuery>[])[] = [
 const combinations = choices.reduce((all, next) => all.flatMap((query) => next.map((choice) => ({ ...query, ...choice }))));
 
 const literalOf = (value: unknown): string => {
+  if (value === null) return 'null';
   if (Array.isArray(value)) return `array[${value.map(literalOf).join()}]::text[]`;
   return pg.escapeLiteral(value instanceof Date ? value.toISOString() : String(value));
 };

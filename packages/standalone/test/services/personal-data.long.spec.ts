@@ -289,6 +289,7 @@ describe("Personal data in a merchant's shop", () => {
     const lines = [{ line: 0, quantity: 1 }];
     await post(`/api/orders/${id}/cancellations`, { lines, refund: 0, note: 'Zoelie agreed.' });
     await post(`/api/orders/${id}/parcels`, { trackingNumber: 'Zoelie-0' });
+    await post(`/api/orders/${id}/parcels/1/tracking`, { carrier: 'Zoelie Post', trackingNumber: 'Zoelie-00' });
     await post(`/api/orders/${id}/send`, { trackingNumber: 'Zoelie-1', trackingUrl: 'https://example.org/Zoelie-1' });
     await post(`/api/orders/${id}/deliver`);
     await post(`/api/orders/${id}/returns`, { lines, reason: '"Zoelie" has {two} \\' }, key);
