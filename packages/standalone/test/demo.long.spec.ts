@@ -37,8 +37,8 @@ describe('The demo', () => {
       PAYMENT_GATEWAY: 'custom',
       NODE_ENV: ' Production',
     };
-    for (const [name, value] of Object.entries(settings)) {
-      const { exited, stderr } = startDemo({ [name]: value });
+    const starts = Object.entries(settings).map(([name, value]) => ({ name, ...startDemo({ [name]: value }) }));
+    for (const { name, exited, stderr } of starts) {
       expect(await exited).to.equal(1);
       expect(stderr()).to.contain(`Unset ${name}`);
     }

@@ -219,6 +219,7 @@ describe('The shop after an update', () => {
       'items[0].sent': 1,
       'items[0].cancelled': 1,
     });
+    expect((await shop.call('/api/orders?all=true&returns=open')).body.data).to.have.length(1);
     for (const change of ['parcels', 'parcels/1/deliver', 'parcels/2/deliver', 'returns/1/receive'])
       expect((await shop.call(`${split}/${change}`, {})).status, change).to.be.below(300);
     const finished = { status: 'delivered', 'items[0].sent': 2, 'items[0].returned': 1, 'payment.refunded': '138.00' };
