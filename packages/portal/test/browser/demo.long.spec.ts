@@ -117,6 +117,7 @@ for (const look of looks)
       await openTab(page, 'Today');
       for (const title of workPanels) await countIn(page, title).getByText('0', { exact: true }).waitFor();
       await page.getByText('Show the days as a table').click();
+      await page.evaluate(() => window.scrollTo(0, 0));
       await judge(page, 'demo-today-cleared', look);
 
       const today = new Intl.DateTimeFormat('sv', { timeZone }).format();
@@ -222,7 +223,7 @@ for (const look of looks)
 
       await admin().call(`/api/orders/${original.id}/returns`, { lines: [{ line: 1, quantity: 1 }] });
       await openTab(page, 'Orders');
-      await page.getByLabel('Status').selectOption('Open return');
+      await page.getByRole('combobox', { name: 'Status' }).selectOption('Open return');
       await page.getByRole('row', { name: orderName(replacement) }).waitFor({ state: 'hidden' });
       await page.getByRole('row', { name: orderName(original) }).waitFor();
     });

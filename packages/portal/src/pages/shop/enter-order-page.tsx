@@ -119,7 +119,7 @@ const OrderForm = ({ start }: { readonly start: OrderEntry }): ReactNode => {
         <Group align="flex-start">
           <Stack flex="1 1 340px" miw={0}>
             <CustomerFields {...part} />
-            <DetailFields {...part} />
+            {entry.replaces === undefined && <DetailFields {...part} />}
           </Stack>
           <Box flex="1 1 340px" miw={0}>
             <AddressFields {...part} />
@@ -224,16 +224,17 @@ const AddressFields = ({ entry: { shippingAddress }, change, errorAt }: PartProp
   </Panel>
 );
 
-const descriptionField: Field<'description'> = { name: 'description', label: 'Description', description: 'Printed on the slip.' };
-
-const referenceField: Field<'reference'> = { name: 'reference', label: 'Reference', description: 'Your own order number.' };
+const detailFields: readonly Field<'reference' | 'description'>[] = [
+  { name: 'reference', label: 'Reference', description: 'Your own order number.' },
+  { name: 'description', label: 'Description', description: 'Printed on the slip.' },
+];
 
 const DetailFields = ({ entry, change, errorAt }: PartProps): ReactNode => (
   <Panel title="Details">
     <Group gap="sm" align="flex-start">
-      <Fields<'reference' | 'description'>
+      <Fields
         prefix=""
-        fields={entry.replaces === undefined ? [referenceField, descriptionField] : [descriptionField]}
+        fields={detailFields}
         values={entry}
         errorAt={errorAt}
         onChange={(name, text) => change({ [name]: text })}

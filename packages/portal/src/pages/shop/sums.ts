@@ -27,7 +27,7 @@ export const sumDays = (totals: readonly PaymentTotal[], currency: string): Sums
   return { payments: sum('payments'), refunds: sum('refunds'), chargebacks: sum('chargebacks'), net: sum('net') };
 };
 
-/** A replica of 0.3.0 answers without `ledger`. What its figures leave unexplained is nearly always a chargeback. */
+/** A replica of 0.3.0 answers without `ledger`. Its `refunded` includes a part of the chargebacks, and the rest is what `net` lacks. */
 const splitNet = ({ ledger, received, refunded, net, currency }: PaymentTotal): Sums => {
   if (ledger) return { ...ledger, net };
   const chargebacks = signedSum([net, `-${received}`, refunded], currency);

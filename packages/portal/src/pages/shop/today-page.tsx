@@ -38,20 +38,29 @@ export const TodayPage = (): ReactNode => {
         }
       />
       <EmptyShopNotice />
-      <Box
-        mb="md"
-        style={{ display: 'grid', gridTemplateColumns: 'repeat(auto-fit, minmax(min(100%, 24rem), 1fr))', gap: '1rem' }}
-      >
+      <Row minWidth="19rem">
         <ToSend />
         <Held now={now} />
         <Returns />
+      </Row>
+      <Row minWidth="24rem">
         <Cases kind="refund" title="Open refunds" none="No refund waits for you." />
         <Cases kind="dispute" title="Open disputes" none="No payment is disputed." />
-      </Box>
+      </Row>
       <TotalsPanel now={now} />
     </>
   );
 };
+
+/** Panels side by side, as far as they fit. */
+const Row = ({ minWidth, children }: { readonly minWidth: string; readonly children: ReactNode }): ReactNode => (
+  <Box
+    mb="md"
+    style={{ display: 'grid', gridTemplateColumns: `repeat(auto-fit, minmax(min(100%, ${minWidth}), 1fr))`, gap: '1rem' }}
+  >
+    {children}
+  </Box>
+);
 
 const Count = ({ count, hasMore }: { readonly count: number; readonly hasMore: boolean }): ReactNode => (
   <Text fz={28} lh={1} fw={700} {...(count === 0 && { c: 'dimmed' })}>
