@@ -31,7 +31,15 @@ export const parcelResponse = z.object({
   deliveredAt: timestamp.nullable(),
 });
 
-export const cancellationResponse = z.object({ number, lines, refund: decimal, createdAt: timestamp });
+const realRefund =
+  'What the customer really gets, which is less than was requested if the payment cannot cover it, and 0 if the refund was discarded.';
+
+export const cancellationResponse = z.object({
+  number,
+  lines,
+  refund: decimal.meta({ description: realRefund }),
+  createdAt: timestamp,
+});
 
 export const returnResponse = z.object({
   number,
@@ -39,7 +47,7 @@ export const returnResponse = z.object({
   lines: lines.meta({ description: 'The pieces that were announced.' }),
   received: lines.meta({ description: 'The pieces that arrived.' }),
   reason: textLike('Too small').nullable(),
-  refund: decimal.nullable().meta({ description: 'Null unless the return was received.' }),
+  refund: decimal.nullable().meta({ description: `${realRefund} Null unless the return was received.` }),
   openedAt: timestamp,
   closedAt: timestamp.nullable(),
 });

@@ -4,7 +4,7 @@ import { holdReasonOf, isOnHold, type Order, pendingApprovalsOf } from '../domai
 import type { PaymentSummary } from '../domain/payment.js';
 import { fulfilmentOf, parcelsOf } from '../domain/pieces.js';
 import { signedPriceOf } from '../domain/pricing.js';
-import { pricedLinesOf } from '../domain/refunds.js';
+import { pricedLinesOf, withRealRefunds } from '../domain/refunds.js';
 
 /** `hasNote` is null for callers who may not know. */
 export const toResponse = (
@@ -60,8 +60,7 @@ export const toResponse = (
     sentAt,
     deliveredAt,
   })),
-  cancellations: [...(order.cancellations ?? [])],
-  returns: [...(order.returns ?? [])],
+  ...withRealRefunds(order, payment),
   addressVersion: order.addressVersion ?? 1,
   itemsVersion: order.itemsVersion ?? 1,
   hasNote,

@@ -19,6 +19,13 @@ export type PaymentEvent = {
   [Type in SummarizedType]: { readonly type: Type; readonly sequence: number; readonly data: EventData<Type> };
 }[SummarizedType];
 
+export interface ItemRefund {
+  readonly reason: string;
+  /** Of the cancellation or return. Releases up to 0.3.0 did not publish it. */
+  readonly number: number | undefined;
+  readonly minor: number;
+}
+
 /** What the history of an order tells about its payment. */
 export interface PaymentSummary extends Readonly<OrderPayment> {
   /** Money that has moved. For an order on credit, both are zero until its invoice is paid. */
@@ -27,6 +34,8 @@ export interface PaymentSummary extends Readonly<OrderPayment> {
   readonly reference: string | null;
   /** Lost disputes that took a part of the order's money, each with the `sequence` of its end. */
   readonly lostDisputes: readonly { readonly disputeId: string; readonly paymentVersion: number }[];
+  /** What has become of the refunds for cancellations and returns, where the payment service has said so. A discarded one has the amount 0. */
+  readonly itemRefunds?: readonly ItemRefund[];
   /** True while `refunded` includes a lost dispute. */
   readonly hasLoss?: true;
   /** Whether the payment has changed in a way that does not change the version of the order. */
@@ -39,6 +48,7 @@ export const summarizePayment = (events: readonly PaymentEvent[], currency: stri
   // It never throws: one odd event must not break every list that has its order.
   const minorOf = (amount = '0'): number => Math.round(Number(amount) * 10 ** decimalsOf(currency));
   const refunds = new Map<string, number>();
+  const itemRefunds = new Map<string, ItemRefund>();
   const lostDisputes: PaymentSummary['lostDisputes'][number][] = [];
   let status: OrderPayment['status'] = 'pending';
   let confirmed: EventData<'payment.confirmed'> | undefined;
@@ -57,6 +67,15 @@ export const summarizePayment = (events: readonly PaymentEvent[], currency: stri
     if (('surplus' in data && data.surplus) || (data.currency ?? currency) !== currency) continue;
     const paysInvoice = type === 'payment.confirmed' && confirmed !== undefined;
     hasOwnChanges ||= paysInvoice || type === 'payment.voided' || type === 'payment.refunded' || type === 'payment.disputed';
+    if (type === 'payment.refund-failed') {
+      hasOwnChanges = true;
+      itemRefunds.delete(data.refundId);
+    }
+    const isSettled = type === 'payment.refunded' || (type === 'payment.refund-failed' && data.discarded);
+    if (isSettled && data.reason?.startsWith('items_')) {
+      const minor = type === 'payment.refunded' ? minorOf(data.amount) : 0;
+      itemRefunds.set(data.refundId, { reason: data.reason, number: data.number, minor });
+    }
     if (type === 'payment.confirmed') [status, confirmed] = ['confirmed', data];
     else if (type === 'payment.declined') status = 'declined';
     else if (type === 'payment.voided') status = 'voided';
@@ -65,6 +84,7 @@ export const summarizePayment = (events: readonly PaymentEvent[], currency: stri
     else if (type === 'payment.disputed') openDisputes.add(data.disputeId);
     else if (type === 'payment.dispute-closed') {
       openDisputes.delete(data.disputeId);
+      if (data.returned === data.amount) refunds.delete(data.disputeId);
       if (data.outcome === 'lost') lostDisputes.push({ disputeId: data.disputeId, paymentVersion: sequence });
       else if (refunds.has(data.disputeId)) {
         // A win after a loss brings the money back, but the status does not change back.
@@ -84,6 +104,7 @@ export const summarizePayment = (events: readonly PaymentEvent[], currency: stri
     moved: { received: ifMoved(received()), refunded: ifMoved(refunded) },
     reference: confirmed?.reference ?? null,
     lostDisputes,
+    ...(itemRefunds.size > 0 && { itemRefunds: [...itemRefunds.values()] }),
     ...(lostDisputes.some(({ disputeId }) => refunds.has(disputeId)) && { hasLoss: true }),
     hasOwnChanges,
   };

@@ -1,4 +1,4 @@
-import { type EventData, maximumAmount } from '@ordermill/contracts';
+import { type EventData, maximumAmount, type OrderProgress } from '@ordermill/contracts';
 import { defaultRefundOf, DomainError, formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
 import type { PaymentSummary } from './payment.js';
 import { type Line, linesOf, tally } from './pieces.js';
@@ -50,7 +50,8 @@ export const outcomeOf = (pieces: Lines, { refund = null, isPaid, isCovered = fa
   const { currency, cancellations = [], returns = [] } = order;
   const piecesOf = tally(pieces);
   const worth = sumOf(pricedLinesOf(order).map((line, index) => defaultRefundOf(line, piecesOf(index))));
-  const minor = refund === null ? worth : namedRefund(refund, currency);
+  // The payment service would reduce a larger refund too, but storefronts tell their customers what the event says.
+  const minor = refund === null ? worth : Math.min(namedRefund(refund, currency), chargeOf(order));
   if (minor > 0 && !isPaid)
     throw new DomainError(
       'conflict',
@@ -63,6 +64,42 @@ export const outcomeOf = (pieces: Lines, { refund = null, isPaid, isCovered = fa
     ...(isCovered && worth > minor && { covered: formatMoney({ minor: worth - minor, currency }) }),
     kept: formatMoney({ minor: Math.max(0, chargeOf(order) - earlier - minor), currency }),
     noGoodsLeft: leavesNoGoods(pieces, order),
+  };
+};
+
+/**
+ * The cancellations and returns of an order, each with the refund that the customer really gets. That is what the payment service has paid, or until
+ * then as much of the requested amount as the payment can still cover.
+ */
+export const withRealRefunds = (
+  order: Order,
+  payment: PaymentSummary | undefined,
+): Pick<OrderProgress, 'cancellations' | 'returns'> => {
+  const { currency, cancellations = [], returns = [] } = order;
+  if (cancellations.length + returns.length === 0) return { cancellations: [], returns: [] };
+  const settled = payment?.itemRefunds ?? [];
+  const minorOf = (amount: string | null | undefined): number => parseMoney(amount ?? 0, currency).minor;
+  const received =
+    payment?.status === 'confirmed' || payment?.status === 'refunded' ? minorOf(payment.moved.received) : chargeOf(order);
+  // Refunds of earlier releases do not say what they were for, so their money is shared out with what is left.
+  const unassigned = sumOf(settled.filter(({ number }) => number === undefined).map(({ minor }) => minor));
+  let available = Math.max(0, received - minorOf(payment?.moved.refunded)) + unassigned;
+
+  const requests = [
+    ...cancellations.map((part) => ({ part, reason: 'items_cancelled', time: part.createdAt })),
+    ...returns.map((part) => ({ part, reason: 'items_returned', time: part.closedAt ?? '' })),
+  ];
+  const amounts = new Map<object, string>();
+  for (const { part, reason } of requests.toSorted((a, b) => a.time.localeCompare(b.time))) {
+    if (part.refund === null) continue;
+    const known = settled.find((refund) => refund.reason === reason && refund.number === part.number);
+    const minor = known?.minor ?? Math.min(minorOf(part.refund), available);
+    if (!known) available -= minor;
+    amounts.set(part, formatMoney({ minor, currency }));
+  }
+  return {
+    cancellations: cancellations.map((part) => ({ ...part, refund: amounts.get(part) ?? part.refund })),
+    returns: returns.map((part) => ({ ...part, refund: amounts.get(part) ?? null })),
   };
 };
 

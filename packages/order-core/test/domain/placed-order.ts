@@ -1,5 +1,6 @@
 import { toResponse } from '../../src/application/response.js';
 import { decide, evolve, type Order, type OrderCommand, type OrderEvent, type OrderState } from '../../src/domain/order.js';
+import type { PaymentSummary } from '../../src/domain/payment.js';
 import { type PriceInput, priceOrder } from '../../src/domain/pricing.js';
 
 type WithoutOrigin<Command> = Command extends unknown ? Omit<Command, 'at' | 'actor'> : never;
@@ -26,7 +27,7 @@ export const placedOrder = (price: PriceInput, voucher = '0', approvers: readonl
     take,
     events,
     pay: (amount: string) => take({ type: 'confirm', paid: { amount, currency } }),
-    answer: () => toResponse(state as Order, undefined),
+    answer: (payment?: PaymentSummary) => toResponse(state as Order, payment),
   };
 };
 
