@@ -1,17 +1,23 @@
 import type { ServiceDatabase } from '@ordermill/console/internal';
 import type { PaymentCase } from '@ordermill/contracts';
-import type { KeyRefusal } from '@ordermill/payment-core/operations';
+import type { KeyRefusal, UnknownPayment } from '@ordermill/payment-core/operations';
 import { expect } from 'chai';
 import { paymentProblems } from '../src/shop/payment-problems.js';
 import { shopApplication } from '../src/shop/shop.js';
 
-const messagesOf = async (refusals: readonly KeyRefusal[], cases: readonly Partial<PaymentCase>[] = []): Promise<string> => {
+const messagesOf = async (
+  refusals: readonly KeyRefusal[],
+  cases: readonly Partial<PaymentCase>[] = [],
+  unknown: readonly UnknownPayment[] = [],
+): Promise<string> => {
   const common = { orderId: '01a1fcaa-8b52-7417-a60b-52b7150fb667', amount: '20.00', currency: 'EUR', reason: null, dueBy: null };
   const database = {
     service: 'payment',
     columnsOf: async () => ['disputes'],
-    query: async ({ text }: { readonly text: string }) =>
-      text.includes('gateway_refusals') ? refusals : cases.map((each) => ({ ...common, ...each })),
+    query: async ({ text }: { readonly text: string }) => {
+      if (text.includes('unknown_payments')) return unknown;
+      return text.includes('gateway_refusals') ? refusals : cases.map((each) => ({ ...common, ...each }));
+    },
   };
   return (await paymentProblems(database as unknown as ServiceDatabase)).map(({ message }) => message).join('\n');
 };
@@ -35,6 +41,20 @@ describe('The problems of payments', () => {
       expect(await messagesOf([], [{ kind: 'dispute', reason }]))
         .to.include('close the case')
         .and.not.include('Answer');
+  });
+
+  it('name money for an order that the shop does not have', async () => {
+    const money = { reference: 'pi_1', orderId: '01a1fcaa-8b52-7417-a60b-52b7150fb667', amount: '20.00', currency: 'EUR' };
+    expect(await messagesOf([], [], [money])).to.include('20.00 EUR for order #150FB667 (pi_1)');
+  });
+
+  it('ask neither to answer a dispute again nor to repeat a refund that the gateway holds', async () => {
+    expect(await messagesOf([], [{ kind: 'dispute', answered: true }]))
+      .to.include('is answered')
+      .and.not.include('Answer at');
+    expect(await messagesOf([], [{ kind: 'refund', reason: 'insufficient_funds', pending: true }]))
+      .to.include('Add funds')
+      .and.not.include('repeat');
   });
 
   it('give the deadline of a dispute, and say whether refunds wait', async () => {

@@ -12,6 +12,7 @@ import { SimulatedGateway1764000200001 } from './adapters/migrations/17640002000
 import { CheckoutsAndDisputes1764000200002 } from './adapters/migrations/1764000200002-checkouts-and-disputes.js';
 import { BackOffice1764000200003 } from './adapters/migrations/1764000200003-back-office.js';
 import { Ledger1764000200004 } from './adapters/migrations/1764000200004-ledger.js';
+import { Corrections1764000200005 } from './adapters/migrations/1764000200005-corrections.js';
 import {
   internalEvents,
   paymentStreams,
@@ -29,6 +30,7 @@ import { ConfirmPayment, PayByCard, ResolveAttempt } from './application/pay-by-
 import { PayOnPage, StartCheckout } from './application/pay-on-page.js';
 import { CreditRepository, PaymentGateway, PaymentQueries, PaymentRepository, RefundIds } from './application/ports.js';
 import { ReadPayments } from './application/read-payments.js';
+import { RecordSurplus } from './application/record-surplus.js';
 import { RefundItems } from './application/refund-items.js';
 import { RefundPayment, ResolveStoppedRefund } from './application/refund-payment.js';
 import { FreeCredit, PaymentSettings, RequestPayment } from './application/request-payment.js';
@@ -45,6 +47,7 @@ export const paymentModule = defineService({
     CheckoutsAndDisputes1764000200002,
     BackOffice1764000200003,
     Ledger1764000200004,
+    Corrections1764000200005,
   ],
 
   wire: (wiring, settings) => {
@@ -68,6 +71,7 @@ export const paymentModule = defineService({
     use(ResolveAttempt, PaymentRepository, CheckedGateway, Clock);
     use(RefundPayment, PaymentRepository, CheckedGateway, PostgresBackOffice, RefundIds, Clock, PostgresUnitOfWork);
     use(RefundItems, PaymentRepository, CheckedGateway, IdGenerator, Clock);
+    use(RecordSurplus, PaymentRepository, RefundIds, Clock);
     use(CloseCase, PaymentRepository, Clock);
     use(CarryOutRefunds, PaymentRepository, CheckedGateway, Clock);
     use(ResolveStoppedRefund, PaymentRepository, CarryOutRefunds, Clock);

@@ -1,20 +1,33 @@
 import type { ServiceDatabase } from '@ordermill/console/internal';
 import { endedDisputeCases, manualRefund, type PaymentCase, type SystemProblem, orderNumberOf } from '@ordermill/contracts';
-import { type KeyRefusal, listKeyRefusals, listOpenCases } from '@ordermill/payment-core/operations';
+import {
+  type KeyRefusal,
+  listKeyRefusals,
+  listOpenCases,
+  listUnknownPayments,
+  type UnknownPayment,
+} from '@ordermill/payment-core/operations';
 import { Gauge, register } from 'prom-client';
 
 const mostShown = 50;
 
-/** A refused key of Stripe, stopped refunds and open disputes, the most urgent first. */
+/** A refused key of Stripe, money without an order, stopped refunds and open disputes, the most urgent first. */
 export const paymentProblems = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
-  const [refusals, cases] = await Promise.all([listKeyRefusals(database), listOpenCases(database)]);
+  const [refusals, unknown, cases] = await Promise.all([
+    listKeyRefusals(database),
+    listUnknownPayments(database),
+    listOpenCases(database),
+  ]);
   const more = cases.length - mostShown;
   return [
     ...(refusals.length > 0 ? [{ code: 'gateway_key_refused', message: explainKey(refusals) }] : []),
+    ...(unknown.length > 0 ? [{ code: 'payment_without_order', message: explainUnknown(unknown) }] : []),
     ...cases.slice(0, mostShown).map((each) => ({
       code: each.kind === 'refund' ? 'refund_stopped' : 'dispute_open',
       orderId: each.orderId,
       message: explainCase(each),
+      // Only the bank can act on an answered dispute.
+      ...(each.answered && { severity: 'warning' as const }),
     })),
     ...(more > 0 ? [{ code: 'more_payments', message: `Further stopped refunds and open disputes: ${more}.` }] : []),
   ].map((problem): SystemProblem => ({ service: database.service, severity: 'error', ...problem }));
@@ -25,18 +38,38 @@ const explainKey = (refusals: readonly KeyRefusal[]): string =>
     ? 'Stripe refuses the key in STRIPE_SECRET_KEY, so no card is charged or refunded. Set a valid key, and restart the payment service.'
     : `Stripe does not let the key in STRIPE_SECRET_KEY ${refusals.map(({ request }) => request).join(', ')}. Add the permissions in Stripe's dashboard.`;
 
-const explainCase = ({ kind, orderId, amount, currency, reason, dueBy, refundable }: PaymentCase): string => {
+const maxUnknownShown = 10;
+
+const explainUnknown = (payments: readonly UnknownPayment[]): string => {
+  const shown = payments
+    .slice(0, maxUnknownShown)
+    .map(
+      ({ amount, currency, orderId, reference }) => `${amount} ${currency} for order #${orderNumberOf(orderId)} (${reference})`,
+    );
+  const more = payments.length > maxUnknownShown ? `, and ${payments.length - maxUnknownShown} more` : '';
+  return `Stripe has received money for orders that this shop does not have: ${shown.join(', ')}${more}. If an order was lost when a backup was restored, refund its payment in Stripe's dashboard.`;
+};
+
+const explainCase = (found: PaymentCase): string => {
+  const { kind, orderId, amount, currency, reason, dueBy, refundable, answered, pending } = found;
   const money = `${amount} ${currency} for order #${orderNumberOf(orderId)}`;
   const why = reason === null ? '' : ` (${reason})`;
   if (reason === endedDisputeCases.paidTwice)
-    return `The customer was paid ${money} twice: by a refund and by a chargeback. Settle it with the customer, and close the case on the page of the order.`;
+    return `The customer may have been paid ${money} twice: by a refund and by a chargeback. If both were for the same thing, settle it with the customer. Then close the case on the page of the order.`;
   if (reason === endedDisputeCases.wonAfterLoss)
     return `A lost dispute was won later, so the customer may be owed ${money}. On the page of the order, refund it or close the case.`;
   if (kind === 'dispute') {
+    if (answered) return `The payment of ${money} is disputed${why}. The dispute is answered, and the bank is reviewing it.`;
     const deadline = dueBy === null ? '' : ` by ${dueBy.slice(0, 16).replace('T', ' ')} UTC`;
     const effect = refundable ? '. Refunds are still sent' : ', and no refund starts';
     return `The payment of ${money} is disputed${why}. Answer at the payment gateway${deadline}. Until then the order is not sent${effect}.`;
   }
+  if (pending)
+    return reason === 'insufficient_funds'
+      ? `The payment gateway holds the refund of ${money}, because your balance there is too low. Add funds, and it pays the refund.`
+      : `The payment gateway holds the refund of ${money}${why}. Look at the refund in its dashboard.`;
+  if (reason === 'charged_back')
+    return `The refund of ${money} has stopped, because a lost dispute may have paid for the same thing. On the page of the order, discard or repeat it.`;
   return reason === manualRefund
     ? `The refund of ${money} waits for you: the order was paid outside the payment gateway. Return the money, and record that on the page of the order.`
     : `The refund of ${money} has stopped${why}. On the page of the order, repeat it or record that it was paid in another way.`;
@@ -47,7 +80,7 @@ const measured = new Set<ServiceDatabase>();
 register.registerMetric(
   new Gauge({
     name: 'ordermill_payment_cases',
-    help: 'Stopped refunds and open disputes, by kind: refund or dispute',
+    help: 'Stopped or held refunds and unanswered disputes, by kind: refund or dispute',
     labelNames: ['kind'],
     registers: [],
     async collect() {
@@ -55,7 +88,8 @@ register.registerMetric(
       const cases = await Promise.all([...measured].map(listOpenCases)).catch(() => undefined);
       this.reset();
       if (cases?.length)
-        for (const kind of ['refund', 'dispute']) this.set({ kind }, cases.flat().filter((each) => each.kind === kind).length);
+        for (const kind of ['refund', 'dispute'])
+          this.set({ kind }, cases.flat().filter((each) => each.kind === kind && !each.answered).length);
     },
   }),
 );

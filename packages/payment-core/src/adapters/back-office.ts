@@ -10,6 +10,8 @@ import { gatewayIdSql, readOpenCases } from './operations.js';
 export interface AdminDetails {
   readonly gatewayId: string | null;
   readonly notes: readonly RefundNote[];
+  /** Who asked for each refund, by its id. It lacks the refunds that the service started by itself. */
+  readonly requestedBy: Readonly<Record<string, string>>;
 }
 
 /**
@@ -25,12 +27,21 @@ export class PostgresBackOffice extends RefundNotes {
     return this.unitOfWork.run(async (transaction) => transaction.write(insertNotes, [{ orderId, ...note }]));
   }
 
+  /** Stores the shop's reference of an order for the ledger, in the current transaction. It may be personal, so no event of a payment repeats it. */
+  addOrderReference(orderId: string, reference: string): Promise<void> {
+    return this.unitOfWork.run(async (transaction) => transaction.write(insertOrderReferences, [{ orderId, reference }]));
+  }
+
   /** By order id. */
   async detailsOf(orderIds: readonly string[]): Promise<ReadonlyMap<string, AdminDetails>> {
     const rows = await this.unitOfWork.database.query<AdminDetails & { readonly orderId: string }>({
       text: `select order_id::text as "orderId", ${gatewayIdSql} as "gatewayId",
                (select coalesce(jsonb_agg(jsonb_build_object('refundId', refund_id, 'note', note, 'notedBy', noted_by)), '[]')
-                from refund_notes where refund_notes.order_id = payments.order_id) as notes
+                from refund_notes where refund_notes.order_id = payments.order_id) as notes,
+               (select coalesce(jsonb_object_agg(id, actor) filter (where actor <> 'payment'), '{}') from (
+                  select distinct on (1) data ->> 'refundId' as id, metadata ->> 'actor' as actor from eventing.event_log
+                  where stream = 'payment-' || payments.order_id and type in ('payment.refund-requested', 'payment.refunded')
+                  order by 1, version) first_events) as "requestedBy"
              from unnest($1::uuid[]) as payments (order_id)`,
       values: [orderIds],
     });
@@ -58,3 +69,7 @@ export class PostgresBackOffice extends RefundNotes {
 const insertNotes = (rows: string): string => `
   insert into refund_notes (order_id, refund_id, note, noted_by) select "orderId", "refundId", note, "notedBy"
   from jsonb_to_recordset(${rows}) as row ("orderId" uuid, "refundId" text, note text, "notedBy" text)`;
+
+const insertOrderReferences = (rows: string): string => `
+  insert into order_references (order_id, reference) select "orderId", reference
+  from jsonb_to_recordset(${rows}) as row ("orderId" uuid, reference text) on conflict do nothing`;

@@ -117,9 +117,14 @@ const chargeOutcome = z.discriminatedUnion(
   statusError('captured or declined'),
 );
 
+const pendingReason = filledText.nullish();
+
 const refundOutcome = z.discriminatedUnion(
   'status',
-  [z.object({ status: z.literal(['succeeded', 'pending']) }), z.object({ status: z.literal('failed'), code: text })],
+  [
+    z.object({ status: z.literal(['succeeded', 'pending']), pendingReason }),
+    z.object({ status: z.literal('failed'), code: text }),
+  ],
   statusError('succeeded, pending or failed'),
 );
 
@@ -136,6 +141,7 @@ const reportedRefund = z.object(
     status: z.enum(['pending', 'succeeded', 'failed'], 'must be pending, succeeded or failed'),
     request: refundRequest.nullable().default(null),
     code: text.nullish(),
+    pendingReason,
   },
   anObject,
 );
@@ -148,6 +154,7 @@ const reportedDispute = z.object(
     reason: text,
     refundable: flag.default(false),
     withdrawn: flag.default(false),
+    answered: flag.optional(),
     dueBy: z.iso.datetime({ offset: true, error: 'must be an ISO 8601 time with a time zone, or null' }).nullable().default(null),
   },
   anObject,
@@ -162,6 +169,11 @@ const reportIn = (currency: string): z.ZodType<GatewayReport> => {
       error: 'must say why the refund failed',
     })
     .transform((each) => ({ ...each, code: each.code ?? '' }));
-  const dispute = reportedDispute.extend({ amount });
+  const dispute = reportedDispute
+    .extend({ amount, returned: amount.nullish() })
+    .refine((each) => Number(each.returned ?? 0) <= Number(each.amount), {
+      path: ['returned'],
+      error: 'must not be more than the amount',
+    });
   return z.object({ refunds: z.array(refund, 'must be an array'), disputes: z.array(dispute, 'must be an array') }, anObject);
 };

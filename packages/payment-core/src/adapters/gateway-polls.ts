@@ -1,26 +1,40 @@
 import type { FiredTimer, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import type { Clock } from '@ordermill/kernel';
 import { payableForMs } from '../domain/checkout.js';
-import { isDisputed, type PaymentState, type StoredPayment } from '../domain/payment.js';
-import { failures } from '../domain/reconcile.js';
+import { failures, hasChargeback, type PaymentState, type StoredPayment } from '../domain/payment.js';
 
 /** When to ask the gateway again; undefined if nothing is in progress. */
 type NextRead = (payment: StoredPayment, now: Date) => Date | undefined;
 
-const pauseMs = { newPage: 15_000, oldPage: 600_000, refund: 600_000, dispute: 3_600_000 };
+/** Most changes come soon after the start, so a pause is a quarter of the age of what is read, within these limits. Gateways ration reads. */
+const pauseMs = {
+  page: { shortest: 15_000, longest: 600_000 },
+  refund: { shortest: 600_000, longest: 86_400_000 },
+  dispute: { shortest: 3_600_000, longest: 86_400_000 },
+};
 
-/** Most customers pay in the first minutes, so the pauses grow with the age of the page. */
+const pauseFor = (kind: keyof typeof pauseMs, startedAt: string, now: Date): number => {
+  const ageMs = now.getTime() - Date.parse(startedAt);
+  return Math.min(Math.max(ageMs / 4, pauseMs[kind].shortest), pauseMs[kind].longest);
+};
+
 export const nextPageRead: NextRead = (payment, now) => {
   if (!payment.checkout) return undefined;
-  const ageMs = now.getTime() - Date.parse(payment.checkout.startedAt);
-  const pause = Math.min(Math.max(ageMs / 4, pauseMs.newPage), pauseMs.oldPage, payableForMs(payment, now.getTime()));
+  const pause = Math.min(pauseFor('page', payment.checkout.startedAt, now), payableForMs(payment, now.getTime()));
   return new Date(now.getTime() + pause);
 };
 
 export const nextReportRead: NextRead = (payment, now) => {
-  if (isDisputed(payment)) return new Date(now.getTime() + pauseMs.dispute);
-  const isOpen = payment.refunds.some(({ status, failureReason }) => status === 'pending' || failureReason === failures.unknown);
-  return isOpen ? new Date(now.getTime() + pauseMs.refund) : undefined;
+  const disputes = (payment.disputes ?? []).filter(({ status }) => status === 'open');
+  const refunds = payment.refunds.filter(
+    ({ status, failureReason }) => status === 'pending' || failureReason === failures.unknown,
+  );
+  const pauses = [
+    ...disputes.map(({ createdAt }) => pauseFor('dispute', createdAt, now)),
+    // During a chargeback, refunds wait for its end.
+    ...(hasChargeback(payment) ? [] : refunds).map(({ createdAt }) => pauseFor('refund', createdAt, now)),
+  ];
+  return pauses.length > 0 ? new Date(now.getTime() + Math.min(...pauses)) : undefined;
 };
 
 /** Repeats the timers that read the gateway's state, because webhooks can be lost. A reading without news adds no event to the log. */

@@ -40,7 +40,7 @@ export const wireGateway = (
     value(Stripe, stripeClient(stripe));
     value(StripeWebhookSettings, { secret: stripe.webhookSecret });
     provide(PaymentGateway, StripeGateway, Stripe, Clock);
-    value(GatewayChoice, { setting: 'stripe', type: StripeGateway, adapters: stripeAdapters });
+    value(GatewayChoice, { setting: 'stripe', type: StripeGateway, adapters: (get) => stripeAdapters(get, stripe.secretKey) });
   } else if (gateway === 'custom') {
     provide(PaymentGateway, MissingGateway);
     value(GatewayChoice, { setting: gateway, type: MissingGateway, adapters: customAdapters });
@@ -64,8 +64,8 @@ export const gatewayAdapters = (get: Resolve): GatewayAdapters => {
   return choice.adapters(get);
 };
 
-const stripeAdapters = (get: Resolve): GatewayAdapters => {
-  const sweep = new StripeSweep(get(Stripe), get(Clock), eventHandler(get));
+const stripeAdapters = (get: Resolve, secretKey: string): GatewayAdapters => {
+  const sweep = new StripeSweep(get(Stripe), get(Database), secretKey, eventHandler(get));
   const keyWatch = new StripeKeyWatch(get(Stripe), get(Database), get(Clock));
   const background: Background = {
     start: (onError) => {

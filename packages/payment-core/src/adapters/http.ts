@@ -7,6 +7,7 @@ import {
   type Refund,
   type ShopSettings,
   stoppedRefundOperations,
+  surplusOperations,
 } from '@ordermill/contracts';
 import { DomainError, formatMoney, invalidField } from '@ordermill/kernel';
 import { hasRole, mount, idempotentId, requireAnyRole, type Resolve, sendTable } from '@ordermill/service-kit';
@@ -14,6 +15,7 @@ import { CloseCase } from '../application/close-case.js';
 import { ConfirmPayment, PayByCard } from '../application/pay-by-card.js';
 import { PayOnPage } from '../application/pay-on-page.js';
 import { ReadPayments } from '../application/read-payments.js';
+import { RecordSurplus } from '../application/record-surplus.js';
 import { type ChangedRefund, RefundPayment, ResolveStoppedRefund } from '../application/refund-payment.js';
 import { Card } from '../domain/card.js';
 import { hasChargeback, type Payment } from '../domain/payment.js';
@@ -27,7 +29,13 @@ export abstract class PaymentHttpSettings {
   abstract readonly trustsHost: boolean;
 }
 
-const operations = { ...paymentOperations, ...paymentReportOperations, ...checkoutOperations, ...stoppedRefundOperations };
+const operations = {
+  ...paymentOperations,
+  ...paymentReportOperations,
+  ...checkoutOperations,
+  ...stoppedRefundOperations,
+  ...surplusOperations,
+};
 
 export const paymentRoutes = (get: Resolve) => {
   const readPayments = get(ReadPayments);
@@ -37,12 +45,13 @@ export const paymentRoutes = (get: Resolve) => {
   const confirmPayment = get(ConfirmPayment);
   const refundPayment = get(RefundPayment);
   const resolveStoppedRefund = get(ResolveStoppedRefund);
+  const recordSurplus = get(RecordSurplus);
   const closeCase = get(CloseCase);
   const backOffice = get(PostgresBackOffice);
   const paymentForAdmin = async (payment: Payment): Promise<PaymentResponse> =>
     toResponse(payment, (await backOffice.detailsOf([payment.orderId])).get(payment.orderId));
   const refundForAdmin = async ({ payment, refund }: ChangedRefund): Promise<Refund> =>
-    toRefund(refund, payment, (await backOffice.detailsOf([payment.orderId])).get(payment.orderId)?.notes);
+    toRefund(refund, payment, (await backOffice.detailsOf([payment.orderId])).get(payment.orderId));
   return mount(operations, {
     getPaymentTotals: async ({ query }) => ({ data: await backOffice.totals(query) }),
 
@@ -95,8 +104,14 @@ export const paymentRoutes = (get: Resolve) => {
 
     refundPayment: async ({ params: { orderId }, body: { amount, note }, user: { userId } }) => {
       const { payment, refund } = await refundPayment.execute({ orderId, amount, note, requestedBy: userId });
-      return toRefund(refund, payment, note ? [{ refundId: refund.id, note, notedBy: userId }] : []);
+      const notes = note ? [{ refundId: refund.id, note, notedBy: userId }] : [];
+      return toRefund(refund, payment, { notes, requestedBy: { [refund.id]: userId } });
     },
+
+    recordSurplus: async ({ params, body, user }) =>
+      paymentForAdmin(await recordSurplus.record({ ...params, ...body, admin: user.userId })),
+
+    withdrawSurplus: async ({ params, user }) => paymentForAdmin(await recordSurplus.withdraw({ ...params, admin: user.userId })),
 
     retryRefund: async ({ params, user }) => refundForAdmin(await resolveStoppedRefund.retry({ ...params, admin: user.userId })),
 
@@ -108,26 +123,22 @@ export const paymentRoutes = (get: Resolve) => {
   });
 };
 
-/** `notes` are given only for admins. */
 const toRefund = (
-  { failureReason = null, surplus = null, ...refund }: Refund,
+  { failureReason = null, pendingReason = null, surplus = null, ...refund }: Refund,
   payment: Payment,
-  notes?: AdminDetails['notes'],
+  forAdmin?: Pick<AdminDetails, 'notes' | 'requestedBy'>,
 ): Refund => {
-  const { note = null, notedBy = null } = notes?.find(({ refundId }) => refundId === refund.id) ?? {};
   const waitsForDispute = refund.status === 'pending' && hasChargeback(payment);
-  return { ...refund, failureReason, surplus, waitsForDispute, ...(notes && { note, notedBy }) };
+  const forEveryone = { ...refund, failureReason, surplus, waitsForDispute };
+  if (!forAdmin) return forEveryone;
+  const { note = null, notedBy = null } = forAdmin.notes.find(({ refundId }) => refundId === refund.id) ?? {};
+  return { ...forEveryone, pendingReason, requestedBy: forAdmin.requestedBy[refund.id] ?? null, note, notedBy };
 };
 
-const toDispute = ({ id, amount, status, reason, refundable = false, dueBy = null, createdAt }: Dispute): Dispute => ({
-  id,
-  amount,
-  status,
-  reason,
-  refundable,
-  dueBy,
-  createdAt,
-});
+const toDispute = (dispute: Dispute): Dispute => {
+  const { id, amount, status, reason, refundable = false, dueBy = null, answered = false, returned = null, createdAt } = dispute;
+  return { id, amount, status, reason, refundable, dueBy, answered: answered && status === 'open', returned, createdAt };
+};
 
 /** Copies only these properties, because a stored payment has more. */
 const toResponse = (payment: Payment, forAdmin?: AdminDetails): PaymentResponse => {
@@ -140,7 +151,7 @@ const toResponse = (payment: Payment, forAdmin?: AdminDetails): PaymentResponse 
     reason,
     policy,
     attempts: [...attempts],
-    refunds: refunds.map((refund) => toRefund(refund, payment, forAdmin?.notes)),
+    refunds: refunds.map((refund) => toRefund(refund, payment, forAdmin)),
     disputes: (payment.disputes ?? []).map(toDispute),
     waived: payment.waived ?? formatMoney({ minor: 0, currency }),
     ...(forAdmin && { gatewayId: forAdmin.gatewayId }),

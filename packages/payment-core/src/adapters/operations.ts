@@ -28,6 +28,9 @@ export const paymentData: PersonalData = {
          version = version + (select coalesce(max(version), 0) from eventing.event_log where stream = 'credit-' || ${pseudonym})
        where stream = 'credit-' || ${userId}`,
       ...(hasNotes ? [`delete from ${notes}`] : []),
+      ...((await hasTable(database, 'order_references'))
+        ? [`delete from order_references where order_id = any(${orderIds}::text[]::uuid[])`]
+        : []),
       ...((await hasTable(database, 'simulated_checkouts'))
         ? [`update simulated_checkouts set return_url = 'erased' where order_id::text = any(${orderIds})`]
         : []),
@@ -67,42 +70,74 @@ export const listOpenCases = async (database: OperatedDatabase): Promise<readonl
   (await database.columnsOf('payments')).includes('disputes') ? readOpenCases(database) : [];
 
 /**
- * SQL: the amount and reason of the case that the dispute `item` is, if any. A lost dispute counts as a refund only up to the money that remained, so
- * the customer got the rest of it twice. That is computed here, so that it also finds the disputes that earlier releases recorded.
+ * SQL: the amount and reason of the case that the dispute `item` is, if any. The customer may have been paid twice in two ways:
+ *
+ * - `beyond_payment`: a lost dispute counts as a refund only up to the money that remained, so the customer got the rest of it twice. That is computed
+ *   here, so that it also finds the disputes that earlier releases recorded.
+ * - `overlap`: the charge had refunds when the dispute was lost, and the gateway did not return them. A refund that has failed since does not count.
  */
 const casesOfDispute = `
   select item ->> 'amount', item ->> 'reason' where item ->> 'status' = 'open'
   union all
-  select item ->> 'owed', '${endedDisputeCases.wonAfterLoss}' where item ->> 'status' = 'won' and item ? 'owed'
+  select item ->> 'owed', '${endedDisputeCases.wonAfterLoss}' where item ->> 'status' <> 'open' and item ? 'owed'
   union all
-  select twice::text, '${endedDisputeCases.paidTwice}' from (
-    select least(
-      (item ->> 'amount')::numeric - coalesce(sum((refund ->> 'amount')::numeric) filter (where refund -> 'id' = item -> 'id'), 0),
-      coalesce(sum((refund ->> 'amount')::numeric) filter (where refund -> 'id' <> item -> 'id'), 0)) as twice
-    from jsonb_array_elements(refunds) refund where refund ->> 'status' <> 'failed'
-  ) lost where item ->> 'status' = 'lost' and not item @> '{"caseClosedAs":"lost"}' and twice > 0`;
+  select greatest(beyond_payment, overlap)::text, '${endedDisputeCases.paidTwice}'
+  from (
+    select coalesce((item ->> 'returned')::numeric, 0) as returned,
+      coalesce((item ->> 'refundedBefore')::numeric, 0) as refunded_before,
+      coalesce(sum((refund ->> 'amount')::numeric) filter (where refund -> 'id' = item -> 'id'), 0) as loss,
+      coalesce(sum((refund ->> 'amount')::numeric) filter (where refund -> 'id' <> item -> 'id'), 0) as other_refunds
+    from jsonb_array_elements(refunds) refund where refund ->> 'status' <> 'failed' and refund ->> 'reason' <> 'not_due'
+  ) sums, lateral (
+    select least((item ->> 'amount')::numeric - returned - loss, other_refunds) as beyond_payment,
+      least((item ->> 'amount')::numeric, refunded_before, other_refunds) - returned as overlap
+  ) twice
+  where item ->> 'status' = 'lost' and not item @> '{"caseClosedAs":"lost"}' and greatest(beyond_payment, overlap) > 0`;
 
 /** As `listOpenCases`, for a database with all migrations. */
 export const readOpenCases = (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
   database.query<PaymentCase>({
-    // The two conditions on `payments` are those of partial indexes.
+    // The three conditions on `payments` are those of partial indexes.
     text: `select kind, item ->> 'id' as id, order_id::text as "orderId", found.amount,
-             coalesce(item #>> '{surplus,currency}', currency) as currency, why as reason, open ->> 'dueBy' as "dueBy",
+             coalesce(item #>> '{surplus,currency}', currency) as currency, why as reason,
+             case when not open @> '{"answered":true}' then open ->> 'dueBy' end as "dueBy",
+             coalesce(open @> '{"answered":true}', false) as answered, item ->> 'status' = 'pending' as pending,
              coalesce(open @> '{"refundable":true}', false) as refundable, item ->> 'createdAt' as "createdAt"
            from (
              select order_id, currency, refunds, disputes from payments
              where refunds @> '[{"status":"failed"}]' or disputes @> '[{"status":"open"}]'
              union
+             select order_id, currency, refunds, disputes from payments where refunds @> '[{"status":"pending"}]'
+             union
              select order_id, currency, refunds, disputes from payments where disputes <> '[]'
            ) payments, lateral (
-             select 'refund', item, null::jsonb, item ->> 'amount', item ->> 'failureReason'
-             from jsonb_array_elements(refunds) item where item ->> 'status' = 'failed'
+             select 'refund', item, null::jsonb, item ->> 'amount', coalesce(item ->> 'failureReason', item ->> 'pendingReason')
+             from jsonb_array_elements(refunds) item where item ->> 'status' = 'failed' or item ? 'pendingReason'
              union all
              select 'dispute', item, case when item ->> 'status' = 'open' then item end, amount, why
              from jsonb_array_elements(disputes) item, lateral (${casesOfDispute}) as own (amount, why)
            ) as found (kind, item, open, amount, why)
-           order by open ->> 'dueBy', item ->> 'createdAt', order_id`,
+           order by answered, "dueBy", item ->> 'createdAt', order_id`,
   });
+
+/** Money that Stripe has received for an order that this shop does not have. */
+export interface UnknownPayment {
+  /** Stripe's id of the payment. */
+  readonly reference: string;
+  readonly orderId: string;
+  /** What has not gone back yet. */
+  readonly amount: string;
+  readonly currency: string;
+}
+
+/** Those that were found in the last 30 days, oldest first. They end by themselves, because they may belong to another shop with the same account. */
+export const listUnknownPayments = async (database: OperatedDatabase): Promise<readonly UnknownPayment[]> =>
+  (await hasTable(database, 'unknown_payments'))
+    ? database.query<UnknownPayment>({
+        text: `select reference, order_id::text as "orderId", remaining::text as amount, currency from unknown_payments
+               where remaining > 0 and found_at > now() - interval '30 days' order by found_at, reference`,
+      })
+    : [];
 
 /** A kind of request that Stripe refuses because of the key. */
 export interface KeyRefusal {

@@ -9,6 +9,8 @@ export const timersAfter = (event: PaymentEvent, orderId: string, payment: Payme
   const subject = orderId;
   const expiry = `expiry-${orderId}`;
   const refundDue = (key: string, due: Date): TimerChange => ({ set: { key, type: 'payment.refund-due', subject, due } });
+  // The key contains the time, because this transaction may delete the timer that fires now.
+  const readNow = (): TimerChange => refundDue(`refund-${orderId}-${event.time}`, new Date(event.time));
   const expiryDue = (due: string): TimerChange => ({
     set: { key: expiry, type: 'payment.expiry-due', subject, due: new Date(due) },
   });
@@ -44,12 +46,13 @@ export const timersAfter = (event: PaymentEvent, orderId: string, payment: Payme
       return [{ cancel: expiry }, ...checkoutDue(`close-${orderId}`)];
     case 'payment.refund-requested':
       return event.data.manual ? [] : [refundDue(`refund-${event.data.refundId}`, new Date(event.time))];
-    // The key contains the time, because this transaction may delete the timer that fires now.
     case 'payment.refund-pending':
+      // A refund that the gateway holds needs no further request, and is polled already.
+      return event.data.pendingReason === undefined ? [readNow()] : [];
     case 'payment.refund-resized':
     case 'payment.disputed':
     case 'payment.dispute-closed':
-      return [refundDue(`refund-${orderId}-${event.time}`, new Date(event.time))];
+      return [readNow()];
     case 'payment.case-closed':
     case 'payment.checkout-opened':
     case 'payment.declined':
@@ -58,6 +61,7 @@ export const timersAfter = (event: PaymentEvent, orderId: string, payment: Payme
     case 'payment.refund-paid-elsewhere':
     case 'payment.refunded':
     case 'payment.reversed':
+    case 'payment.surplus-withdrawn':
       return [];
   }
 };

@@ -101,6 +101,13 @@ export const internalEvents = defineInternalEvents('/payment', {
     reference: z.string(),
     amount: z.string(),
     currency: z.string(),
+    manual: z.literal(true).exactOptional(),
+  }),
+  'payment.surplus-withdrawn': z.object({
+    refundId: z.string(),
+    reference: z.string(),
+    amount: z.string(),
+    currency: z.string(),
   }),
   'payment.refund-requested': z.object({
     refundId: z.string(),
@@ -108,8 +115,13 @@ export const internalEvents = defineInternalEvents('/payment', {
     reason: z.string(),
     surplus: z.object({ reference: z.string(), currency: z.string() }).exactOptional(),
     manual: z.literal(true).exactOptional(),
+    number: z.int().exactOptional(),
   }),
-  'payment.refund-pending': z.object({ refundId: z.string(), refusals: z.int().exactOptional() }),
+  'payment.refund-pending': z.object({
+    refundId: z.string(),
+    refusals: z.int().exactOptional(),
+    pendingReason: z.string().nullable().exactOptional(),
+  }),
   'payment.refund-resized': z.object({ refundId: z.string(), amount: z.string() }),
   'payment.refund-paid-elsewhere': z.object({ refundId: z.string(), reference: z.string() }),
   'payment.refund-claimed': z.object({

@@ -6,6 +6,7 @@ import { CarryOutRefunds } from '../application/carry-out-refunds.js';
 import { PayOnPage } from '../application/pay-on-page.js';
 import { RefundItems } from '../application/refund-items.js';
 import { FreeCredit, RequestPayment } from '../application/request-payment.js';
+import { PostgresBackOffice } from './back-office.js';
 import { GatewayPolls, nextPageRead, nextReportRead } from './gateway-polls.js';
 import { attemptOf } from './payment-timers.js';
 
@@ -14,9 +15,11 @@ export const paymentSubscriptions = (get: Resolve): Subscriptions<'payment'> => 
   const endPayment = get(EndPayment);
   const refundItems = get(RefundItems);
   const freeCredit = get(FreeCredit);
+  const backOffice = get(PostgresBackOffice);
   return {
     // An order with a voucher is charged when `order.discounted` states its discount.
     'order.created': async ({ subject, data }) => {
+      if (data.reference) await backOffice.addOrderReference(subject, data.reference);
       if (data.voucherCode === null) await requestPayment.execute({ orderId: subject, order: data });
     },
     'order.discounted': ({ subject, data }) => requestPayment.execute({ orderId: subject, order: data }),
@@ -25,7 +28,10 @@ export const paymentSubscriptions = (get: Resolve): Subscriptions<'payment'> => 
       refundItems.execute(subject, { reason: 'items_cancelled', number, amount: refund, covered }),
     'order.return-received': ({ subject, data: { number, refund, covered } }) =>
       refundItems.execute(subject, { reason: 'items_returned', number, amount: refund, covered }),
-    'payment.refunded': ({ subject, data }) => freeCredit.execute({ orderId: subject, refunded: data }),
+    'payment.refunded': async ({ subject, data }) => {
+      // A surplus never paid the order, so its refund does not lower the debt.
+      if (!data.surplus) await freeCredit.execute({ orderId: subject, refunded: data });
+    },
   };
 };
 

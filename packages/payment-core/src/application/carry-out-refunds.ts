@@ -1,6 +1,7 @@
 import type { Clock } from '@ordermill/kernel';
 import { decide } from '../domain/decide.js';
 import { hasChargeback, type PaymentState } from '../domain/payment.js';
+import { notePendingReason } from '../domain/refunds.js';
 import type { GatewayRefund, PaymentGateway, PaymentRepository } from './ports.js';
 import { recordReports } from './record-reports.js';
 
@@ -28,6 +29,12 @@ export class CarryOutRefunds {
       const at = this.clock.now().toISOString();
       if (outcome.status === 'succeeded')
         payment = await this.payments.change(orderId, (state) => decide({ type: 'refund-succeeded', refundId, at }, state));
+      if (outcome.status === 'pending') {
+        const metadata = { time: at, actor: 'payment' };
+        payment = await this.payments.change(orderId, (state) =>
+          state ? notePendingReason(state, refundId, outcome.pendingReason, metadata) : [],
+        );
+      }
       if (outcome.status === 'failed') {
         const { code } = outcome;
         await this.payments.change(orderId, (state) => decide({ type: 'refund-failed', refundId, refusals, code, at }, state));

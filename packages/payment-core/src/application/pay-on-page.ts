@@ -4,12 +4,12 @@ import { type PageState, payableForMs, recordPage, startCheckout } from '../doma
 import {
   type Checkout,
   conflict,
+  failures,
   type PaymentEvent,
   paymentNotFound,
   type PaymentState,
   type StoredPayment,
 } from '../domain/payment.js';
-import { failures } from '../domain/reconcile.js';
 import { commitWhenPayable } from './commit-when-payable.js';
 import { amountTooSmall, gatewayUnavailable, type PaymentGateway, type PaymentPages, type PaymentRepository } from './ports.js';
 import { recordReports } from './record-reports.js';

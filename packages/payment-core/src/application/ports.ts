@@ -136,8 +136,13 @@ export interface GatewayRefund {
   readonly currency: string;
 }
 
-/** A pending refund succeeds or fails later: request it again to find out. */
-export type RefundOutcome = { readonly status: 'succeeded' | 'pending' } | { readonly status: 'failed'; readonly code: string };
+/**
+ * A pending refund succeeds or fails later: request it again to find out. If the provider holds it until the merchant acts, `pendingReason` says why,
+ * such as `insufficient_funds`, and null says that this has ended.
+ */
+export type RefundOutcome =
+  | { readonly status: 'succeeded' | 'pending'; readonly pendingReason?: string | null | undefined }
+  | { readonly status: 'failed'; readonly code: string };
 
 /** Says that the outcome of a request is unknown. `cause` can be anything that was caught. It is logged, so it must not contain card data. */
 export const gatewayUnavailable = (cause?: unknown): DomainError =>

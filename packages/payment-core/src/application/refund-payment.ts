@@ -2,7 +2,7 @@ import { isPseudonym, orderIdParam, type Refund, refundBody, text } from '@order
 import { type Clock, DomainError, formatMoney, invalidField, parseInput, parseMoney } from '@ordermill/kernel';
 import { decide } from '../domain/decide.js';
 import type { EventMetadata, PaymentEvent } from '../domain/events.js';
-import { conflict, type Payment, paymentNotFound, type StoredPayment } from '../domain/payment.js';
+import { conflict, isOfManualSurplus, type Payment, paymentNotFound, type StoredPayment } from '../domain/payment.js';
 import { confirmRefund, discardRefund, refundOf, retryRefund } from '../domain/refunds.js';
 import type { CarryOutRefunds } from './carry-out-refunds.js';
 import type { PaymentGateway, PaymentRepository, RefundIds, RefundNotes, UnitOfWork } from './ports.js';
@@ -142,7 +142,9 @@ export class ResolveStoppedRefund {
   }
 
   /** Commits on its own, so that the news stay when the admin's request is refused. */
-  private async askGateway({ orderId }: StoppedRefundInput): Promise<void> {
+  private async askGateway({ orderId, refundId }: StoppedRefundInput): Promise<void> {
+    const payment = await this.payments.read(orderId);
+    if (payment && isOfManualSurplus(payment, refundId.toLowerCase())) return;
     await this.payments.commit(
       orderId,
       () => [],

@@ -14,6 +14,7 @@ import {
   type StoredPayment,
 } from './payment.js';
 import { refundRest } from './refunds.js';
+import { expectNoSurplus, plainReference } from './surplus.js';
 
 /** The gateway's final answer to an attempt. */
 export type ChargeOutcome =
@@ -65,7 +66,9 @@ export const receiveMoney = (
   const { orderId, userId, amount, currency, status } = payment;
   // The step cannot go without a reference, and an erased order takes none.
   const receipt = isPseudonym(userId) && late ? 'erased' : reference;
-  if (payment.receipt === receipt || payment.receipt === reference) return [];
+  const isKnown = payment.receipt !== null && [receipt, reference].map(plainReference).includes(plainReference(payment.receipt));
+  if (isKnown) return [];
+  expectNoSurplus(payment, reference);
   const decision = { policy: 'elsewhere', reason: `received elsewhere: ${receipt}`, seed: null };
   const data = { userId, amount, currency, decision, attemptId: null, reference: receipt };
   const confirmed = (): PaymentEvent => ({
@@ -75,7 +78,10 @@ export const receiveMoney = (
   });
   const wasLeftUnpaid = (status === 'voided' || status === 'declined') && !isFree(payment) && !payment.waived;
   if (!wasLeftUnpaid) {
-    if (!isOnCredit(payment)) expectPayable(payment);
+    if (isOnCredit(payment)) return [confirmed()];
+    if (status === 'confirmed' || status === 'refunded')
+      throw conflict('already_paid', 'The order is paid already. If further money has arrived, record it as a surplus.');
+    expectPayable(payment);
     return [confirmed()];
   }
   if (!late)
@@ -94,11 +100,15 @@ const waivedRest = (payment: StoredPayment, arrived: Receipt['amount']): { reado
   const due = leftOf(payment);
   const minor = due.minor - parseMoney(arrived, currency).minor;
   if (minor === 0) return {};
-  if (minor < 0) throw invalidField('amount', `must be at most the ${formatMoney(due)} ${currency} that are due`);
+  if (minor < 0)
+    throw invalidField(
+      'amount',
+      `must be at most the ${formatMoney(due)} ${currency} that are due. Record a wrong transfer as a surplus`,
+    );
   if (!isOnCredit(payment) || !claims)
     throw invalidField(
       'amount',
-      `must be ${formatMoney(due)} ${currency}: only an open invoice with cancelled or returned items can be settled with less`,
+      `must be ${formatMoney(due)} ${currency}: only an open invoice with cancelled or returned items can be settled with less. Record a wrong transfer as a surplus`,
     );
   return { waived: formatMoney({ minor, currency }) };
 };

@@ -8,6 +8,6 @@ export const closeCase = (payment: StoredPayment, disputeId: string, metadata: E
   if (!dispute) throw new DomainError('not-found', 'dispute_not_found', 'The payment has no dispute with this id.');
   if (dispute.status === 'open')
     throw conflict('payment_disputed', 'The dispute is still open. Answer it at the payment gateway, and wait for its end.');
-  const mayBeCase = dispute.status === 'won' ? dispute.owed !== undefined : dispute.caseClosedAs !== 'lost';
+  const mayBeCase = dispute.owed !== undefined || (dispute.status === 'lost' && dispute.caseClosedAs !== 'lost');
   return mayBeCase ? [{ type: 'payment.case-closed', ...metadata, data: { disputeId } }] : [];
 };

@@ -19,19 +19,39 @@ import { inMinorUnits, leftOf, type StoredDispute, type StoredPayment } from './
 
 /** A dispute opens, its terms change, or a lost one is appealed. */
 export const openDispute = (payment: StoredPayment, { time, data }: PaymentEventOf<'payment.disputed'>): StoredPayment => {
-  const { disputeId: id, amount, reason, refundable = false, dueBy = null, withdrawn } = data;
+  const { disputeId: id, amount, reason, refundable = false, dueBy = null, withdrawn, answered } = data;
   const known = findDispute(payment, id);
   const createdAt = known && known.status !== 'won' ? known.createdAt : time;
   const terms = { amount, reason, refundable, dueBy, ...(withdrawn !== undefined && { withdrawn }) };
   const others = (payment.disputes ?? []).filter((dispute) => dispute !== known);
-  return { ...payment, disputes: [...others, { ...known, id, status: 'open', ...terms, createdAt }] };
+  const { answered: _earlier, ...dispute }: StoredDispute = { ...known, id, status: 'open', ...terms, createdAt };
+  return { ...payment, disputes: [...others, answered ? { ...dispute, answered } : dispute] };
 };
 
-/** The bank keeps the money. The events before this one have added the loss to the refunds. */
+/** The bank keeps the money, except for what it has `returned`. The events before this one have put the loss among the refunds. */
 export const loseDispute = (payment: StoredPayment, { data }: PaymentEventOf<'payment.dispute-closed'>): StoredPayment => {
-  const isOfEarlierRelease = findDispute(payment, data.disputeId)?.withdrawn === undefined;
-  const lost = changeDispute(payment, data.disputeId, (dispute) => ({ ...dispute, status: 'lost' }));
-  return isOfEarlierRelease ? { ...lost, mayLackGoods: true } : lost;
+  const { disputeId, returned, refundedBefore, surplus } = data;
+  const known = findDispute(payment, disputeId);
+  let lost = changeDispute(payment, disputeId, ({ returned: _earlier, ...dispute }) => ({
+    ...dispute,
+    status: 'lost',
+    ...(returned !== undefined && { returned }),
+    ...(refundedBefore !== undefined && { refundedBefore }),
+  }));
+  const isOfEarlierRelease = known?.withdrawn === undefined;
+  if (isOfEarlierRelease) lost = { ...lost, mayLackGoods: true };
+  if (surplus) return lost;
+  // Money that comes back for what had been refunded does not make the loss smaller, so nothing more is left.
+  const regained = Math.min(inMinorUnits(payment, returned) - inMinorUnits(payment, known?.returned), leftOf(payment).minor);
+  return regained > 0 ? regainPart(lost, disputeId, regained) : lost;
+};
+
+/** A part of a loss comes back, while the dispute stays lost. The refunds that this part replaced are now owed. */
+const regainPart = (payment: StoredPayment, disputeId: string, regained: number): StoredPayment => {
+  const replaced = payment.displaced ?? 0;
+  const owedBefore = inMinorUnits(payment, findDispute(payment, disputeId)?.owed);
+  const owed = owedBefore + (mayHaveNoGoods(payment) ? regained : Math.min(replaced, regained));
+  return { ...setOwed(payment, disputeId, owed), displaced: Math.max(0, replaced - regained) };
 };
 
 /** The merchant keeps the money, or gets it back if the dispute had been lost. */
@@ -39,19 +59,31 @@ export const winDispute = (payment: StoredPayment, { data }: PaymentEventOf<'pay
   const { disputeId } = data;
   const loss = payment.refunds.find(({ id }) => id === disputeId);
   const refunds = payment.refunds.filter((refund) => refund !== loss);
-  const won = changeDispute({ ...payment, refunds }, disputeId, (dispute) => ({ ...dispute, status: 'won' }));
+  const won = changeDispute({ ...payment, refunds }, disputeId, ({ returned: _part, ...dispute }) => ({
+    ...dispute,
+    status: 'won',
+  }));
   if (!loss || loss.surplus) return won;
-  return regainLoss(won, disputeId, inMinorUnits(payment, loss.amount), leftOf(payment).minor);
+  const known = findDispute(payment, disputeId);
+  const owedForPart = known?.returned ? inMinorUnits(payment, known.owed) : 0;
+  return regainLoss(won, disputeId, inMinorUnits(payment, loss.amount), leftOf(payment).minor, owedForPart);
 };
 
 /** A late win brings `regained` minor units back, on top of the `left` that the merchant still had. The refunds that they replaced are now owed. */
-const regainLoss = (payment: StoredPayment, disputeId: string, regained: number, left: number): StoredPayment => {
+const regainLoss = (
+  payment: StoredPayment,
+  disputeId: string,
+  regained: number,
+  left: number,
+  owedForPart: number,
+): StoredPayment => {
   const replaced = payment.displaced ?? 0;
-  const owed = mayHaveNoGoods(payment) ? left + regained : Math.min(replaced, regained);
+  const claimed = Math.min(replaced, regained);
+  const owed = mayHaveNoGoods(payment) ? left + regained : owedForPart + claimed;
   return {
     ...(owed > 0 ? setOwed(payment, disputeId, owed) : payment),
     displaced: Math.max(0, replaced - regained),
-    lateWin: { disputeId, unclaimed: Math.max(0, regained - owed) },
+    lateWin: { disputeId, unclaimed: mayHaveNoGoods(payment) ? 0 : regained - claimed },
     ...(payment.status === 'refunded' && { staysRefunded: true }),
   };
 };

@@ -20,8 +20,10 @@ interface InternalData {
   'payment.checkout-requested': { checkoutId: string; returnUrl: string; expiresAt: string; label?: OrderLabel };
   'payment.checkout-opened': { pageId: string; url: string };
   'payment.checkout-closed': { checkoutId: string; reason: string };
-  /** The gateway received money that does not pay the order. */
-  'payment.surplus-received': { attemptId: string; reference: string; amount: string; currency: string };
+  /** Money arrived that does not pay the order. `attemptId` is also the id of its refund. `manual`: an admin recorded it, and the gateway does not know it. */
+  'payment.surplus-received': { attemptId: string; reference: string; amount: string; currency: string; manual?: true };
+  /** The surplus that an admin recorded with this refund never arrived. */
+  'payment.surplus-withdrawn': { refundId: string; reference: string; amount: string; currency: string };
   /** `manual`: the gateway never had the money, so the refund waits for an admin. */
   'payment.refund-requested': {
     refundId: string;
@@ -29,9 +31,10 @@ interface InternalData {
     reason: string;
     surplus?: NonNullable<Refund['surplus']>;
     manual?: true;
+    number?: number;
   };
-  /** A refund goes on. `refusals` replaces the count that is part of its idempotency key. */
-  'payment.refund-pending': { refundId: string; refusals?: number };
+  /** A refund goes on. `refusals` replaces the count that is part of its idempotency key. With `pendingReason`, the gateway has the refund already. */
+  'payment.refund-pending': { refundId: string; refusals?: number; pendingReason?: string | null };
   /** An amount of zero removes the refund: its money went back in another way, or an admin discarded it. */
   'payment.refund-resized': { refundId: string; amount: string };
   'payment.refund-paid-elsewhere': { refundId: string; reference: string };

@@ -66,6 +66,8 @@ const apply = (payment: StoredPayment, event: PaymentEvent): StoredPayment => {
       return receivePayment(payment, event);
     case 'payment.surplus-received':
       return receiveSurplus(payment, event);
+    case 'payment.surplus-withdrawn':
+      return removeSurplus(payment, event);
     case 'payment.declined': {
       const { policy, reason } = event.data.decision;
       return { ...payment, status: 'declined', policy, reason, attempts: addDecidedAttempt(payment, event) };
@@ -128,13 +130,20 @@ const receivePayment = (payment: StoredPayment, event: PaymentEventOf<'payment.c
 
 /** Money arrives that does not pay the order. */
 const receiveSurplus = (payment: StoredPayment, { data }: PaymentEventOf<'payment.surplus-received'>): StoredPayment => {
-  const { attemptId, ...capture } = data;
+  const { attemptId, manual, ...capture } = data;
+  if (manual) return { ...payment, manualSurpluses: { ...payment.manualSurpluses, [attemptId]: 'recorded' } };
   return {
     ...payment,
     surpluses: [...(payment.surpluses ?? []), capture],
     attempts: settleAttempt(payment, attemptId, 'succeeded', 'the card was charged'),
   };
 };
+
+const removeSurplus = (payment: StoredPayment, { data }: PaymentEventOf<'payment.surplus-withdrawn'>): StoredPayment => ({
+  ...payment,
+  manualSurpluses: { ...payment.manualSurpluses, [data.refundId]: 'withdrawn' },
+  refunds: payment.refunds.filter(({ id }) => id !== data.refundId),
+});
 
 /** Adds an attempt without a card: a policy decided, an admin received the money, or the customer used a payment page. */
 const addDecidedAttempt = (

@@ -65,8 +65,10 @@ export interface StoredPayment extends Payment, DisputeHistory {
   readonly checkout?: Checkout | null;
   /** How many payment pages were requested. */
   readonly checkouts?: number;
-  /** Money that did not pay the order: a second payment, or a wrong amount. */
+  /** Money at the gateway that did not pay the order: a second payment, or a wrong amount. */
   readonly surpluses?: readonly Capture[];
+  /** The refunds of surpluses that an admin recorded, by id. The gateway knows nothing of that money. */
+  readonly manualSurpluses?: Readonly<Record<string, 'recorded' | 'withdrawn'>>;
   /** The cancellations and returns that have asked for their refund. */
   readonly claims?: readonly { readonly reason: string; readonly number: number; readonly amount: string }[];
 }
@@ -74,8 +76,10 @@ export interface StoredPayment extends Payment, DisputeHistory {
 export interface StoredDispute extends Dispute {
   /** Whether the gateway has taken the money. Releases up to 0.2.0 did not record it. */
   readonly withdrawn?: boolean;
-  /** What the customer is still owed since this dispute was won after a loss. While it is set, the dispute is a case. */
+  /** What the customer is still owed since this dispute was won, or partly won, after a loss. While it is set, the dispute is a case. */
   readonly owed?: string;
+  /** What had been refunded of the same charge when the dispute was first lost. Releases up to 0.3.0 did not record it. */
+  readonly refundedBefore?: string;
   /** The status that the dispute had when an admin closed its case. */
   readonly caseClosedAs?: Dispute['status'];
 }
@@ -127,6 +131,18 @@ export const labelOf = ({ orderId, email }: StoredPayment): OrderLabel => ({
   ...(email !== undefined && { email }),
 });
 
+/** Reasons of failed refunds that have a meaning here. */
+export const failures = {
+  /** The refund goes on after the dispute. */
+  disputed: 'charge_disputed',
+  /** The gateway may still pay the refund. */
+  unknown: 'outcome_unknown',
+  /** Other money went back first, which may have been meant to replace this refund. */
+  reduced: 'amount_reduced',
+  /** A dispute was lost while the refund waited, and may have paid for the same thing. */
+  chargedBack: 'charged_back',
+} as const;
+
 /** Undefined until the service receives the order or its cancellation. */
 export type PaymentState = StoredPayment | undefined;
 
@@ -165,3 +181,6 @@ export const sumOf = (refunds: readonly Pick<Refund, 'amount'>[], currency: stri
 /** An amount in the currency of the payment, in minor units. A missing amount is 0. */
 export const inMinorUnits = ({ currency }: Charge, amount: string | null | undefined): number =>
   parseMoney(amount ?? 0, currency).minor;
+
+export const isOfManualSurplus = ({ manualSurpluses = {} }: StoredPayment, refundId: string): boolean =>
+  Object.hasOwn(manualSurpluses, refundId);

@@ -2,19 +2,18 @@ import type { EventData, Refund } from '@ordermill/contracts';
 import { formatMoney, parseMoney } from '@ordermill/kernel';
 import type { EventMetadata, PaymentEvent } from './events.js';
 import { after } from './evolve.js';
-import { type Capture, hasChargeback, type StoredDispute, type StoredPayment, sumOf } from './payment.js';
-import { goesThroughGateway, isOwed, isReversed, refunded, refundOf, reversed, stopped } from './refunds.js';
+import {
+  type Capture,
+  failures,
+  hasChargeback,
+  isForItems,
+  isOfManualSurplus,
+  type StoredDispute,
+  type StoredPayment,
+  sumOf,
+} from './payment.js';
+import { goesThroughGateway, isOwed, isReversed, notePendingReason, refunded, refundOf, reversed, stopped } from './refunds.js';
 import { type GatewayReport, refusalsBefore, type ReportedDispute, type ReportedRefund, withAssumedRefunds } from './report.js';
-
-/** Reasons of failed refunds that have a meaning here. */
-export const failures = {
-  /** The refund goes on after the dispute. */
-  disputed: 'charge_disputed',
-  /** The gateway may still pay the refund. */
-  unknown: 'outcome_unknown',
-  /** Other money went back first, which may have been meant to replace this refund. */
-  reduced: 'amount_reduced',
-} as const;
 
 /** The events that make a payment agree with the gateway. The same report again yields none. */
 export const reconcile = (
@@ -42,20 +41,33 @@ class Reconciliation {
     const wasReversed = isReversed(this.payment);
     const { disputes } = this.report;
     for (const dispute of disputes) if (dispute.status === 'won') this.winBack(dispute);
-    const changed = disputes.filter(({ id, status }) => this.known(id)?.status !== status);
+    const changed = disputes.filter((dispute) => this.hasNewOutcome(dispute));
+    const firstLosses = changed.filter((dispute) => this.isFirstLoss(dispute));
     for (const dispute of disputes) if (dispute.status === 'open' || changed.includes(dispute)) this.openDispute(dispute);
     this.addForeignRefunds();
     for (const refund of this.refunds()) this.followRefund(refund);
     // A loss still counts during its appeal.
     for (const dispute of disputes) if (dispute.status === 'lost' || this.lossOf(dispute)) this.countAsRefunded(dispute);
-    this.reduceUnpaidRefunds();
+    this.reduceUnpaidRefunds(firstLosses.length > 0);
+    for (const dispute of firstLosses) this.stopWaitingRefunds(dispute);
     for (const refund of this.refunds()) if (this.waitsForDispute(refund)) this.resume(refund);
     if (!wasReversed && isReversed(this.payment)) {
       const reason = changed.some(({ status }) => status === 'lost') ? 'dispute_lost' : 'refunded_at_gateway';
       this.add(reversed(this.payment, reason, this.metadata));
     }
-    for (const dispute of changed) this.closeDispute(dispute);
+    for (const dispute of changed) this.closeDispute(dispute, firstLosses.includes(dispute));
     return this.events;
+  }
+
+  /** The gateway can return a part of a lost dispute some time after it has closed the dispute. */
+  private hasNewOutcome(dispute: ReportedDispute): boolean {
+    const known = this.known(dispute.id);
+    if (known?.status !== dispute.status) return true;
+    return dispute.status === 'lost' && this.returnedOf(dispute) !== this.minor({ amount: known.returned ?? '0' });
+  }
+
+  private isFirstLoss(dispute: ReportedDispute): boolean {
+    return dispute.status === 'lost' && this.known(dispute.id)?.status !== 'lost' && !this.lossOf(dispute);
   }
 
   /** A win after a loss brings the money back, so the loss no longer counts as a refund. A surplus payment then goes back to the customer. */
@@ -68,20 +80,42 @@ class Reconciliation {
     if (loss.surplus) this.addRefund(`${dispute.id}-won`, loss.amount, 'dispute_won');
   }
 
-  /** An open dispute is announced again when its terms change, as when an inquiry becomes a chargeback, and so is the appeal of a lost one. */
+  /** An open dispute is announced again when its terms change, as when it is answered or an inquiry becomes a chargeback, and so is the appeal of a lost one. */
   private openDispute(dispute: ReportedDispute): void {
     const { id, status, reason, refundable = false, dueBy = null, withdrawn = false } = dispute;
+    const answered = status === 'open' && (dispute.answered ?? false);
     const known = this.known(id);
     const isNewEnd = status !== 'open' && (known?.status === 'open' || known?.status === 'lost');
-    const hasSameTerms = known?.refundable === refundable && known.dueBy === dueBy && (known.withdrawn ?? false) === withdrawn;
+    const hasSameTerms =
+      known?.refundable === refundable &&
+      known.dueBy === dueBy &&
+      (known.withdrawn ?? false) === withdrawn &&
+      (known.answered ?? false) === answered;
     if (isNewEnd || (known?.status === 'open' && hasSameTerms)) return;
-    const data = { ...this.dataOf(dispute), reason, refundable, withdrawn, ...(dueBy !== null && { dueBy }) };
+    const data = {
+      ...this.dataOf(dispute),
+      reason,
+      refundable,
+      withdrawn,
+      ...(dueBy !== null && { dueBy }),
+      ...(answered && { answered }),
+      // The merchant keeps that part during an appeal.
+      ...(known?.returned && { returned: known.returned }),
+    };
     this.add({ type: 'payment.disputed', ...this.metadata, data });
   }
 
-  private closeDispute(dispute: ReportedDispute): void {
+  private closeDispute(dispute: ReportedDispute, isFirstLoss = false): void {
     if (dispute.status === 'open') return;
-    const data = { ...this.dataOf(dispute), outcome: dispute.status, reversed: isReversed(this.payment) };
+    const returned = dispute.status === 'lost' ? this.returnedOf(dispute) : 0;
+    const refundedBefore = isFirstLoss ? this.refundedBeside(dispute) : 0;
+    const data = {
+      ...this.dataOf(dispute),
+      outcome: dispute.status,
+      reversed: isReversed(this.payment),
+      ...(returned > 0 && { returned: this.format(returned) }),
+      ...(refundedBefore > 0 && { refundedBefore: this.format(refundedBefore) }),
+    };
     this.add({ type: 'payment.dispute-closed', ...this.metadata, data });
   }
 
@@ -101,6 +135,7 @@ class Reconciliation {
       const refusals = refusalsBefore(live, refundId);
       if (live.status === 'pending' && status !== 'succeeded' && (status === 'failed' || refusals !== this.refusalsOf(refund)))
         this.resume(refund, refusals);
+      for (const event of notePendingReason(this.payment, refundId, live.pendingReason, this.metadata)) this.add(event);
       return;
     }
     // A refund that an admin has repeated ignores its earlier failures.
@@ -112,18 +147,28 @@ class Reconciliation {
 
   /** A bank can dispute the whole charge after a partial refund, so a dispute counts only up to the money that remains. */
   private countAsRefunded(dispute: ReportedDispute): void {
-    const { currency } = this.capture;
-    const others = this.refunds().filter((refund) => refund.id !== dispute.id && this.movesMoney(refund));
-    const minor = Math.min(this.minor(dispute), this.minor(this.capture) - sumOf(others, currency).minor);
+    const taken = this.minor(dispute) - this.returnedOf(dispute);
+    const minor = Math.min(taken, this.minor(this.capture) - this.refundedBeside(dispute));
     const counted = this.lossOf(dispute);
     if (counted) return this.resize(counted, Math.max(0, minor));
     if (minor <= 0) return;
-    this.addRefund(dispute.id, formatMoney({ minor, currency }), 'dispute_lost');
+    this.addRefund(dispute.id, this.format(minor), 'dispute_lost');
     this.succeed(dispute.id);
   }
 
+  /**
+   * The customer may have disputed the very thing that a waiting refund is for, so an admin decides whether it is still due. The refund goes on if all
+   * money is owed anyway, or if the gateway has returned enough to pay it.
+   */
+  private stopWaitingRefunds(dispute: ReportedDispute): void {
+    const waiting = this.refunds().filter((refund) => this.isWaiting(refund) && !isOwed(this.payment, refund));
+    const allRefunds = this.refundedBeside(dispute) + sumOf(waiting, this.capture.currency).minor;
+    if (allRefunds <= this.returnedOf(dispute)) return;
+    for (const refund of waiting) this.stop(refund, failures.chargedBack);
+  }
+
   /** Refunds never ask for more than the gateway still has. Stopped ones give way first, then the newest. */
-  private reduceUnpaidRefunds(): void {
+  private reduceUnpaidRefunds(isAfterLoss: boolean): void {
     const stoppedLast = this.refunds().toSorted((a, b) => Number(a.status === 'failed') - Number(b.status === 'failed'));
     for (const refund of stoppedLast.toReversed()) {
       const excess = sumOf(this.refunds(), this.capture.currency).minor - this.minor(this.capture);
@@ -131,15 +176,15 @@ class Reconciliation {
       if (this.movesMoney(refund)) continue;
       const rest = Math.max(0, this.minor(refund) - excess);
       this.resize(refund, rest);
-      if (rest > 0) this.resumeOrStop(refund);
+      if (rest > 0) this.resumeOrStop(refund, isAfterLoss && isForItems(refund) ? failures.chargedBack : failures.reduced);
     }
   }
 
   /** The rest of a partial refund waits for an admin: sending it would return the whole charge. */
-  private resumeOrStop(refund: Refund): void {
+  private resumeOrStop(refund: Refund, code: string): void {
     const { status, reason, surplus, failureReason } = refund;
     if (!isOwed(this.payment, refund)) {
-      if (status === 'pending' || failureReason === failures.disputed) this.stop(refund, failures.reduced);
+      if (this.isWaiting(refund)) this.stop(refund, code);
       return;
     }
     const wasRefused = status === 'failed' && failureReason !== failures.unknown && this.answersTo(refund).length === 0;
@@ -152,6 +197,23 @@ class Reconciliation {
   private waitsForDispute(refund: Refund): boolean {
     const mayRepeat = hasChargeback(this.payment) || this.refusalsOf(refund) <= this.report.disputes.length;
     return refund.failureReason === failures.disputed && mayRepeat;
+  }
+
+  /** Whether a refund has not reached the gateway, and would be sent without an admin. */
+  private isWaiting(refund: Refund): boolean {
+    return (refund.status === 'pending' || refund.failureReason === failures.disputed) && !this.movesMoney(refund);
+  }
+
+  /** The money of this charge that has left, or is leaving, in other ways than by this dispute. */
+  private refundedBeside(dispute: ReportedDispute): number {
+    const others = this.refunds().filter((refund) => refund.id !== dispute.id && this.movesMoney(refund));
+    return sumOf(others, this.capture.currency).minor;
+  }
+
+  /** The part of a lost dispute that the merchant got back. During an appeal it stays what it was at the loss. */
+  private returnedOf(dispute: ReportedDispute): number {
+    const returned = dispute.status === 'lost' ? dispute.returned : this.known(dispute.id)?.returned;
+    return Math.min(this.minor({ amount: returned ?? '0' }), this.minor(dispute));
   }
 
   /** Whether the money of a refund has left, or is leaving. */
@@ -177,7 +239,8 @@ class Reconciliation {
   /** The refunds of this charge. */
   private refunds(): readonly Refund[] {
     const { refunds, reference } = this.payment;
-    return refunds.filter(({ surplus }) => (surplus?.reference ?? reference) === this.capture.reference);
+    const atGateway = refunds.filter(({ id }) => !isOfManualSurplus(this.payment, id));
+    return atGateway.filter(({ surplus }) => (surplus?.reference ?? reference) === this.capture.reference);
   }
 
   private addRefund(refundId: string, amount: string, reason: string): void {
@@ -188,7 +251,7 @@ class Reconciliation {
 
   private resize(refund: Refund, minor: number): void {
     if (minor === this.minor(refund)) return;
-    const amount = formatMoney({ minor, currency: this.capture.currency });
+    const amount = this.format(minor);
     this.add({ type: 'payment.refund-resized', ...this.metadata, data: { refundId: refund.id, amount } });
     // Other services know only the published amount.
     if (refund.status === 'succeeded' && minor > 0) this.succeed(refund.id);
@@ -233,6 +296,10 @@ class Reconciliation {
       disputeId,
       ...(reference !== this.payment.reference && { surplus: true }),
     };
+  }
+
+  private format(minor: number): string {
+    return formatMoney({ minor, currency: this.capture.currency });
   }
 
   private minor({ amount }: { readonly amount: string }): number {

@@ -1,8 +1,18 @@
 // How the events of refunds change a payment. `refunds.ts` and `reconcile.ts` decide which of these events happen.
 import { manualRefund, type Refund } from '@ordermill/contracts';
-import { keepsRefundedStatus, noteCancellation, payWhatIsOwed, replaceByChargeback } from './disputes.js';
+import { keepsRefundedStatus, lossOf, noteCancellation, payWhatIsOwed, replaceByChargeback } from './disputes.js';
 import type { PaymentEventOf } from './events.js';
-import { inMinorUnits, isAllWaived, isForItems, leftOf, receivedOf, type StoredPayment, sumOf } from './payment.js';
+import {
+  failures,
+  inMinorUnits,
+  isAllWaived,
+  isForItems,
+  isOfManualSurplus,
+  leftOf,
+  receivedOf,
+  type StoredPayment,
+  sumOf,
+} from './payment.js';
 
 /** The order asks for the refund of some pieces. A chargeback may have paid for the part that the payment can no longer cover. */
 export const claimRefund = (payment: StoredPayment, { data }: PaymentEventOf<'payment.refund-claimed'>): StoredPayment => {
@@ -25,8 +35,9 @@ export const openRefund = (payment: StoredPayment, { time, data }: PaymentEventO
 };
 
 export const resumeRefund = (payment: StoredPayment, { data }: PaymentEventOf<'payment.refund-pending'>): StoredPayment => {
-  const { refundId, refusals = payment.refusals[refundId] ?? 0 } = data;
-  return countRefusals(setState(payment, refundId, { status: 'pending' }), refundId, refusals);
+  const { refundId, refusals = payment.refusals[refundId] ?? 0, pendingReason } = data;
+  const state: RefundState = { status: 'pending', ...(pendingReason && { pendingReason }) };
+  return countRefusals(setState(payment, refundId, state), refundId, refusals);
 };
 
 /** The gateway refuses a refund, or its money comes back from the bank. The customer is still owed it. */
@@ -38,10 +49,12 @@ export const stopRefund = (payment: StoredPayment, { data }: PaymentEventOf<'pay
 
 /** Money reaches the customer. A refund that needs no gateway has no earlier event. */
 export const payRefund = (payment: StoredPayment, { time, data }: PaymentEventOf<'payment.refunded'>): StoredPayment => {
-  const { refundId: id, amount, reason } = data;
+  const { refundId: id, amount, reason, number } = data;
+  // Such money says nothing about the payment, which may even be free or unpaid.
+  if (isOfManualSurplus(payment, id)) return setState(payment, id, { status: 'succeeded' });
   if (payment.refunds.some((refund) => refund.id === id))
     return updateStatus(setState(payment, id, { status: 'succeeded' }), reason);
-  const refund: Refund = { id, amount, status: 'succeeded', reason, createdAt: time };
+  const refund: Refund = { id, amount, status: 'succeeded', reason, ...(number !== undefined && { number }), createdAt: time };
   return updateStatus({ ...payment, refunds: [...payment.refunds, refund] }, reason);
 };
 
@@ -56,13 +69,18 @@ export const resizeRefund = (
     .map((refund) => (refund.id === refundId ? { ...refund, amount } : refund))
     .filter((refund) => Number(refund.amount) > 0);
   const resized = updateStatus({ ...payment, refunds });
-  if (!before || !isStillDue(before, actor)) return resized;
+  if (!before || !isStillDue(payment, before, actor)) return resized;
   return replaceByChargeback(resized, inMinorUnits(payment, before.amount) - inMinorUnits(payment, amount));
 };
 
-/** Whether the customer keeps their claim to what `actor` takes off a refund. An admin who discards a refund no longer wants to pay it. */
-const isStillDue = ({ surplus, reason }: Refund, actor: string): boolean =>
-  !surplus && reason !== 'dispute_lost' && actor === 'payment';
+/**
+ * Whether the customer keeps their claim to what `actor` takes off a refund. An admin who discards a refund no longer wants to pay it, unless they
+ * discard it because a chargeback has paid it.
+ */
+const isStillDue = (payment: StoredPayment, { surplus, reason, failureReason }: Refund, actor: string): boolean => {
+  if (surplus || reason === 'dispute_lost') return false;
+  return actor === 'payment' || (failureReason === failures.chargedBack && lossOf(payment) !== undefined);
+};
 
 /** An admin has paid the refund in another way, so the gateway has nothing more to do with it. */
 export const leaveGateway = (
@@ -85,12 +103,12 @@ const isAllPaidBack = (payment: StoredPayment): boolean => {
   return !isAllWaived(payment) && sumOf(paid, payment.currency).minor >= receivedOf(payment).minor;
 };
 
-type RefundState = Pick<Refund, 'status' | 'failureReason'>;
+type RefundState = Pick<Refund, 'status' | 'failureReason' | 'pendingReason'>;
 
 const setState = (payment: StoredPayment, refundId: string, state: RefundState): StoredPayment => ({
   ...payment,
   refunds: payment.refunds.map((refund) => {
-    const { failureReason: _earlier, ...rest } = refund;
+    const { failureReason: _failure, pendingReason: _pending, ...rest } = refund;
     return refund.id === refundId ? { ...rest, ...state } : refund;
   }),
 });

@@ -1,14 +1,16 @@
-import { isPseudonym, manualRefund, type Refund } from '@ordermill/contracts';
+import { type EventData, isPseudonym, manualRefund, type Refund } from '@ordermill/contracts';
 import { compareMoney, DomainError, formatMoney, type Money, parseMoney } from '@ordermill/kernel';
 import { hasSettledEarlierLoss, isCancellationKnown, lossOf, wasWonAfterLoss } from './disputes.js';
-import type { EventMetadata, PaymentEvent } from './events.js';
+import type { EventMetadata, PaymentEvent, PaymentEventOf } from './events.js';
 import { after } from './evolve.js';
 import {
   type Charge,
   conflict,
+  failures,
   isAllWaived,
   isDisputed,
   isForItems,
+  isOfManualSurplus,
   isOnCredit,
   leftOf,
   type StoredPayment,
@@ -127,15 +129,27 @@ export const refundRest = (payment: StoredPayment, request: RefundRequest, metad
  */
 const startRefund = (
   { userId, currency, reference, receipt }: StoredPayment,
-  { refundId, reason }: RefundRequest,
+  { refundId, reason, number }: RefundRequest & { readonly number?: number },
   money: Money,
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
-  const amount = formatMoney(money);
-  if (reference !== null) return [{ type: 'payment.refund-requested', ...metadata, data: { refundId, amount, reason } }];
+  const refund = { refundId, amount: formatMoney(money), reason, ...(number !== undefined && { number }) };
+  if (reference !== null) return [{ type: 'payment.refund-requested', ...metadata, data: refund }];
   return receipt !== null && (reason === 'order_cancelled' || isForItems({ reason }))
-    ? [{ type: 'payment.refund-requested', ...metadata, data: { refundId, amount, reason, manual: true } }]
-    : [{ type: 'payment.refunded', ...metadata, data: { userId, currency, refundId, amount, reason } }];
+    ? [{ type: 'payment.refund-requested', ...metadata, data: { ...refund, manual: true } }]
+    : [{ type: 'payment.refunded', ...metadata, data: { userId, currency, ...refund } }];
+};
+
+/** Records why the gateway holds a pending refund, or with null that it no longer does. Undefined means that the gateway does not say. */
+export const notePendingReason = (
+  { refunds }: StoredPayment,
+  refundId: string,
+  pendingReason: string | null | undefined,
+  metadata: EventMetadata,
+): readonly PaymentEvent[] => {
+  const refund = refunds.find(({ id, status }) => id === refundId && status === 'pending');
+  if (!refund || pendingReason === undefined || pendingReason === (refund.pendingReason ?? null)) return [];
+  return [{ type: 'payment.refund-pending', ...metadata, data: { refundId, pendingReason } }];
 };
 
 /** Sends a stopped refund to the gateway again. Throws DomainError if the gateway never had the money. */
@@ -159,7 +173,7 @@ export const confirmRefund = (
   const refund = refundOf(payment, refundId);
   if (!goesThroughGateway(payment, refund)) return [];
   expectStopped(refund);
-  if (isDisputed(payment))
+  if (isDisputed(payment) && !isOfManualSurplus(payment, refund.id))
     throw conflict(
       'payment_disputed',
       'The payment is disputed, so the bank may return this money. Wait until the dispute ends.',
@@ -177,6 +191,11 @@ export const confirmRefund = (
 export const discardRefund = (payment: StoredPayment, refundId: string, metadata: EventMetadata): readonly PaymentEvent[] => {
   const refund = refundOf(payment, refundId);
   expectStopped(refund);
+  if (isOfManualSurplus(payment, refund.id))
+    throw conflict(
+      'refund_owed',
+      'The customer is owed this surplus. Return it yourself, and record the refund as paid. If it never arrived, withdraw the surplus.',
+    );
   if (isOwed(payment, refund)) {
     const remedy =
       refund.failureReason === manualRefund
@@ -188,10 +207,14 @@ export const discardRefund = (payment: StoredPayment, refundId: string, metadata
     );
   }
   const amount = formatMoney({ minor: 0, currency: payment.currency });
-  return [{ type: 'payment.refund-resized', ...metadata, data: { refundId: refund.id, amount } }];
+  const removed: PaymentEvent = { type: 'payment.refund-resized', ...metadata, data: { refundId: refund.id, amount } };
+  if (!isForItems(refund)) return [removed];
+  // The order shows the refund of each cancellation and return, so it must learn of this.
+  const failure = stopped(payment, refund.id, refund.failureReason ?? 'refund_failed', metadata);
+  return [{ ...failure, data: { ...failure.data, discarded: true } }, removed];
 };
 
-const expectStopped = ({ status }: Refund): void => {
+export const expectStopped = ({ status }: Refund): void => {
   if (status === 'pending') throw conflict('refund_not_stopped', 'The refund is in progress at the payment gateway.');
   if (status === 'succeeded') throw conflict('refund_not_stopped', 'This refund has been paid already.');
 };
@@ -201,10 +224,13 @@ export const isOwed = ({ owesAll = false }: StoredPayment, { surplus }: Refund):
 
 /**
  * Whether a full refund has taken the order's money. A stopped partial refund does not count, because an admin may discard it. A refund for items
- * counts even then, because its pieces are gone, but it never completes a full refund: the customer may still be waiting for the other pieces.
+ * counts even then, because its pieces are gone, unless a chargeback may have paid for them. But it never completes a full refund: the customer may
+ * still be waiting for the other pieces.
  */
 export const isReversed = (payment: StoredPayment): boolean => {
-  const refunds = payment.refunds.filter((refund) => !refund.surplus && (refund.status !== 'failed' || isForItems(refund)));
+  const counts = (refund: Refund): boolean =>
+    refund.status !== 'failed' || (isForItems(refund) && refund.failureReason !== failures.chargedBack);
+  const refunds = payment.refunds.filter((refund) => !refund.surplus && counts(refund));
   const newest = refunds.at(-1);
   return (
     payment.owesAll ?? (!isAllWaived(payment) && !(newest && isForItems(newest)) && leftOf({ ...payment, refunds }).minor === 0)
@@ -216,8 +242,11 @@ const withReversal = (
   events: readonly PaymentEvent[],
   reason: string,
   metadata: EventMetadata,
-): readonly PaymentEvent[] =>
-  !isReversed(payment) && isReversed(after(payment, events)) ? [...events, reversed(payment, reason, metadata)] : events;
+): readonly PaymentEvent[] => {
+  if (isReversed(payment) || !isReversed(after(payment, events))) return events;
+  // A refund for items gets here only if a lost dispute had stopped it, and has taken the rest.
+  return [...events, reversed(payment, isForItems({ reason }) ? 'dispute_lost' : reason, metadata)];
+};
 
 /** Throws DomainError if there is none. Our own ids are UUIDs, which may be typed in any letter case. */
 export const refundOf = ({ refunds }: StoredPayment, refundId: string): Refund => {
@@ -231,25 +260,35 @@ export const unfinishedRefund = ({ refunds }: StoredPayment, refundId: string): 
 
 export const goesThroughGateway = ({ refusals }: StoredPayment, { id }: Refund): boolean => Object.hasOwn(refusals, id);
 
-export const refunded = (
-  { userId, currency }: Charge,
-  { id: refundId, amount, reason, surplus }: Refund,
-  metadata: EventMetadata,
-): PaymentEvent => ({
+export const refunded = (payment: Charge, refund: Refund, metadata: EventMetadata): PaymentEvent => ({
   type: 'payment.refunded',
   ...metadata,
-  data: { userId, currency, refundId, amount, reason, ...(surplus && { surplus: true, currency: surplus.currency }) },
+  data: describeRefund(payment, refund),
 });
 
-export const stopped = (payment: StoredPayment, refundId: string, code: string, metadata: EventMetadata): PaymentEvent => {
-  const { userId, currency } = payment;
-  const { amount, reason, surplus } = refundOf(payment, refundId);
-  return {
-    type: 'payment.refund-failed',
-    ...metadata,
-    data: { userId, currency, refundId, amount, reason, code, ...(surplus && { surplus: true, currency: surplus.currency }) },
-  };
-};
+export const stopped = (
+  payment: StoredPayment,
+  refundId: string,
+  code: string,
+  metadata: EventMetadata,
+): PaymentEventOf<'payment.refund-failed'> => ({
+  type: 'payment.refund-failed',
+  ...metadata,
+  data: { ...describeRefund(payment, refundOf(payment, refundId)), code },
+});
+
+const describeRefund = (
+  { userId, currency }: Charge,
+  { id, amount, reason, surplus, number }: Refund,
+): EventData<'payment.refunded'> => ({
+  userId,
+  currency,
+  refundId: id,
+  amount,
+  reason,
+  ...(surplus && { surplus: true, currency: surplus.currency }),
+  ...(number !== undefined && { number }),
+});
 
 export const reversed = ({ userId, amount, currency }: Charge, reason: string, metadata: EventMetadata): PaymentEvent => ({
   type: 'payment.reversed',

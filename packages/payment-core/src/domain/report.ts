@@ -15,9 +15,15 @@ export interface ReportedRefund extends Pick<Refund, 'id' | 'amount' | 'status'>
   readonly request: { readonly refundId: string; readonly refusals: number } | null;
   /** Why it failed. Empty for a refund that has not failed. */
   readonly code: string;
+  /** Why the gateway holds a pending refund, such as `insufficient_funds`. It then shows as a case. Null while it is processed as usual. */
+  readonly pendingReason?: string | null | undefined;
 }
 
-export interface ReportedDispute extends Omit<Dispute, 'createdAt'> {
+export interface ReportedDispute extends Omit<Dispute, 'createdAt' | 'answered' | 'returned'> {
+  /** True while the bank reviews the merchant's answer. */
+  readonly answered?: boolean | undefined;
+  /** For a lost dispute that was partly won: the part of `amount` that the merchant got back. */
+  readonly returned?: string | null | undefined;
   /** Whether the gateway has taken the money from the merchant. For a dispute that has ended: whether it ever did. */
   readonly withdrawn?: boolean;
 }

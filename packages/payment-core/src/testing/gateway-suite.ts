@@ -188,7 +188,7 @@ const cardChecks = (provider: TestProvider): readonly GatewayCheck[] => {
 };
 
 const refundChecks = (provider: TestProvider): readonly GatewayCheck[] => {
-  const { failNext, refuseNextRefund, forgetKeys } = provider.options;
+  const { failNext, refuseNextRefund, holdNextRefund, forgetKeys } = provider.options;
 
   const checks = [
     check('carries out each refund once, however often it is asked', async () => {
@@ -237,6 +237,22 @@ const refundChecks = (provider: TestProvider): readonly GatewayCheck[] => {
       }),
     );
 
+  if (holdNextRefund)
+    checks.push(
+      check('says why the provider holds a refund', async () => {
+        const order = await provider.payOrder();
+        await holdNextRefund();
+        const outcome = await provider.gateway().refund(provider.newRefund(order, 500));
+        assert.ok(
+          outcome.status === 'pending' && outcome.pendingReason,
+          `A held refund() must resolve with the status pending and a pendingReason, not with ${inspect(outcome)}.`,
+        );
+        const { reference, amount, currency } = order;
+        const report = await provider.gateway().report?.({ reference, amount, currency });
+        if (report) expectEqual(report.refunds[0]?.pendingReason, outcome.pendingReason, 'The pendingReason in the report');
+      }),
+    );
+
   if (forgetKeys)
     checks.push(
       check('does not repeat a refund after the provider has forgotten its idempotency key', async () => {
@@ -259,7 +275,7 @@ const sendRefund = async (provider: TestProvider, refund: GatewayRefund): Promis
 };
 
 const reportChecks = (provider: TestProvider): readonly GatewayCheck[] => {
-  const { refundInDashboard, openDispute } = provider.options;
+  const { refundInDashboard, openDispute, answerDispute, winPartOfDispute } = provider.options;
   const checks: GatewayCheck[] = [];
 
   const readReport = ({ reference, amount, currency }: Capture): Promise<GatewayReport> =>
@@ -297,6 +313,32 @@ const reportChecks = (provider: TestProvider): readonly GatewayCheck[] => {
         // At some providers a chargeback has no open stage, and is lost from the start.
         const amounts = disputes.filter(({ status, refundable }) => status !== 'won' && !refundable).map(({ amount }) => amount);
         provider.expectAmounts(amounts, [provider.price], 'The amounts of the open or lost chargebacks in the report');
+      }),
+    );
+
+  if (openDispute && answerDispute)
+    checks.push(
+      check('reports that a chargeback is answered', async () => {
+        const order = await provider.payOrder();
+        const isAnswered = async (): Promise<boolean> => (await readReport(order)).disputes[0]?.answered ?? false;
+        await openDispute(order);
+        expectEqual(await isAnswered(), false, 'The field answered of a new chargeback');
+        await answerDispute(order);
+        expectEqual(await isAnswered(), true, 'The field answered of an answered chargeback');
+      }),
+    );
+
+  if (openDispute && winPartOfDispute)
+    checks.push(
+      check('reports a partly won chargeback as lost, with its whole amount and the part that came back', async () => {
+        const order = await provider.payOrder();
+        const returned = provider.amount(500);
+        await openDispute(order);
+        await winPartOfDispute(order, returned);
+        const [dispute] = (await readReport(order)).disputes;
+        expectEqual(dispute?.status, 'lost', 'The status of a partly won chargeback');
+        provider.expectAmounts([dispute?.amount ?? '0'], [provider.price], 'The amount of a partly won chargeback');
+        provider.expectAmounts([dispute?.returned ?? '0'], [returned], 'The field returned of a partly won chargeback');
       }),
     );
   return checks;

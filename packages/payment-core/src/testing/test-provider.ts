@@ -27,6 +27,12 @@ export interface GatewaySuiteOptions {
   readonly refundInDashboard?: (capture: Capture, amount: string) => Awaitable<unknown>;
   /** Opens a chargeback for the whole charge. */
   readonly openDispute?: (capture: Capture) => Awaitable<unknown>;
+  /** With `openDispute`. Submits the merchant's answer to that chargeback. */
+  readonly answerDispute?: (capture: Capture) => Awaitable<unknown>;
+  /** With `openDispute`. Ends that chargeback as lost, except for `returned`, which goes back to the merchant. */
+  readonly winPartOfDispute?: (capture: Capture, returned: string) => Awaitable<unknown>;
+  /** The provider accepts the next refund but holds it, because the merchant's balance is too low. */
+  readonly holdNextRefund?: () => Awaitable<unknown>;
   /** The provider does not answer the next request that opens a page, charges or refunds: before or after it carries the request out. */
   readonly failNext?: (when: 'before' | 'after') => Awaitable<unknown>;
   /** The provider refuses the next refund. */

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { type LedgerEntry, ledgerPage, paymentCaseList, paymentTotalList } from '@ordermill/contracts';
 import { expect } from 'chai';
+import { paymentData } from '../../src/adapters/operations.js';
 import { ledgerEventsSql } from '../../src/adapters/books/ledger.js';
 import type { FakeStripe } from '../support/fake-stripe.js';
 import { type PaymentService, startPaymentService, startWithStripe } from '../support/payment-service.js';
@@ -24,6 +25,17 @@ describe('The books of a merchant who gives credit', () => {
     const { body } = await service.call('GET', `/totals?${theseDays}`, undefined, { authorization: 'admin' });
     expect(paymentTotalList.parse(body).data.map(({ received, net }) => [received, net])).to.deep.equal([['14.00', '14.00']]);
     expect(await service.paymentOf(await service.place({ paymentMode: 'auto' }))).to.include({ status: 'confirmed' });
+  });
+
+  it('keep the debt when a surplus goes back', async () => {
+    const id = await service.place({ paymentMode: 'auto', userId: 'ada' });
+    const { body } = await service.asAdmin(`/${id}/surplus`, { reference: 'transfer 2', amount: '20.00' });
+    await service.asAdmin(`/${id}/refunds/${body.refunds[0]?.id}/confirm`, { reference: 'transfer 3' });
+    await service.publish('payment.refunded', id, { ...(await service.published(id)).at(-1)?.data }, 1);
+    const next = await service.place({ paymentMode: 'auto', userId: 'ada' });
+    expect((await service.call('GET', `/${next}`, undefined, { authorization: 'admin' })).body).to.include({
+      status: 'declined',
+    });
   });
 });
 
@@ -168,11 +180,12 @@ describe('The books of a merchant', () => {
       for (let next; (next = pages.at(-1)?.nextCursor);) pages.push(await page(`${period}&limit=2&cursor=${next}`));
       expect(pages.map(({ data }) => data.map(({ day }) => day.at(-1)).join())).to.deep.equal(['2,2', '2,3', '3']);
       const file = await fetch(`${service.url}/api/payments/ledger/export?${period}`, { headers: { authorization: 'admin' } });
+      expect(file.headers.get('content-disposition')).to.include('"ledger-2023-02-02-to-2023-02-03.csv"');
       expect((await file.text()).split('\r\n')).to.deep.equal([
-        'id,time,day,orderId,kind,amount,currency,gatewayId,number',
+        'id,time,day,orderId,kind,amount,currency,gatewayId,number,reference,orderReference',
         ...pages
           .flatMap(({ data }) => data)
-          .map((entry) => `${Object.values(entry).join()},#${entry.orderId.slice(-8).toUpperCase()}`),
+          .map((entry) => `${Object.values(entry).slice(0, 8).join()},#${entry.orderId.slice(-8).toUpperCase()},,`),
         '',
       ]);
       expect((await read(`/ledger?${period}&cursor=nonsense`)).body.errors?.[0]?.path).to.equal('cursor');
@@ -305,6 +318,259 @@ describe('The books of a merchant', () => {
         expect(await casesOf(id)).to.deep.equal([]);
         expect(await ledgerOf(id)).to.have.length(3);
       });
+  });
+
+  describe('A chargeback beside a refund', () => {
+    const refunded = async (amount: string): Promise<string> => {
+      const id = await paid();
+      await service.asAdmin(`/${id}/refunds`, { amount });
+      await service.settled(id);
+      return id;
+    };
+    const winPart = async (id: string, returned: number) => {
+      stripe.objects.winPartOfDispute(stripe.objects.chargesFor(id)[0]?.id ?? '', returned);
+      await stripe.webhooks.deliver('doubled');
+      return service.settled(id);
+    };
+    const returnWaits = async (refund: string, disputed: number): Promise<string> => {
+      const id = await paid();
+      await dispute(id, 'needs_response', disputed);
+      await service.refundItems(id, 'return-received', 1, refund);
+      return id;
+    };
+
+    for (const before of ['needs_response', 'lost'] as const)
+      it(`leaves no case if Stripe returns the refunded part of a dispute that was ${before}, also after an appeal`, async () => {
+        const id = await refunded('30.00');
+        await dispute(id, before);
+        expect((await winPart(id, 3_000)).disputes?.[0]).to.include({ status: 'lost', amount: '100.00', returned: '30.00' });
+        const ledger = ['payment 100.00', 'refund -30.00', 'chargeback -100.00', 'chargeback_reversal 30.00'];
+        expect([await ledgerOf(id), await casesOf(id)]).to.deep.equal([ledger, []]);
+        for (const status of ['appeal_under_review', 'lost'] as const) await dispute(id, status);
+        expect([await ledgerOf(id), await casesOf(id)]).to.deep.equal([ledger, []]);
+        await dispute(id, 'won');
+        expect(await ledgerOf(id)).to.deep.equal([...ledger, 'chargeback_reversal 70.00']);
+      });
+
+    it('is a case for what Stripe did not return', async () => {
+      const id = await refunded('30.00');
+      await dispute(id, 'needs_response');
+      await winPart(id, 1_000);
+      expect(await casesOf(id)).to.deep.equal(['dispute paid_twice 20.00']);
+    });
+
+    it('owes the customer of a cancelled order a part that comes back after the loss', async () => {
+      const id = await paid();
+      await dispute(id, 'lost');
+      await service.cancel(id, 'payment_refunded');
+      await winPart(id, 4_000);
+      expect(await casesOf(id)).to.deep.equal(['dispute won_after_loss 40.00']);
+      await service.asAdmin(`/${id}/refunds`);
+      expect([await casesOf(id), stripe.objects.balanceFor(id)]).to.deep.equal([[], 0]);
+    });
+
+    it('is a case even if both fit into the payment, until the bank rejects the refund', async () => {
+      const id = await refunded('30.00');
+      await dispute(id, 'lost', 3_000);
+      expect(await casesOf(id)).to.deep.equal(['dispute paid_twice 30.00']);
+      stripe.objects.failRefunds(id, { status: 'failed' });
+      await stripe.webhooks.deliver();
+      expect(await casesOf(id)).to.deep.equal(['refund refund_failed 30.00']);
+    });
+
+    it('is no case if the refund came after the loss, or if an earlier release recorded the loss', async () => {
+      const [later, earlier] = [await paid(), await refunded('30.00')];
+      for (const id of [later, earlier]) await dispute(id, 'lost', 3_000);
+      await service.database.query({
+        text: `update eventing.event_log set data = data - 'refundedBefore' where subject = $1`,
+        values: [earlier],
+      });
+      await service.asAdmin(`/${earlier}/refunds/none/discard`);
+      for (const id of [later, earlier]) {
+        await service.asAdmin(`/${id}/refunds`, { amount: '10.00' });
+        await dispute(id, 'lost');
+        expect(await casesOf(id)).to.deep.equal([]);
+      }
+    });
+
+    for (const [refund, disputed, stopped] of [
+      ['30.00', 3_000, '30.00'],
+      ['50.00', 5_000, '50.00'],
+      ['50.00', 7_000, '30.00'],
+    ] as const)
+      it(`over ${disputed / 100} stops a waiting refund of ${refund}, which an admin can discard and is owed after a late win`, async () => {
+        const id = await returnWaits(refund, disputed);
+        const { refunds } = await dispute(id, 'lost');
+        expect([await casesOf(id), stripe.objects.refundsFor(id)]).to.deep.equal([[`refund charged_back ${stopped}`], []]);
+        expect((await service.asAdmin(`/${id}/refunds/${refunds[0]?.id}/discard`)).status).to.equal(200);
+        expect((await service.published(id)).at(-1)?.data).to.include({ reason: 'items_returned', number: 1, discarded: true });
+        expect(await casesOf(id)).to.deep.equal([]);
+        await dispute(id, 'won');
+        expect(await casesOf(id)).to.deep.equal([`dispute won_after_loss ${refund}`]);
+      });
+
+    it('lets an admin repeat the stopped refund, which completes a full refund', async () => {
+      const id = await returnWaits('30.00', 7_000);
+      const { refunds } = await dispute(id, 'lost');
+      await service.asAdmin(`/${id}/refunds/${refunds[0]?.id}/retry`);
+      expect(await service.settled(id)).to.include({ status: 'refunded' });
+      expect((await service.published(id)).find(({ type }) => type === 'payment.reversed')?.data).to.include({
+        reason: 'dispute_lost',
+      });
+      expect(await casesOf(id)).to.deep.equal([]);
+    });
+
+    it('sends a waiting refund if the order is cancelled, or if Stripe has returned its amount', async () => {
+      const [cancelled, partlyWon] = [await returnWaits('30.00', 3_000), await returnWaits('30.00', 10_000)];
+      await service.cancel(cancelled);
+      await dispute(cancelled, 'lost');
+      await winPart(partlyWon, 3_000);
+      for (const id of [cancelled, partlyWon]) expect([await casesOf(id), stripe.objects.balanceFor(id)]).to.deep.equal([[], 0]);
+    });
+  });
+
+  describe('What waits at Stripe', () => {
+    const caseOf = async (id: string) =>
+      paymentCaseList.parse((await read('/cases?limit=500')).body).data.find(({ orderId }) => orderId === id);
+
+    it('has no deadline once the dispute is answered, and gets one with an appeal', async () => {
+      const id = await paid();
+      await dispute(id, 'needs_response');
+      expect((await dispute(id, 'under_review')).disputes?.[0]).to.include({ status: 'open', answered: true });
+      expect(await caseOf(id)).to.include({ answered: true, dueBy: null });
+      expect((await dispute(id, 'lost')).disputes?.[0]).to.include({ answered: false });
+      await dispute(id, 'appeal_needs_response');
+      expect(await caseOf(id)).to.include({ answered: false, dueBy: disputeDeadline });
+      expect(await ledgerOf(id)).to.deep.equal(['payment 100.00', 'chargeback -100.00']);
+    });
+
+    it('is an open refund while funds are lacking, and only admins read why and who asked for it', async () => {
+      const id = await paid();
+      stripe.objects.lacksFunds = true;
+      await service.asAdmin(`/${id}/refunds`, { amount: '30.00' });
+      const { refunds } = await service.settled(id).finally(() => (stripe.objects.lacksFunds = false));
+      expect(refunds[0]).to.include({ status: 'pending' }).and.not.have.any.keys('pendingReason', 'requestedBy');
+      expect((await read(`/${id}`)).body.refunds[0]).to.include({ pendingReason: 'insufficient_funds', requestedBy: 'ann' });
+      expect(await caseOf(id)).to.include({ kind: 'refund', reason: 'insufficient_funds', amount: '30.00', pending: true });
+      stripe.objects.failRefunds(id, { status: 'pending', pending_reason: 'processing' });
+      await stripe.webhooks.deliver();
+      expect([await casesOf(id), await refundsOf(id)]).to.deep.equal([[], ['30.00 pending requested']]);
+    });
+  });
+
+  describe('Money that was not due', () => {
+    const record = (id: string, reference: string, amount: unknown = '95.00') =>
+      service.asAdmin(`/${id}/surplus`, { reference, amount });
+    const cancelled = async (): Promise<string> => {
+      const id = await service.place();
+      await service.cancel(id);
+      return id;
+    };
+    const disputed = async (): Promise<string> => {
+      const id = await paid();
+      await dispute(id, 'needs_response');
+      return id;
+    };
+
+    for (const [what, place, status] of [
+      ['unpaid', () => service.place(), 'pending'],
+      ['cancelled', cancelled, 'voided'],
+      ['free', () => service.place({ discount: '20.00' }), 'confirmed'],
+      ['disputed', disputed, 'confirmed'],
+    ] as const)
+      it(`enters the ledger and goes back by hand, without Stripe, if the order is ${what}`, async () => {
+        const id = await place();
+        const before = (await entriesOf(id)).length;
+        stripe.requests.length = 0;
+        const answer = await record(id, 'transfer 7', 95);
+        expect([answer.status, answer.body.status]).to.deep.equal([201, status]);
+        expect(await casesOf(id)).to.include('refund manual_refund 95.00');
+        const refund = `/${id}/refunds/${answer.body.refunds[0]?.id}`;
+        expect((await service.asAdmin(`${refund}/retry`)).body.code).to.equal('refund_manual');
+        expect((await service.asAdmin(`${refund}/discard`)).body.code).to.equal('refund_owed');
+        expect((await service.asAdmin(`${refund}/confirm`, { reference: 'transfer 8' })).status).to.equal(200);
+        expect(stripe.requests).to.deep.equal([]);
+        expect(await service.polled(id)).to.include({ status });
+        expect(JSON.stringify(stripe.requests)).to.not.include('transfer');
+        expect(
+          (await entriesOf(id)).slice(before).map((each) => [each.kind, each.amount, each.gatewayId, each.reference]),
+        ).to.deep.equal([
+          ['payment', '95.00', null, 'transfer 7'],
+          ['refund', '-95.00', null, 'transfer 8'],
+        ]);
+        expect((await service.asAdmin(`/${id}/surplus/${answer.body.refunds[0]?.id}/withdraw`)).body.code).to.equal(
+          'refund_not_stopped',
+        );
+      });
+
+    it('counts once per reference, however it is typed, and also if it confirmed the payment', async () => {
+      const id = await service.place();
+      await record(id, 'Transfer 2026-7');
+      expect((await service.asAdmin(`/${id}/confirm`, { reference: 'transfer 2026-7' })).body.code).to.equal('reference_used');
+      await service.asAdmin(`/${id}/confirm`, { reference: 'cash' });
+      expect((await service.asAdmin(`/${id}/confirm`, { reference: 'more cash' })).body.detail).to.include('surplus');
+      for (const reference of ['Transfer 2026-7', ' TRANSFER\u00A0 2026–7\u200B'])
+        expect((await record(id, reference, 95)).status).to.equal(201);
+      expect((await record(id, 'Cash', '20')).status).to.equal(201);
+      for (const reference of ['transfer 2026-7', 'cash'])
+        expect((await record(id, reference, '9.50')).body.code).to.equal('reference_used');
+      expect(await ledgerOf(id)).to.deep.equal(['payment 95.00', 'payment 20.00']);
+    });
+
+    it('refuses what is no amount or no reference, and callers who are no admins', async () => {
+      const id = await service.place();
+      for (const amount of ['0', '-5', '9.999', '95,00', '100000000', null])
+        expect((await record(id, 'transfer 7', amount)).body.errors?.[0]?.path, String(amount)).to.equal('amount');
+      expect((await record(id, '\u200B')).body.errors?.[0]?.path).to.equal('reference');
+      expect((await service.call('POST', `/${id}/surplus`, '{"reference":"a","amount":"5"}')).status).to.equal(403);
+      expect(await ledgerOf(id)).to.deep.equal([]);
+    });
+
+    it('can be withdrawn, once, with a correcting entry, and then be recorded again', async () => {
+      const id = await paid();
+      const { body: own } = await service.asAdmin(`/${id}/refunds`, { amount: '5.00' });
+      await service.settled(id);
+      const withdraw = (refundId: unknown) => service.asAdmin(`/${id}/surplus/${String(refundId)}/withdraw`);
+      expect((await withdraw(Reflect.get(own, 'id'))).body.code).to.equal('refund_not_found');
+      const { body } = await record(id, 'transfer 7', '950.00');
+      for (let sent = 0; sent < 2; sent += 1) expect((await withdraw(body.refunds[1]?.id)).body.refunds).to.have.length(1);
+      await record(id, 'transfer 7');
+      expect((await ledgerOf(id)).slice(2)).to.deep.equal(['payment 950.00', 'payment_reversal -950.00', 'payment 95.00']);
+      expect(await casesOf(id)).to.deep.equal(['refund manual_refund 95.00']);
+    });
+
+    it('counts once on an erased order, which keeps no reference', async () => {
+      const id = await service.place({ userId: 'erased-01a1fcaa-8b52-7417-a60b-52b7150fb667' });
+      for (const reference of ['From Ada', 'from ada', 'Ada again']) await record(id, reference);
+      expect(await ledgerOf(id)).to.deep.equal(['payment 95.00', 'payment 95.00']);
+      expect(JSON.stringify(await entriesOf(id))).to.not.match(/(from|From) |Ada again/);
+    });
+
+    it('has the reference of its order in the ledger, even if that was cancelled first, until the order is erased', async () => {
+      const id = randomUUID();
+      await service.cancel(id);
+      const order = {
+        userId: 'demo',
+        amount: '20.00',
+        currency: 'EUR',
+        discount: '0.00',
+        voucherCode: 'V',
+        paymentMode: 'manual',
+      };
+      for (let sent = 0; sent < 2; sent += 1)
+        await service.publish('order.created', id, { ...order, description: '', items: [], reference: 'WEB-1042' });
+      await record(id, 'transfer 7');
+      expect((await entriesOf(id))[0]).to.include({ orderReference: 'WEB-1042' });
+      const sql = {
+        userId: `'nobody'`,
+        pseudonym: `'erased'`,
+        orderIds: `array['${id}']`,
+        erased: (json: string) => `${json}::text`,
+      };
+      for (const text of await paymentData.erase(sql, { query: async () => [], columnsOf: async () => ['order_id'] }))
+        await service.database.query({ text });
+      expect((await entriesOf(id))[0]).to.include({ orderReference: null, reference: 'transfer 7' });
+    });
   });
 
   describe('A transfer for a cancelled order', () => {

@@ -1,5 +1,13 @@
 import { randomUUID } from 'node:crypto';
-import { catalog, type LedgerEntry, ledgerPage, type PaymentResponse, paymentTotalList } from '@ordermill/contracts';
+import {
+  catalog,
+  type LedgerEntry,
+  ledgerPage,
+  paymentCaseList,
+  type PaymentResponse,
+  paymentTotalList,
+  type Refund,
+} from '@ordermill/contracts';
 import { decimalsOf, formatMoney } from '@ordermill/kernel';
 import { expect } from 'chai';
 import fc from 'fast-check';
@@ -44,6 +52,14 @@ const steps = fc.array(
     step(1, 'bank rejects refunds', {}),
     step(1, 'settle open refunds', {}),
     step(4, 'dispute', { next: pick, percent: fc.constantFrom(100, 100, 40) }),
+    step(3, 'win a part of the dispute', { percent: fc.constantFrom(10, 30, 100) }),
+    step(1, 'Stripe holds a refund', { percent }),
+    step(3, 'record a surplus', {
+      reference: fc.constantFrom('cash', 'transfer 1', 'transfer 2'),
+      percent: fc.constantFrom(95, 100),
+    }),
+    step(3, 'withdraw a surplus', {}),
+    step(1, 'discard stopped refunds', {}),
     step(5, 'deliver event', { which: pick, again: fc.boolean() }),
     step(3, 'deliver webhooks', { how: fc.constantFrom('in order', 'doubled', 'swapped') }),
   ),
@@ -62,7 +78,8 @@ interface OrderEvent {
 const disputeSteps: Readonly<Record<string, readonly string[]>> = {
   none: ['warning_needs_response', 'needs_response', 'lost', 'lost'],
   warning_needs_response: ['warning_closed', 'needs_response'],
-  needs_response: ['won', 'lost', 'lost'],
+  needs_response: ['under_review', 'won', 'lost', 'lost'],
+  under_review: ['won', 'lost'],
   lost: ['appeal_needs_response', 'won'],
   appeal_needs_response: ['won', 'lost'],
 };
@@ -70,6 +87,7 @@ const disputeSteps: Readonly<Record<string, readonly string[]>> = {
 const minorOf = (amount: string): number => Number(amount.replace('.', ''));
 const sumOf = (items: readonly { readonly amount: string }[]): number =>
   items.reduce((sum, { amount }) => sum + minorOf(amount), 0);
+const ownRefundsOf = ({ refunds }: PaymentResponse): readonly Refund[] => refunds.filter(({ surplus }) => !surplus);
 const dayFromNow = (days: number): string => new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10);
 
 describe('The money of random orders', () => {
@@ -99,7 +117,11 @@ describe('The money of random orders', () => {
     /** What cancellations, returns and admins have asked to refund. */
     asked = 0;
     disputeStatus = 'none';
+    disputed = 0;
     hasDashboardRefund = false;
+    hasDiscardedRefund = false;
+    /** The money that was not due and has not been withdrawn, by its reference. */
+    readonly surpluses = new Map<string, number>();
 
     constructor(readonly basket: Basket) {}
 
@@ -167,6 +189,14 @@ describe('The money of random orders', () => {
       );
     }
 
+    async recordSurplus(reference: string, minor: number): Promise<void> {
+      const { policy } = await service.paymentOf(this.id);
+      const known = reference === 'cash' && policy === 'elsewhere' ? this.paid : this.surpluses.get(reference);
+      const { status } = await service.asAdmin(`/${this.id}/surplus`, { reference, amount: this.money(minor) });
+      expect(status, 'a reference counts once').to.equal(known === undefined || known === minor ? 201 : 409);
+      if (known === undefined) this.surpluses.set(reference, minor);
+    }
+
     async take(next: Step): Promise<unknown> {
       const { id } = this;
       const isCharged = stripe.objects.chargesFor(id).length > 0;
@@ -181,6 +211,30 @@ describe('The money of random orders', () => {
           const { status } = await service.asAdmin(`/${id}/refunds`, { amount: this.money(this.share(next.percent)) });
           return (this.asked += status === 201 ? this.share(next.percent) : 0);
         }
+        case 'Stripe holds a refund':
+          stripe.objects.lacksFunds = true;
+          await this.take({ ...next, type: 'refund' });
+          await service.settled(id);
+          stripe.objects.lacksFunds = false;
+          return stripe.objects.completeRefunds();
+        case 'record a surplus':
+          return this.recordSurplus(next.reference, Math.max(1, this.share(next.percent)));
+        case 'withdraw a surplus': {
+          const refund = (await service.paymentOf(id)).refunds.find(({ surplus, status }) => surplus && status === 'failed');
+          this.surpluses.delete(refund?.surplus?.reference ?? '');
+          return refund && service.asAdmin(`/${id}/surplus/${refund.id}/withdraw`);
+        }
+        case 'discard stopped refunds':
+          for (const refund of (await service.paymentOf(id)).refunds)
+            if ((await service.asAdmin(`/${id}/refunds/${refund.id}/discard`)).status === 200) this.hasDiscardedRefund = true;
+          return undefined;
+        case 'win a part of the dispute': {
+          if (this.disputeStatus === 'none' || this.disputeStatus === 'won' || this.disputeStatus.startsWith('warning_'))
+            return undefined;
+          this.disputeStatus = 'lost';
+          const returned = this.atStripe(Math.ceil((this.disputed * next.percent) / 100));
+          return stripe.objects.winPartOfDispute(stripe.objects.chargesFor(id)[0]?.id ?? '', returned);
+        }
         case 'refund in the dashboard':
           this.hasDashboardRefund = true;
           return stripe.objects.refundInDashboard(id, this.atStripe(this.share(next.percent)));
@@ -188,16 +242,16 @@ describe('The money of random orders', () => {
           return stripe.objects.failRefunds(id, { status: 'failed' });
         case 'settle open refunds':
           for (const refund of (await service.paymentOf(id)).refunds)
-            await (isCharged
+            await (isCharged && !refund.surplus
               ? service.asAdmin(`/${id}/refunds/${refund.id}/retry`)
               : service.asAdmin(`/${id}/refunds/${refund.id}/confirm`, { reference: 'cash' }));
           return undefined;
         case 'dispute': {
           const statuses = disputeSteps[this.disputeStatus];
           if (!isCharged || !statuses) return undefined;
-          const amount = this.disputeStatus === 'none' ? this.atStripe(this.share(next.percent)) : undefined;
+          if (this.disputeStatus === 'none') this.disputed = this.share(next.percent);
           this.disputeStatus = statuses[next.next % statuses.length] ?? '';
-          return stripe.objects.dispute(id, this.disputeStatus, amount);
+          return stripe.objects.dispute(id, this.disputeStatus, this.atStripe(this.disputed));
         }
         case 'deliver event': {
           const from = next.again ? [...this.delivered] : this.pending;
@@ -212,7 +266,7 @@ describe('The money of random orders', () => {
     /** Lets the payment service finish its work, and tells the order of a full refund. */
     async settle(): Promise<PaymentResponse> {
       const payment = await service.settled(this.id);
-      expect(sumOf(payment.refunds), 'refunds').to.be.at.most(this.paid);
+      expect(sumOf(ownRefundsOf(payment)), 'refunds').to.be.at.most(this.paid);
       const reversal = (await service.published(this.id)).find(({ type }) => type === 'payment.reversed');
       expect(JSON.stringify(reversal ?? {})).to.not.include('items_');
       if (reversal) this.cancel();
@@ -243,13 +297,24 @@ describe('The money of random orders', () => {
 
       const entries = await sale.entries();
       expect(entries.slice(0, earlier.length), 'earlier entries').to.deep.equal(earlier);
-      expect(sumOf(entries.filter(({ kind }) => kind === 'payment'))).to.equal(sale.paid);
-      expect(-sumOf(entries.filter(({ kind }) => kind.startsWith('refund')))).to.be.at.most(sale.paid);
+      const surplus = [...sale.surpluses.values()].reduce((sum, minor) => sum + minor, 0);
+      const surplusRefunds = payment.refunds.filter((refund) => refund.surplus);
+      const surplusReturned = sumOf(surplusRefunds.filter(({ status }) => status === 'succeeded'));
+      expect(sumOf(surplusRefunds), 'refunds of surpluses').to.equal(surplus);
+      expect(sumOf(entries.filter(({ kind }) => kind.startsWith('payment')))).to.equal(sale.paid + surplus);
+      expect(-sumOf(entries.filter(({ kind }) => kind.startsWith('refund'))) - surplusReturned).to.be.at.most(sale.paid);
+      if (sumOf(entries) + surplusReturned < surplus && sale.disputeStatus === 'lost') {
+        const cases = paymentCaseList.parse(await read('/cases?limit=500')).data.filter(({ orderId }) => orderId === sale.id);
+        expect(
+          cases.map(({ reason }) => reason),
+          'more has left than came in',
+        ).to.include('paid_twice');
+      }
       const atGateway = entries.filter(({ gatewayId }) => gatewayId !== null);
       expect(sale.atStripe(sumOf(atGateway)), 'balance').to.equal(stripe.objects.balanceFor(sale.id));
-      if (sale.disputeStatus !== 'none' || sale.hasDashboardRefund) return;
+      if (sale.disputeStatus !== 'none' || sale.hasDashboardRefund || sale.hasDiscardedRefund) return;
       const unit = basket.isByCard ? sale.chargeable(1) : 1;
-      expect(sumOf(payment.refunds), 'each refund once').to.equal(
+      expect(sumOf(ownRefundsOf(payment)), 'each refund once').to.equal(
         sale.isCancelled ? sale.paid : Math.min(sale.paid, Math.ceil(sale.asked / unit) * unit),
       );
     });
@@ -257,11 +322,17 @@ describe('The money of random orders', () => {
 
     const ledger = await wholeLedger();
     const totals = paymentTotalList.parse(await read(`/totals?${period}`)).data;
-    expect(new Set(ledger.map(({ kind }) => kind)).size, 'kinds of entries').to.equal(5);
+    expect(new Set(ledger.map(({ kind }) => kind)).size, 'kinds of entries').to.equal(6);
     expect(totals.map(({ day, currency }) => day + currency)).to.have.members([
       ...new Set(ledger.map(({ day, currency }) => day + currency)),
     ]);
-    for (const { day, currency, net } of totals)
-      expect(minorOf(net)).to.equal(sumOf(ledger.filter((entry) => entry.day === day && entry.currency === currency)));
+    for (const { day, currency, net, ledger: sums } of totals) {
+      const ofDay = ledger.filter((entry) => entry.day === day && entry.currency === currency);
+      const sumOfKind = (start: string): number => sumOf(ofDay.filter(({ kind }) => kind.startsWith(start)));
+      expect(minorOf(net)).to.equal(sumOf(ofDay));
+      expect([sums?.payments, sums?.refunds, sums?.chargebacks].map((sum) => minorOf(sum ?? 'missing'))).to.deep.equal(
+        ['payment', 'refund', 'chargeback'].map(sumOfKind),
+      );
+    }
   });
 });

@@ -63,6 +63,10 @@ describe('StripeGateway', () => {
       stripe.objects.createRefund({ payment_intent: reference, amount: String(stripeAmount(amount, 'EUR')) }),
     openDispute: ({ reference }) =>
       stripe.objects.dispute('', 'needs_response', undefined, stripe.objects.intents.get(reference)),
+    answerDispute: ({ reference }) =>
+      stripe.objects.dispute('', 'under_review', undefined, stripe.objects.intents.get(reference)),
+    winPartOfDispute: ({ reference }, returned) => stripe.objects.winPartOfDispute(reference, stripeAmount(returned, 'EUR') ?? 0),
+    holdNextRefund: () => (stripe.objects.lacksFunds = true),
     failNext: (when) => stripe.failNext(/^POST .*(confirm|refunds|sessions)$/, when, 'disconnect'),
     refuseNextRefund: () => stripe.failNext(/^POST .*refunds$/, 'before', 'decline'),
     forgetKeys: () => stripe.forgetKeys(),
@@ -70,6 +74,32 @@ describe('StripeGateway', () => {
   for (const { title, run } of checks) it(title, run);
 
   itKnowsTheTestCards(createGateway);
+
+  const paidCapture = async () => {
+    const outcome = await gateway.charge(newCharge(), card());
+    return { reference: outcome.status === 'captured' ? outcome.reference : '', amount: '20.00', currency: 'EUR' };
+  };
+
+  it('asks for the version of the API that it was written for', async () => {
+    await paidCapture();
+    expect([...new Set(stripe.requests.map(({ version }) => version))]).to.deep.equal(['2026-10-28.endive']);
+  });
+
+  for (const code of ['rate_limit', 'lock_timeout'] as const)
+    it(`charges and refunds once although Stripe first answers 429 with ${code}`, async () => {
+      stripe.isBusy = { request: /^POST .*confirm$/, code, times: 1 };
+      const { reference } = await paidCapture();
+      stripe.isBusy = { request: /^POST .*refunds$/, code, times: 1 };
+      expect(await gateway.refund(newRefund(reference))).to.deep.equal({ status: 'succeeded' });
+      expect(refundsOf(reference)).to.deep.equal(['5.00']);
+    });
+
+  it('converts the returned part of a dispute from the currency of the account, at the rates of both days', async () => {
+    const capture = await paidCapture();
+    stripe.objects.dispute('', 'needs_response', undefined, stripe.objects.intents.get(capture.reference));
+    stripe.objects.winPartOfDispute(capture.reference, 600, [1.25, 1.1]);
+    expect((await gateway.report(capture)).disputes[0]).to.include({ status: 'lost', amount: '20.00', returned: '6.00' });
+  });
 
   for (const step of ['payment_intents', 'payment_methods', 'confirm'])
     for (const when of ['before', 'after'] as const)
@@ -170,9 +200,9 @@ describe('StripeGateway', () => {
     const charged = await gateway.charge(newCharge(), card('4000000000007726'));
     const reference = charged.status === 'captured' ? charged.reference : expect.fail(charged.code);
     const refund = newRefund(reference);
-    expect(await gateway.refund(refund)).to.deep.equal({ status: 'pending' });
+    expect(await gateway.refund(refund)).to.deep.equal({ status: 'pending', pendingReason: null });
     stripe.forgetKeys();
-    expect(await gateway.refund(refund)).to.deep.equal({ status: 'pending' });
+    expect(await gateway.refund(refund)).to.deep.equal({ status: 'pending', pendingReason: null });
     stripe.objects.completeRefunds();
     expect(await gateway.refund(refund)).to.deep.equal({ status: 'succeeded' });
     expect(refundsOf(reference)).to.have.lengthOf(1);

@@ -33,6 +33,10 @@ export class FakeStripe {
   readonly refundKeys = new Set<string>();
   /** Requests that the key may not make: all with 401, as after it was revoked, or some with 403. */
   refusesKey: { readonly request: RegExp; readonly status: 401 | 403 } | undefined;
+  /** Requests that get the status 429 this many more times. Stripe refuses them before it looks at their idempotency key. */
+  isBusy: { readonly request: RegExp; readonly code: 'rate_limit' | 'lock_timeout'; times: number } | undefined;
+  /** Each as `METHOD URL`, with the version of the API that it asked for. */
+  readonly requests: { readonly request: string; readonly version: unknown }[] = [];
   private readonly runningKeys = new Set<unknown>();
   private readonly answers = new Map<string, { readonly request: string; readonly answer: Answer }>();
   private readonly faults: Fault[] = [];
@@ -127,6 +131,11 @@ export class FakeStripe {
   }
 
   private answer({ method, url = '', headers }: IncomingMessage, sent: string, fault: Fault | undefined): Answer {
+    this.requests.push({ request: `${method} ${url}`, version: headers['stripe-version'] });
+    if (this.isBusy?.times && this.isBusy.request.test(`${method} ${url}`)) {
+      this.isBusy.times -= 1;
+      return invalid(this.isBusy.code, 429);
+    }
     if (headers.authorization !== `Bearer ${secretKey}`) return invalid('api_key_expired', 401);
     if (this.refusesKey?.request.test(`${method} ${url}`)) return invalid('', this.refusesKey.status);
     if (!headers['stripe-version']) return invalid('parameter_missing');

@@ -57,7 +57,7 @@ export const startPaymentService = async (settings?: Readonly<Record<string, str
     bus.publish({
       specversion: '1.0',
       id: randomUUID(),
-      source: '/order',
+      source: `/${type.split('.')[0]}`,
       type,
       subject,
       time: new Date().toISOString(),
@@ -81,7 +81,7 @@ export const startPaymentService = async (settings?: Readonly<Record<string, str
     output: () => [...logged, ...answers],
     /** Places an order, by default a manual one, and returns its id. */
     place: async (
-      change: Partial<typeof order & { paymentMode: PaymentMode }> & Pick<OrderDetails, 'customer'> = {},
+      change: Partial<typeof order & { paymentMode: PaymentMode }> & Pick<OrderDetails, 'customer' | 'reference'> = {},
     ): Promise<string> => {
       const id = randomUUID();
       await publish('order.created', id, { ...order, paymentMode: 'manual', ...change, description: '', items: [] });

@@ -10,9 +10,11 @@ export type Form = Readonly<Record<string, string>>;
 
 type Shared = 'id' | 'object' | 'amount' | 'currency' | 'status';
 type Intent = Pick<Stripe.PaymentIntent, Shared | 'description' | 'metadata' | 'last_payment_error'>;
-type StripeRefund = Pick<Stripe.Refund, Shared | 'payment_intent' | 'failure_reason'> & { readonly metadata: Stripe.Metadata };
+type StripeRefund = Pick<Stripe.Refund, Shared | 'payment_intent' | 'failure_reason' | 'pending_reason'> & {
+  readonly metadata: Stripe.Metadata;
+};
 type Dispute = Pick<Stripe.Dispute, Shared | 'payment_intent' | 'reason' | 'is_charge_refundable'> & {
-  readonly balance_transactions: readonly Pick<Stripe.BalanceTransaction, 'amount'>[];
+  readonly balance_transactions: readonly Pick<Stripe.BalanceTransaction, 'amount' | 'exchange_rate'>[];
   readonly evidence_details: Pick<Stripe.Dispute.EvidenceDetails, 'due_by'>;
 };
 type Decline = Pick<Stripe.PaymentIntent.LastPaymentError, 'decline_code'> & {
@@ -40,6 +42,8 @@ const notPermitted = '4111111111111111';
 export class StripeObjects {
   readonly intents = new Map<string, Intent>();
   readonly refunds = new Map<string, StripeRefund>();
+  /** While it is set, Stripe holds new refunds, as it does when the merchant's balance is too low. */
+  lacksFunds = false;
   private readonly cards = new Map<string, string>();
   private readonly paidWith = new Map<string, string>();
 
@@ -127,7 +131,8 @@ export class StripeObjects {
       amount: Number(amount),
       currency: intent.currency,
       metadata: metadataOf(form),
-      status: failsNow ? 'failed' : number === refundPending ? 'pending' : 'succeeded',
+      status: failsNow ? 'failed' : number === refundPending || this.lacksFunds ? 'pending' : 'succeeded',
+      pending_reason: this.lacksFunds ? 'insufficient_funds' : 'processing',
     };
     this.refunds.set(refund.id, refund);
     this.announce('refund.created', refund);
@@ -153,7 +158,7 @@ export class StripeObjects {
   }
 
   /** As when a merchant cancels refunds, or a bank rejects them days after they succeeded. */
-  failRefunds(orderId: string, change: Pick<StripeRefund, 'status' | 'failure_reason'>): void {
+  failRefunds(orderId: string, change: Pick<StripeRefund, 'status' | 'failure_reason' | 'pending_reason'>): void {
     for (const refund of this.refundsFor(orderId)) this.update({ ...refund, ...change });
   }
 
@@ -163,7 +168,9 @@ export class StripeObjects {
     const earlier = this.disputes.get(charge.id);
     const disputed = amount ?? (earlier ?? charge).amount;
     // Stripe withdraws the money when a chargeback opens, and reinstates it after a win. An inquiry moves none.
-    const transactions = status.startsWith('warning_') ? [] : [-disputed, ...(status === 'won' ? [disputed] : [])];
+    const reinstated =
+      status === 'won' ? [{ amount: disputed, exchange_rate: null }] : (earlier?.balance_transactions.slice(1) ?? []);
+    const transactions = status.startsWith('warning_') ? [] : [{ amount: -disputed, exchange_rate: null }, ...reinstated];
     const dispute: Dispute = {
       id: earlier?.id ?? `du_${randomUUID()}`,
       object: 'dispute',
@@ -172,13 +179,29 @@ export class StripeObjects {
       currency: charge.currency,
       status,
       reason: 'fraudulent',
-      balance_transactions: transactions.map((each) => ({ amount: each })),
+      balance_transactions: transactions,
       is_charge_refundable: status.startsWith('warning_') || status === 'won',
       evidence_details: { due_by: Date.parse(disputeDeadline) / 1_000 },
     };
     this.disputes.set(charge.id, dispute);
     const change = /^(won|lost|warning_closed)$/.test(status) ? 'charge.dispute.closed' : 'charge.dispute.updated';
     this.announce(earlier ? change : 'charge.dispute.created', dispute);
+  }
+
+  /**
+   * Ends a dispute as partly won: its status is `lost`, and a second balance transaction reinstates a part. With `rates`, the merchant's account has
+   * another currency, and each transaction has the exchange rate of its day.
+   */
+  winPartOfDispute(charge: string, returned: number, rates?: readonly [withdrawal: number, reinstatement: number]): void {
+    const earlier = this.disputes.get(charge);
+    if (!earlier) throw new Error(`The charge ${charge} has no dispute`);
+    const transactions = [-earlier.amount, returned].map((amount, index) => {
+      const rate = rates?.[index] ?? null;
+      return { amount: Math.round(amount * (rate ?? 1)), exchange_rate: rate };
+    });
+    const dispute: Dispute = { ...earlier, status: 'lost', balance_transactions: transactions };
+    this.disputes.set(charge, dispute);
+    this.announce('charge.dispute.funds_reinstated', dispute);
   }
 
   /** What the merchant has of an order's charges, in Stripe's smallest unit and without fees. */

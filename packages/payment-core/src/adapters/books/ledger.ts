@@ -10,14 +10,14 @@ import type { Database } from '@ordermill/eventing/event-sourcing';
 import { invalidField } from '@ordermill/kernel';
 import type { Table } from '@ordermill/service-kit';
 import { startOfDayIn } from './days.js';
-import { chargeOfMovement, mayMoveMoney, movement, withDecimals } from './movements.js';
+import { chargeOfMovement, mayMoveMoney, movement, referenceOfMovement, withDecimals } from './movements.js';
 
 type Queries = Pick<Database, 'query'>;
 
 /** Where an event stands in the ledger. Both are digits: its time in microseconds since 1970, and its position in the log. */
 type Place = readonly [microseconds: string, position: string];
 
-interface EventRow extends Omit<LedgerEntry, 'time' | 'day' | 'amount'> {
+interface EventRow extends Omit<Required<LedgerEntry>, 'time' | 'day' | 'amount'> {
   readonly time: Date;
   /** Null if the event moved no money. */
   readonly amount: string | null;
@@ -30,6 +30,8 @@ interface EventRow extends Omit<LedgerEntry, 'time' | 'day' | 'amount'> {
  */
 export const ledgerEventsSql = `
   select event.id, time, subject as "orderId", kind, nullif(amount, 0)::text as amount, currency, ${chargeOfMovement} as "gatewayId",
+    ${referenceOfMovement} as reference,
+    (select reference from order_references where order_id = subject::uuid) as "orderReference",
     array[(extract(epoch from time) * 1000000)::bigint::text, position::text] as place
   from (
     select * from eventing.event_log
@@ -56,9 +58,11 @@ export const readLedger = async (
     after = last.place;
   }
   const dayOf = dayIn(timeZone);
-  const data = moved.slice(0, limit).map(({ id, time: date, orderId, kind, amount, currency, gatewayId }): LedgerEntry => {
-    const time = date.toISOString();
-    return { id, time, day: dayOf(time), orderId, kind, amount: withDecimals(amount ?? '0', currency), currency, gatewayId };
+  const data = moved.slice(0, limit).map((row): LedgerEntry => {
+    const { id, orderId, kind, currency, gatewayId, reference, orderReference } = row;
+    const time = row.time.toISOString();
+    const amount = withDecimals(row.amount ?? '0', currency);
+    return { id, time, day: dayOf(time), orderId, kind, amount, currency, gatewayId, reference, orderReference };
   });
   const last = moved.length > limit ? moved[limit - 1] : undefined;
   return { data, nextCursor: last ? Buffer.from(last.place.join('_')).toString('base64url') : null };
@@ -73,7 +77,7 @@ const readCursor = (cursor: string): Place => {
 };
 
 export const ledgerTable = (database: Queries, period: PaymentTotalsQuery): Table<LedgerEntry> => ({
-  name: 'ledger',
+  name: period.from === period.to ? `ledger-${period.from}` : `ledger-${period.from}-to-${period.to}`,
   columns: {
     id: ({ id }) => id,
     time: ({ time }) => time,
@@ -85,6 +89,8 @@ export const ledgerTable = (database: Queries, period: PaymentTotalsQuery): Tabl
     gatewayId: ({ gatewayId }) => gatewayId,
     // Without the #, a spreadsheet reads 1234E567 as a number.
     number: ({ orderId }) => `#${orderNumberOf(orderId)}`,
+    reference: ({ reference }) => reference,
+    orderReference: ({ orderReference }) => orderReference,
   },
   pages: pagesOf(database, period),
 });

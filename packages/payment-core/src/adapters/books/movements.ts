@@ -6,20 +6,21 @@ import { decimalsOf } from '@ordermill/kernel';
  * SQL: whether a row of the log may move money. The condition on `type` matches the partial index `event_log_ledger`. Only the events of this service
  * have a version; a condition on the name of the stream could make PostgreSQL read the index of all streams.
  */
-export const mayMoveMoney = `type in ('payment.confirmed', 'payment.surplus-received', 'payment.refunded', 'payment.refund-failed',
-  'payment.disputed', 'payment.dispute-closed') and version is not null`;
+export const mayMoveMoney = `type in ('payment.confirmed', 'payment.surplus-received', 'payment.surplus-withdrawn', 'payment.refunded',
+  'payment.refund-failed', 'payment.disputed', 'payment.dispute-closed') and version is not null`;
 
 /** SQL: the refund or dispute that an event is about. */
 const itemOf = (event: string): string => `coalesce(${event}.data ->> 'refundId', ${event}.data ->> 'disputeId')`;
 
 /**
  * SQL: how much money is out because of that refund or dispute after the event, or null if the event does not say. The refund that stands for a lost
- * dispute is left out: it is capped at the payment, and the dispute has the whole amount.
+ * dispute is left out: it is capped at the payment, and the dispute has the whole amount, less what the gateway has returned.
  */
 const outAfter = (event: string): string => `case
   when ${event}.type = 'payment.refunded' and ${event}.data ->> 'reason' <> 'dispute_lost'
     or ${event}.type = 'payment.disputed' and ${event}.data ->> 'withdrawn' = 'true'
-    or ${event}.type = 'payment.dispute-closed' and ${event}.data ->> 'outcome' = 'lost' then (${event}.data ->> 'amount')::numeric
+    or ${event}.type = 'payment.dispute-closed' and ${event}.data ->> 'outcome' = 'lost'
+    then (${event}.data ->> 'amount')::numeric - coalesce((${event}.data ->> 'returned')::numeric, 0)
   when ${event}.type in ('payment.refund-failed', 'payment.dispute-closed') then 0 end`;
 
 /** `offset 0` makes PostgreSQL look up the stream. */
@@ -38,6 +39,8 @@ export const movement = `lateral (
   select 'payment', (event.data ->> 'amount')::numeric - coalesce((event.data ->> 'waived')::numeric, 0) - coalesce(${takenOffInvoice}, 0),
     event.data ->> 'currency'
   where ${isReceipt('event')} or event.type = 'payment.surplus-received'
+  union all
+  select 'payment_reversal', -(event.data ->> 'amount')::numeric, event.data ->> 'currency' where event.type = 'payment.surplus-withdrawn'
   union all
   select case when event.data ? 'disputeId' then 'chargeback' else 'refund' end || case when change > 0 then '_reversal' else '' end,
     change, coalesce(event.data ->> 'currency', currency)
@@ -58,6 +61,7 @@ export const movement = `lateral (
  * surplus payment does not name its charge, so the surplus with the same amount is taken.
  */
 export const chargeOfMovement = `case
+  when event.data ? 'manual' or event.type = 'payment.surplus-withdrawn' then null
   when event.type in ('payment.confirmed', 'payment.surplus-received')
     then case when event.data ->> 'attemptId' is not null then event.data ->> 'reference' end
   else (
@@ -69,9 +73,17 @@ export const chargeOfMovement = `case
     where ${itemOf('earlier')} = ${itemOf('event')}
         and (type = 'payment.refund-paid-elsewhere' or type = 'payment.refund-requested' and data ? 'surplus')
       or type = 'payment.confirmed' and data ->> 'attemptId' is not null and not event.data ? 'surplus'
-      or type = 'payment.surplus-received' and event.data ? 'surplus'
+      or type = 'payment.surplus-received' and not data ? 'manual' and event.data ? 'surplus'
     order by ${itemOf('earlier')} is null, type <> 'payment.refund-paid-elsewhere', data ->> 'amount' <> event.data ->> 'amount', version
     limit 1) end`;
+
+/** SQL: what an admin entered for money that came or went outside the gateway. It is `erased`, or begins with that word, if the order was erased. */
+export const referenceOfMovement = `case
+  when event.type = 'payment.confirmed' and event.data ->> 'attemptId' is null
+    or event.data ? 'manual' or event.type = 'payment.surplus-withdrawn' then event.data ->> 'reference'
+  when event.type = 'payment.refunded' then (
+    select data ->> 'reference' from ${earlierEvents}
+    where type = 'payment.refund-paid-elsewhere' and data ->> 'refundId' = event.data ->> 'refundId' limit 1) end`;
 
 /** Writes a number of PostgreSQL with all decimals of the currency. A sum can be negative, or exceed the largest amount that `Money` takes. */
 export const withDecimals = (sum: string, currency: string): string => {

@@ -12,6 +12,7 @@ import type { Card } from '../../domain/card.js';
 import type { Capture } from '../../domain/payment.js';
 import type { GatewayReport } from '../../domain/report.js';
 import { stripeAmount } from './amounts.js';
+import { withBackoff } from './backoff.js';
 import { isInvalid, isKeySpent, isKeyTaken, withSafeErrors } from './errors.js';
 import { labelled } from './labels.js';
 import { StripePages } from './pages.js';
@@ -25,11 +26,16 @@ export interface StripeOptions {
   readonly timeoutMs?: number;
 }
 
-/** Does not retry: timers repeat requests without an answer, with the same idempotency key. */
+/** The version of Stripe's API that this adapter was written for. Without it, an update of the package `stripe` would choose another. */
+export const stripeApiVersion: string = '2026-10-28.endive';
+
+/** Repeats only requests that Stripe turned away. Timers repeat those without an answer, with the same idempotency key. */
 export const stripeClient = ({ secretKey, url, timeoutMs = 10_000 }: StripeOptions): Stripe => {
   const protocol = url.protocol === 'http:' ? 'http' : 'https';
   const port = url.port || (protocol === 'http' ? 80 : 443);
   return new Stripe(secretKey, {
+    apiVersion: stripeApiVersion as Stripe.LatestApiVersion,
+    httpClient: withBackoff(Stripe.createNodeHttpClient()),
     host: url.hostname,
     port,
     protocol,

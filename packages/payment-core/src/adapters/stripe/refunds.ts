@@ -1,7 +1,6 @@
 import type { Stripe } from 'stripe';
 import type { GatewayRefund, RefundOutcome } from '../../application/ports.js';
-import type { Capture } from '../../domain/payment.js';
-import { failures } from '../../domain/reconcile.js';
+import { type Capture, failures } from '../../domain/payment.js';
 import { type GatewayReport, refusalsBefore, type ReportedDispute, type ReportedRefund } from '../../domain/report.js';
 import { fromStripeAmount, stripeAmount } from './amounts.js';
 import { isKeySpent, isMissing, isRejected } from './errors.js';
@@ -59,7 +58,10 @@ const allOf = async <Item>(list: AsyncIterable<Item>): Promise<readonly Item[]> 
   return items;
 };
 
-const outcomeOf = ({ status, code }: ReportedRefund): RefundOutcome => (status === 'failed' ? { status, code } : { status });
+const outcomeOf = ({ status, code, pendingReason }: ReportedRefund): RefundOutcome => {
+  if (status === 'failed') return { status, code };
+  return status === 'pending' ? { status, pendingReason } : { status };
+};
 
 const finalStatuses: Readonly<Record<string, ReportedRefund['status']>> = {
   succeeded: 'succeeded',
@@ -68,7 +70,7 @@ const finalStatuses: Readonly<Record<string, ReportedRefund['status']>> = {
 };
 
 const reportedRefund = (
-  { id, amount, status, metadata, failure_reason: reason }: Stripe.Refund,
+  { id, amount, status, metadata, failure_reason: reason, pending_reason: pendingReason }: Stripe.Refund,
   currency: string,
 ): ReportedRefund => {
   const { refundId, refusals = 0 } = metadata ?? {};
@@ -78,7 +80,14 @@ const reportedRefund = (
     status: finalStatuses[status ?? ''] ?? 'pending',
     request: refundId === undefined ? null : { refundId, refusals: Number(refusals) },
     code: failureCode(reason ?? (status === 'canceled' ? 'cancelled_at_gateway' : undefined)),
+    pendingReason: reasonOfHold(status, pendingReason),
   };
+};
+
+/** Null for a refund that Stripe is processing as usual. */
+const reasonOfHold = (status: string | null, pendingReason: string | undefined): string | null => {
+  if (status === 'requires_action') return status;
+  return status === 'pending' && pendingReason && pendingReason !== 'processing' ? pendingReason : null;
 };
 
 const disputeCodes: ReadonlySet<string> = new Set([
@@ -97,9 +106,26 @@ const reportedDispute = (dispute: Stripe.Dispute, { amount, currency }: Capture)
   refundable: dispute.is_charge_refundable,
   withdrawn:
     disputeStatus(dispute) === 'open' ? balanceOf(dispute) < 0 : dispute.balance_transactions.some((each) => each.amount < 0),
+  answered: dispute.status.endsWith('under_review'),
+  returned: disputeStatus(dispute) === 'lost' ? returnedOf(dispute, { amount, currency }) : null,
   // Stripe gives 0 if the bank takes no answer.
   dueBy: dispute.evidence_details.due_by ? new Date(dispute.evidence_details.due_by * 1_000).toISOString() : null,
 });
+
+/**
+ * A partly won dispute has the status `lost`, and a balance transaction that reinstates a part.
+ * https://support.stripe.com/questions/dispute-for-full-charge-amount-after-a-partial-refund-was-issued
+ */
+const returnedOf = (dispute: Stripe.Dispute, charge: Pick<Capture, 'amount' | 'currency'>): string | null => {
+  const transactions = dispute.balance_transactions;
+  if (!transactions.some(({ amount }) => amount > 0)) return null;
+  // Balance transactions are in the currency of the merchant's account, each at the rate of its own day.
+  const taken = transactions.reduce((sum, { amount, exchange_rate: rate }) => sum - amount / (rate ?? 1), 0);
+  const share = Math.min(1, 1 - taken / dispute.amount);
+  const isInChargedCurrency = dispute.currency.toUpperCase() === charge.currency;
+  const disputed = isInChargedCurrency ? dispute.amount : (stripeAmount(charge.amount, charge.currency) ?? 0);
+  return share > 0 ? fromStripeAmount(Math.round(disputed * share), charge.currency) : null;
+};
 
 /** What Stripe has withdrawn and reinstated because of a dispute, in the currency of the merchant's account. */
 const balanceOf = (dispute: Stripe.Dispute): number => dispute.balance_transactions.reduce((sum, { amount }) => sum + amount, 0);

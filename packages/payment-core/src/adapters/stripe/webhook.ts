@@ -1,11 +1,13 @@
 import Router from '@koa/router';
 import { stripeOperations } from '@ordermill/contracts';
+import { Database } from '@ordermill/eventing/event-sourcing';
 import { HttpProblem, type PrincipalState, readBytes, type Resolve } from '@ordermill/service-kit';
 import { Stripe } from 'stripe';
 import { z } from 'zod';
 import { SyncPayment } from '../../application/sync-payment.js';
 import { isInvalid, withSafeErrors } from './errors.js';
 import type { HandleEvent } from './sweep.js';
+import { UnknownPayments } from './unknown-payments.js';
 
 export abstract class StripeWebhookSettings {
   /** The secret with which Stripe signs its events. Without it, there is no webhook. */
@@ -49,7 +51,6 @@ const withMetadata = z.object({
 const withIntent = z.object({ payment_intent: z.string() });
 const paidObject = z.union([z.object({ status: z.literal('succeeded') }), z.object({ payment_status: z.literal('paid') })]);
 
-/** Only reported, and never refunded, because the order may belong to another shop that uses the same Stripe account. */
 const moneyWithoutOrder = (orderId: string, stripeId: string | undefined): Error =>
   new Error(
     `Stripe has received money for the order ${orderId} (${stripeId}), which this shop does not have. If the order was lost when a backup was restored, refund the payment in Stripe's dashboard.`,
@@ -59,6 +60,7 @@ const moneyWithoutOrder = (orderId: string, stripeId: string | undefined): Error
 export const eventHandler = (get: Resolve): HandleEvent => {
   const stripe = get(Stripe);
   const syncPayment = get(SyncPayment);
+  const unknownPayments = new UnknownPayments(stripe, get(Database));
   return async ({ type, data: { object } }, report) => {
     const needsReport = reportEvents.test(type);
     if (!needsReport && !attemptEvents.test(type) && !checkoutEvents.test(type)) return;
@@ -69,7 +71,12 @@ export const eventHandler = (get: Resolve): HandleEvent => {
     const isPaid = !needsReport && paidObject.safeParse(object).success;
     const page = checkoutId && pageId ? { checkoutId, pageId } : undefined;
     const payment = await syncPayment.execute({ orderId, page, attemptId });
-    if (isPaid && !payment) report(moneyWithoutOrder(orderId, ours.id));
+    if (payment) return;
+    if (needsReport) await unknownPayments.update(orderId);
+    if (isPaid) {
+      report(moneyWithoutOrder(orderId, ours.id));
+      await unknownPayments.add(orderId, object);
+    }
   };
 };
 

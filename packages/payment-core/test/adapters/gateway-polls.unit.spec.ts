@@ -1,0 +1,39 @@
+import { expect } from 'chai';
+import { nextReportRead } from '../../src/adapters/gateway-polls.js';
+import type { StoredPayment } from '../../src/domain/payment.js';
+
+const createdAt = '2026-01-01T00:00:00.000Z';
+const dayMs = 86_400_000;
+
+/** The pauses between the polls of the first 30 days, in minutes. */
+const pausesOf = (open: object): readonly number[] => {
+  const payment = { refunds: [], disputes: [], ...open } as unknown as StoredPayment;
+  const pauses: number[] = [];
+  let now = Date.parse(createdAt);
+  while (now < Date.parse(createdAt) + 30 * dayMs) {
+    const next = nextReportRead(payment, new Date(now))?.getTime() ?? Infinity;
+    pauses.push((next - now) / 60_000);
+    now = next;
+  }
+  return pauses;
+};
+
+describe('The polls of a payment', () => {
+  const refunds = [{ status: 'pending', createdAt }];
+  const disputes = [{ status: 'open', createdAt }];
+
+  for (const [what, open, first] of [
+    ['a pending refund', { refunds }, 10],
+    ['an open dispute', { disputes }, 60],
+    ['a refund that waits for a chargeback', { refunds, disputes }, 60],
+  ] as const)
+    it(`slow down from ${first} minutes to a day for ${what}`, () => {
+      const pauses = pausesOf(open);
+      expect([pauses[0], pauses.at(-1)]).to.deep.equal([first, 24 * 60]);
+      expect(pauses.length).to.be.below(60);
+    });
+
+  it('end when nothing is open', () => {
+    expect(pausesOf({ disputes: [{ status: 'lost', createdAt }] })).to.deep.equal([Infinity]);
+  });
+});
