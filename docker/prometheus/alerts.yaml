@@ -103,7 +103,7 @@ groups:
         annotations:
           summary: 'Refunds that have stopped: {{ $value }}'
           description: Customers wait for their money. The portal lists the orders under Operations. Repeat each refund, or record that it was paid in another way.
-          runbook: docs/guides/shop/card-payments.md#stopped-refunds
+          runbook: docs/guides/shop/refunds.md#stopped-refunds
 
       - alert: DisputesOpen
         expr: max(ordermill_payment_cases{kind="dispute"}) > 0
