@@ -67,7 +67,9 @@ const warmUp = async ({ print, signal }: Bench, measure: () => Promise<Times>): 
   print(`  warming up with ${warmUpRounds * reads} reads of each list`);
   for (let round = 0; round < warmUpRounds; round += 1) {
     signal.throwIfAborted();
-    await measure();
+    const times = Object.entries(await measure());
+    // These lines show whether the times have settled.
+    if (round % 8 === 0) print(`    ${times.map(([unit, ms]) => `${ms.toFixed(1)} ${unit}`).join(', ')}`);
   }
 };
 
