@@ -13,7 +13,8 @@ export const updateFlow = (page) => {
       const ends = `${publisher} ${consumer}`;
       arrows.set(ends, [...(arrows.get(ends) ?? []), type.slice(publisher.length + 1)]);
     }
-  const diagram = [...arrows].map(([ends, names]) => `  ${ends.replace(' ', ` -->|"${names.join('<br>')}"| `)}`);
+  // With shorter arrows, Mermaid draws the labels between two services on top of each other.
+  const diagram = [...arrows].map(([ends, names]) => `  ${ends.replace(' ', ` --->|"${names.join('<br>')}"| `)}`);
 
   const rows = events.map(({ type, description, publisher, consumers }) => [
     code(type),
