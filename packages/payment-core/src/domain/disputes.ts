@@ -19,13 +19,18 @@ import { inMinorUnits, leftOf, type StoredDispute, type StoredPayment } from './
 
 /** A dispute opens, its terms change, or a lost one is appealed. */
 export const openDispute = (payment: StoredPayment, { time, data }: PaymentEventOf<'payment.disputed'>): StoredPayment => {
-  const { disputeId: id, amount, reason, refundable = false, dueBy = null, withdrawn, answered } = data;
+  const { disputeId: id, amount, reason, refundable = false, dueBy = null, withdrawn, answered, returned } = data;
   const known = findDispute(payment, id);
   const createdAt = known && known.status !== 'won' ? known.createdAt : time;
   const terms = { amount, reason, refundable, dueBy, ...(withdrawn !== undefined && { withdrawn }) };
   const others = (payment.disputes ?? []).filter((dispute) => dispute !== known);
-  const { answered: _earlier, ...dispute }: StoredDispute = { ...known, id, status: 'open', ...terms, createdAt };
-  return { ...payment, disputes: [...others, answered ? { ...dispute, answered } : dispute] };
+  const {
+    answered: _answered,
+    returnedWhileOpen: _returned,
+    ...dispute
+  }: StoredDispute = { ...known, id, status: 'open', ...terms, createdAt };
+  const progress = { ...(answered && { answered }), ...(returned !== undefined && { returnedWhileOpen: returned }) };
+  return { ...payment, disputes: [...others, { ...dispute, ...progress }] };
 };
 
 /** The bank keeps the money, except for what it has `returned`. The events before this one have put the loss among the refunds. */

@@ -78,6 +78,8 @@ export interface StoredDispute extends Dispute {
   readonly withdrawn?: boolean;
   /** What the customer is still owed since this dispute was won, or partly won, after a loss. While it is set, the dispute is a case. */
   readonly owed?: string;
+  /** What the ledger has as returned while the dispute is open. Refunds and cases follow only `returned`, which is set when it ends. */
+  readonly returnedWhileOpen?: string;
   /** What had been refunded of the same charge when the dispute was first lost. Releases up to 0.3.0 did not record it. */
   readonly refundedBefore?: string;
   /** The status that the dispute had when an admin closed its case. */

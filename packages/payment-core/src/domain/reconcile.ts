@@ -85,12 +85,15 @@ class Reconciliation {
     const { id, status, reason, refundable = false, dueBy = null, withdrawn = false } = dispute;
     const answered = status === 'open' && (dispute.answered ?? false);
     const known = this.known(id);
+    // The merchant keeps a returned part during an appeal, also if the gateway does not repeat it.
+    const returned = this.minor({ amount: (status === 'open' ? dispute.returned : null) ?? known?.returned ?? '0' });
     const isNewEnd = status !== 'open' && (known?.status === 'open' || known?.status === 'lost');
     const hasSameTerms =
       known?.refundable === refundable &&
       known.dueBy === dueBy &&
       (known.withdrawn ?? false) === withdrawn &&
-      (known.answered ?? false) === answered;
+      (known.answered ?? false) === answered &&
+      this.minor({ amount: known.returnedWhileOpen ?? '0' }) === returned;
     if (isNewEnd || (known?.status === 'open' && hasSameTerms)) return;
     const data = {
       ...this.dataOf(dispute),
@@ -99,8 +102,7 @@ class Reconciliation {
       withdrawn,
       ...(dueBy !== null && { dueBy }),
       ...(answered && { answered }),
-      // The merchant keeps that part during an appeal.
-      ...(known?.returned && { returned: known.returned }),
+      ...(returned > 0 && { returned: this.format(returned) }),
     };
     this.add({ type: 'payment.disputed', ...this.metadata, data });
   }
@@ -210,7 +212,7 @@ class Reconciliation {
     return sumOf(others, this.capture.currency).minor;
   }
 
-  /** The part of a lost dispute that the merchant got back. During an appeal it stays what it was at the loss. */
+  /** The part of a lost dispute that the merchant got back. During an appeal, the loss stays what it was. */
   private returnedOf(dispute: ReportedDispute): number {
     const returned = dispute.status === 'lost' ? dispute.returned : this.known(dispute.id)?.returned;
     return Math.min(this.minor({ amount: returned ?? '0' }), this.minor(dispute));

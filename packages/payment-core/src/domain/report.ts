@@ -22,7 +22,7 @@ export interface ReportedRefund extends Pick<Refund, 'id' | 'amount' | 'status'>
 export interface ReportedDispute extends Omit<Dispute, 'createdAt' | 'answered' | 'returned'> {
   /** True while the bank reviews the merchant's answer. */
   readonly answered?: boolean | undefined;
-  /** For a lost dispute that was partly won: the part of `amount` that the merchant got back. */
+  /** The part of `amount` that the merchant got back although the dispute is not won, as when it is partly won. */
   readonly returned?: string | null | undefined;
   /** Whether the gateway has taken the money from the merchant. For a dispute that has ended: whether it ever did. */
   readonly withdrawn?: boolean;

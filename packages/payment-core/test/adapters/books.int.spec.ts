@@ -188,6 +188,16 @@ describe('The books of a merchant', () => {
           .map((entry) => `${Object.values(entry).slice(0, 8).join()},#${entry.orderId.slice(-8).toUpperCase()},,`),
         '',
       ]);
+      // The name of a sheet has at most 31 characters.
+      const sheet = await fetch(`${service.url}/api/payments/ledger/export?${period}&format=xlsx`, {
+        headers: { authorization: 'admin' },
+      });
+      expect(
+        Buffer.from(await sheet.arrayBuffer())
+          .toString('latin1')
+          .slice(-22, -18),
+        'the end of a ZIP file',
+      ).to.equal('PK\u0005\u0006');
       expect((await read(`/ledger?${period}&cursor=nonsense`)).body.errors?.[0]?.path).to.equal('cursor');
     });
 
@@ -350,6 +360,18 @@ describe('The books of a merchant', () => {
         expect([await ledgerOf(id), await casesOf(id)]).to.deep.equal([ledger, []]);
         await dispute(id, 'won');
         expect(await ledgerOf(id)).to.deep.equal([...ledger, 'chargeback_reversal 70.00']);
+      });
+
+    for (const returned of [3_000, 10_000])
+      it(`has ${returned / 100} in the ledger that came back, even if the appeal is seen first`, async () => {
+        const id = await paid();
+        await dispute(id, 'needs_response');
+        stripe.objects.winPartOfDispute(stripe.objects.chargesFor(id)[0]?.id ?? '', returned);
+        const ledger = ['payment 100.00', 'chargeback -100.00', `chargeback_reversal ${returned / 100}.00`];
+        for (const status of ['appeal_needs_response', 'lost'] as const) {
+          await dispute(id, status);
+          expect(await ledgerOf(id)).to.deep.equal(ledger);
+        }
       });
 
     it('is a case for what Stripe did not return', async () => {

@@ -18,7 +18,7 @@ const itemOf = (event: string): string => `coalesce(${event}.data ->> 'refundId'
  */
 const outAfter = (event: string): string => `case
   when ${event}.type = 'payment.refunded' and ${event}.data ->> 'reason' <> 'dispute_lost'
-    or ${event}.type = 'payment.disputed' and ${event}.data ->> 'withdrawn' = 'true'
+    or ${event}.type = 'payment.disputed' and (${event}.data ->> 'withdrawn' = 'true' or ${event}.data ? 'returned')
     or ${event}.type = 'payment.dispute-closed' and ${event}.data ->> 'outcome' = 'lost'
     then (${event}.data ->> 'amount')::numeric - coalesce((${event}.data ->> 'returned')::numeric, 0)
   when ${event}.type in ('payment.refund-failed', 'payment.dispute-closed') then 0 end`;

@@ -107,7 +107,7 @@ const reportedDispute = (dispute: Stripe.Dispute, { amount, currency }: Capture)
   withdrawn:
     disputeStatus(dispute) === 'open' ? balanceOf(dispute) < 0 : dispute.balance_transactions.some((each) => each.amount < 0),
   answered: dispute.status.endsWith('under_review'),
-  returned: disputeStatus(dispute) === 'lost' ? returnedOf(dispute, { amount, currency }) : null,
+  returned: disputeStatus(dispute) === 'won' ? null : returnedOf(dispute, { amount, currency }),
   // Stripe gives 0 if the bank takes no answer.
   dueBy: dispute.evidence_details.due_by ? new Date(dispute.evidence_details.due_by * 1_000).toISOString() : null,
 });
