@@ -72,6 +72,7 @@ describe('The demo', () => {
     expect(cases.map(({ kind, reason }) => `${kind} ${reason}`)).to.have.members([
       'refund refund_failed',
       'refund manual_refund',
+      'refund manual_refund',
       'dispute paid_twice',
       'dispute unrecognized',
     ]);

@@ -52,9 +52,9 @@ const choices: readonly (readonly Partial<OrderListQuery>[])[] = [
 const combinations = choices.reduce((all, next) => all.flatMap((query) => next.map((choice) => ({ ...query, ...choice }))));
 
 const literalOf = (value: unknown): string => {
-  if (value === null) return 'null';
   if (Array.isArray(value)) return `array[${value.map(literalOf).join()}]::text[]`;
-  return pg.escapeLiteral(value instanceof Date ? value.toISOString() : String(value));
+  const text = value instanceof Date ? value.toISOString() : String(value);
+  return value === null ? 'null' : pg.escapeLiteral(text);
 };
 
 /** The pages that the statement of a list reads, with the generic plan that the service uses. */

@@ -144,6 +144,19 @@ const samples: readonly Sample[] = [
     },
   },
   {
+    description: 'The transfer arrived twice',
+    buyer: cleo,
+    items: [mug, strainer, postage],
+    advance: async (order) => {
+      await order.payByTransfer();
+      await order.changePayment('surplus', {
+        reference: `Second transfer ${order.placed.reference}`,
+        amount: order.placed.amount,
+      });
+      await order.sendParcel();
+    },
+  },
+  {
     description: 'A part of the payment was charged back',
     buyer: ben,
     items: [teapot, strainer, postage],
