@@ -65,8 +65,8 @@ describe('The books in the back office', function () {
     await panel(page, 'Open disputes').getByText('A lost dispute was won later').waitFor();
     await panel(page, 'Open disputes').getByRole('link').click();
     await page.getByText('may be owed up to €100.00').waitFor();
-    await panel(page, 'What happened').getByText('Dispute lost').waitFor();
-    await panel(page, 'What happened').getByText('Dispute won').waitFor();
+    for (const hasText of [/^Dispute lost/, /^Dispute won/])
+      await panel(page, 'What happened').getByRole('listitem').filter({ hasText }).waitFor();
     await judge(page, 'shop-late-win', look);
     await page.getByRole('button', { name: 'Refund…' }).waitFor();
     await press(page, 'Close case…');

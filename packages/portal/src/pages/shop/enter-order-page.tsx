@@ -260,6 +260,8 @@ const DetailFields = ({ entry, change, errorAt }: PartProps): ReactNode => (
   </Panel>
 );
 
+const lineBelow = { borderBottom: '1px solid var(--mantine-color-default-border)' };
+
 const kindChoices = Object.entries(itemKinds).map(([value, label]) => ({ value, label }));
 
 const ItemFields = ({ entry: { items, currency }, change, errorAt }: PartProps): ReactNode => {
@@ -276,7 +278,15 @@ const ItemFields = ({ entry: { items, currency }, change, errorAt }: PartProps):
     <Panel title="Items">
       <Stack>
         {items.map((item, index) => (
-          <Group key={item.key} role="group" aria-label={`Line ${index + 1}`} align="flex-start" gap="xs">
+          <Group
+            key={item.key}
+            role="group"
+            aria-label={`Line ${index + 1}`}
+            align="flex-start"
+            gap="xs"
+            pb="md"
+            style={lineBelow}
+          >
             <Fields
               prefix={`items.${index}.`}
               fields={fields}

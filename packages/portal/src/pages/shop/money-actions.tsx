@@ -156,8 +156,10 @@ export const OpenRefundActions = ({ order, refund }: RefundProps): ReactNode => 
 };
 
 const advice = (refund: Refund): string => {
-  if (isManual(refund) && refund.surplus)
-    return `Received as “${refund.surplus.reference}”. Return this money yourself, then record it as paid.`;
+  if (isManual(refund) && refund.surplus) {
+    const recordedBy = refund.requestedBy ? `, and recorded by ${refund.requestedBy}` : '';
+    return `Received as “${refund.surplus.reference}”${recordedBy}. Return this money yourself, then record it as paid.`;
+  }
   if (isManual(refund)) return 'Return this money yourself, then record it as paid.';
   if (refund.failureReason === 'charged_back')
     return 'The chargeback may have paid the customer for the same thing. If it has, discard this refund, and otherwise repeat it.';

@@ -27,7 +27,7 @@ export const RecordSurplus = ({ order, payment: current }: OrderProps & { readon
         },
       ]}
       act="Record and open refund"
-      failed="The money was not recorded"
+      failed="Nothing new was recorded"
       onOpen={onOpen}
       action={useRecordSurplus(payment)}
       toBody={({ amount, reference }) => ({ amount: readAmount(amount, currency).value ?? amount, reference })}
