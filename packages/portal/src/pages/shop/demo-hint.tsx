@@ -11,7 +11,7 @@ const useIsDevelopment = (): boolean => useSession().mode === 'static';
 export const DemoHint = (): ReactNode =>
   useIsDevelopment() && (
     <>
-      To see a shop with work to do, stop Ordermill and run <Command>npm start -- --demo</Command>, or in your own project{' '}
+      To see a shop with work to do, stop Ordermill and run <Command>npm start -- --demo</Command>, or with the installed package{' '}
       <Command>npx ordermill start --demo</Command>. The demo keeps its sample orders apart from your data.
     </>
   );
