@@ -1,6 +1,5 @@
 import type { OrderResponse, PaymentResponse } from '@ordermill/contracts';
 import { addMoney, formatMoney, type Money, multiplyMoney, parseMoney, subtractMoney } from '@ordermill/kernel';
-import { readAmount } from './typed-numbers.js';
 
 type ExactNumber = Parameters<Intl.NumberFormat['format']>[0];
 
@@ -16,28 +15,6 @@ interface Line {
   readonly price: string;
   readonly quantity: number;
 }
-
-/** The error to show for a typed amount that must be above zero, or null. */
-export const priceProblem = (price: string, currency: string): string | null => {
-  const { value, problem } = readAmount(price, currency);
-  return problem ?? (isZero(value) ? 'Enter an amount above zero' : null);
-};
-
-/** The exact sum of the lines with a valid price and quantity. Null if it is too large to be exact. */
-export const totalOf = (lines: readonly Line[], currency: string): string | null => {
-  try {
-    const amounts = lines.flatMap(({ price, quantity }) => {
-      const { value } = readAmount(price, currency);
-      return value && Number.isSafeInteger(quantity) && quantity > 0
-        ? [multiplyMoney(parseMoney(value, currency), quantity)]
-        : [];
-    });
-    return formatMoney(amounts.reduce(addMoney, { minor: 0, currency }));
-  } catch (error) {
-    if (error instanceof RangeError) return null;
-    throw error;
-  }
-};
 
 /** Whether an item of an order lowers its total. */
 export const isDiscount = ({ price }: Pick<Line, 'price'>): boolean => price.startsWith('-');

@@ -1,4 +1,5 @@
-import { currencyDecimals, formatMoney, parseMoney } from '@ordermill/kernel';
+import { addMoney, currencyDecimals, formatMoney, multiplyMoney, parseMoney } from '@ordermill/kernel';
+import { isZero } from './money.js';
 
 /** The value of a field, or the error to show. */
 export type Typed<Value> =
@@ -20,6 +21,31 @@ export const readAmount = (text: string, currency: string): Typed<string> => {
   if (fraction.length > decimals) return { problem: `${currency} has ${decimals === 0 ? 'no' : decimals} decimals` };
   if (whole.length > 11) return { problem: 'This amount is too large' };
   return { value: formatMoney(parseMoney(number, currency)) };
+};
+
+/** The error to show for a typed amount that must be above zero, or null. */
+export const priceProblem = (price: string, currency: string): string | null => {
+  const { value, problem } = readAmount(price, currency);
+  return problem ?? (isZero(value) ? 'Enter an amount above zero' : null);
+};
+
+/** The exact sum of the lines with a valid price and quantity. Null if it is too large to be exact. */
+export const totalOf = (
+  lines: readonly { readonly price: string; readonly quantity: number }[],
+  currency: string,
+): string | null => {
+  try {
+    const amounts = lines.flatMap(({ price, quantity }) => {
+      const { value } = readAmount(price, currency);
+      return value && Number.isSafeInteger(quantity) && quantity > 0
+        ? [multiplyMoney(parseMoney(value, currency), quantity)]
+        : [];
+    });
+    return formatMoney(amounts.reduce(addMoney, { minor: 0, currency }));
+  } catch (error) {
+    if (error instanceof RangeError) return null;
+    throw error;
+  }
 };
 
 export const readQuantity = (text: string): Typed<number> => {

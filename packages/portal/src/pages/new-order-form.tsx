@@ -29,8 +29,8 @@ import { SegmentedControl } from '../components/segmented-control.js';
 import { Money } from '../components/values.js';
 import { currencyCodes, currencyLabel, matchingCurrencies, readCurrency } from '../format/currencies.js';
 import { dateOnly } from '../format/dates.js';
-import { lessVoucher, priceProblem, showMoney, totalOf } from '../format/money.js';
-import { readAmount, readQuantity } from '../format/typed-numbers.js';
+import { lessVoucher, showMoney } from '../format/money.js';
+import { priceProblem, readAmount, readQuantity, totalOf } from '../format/typed-numbers.js';
 
 export interface OrderFormValues {
   readonly kind: 'amount' | 'items';

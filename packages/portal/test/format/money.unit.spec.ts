@@ -1,5 +1,6 @@
 import { expect } from 'chai';
-import { breakdownOf, isZero, lessVoucher, priceProblem, refundableOf, showMoney, totalOf } from '../../src/format/money.js';
+import { breakdownOf, isZero, lessVoucher, refundableOf, showMoney } from '../../src/format/money.js';
+import { priceProblem, totalOf } from '../../src/format/typed-numbers.js';
 
 describe('Money', () => {
   it('is shown exactly, with all decimals of its currency', () => {

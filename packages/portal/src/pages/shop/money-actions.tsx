@@ -11,9 +11,9 @@ import {
   useRetryRefund,
 } from '../../api/shop.js';
 import { ConfirmDialog } from '../../components/dialog.js';
-import { isOnCredit, isZero, priceProblem, refundableOf, showMoney } from '../../format/money.js';
+import { isOnCredit, isZero, refundableOf, showMoney } from '../../format/money.js';
 import { hasChargeback, isManual, isPaidElsewhere, refundMoney } from '../../format/payments.js';
-import { readAmount } from '../../format/typed-numbers.js';
+import { priceProblem, readAmount } from '../../format/typed-numbers.js';
 import { orderName, sentence } from '../../format/words.js';
 import type { OrderProps } from '../order-view.js';
 import { type Field, FormDialog, noteField, required, withNote } from './form-dialog.js';

@@ -2,8 +2,8 @@
 import type { OrderResponse } from '@ordermill/contracts';
 import type { OrderDraft } from '../../api/orders.js';
 import { oneLine } from '../../format/address.js';
-import { isZero, totalOf } from '../../format/money.js';
-import { readAmount, readQuantity, type Typed } from '../../format/typed-numbers.js';
+import { isZero } from '../../format/money.js';
+import { readAmount, readQuantity, totalOf, type Typed } from '../../format/typed-numbers.js';
 import { replacementLink } from './replacements.js';
 import { signedSum } from './sums.js';
 

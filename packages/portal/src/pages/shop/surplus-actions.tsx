@@ -2,9 +2,8 @@
 import type { PaymentResponse, Refund } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
 import { useRecordSurplus, useWithdrawSurplus } from '../../api/shop.js';
-import { priceProblem } from '../../format/money.js';
 import { refundMoney } from '../../format/payments.js';
-import { readAmount } from '../../format/typed-numbers.js';
+import { priceProblem, readAmount } from '../../format/typed-numbers.js';
 import { orderName } from '../../format/words.js';
 import type { OrderProps } from '../order-view.js';
 import { FormDialog, required, useAsOpened } from './form-dialog.js';
