@@ -303,7 +303,7 @@ describe("Personal data in a merchant's shop", () => {
     expect(userExport.parse(await get(`/api/ops/users/${userId}`)).orders).to.deep.equal([await admin.order(id)]);
     await eventually(
       async () => heldSubjectList.parse(await get('/api/ops/held-subjects')).data,
-      (held) => held.length === 3 && held.some(({ source, events }) => source === '/order' && events === 10),
+      (held) => held.length === 3 && held.some(({ source, events }) => source === '/order' && events === 12),
     );
 
     const erase = async (): Promise<string> => {
@@ -357,6 +357,7 @@ describe("Personal data in a merchant's shop", () => {
       .to.include('order.created')
       .and.include('order.delivered')
       .and.include('order.parcel-sent')
+      .and.include('order.parcel-tracking-changed')
       .and.include('order.return-opened')
       .and.not.match(/zoelie/i);
   });
