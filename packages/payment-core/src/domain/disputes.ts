@@ -124,7 +124,7 @@ export const endCase = (payment: StoredPayment, { data }: PaymentEventOf<'paymen
 
 export const noteCancellation = (payment: StoredPayment): StoredPayment => ({ ...payment, isCancelled: true });
 
-export const findDispute = ({ disputes }: StoredPayment, disputeId: string): StoredDispute | undefined =>
+const findDispute = ({ disputes }: StoredPayment, disputeId: string): StoredDispute | undefined =>
   disputes?.find(({ id }) => id === disputeId);
 
 /** The refund that stands for a lost dispute over the order's own money. */

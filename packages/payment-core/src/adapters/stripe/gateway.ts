@@ -27,7 +27,7 @@ export interface StripeOptions {
 }
 
 /** The version of Stripe's API that this adapter was written for. Without it, an update of the package `stripe` would choose another. */
-export const stripeApiVersion: string = '2026-10-28.endive';
+const stripeApiVersion: string = '2026-10-28.endive';
 
 /** Repeats only requests that Stripe turned away. Timers repeat those without an answer, with the same idempotency key. */
 export const stripeClient = ({ secretKey, url, timeoutMs = 10_000 }: StripeOptions): Stripe => {
