@@ -39,7 +39,7 @@ export const orderData: PersonalData = {
     return [
       `update orders set ${changes.join(', ')} where user_id = ${userId} and id::text = any(${orderIds})`,
       // A repeated request still gets its first response, so that it places no second order. An order has the fields of both events.
-      `update eventing.answers set body = ${erased(erased('body', `'order.created'`), `'order.return-opened'`)}
+      `update eventing.answers set body = ${withoutCarriers(erased(erased('body', `'order.created'`), `'order.return-opened'`))}
        where substring(body from '"id":"([^"]+)"') = any(${orderIds})`,
       String.raw`update eventing.answers set body = regexp_replace(body, '"text":"(?:[^"\\]|\\.)*"', '"text":"erased"')
        where substring(body from '^\{"orderId":"([^"]+)","text":') = any(${orderIds})`,
@@ -50,6 +50,10 @@ export const orderData: PersonalData = {
   // A replica may have read an order for its search keys already. It discards those keys when it finds that the turn was taken.
   beforeErase: async (database) => ((await hasKeys(database)) ? ['update order_keys_turn set turn = turn + 1'] : []),
 };
+
+/** The carrier is free text. Events lose it with their `shipment`, but the parcels in a response have it as a field of their own. */
+const withoutCarriers = (json: string): string =>
+  String.raw`regexp_replace(${json}, '"carrier":"(?:[^"\\]|\\.)*"', '"carrier":null', 'g')`;
 
 const hasKeys = async (database: OperatedDatabase): Promise<boolean> => (await database.columnsOf('order_keys')).length > 0;
 
