@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, utimesSync, writeFile
 import { join } from 'node:path';
 import { root } from '../shared/checkout.mjs';
 import { run } from '../shared/processes.mjs';
+import { embedSql } from './embed-sql.mjs';
 import { filesIn, fingerprint } from './stamps.mjs';
 
 /**
@@ -11,6 +12,7 @@ import { filesIn, fingerprint } from './stamps.mjs';
  * @type {(directories: readonly string[], options?: import('node:child_process').SpawnOptions & { sourceMaps?: boolean }) => Promise<number | string>}
  */
 export const compile = (directories, { sourceMaps = false, ...options } = {}) => {
+  embedSql();
   for (const name of readdirSync(join(root, 'packages'))) markIfChanged(`packages/${name}`);
   const flags = sourceMaps ? ['--sourceMap'] : [];
   return run(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-b', ...directories, ...flags], {

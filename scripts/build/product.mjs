@@ -9,6 +9,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { root } from '../shared/checkout.mjs';
 import { manifestOf, productPackages, scope } from '../shared/workspaces.mjs';
+import { embedSql } from './embed-sql.mjs';
 import { builtPortal, portalDependencies } from './portal.mjs';
 import { filesIn, fingerprint } from './stamps.mjs';
 
@@ -37,6 +38,7 @@ export const compileProduct = async () => {
   /** @type {string[]} */
   const errors = [];
   const names = productPackages();
+  embedSql();
   removeOthers(productDirectory, (file) => names.includes(file.split('/')[0] ?? ''));
   for (const name of names) {
     const [from, to] = [join(root, 'packages', name), join(productDirectory, name)];

@@ -1,5 +1,7 @@
 import { type DatabaseClient, readCommitted, type Statement } from '../core/database-client.js';
 import { jobsSchema } from './jobs-schema.js';
+import { functionStatements } from './sql-functions.js';
+import { version7 } from './version-7.js';
 
 /** Runs one statement of an open transaction. */
 export type Execute = <Row extends object>(statement: Statement) => Promise<Row[]>;
@@ -482,6 +484,7 @@ export const schemaVersions: readonly (readonly string[])[] = [
     )`,
     'create index letter_errors_redriven_at on eventing.letter_errors (redriven_at)',
   ],
+  version7,
 ];
 
 /** The version of the schema in a database; 0 when there is none. */
@@ -526,6 +529,7 @@ export const migrateDatabase = <Tx>(database: DatabaseClient<Tx>): Promise<void>
 export const statementsAfter = (current: number): readonly string[] => [
   ...(current === 0 ? [createSchema, createVersions] : []),
   ...schemaVersions.slice(current).flat(),
+  ...functionStatements(),
   `insert into eventing.schema_versions (version) select generate_series(${current + 1}, ${schemaVersions.length})`,
 ];
 
