@@ -113,13 +113,25 @@ const pastTimeOf = (value: unknown, now: Date): Date => {
 export const historyOf = ({ fields, properties }: ConsumeMessage, now: Date): History => {
   const headers: Headers = properties.headers ?? {};
   const earlier = headers['x-ordermill-earlier-failed-at'];
+  const route = {
+    exchange: textOf(headers['x-ordermill-exchange'], fields.exchange),
+    routingKey: textOf(headers['x-ordermill-routing-key'], fields.routingKey),
+  };
+  // Only a dead letter has a reason. It was moved back with its headers, for example by a shovel, and starts over as after a redrive.
+  if (headers['x-ordermill-reason'] !== undefined)
+    return {
+      failedDeliveries: 0,
+      earlierTries: countOf(headers['x-ordermill-tries']),
+      firstFailedAt: now,
+      earlierFailedAt: pastTimeOf(earlier ?? headers['x-ordermill-first-failed-at'], now),
+      ...route,
+    };
   return {
     failedDeliveries: countOf(headers['x-ordermill-rounds']),
     earlierTries: countOf(headers['x-ordermill-earlier-tries']),
     firstFailedAt: pastTimeOf(headers['x-ordermill-first-failed-at'], now),
     ...(earlier === undefined ? {} : { earlierFailedAt: pastTimeOf(earlier, now) }),
-    exchange: textOf(headers['x-ordermill-exchange'], fields.exchange),
-    routingKey: textOf(headers['x-ordermill-routing-key'], fields.routingKey),
+    ...route,
   };
 };
 

@@ -74,6 +74,14 @@ describe('Headers of a message', () => {
     });
   });
 
+  it('treat a dead letter that was moved back with its headers like a redriven one', () => {
+    const firstFailedAt = new Date('2020-01-02T03:04:05.678Z');
+    const history = { ...fields, failedDeliveries: 3, earlierTries: 9, firstFailedAt };
+    const moved = message(deadLetterHeaders(history, failure, 'ordermill.order', now));
+    const redriven = message(redriveHeaders(message(), { tries: 12, firstFailedAt }));
+    expect(historyOf(moved, now)).to.deep.equal(historyOf(redriven, now));
+  });
+
   for (const value of ['abc', '3', -1, 0.5, NaN, null, {}, [], true]) {
     it(`count ${inspect(value)} failed deliveries as 0`, () => {
       expect(historyOf(message({ 'x-ordermill-rounds': value }), now).failedDeliveries).to.equal(0);
