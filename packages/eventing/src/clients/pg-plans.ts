@@ -19,12 +19,20 @@ export const planForLargeTables: Statement = {
   text: `select where concat(${planSettings.join(', ')}) is null`,
 };
 
+export const beginStatement: Statement = { text: 'begin' };
+
 /** Limits the memory that the plans take on the server. */
 const mostPlans = 64;
 
 type Result = QueryResult<{ readonly pid?: unknown }>;
 type Answer = (error: Error | null, results: Result | readonly Result[]) => void;
-type QueryClass = new (text: string, values: unknown, answer: Answer) => Submittable & { prepare(connection: Connection): void };
+type QueryClass = new (text: string, values: unknown, answer: Answer) => Query;
+
+/** The `Query` of `pg` calls `prepare` to write its messages if `requiresPreparation` returns true. */
+interface Query extends Submittable {
+  requiresPreparation(): boolean;
+  prepare(connection: Connection): void;
+}
 
 interface Plan {
   /** The name of the prepared statement on the server. */
@@ -42,6 +50,8 @@ const planners = new WeakMap<object, PgPlans>();
 export class PgPlans {
   /** Undefined until the first answer has told. */
   isDirect: boolean | undefined;
+  /** Other software has replaced or refused a query, so the connection gets only ordinary queries from now on. */
+  private isBypassed = false;
   /** The plans on the server, by `planKeyOf` their statements. */
   private readonly plans = new Map<string, Plan>();
 
@@ -55,45 +65,78 @@ export class PgPlans {
     });
   }
 
-  /** Undefined for the native client, and if a service has wrapped `query`, because its wrapper may expect a text. */
+  /** Undefined for the native client, and if a wrapper of `query` may expect a text or has changed a query. */
   static of(client: object): PgPlans | undefined {
     const { connection } = client as Partial<Client>;
     const { Query } = (client.constructor as { readonly Query?: QueryClass } | undefined) ?? {};
     if (!connection || !Query || Object.hasOwn(client, 'query')) return undefined;
     let plans = planners.get(connection);
     if (!plans) planners.set(connection, (plans = new PgPlans(connection, Query)));
-    return plans;
+    return plans.isBypassed ? undefined : plans;
   }
 
   /**
-   * Resolves with the rows of `statement`. If one of `before` fails, PostgreSQL skips the rest. This relies on the `Query` of `pg`, which calls
-   * `prepare` if it has values.
+   * Resolves with the rows of `statement`. If one of `before` fails, PostgreSQL skips the rest.
+   *
+   * A tracer can replace any query with an ordinary one that has the same text and values, and may do so only now and then. So these must be safe
+   * to run alone: they are BEGIN if that is to be sent, and otherwise the statement.
    */
-  send(client: Pick<Client, 'query'>, statement: Statement, before: readonly Statement[] = []): Promise<never[]> {
+  async send(client: Pick<Client, 'query'>, statement: Statement, before: readonly Statement[] = []): Promise<never[]> {
     // In pipeline mode, a statement is sent before the answer to a DISCARD has arrived.
     const isCheckDue =
       this.isDirect === undefined && planKeyOf(statement) !== undefined && !('pipeline' in client && client.pipeline);
     const steps = [...before, ...(isCheckDue ? [readBackend] : []), statement];
+    const shown = before.includes(beginStatement) ? beginStatement : statement;
     const used = new Map<Plan, string>();
+    let isWritten = false;
+    const write = (connection: Connection): void => {
+      isWritten = true;
+      for (const step of steps) {
+        const name = this.parse(connection, step, used);
+        connection.bind({ statement: name, values: (step.values ?? []).map((value) => value?.toString() ?? null) }, true);
+        if (!before.includes(step)) connection.describe({ type: 'P', name: '' }, true);
+        connection.execute({}, true);
+      }
+      connection.sync();
+    };
+    let results: readonly Result[];
+    try {
+      results = [await this.submit(client, shown, write)].flat();
+    } catch (error) {
+      // The cause of an error may be a plan that is gone, although no command of this connection said so.
+      for (const plan of used.keys()) plan.text = undefined;
+      if (isWritten) throw error;
+      this.isBypassed = true;
+      // A wrapper that expects a text fails in this way, before it has sent anything.
+      if (!(error instanceof TypeError)) throw error;
+      results = [await client.query(shown.text, shown.values as unknown[])];
+    }
+    for (const [plan, text] of used) plan.text = text;
+    if (!isWritten) {
+      this.isBypassed = true;
+      if (shown !== statement) results = [await client.query(statement.text, statement.values as unknown[])];
+    } else if (isCheckDue) {
+      this.isDirect = Number(results.at(-2)?.rows[0]?.pid) === (client as { processID?: number }).processID;
+    }
+    return (results.at(-1)?.rows ?? []) as never[];
+  }
+
+  /** Passes `pg` a query that calls `write` when it is its turn. */
+  private submit(
+    client: Pick<Client, 'query'>,
+    { text, values }: Statement,
+    write: (connection: Connection) => void,
+  ): Promise<Result | readonly Result[]> {
     return new Promise((resolve, reject) => {
-      const query = new this.Query(statement.text, [null], (error, answer) => {
-        // The cause of an error may be a plan that is gone, although no command of this connection said so.
-        for (const [plan, text] of used) plan.text = error ? undefined : text;
-        if (error) return reject(error);
-        const results = [answer].flat();
-        if (isCheckDue) this.isDirect = Number(results.at(-2)?.rows[0]?.pid) === (client as { processID?: number }).processID;
-        resolve((results.at(-1)?.rows ?? []) as never[]);
-      });
-      query.prepare = (connection) => {
-        for (const step of steps) {
-          const name = this.parse(connection, step, used);
-          connection.bind({ statement: name, values: (step.values ?? []).map((value) => value?.toString() ?? null) }, true);
-          if (!before.includes(step)) connection.describe({ type: 'P', name: '' }, true);
-          connection.execute({}, true);
-        }
-        connection.sync();
-      };
-      client.query(query);
+      const query = new this.Query(text, values, (error, results) => (error ? reject(error) : resolve(results)));
+      query.requiresPreparation = () => true;
+      query.prepare = write;
+      const returned: unknown = client.query(query);
+      // A wrapper that drops the callback returns the result instead.
+      if (returned !== query)
+        Promise.resolve(returned).then((result) => {
+          if (result instanceof Object && 'command' in result) resolve(result as Result);
+        }, reject);
     });
   }
 

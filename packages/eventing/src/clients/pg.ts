@@ -3,7 +3,7 @@ import { type DatabaseClient, longestStatementMs, type Statement, TransactionReq
 import { ignore, rolledBack } from './failures.js';
 import { connectionOf } from './pg-connection.js';
 import { PgLoan } from './pg-loan.js';
-import { PgPlans, planForLargeTables, planKeyOf } from './pg-plans.js';
+import { beginStatement, PgPlans, planForLargeTables, planKeyOf } from './pg-plans.js';
 import { abandonConnection, listenForErrors, PgSession } from './pg-session.js';
 
 /** Adapts a `pg` pool. As `tx`, pass a client of the pool on which you have run BEGIN. */
@@ -75,7 +75,7 @@ const begin = async (session: PgSession): Promise<void> => {
 /** Saves a round trip by sending BEGIN together with the statement. */
 const beginWith = (session: PgSession, client: PoolClient, statement: Statement): Promise<never[]> => {
   session.isBeginDue = false;
-  return PgPlans.of(client)?.send(client, statement, [{ text: 'begin' }]) ?? begin(session).then(() => send(client, statement));
+  return PgPlans.of(client)?.send(client, statement, [beginStatement]) ?? begin(session).then(() => send(client, statement));
 };
 
 /** Outside a transaction, the statement can have the planner's settings to itself. */

@@ -273,7 +273,8 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
     const isRunning = `state = 'active' and wait_event_type is distinct from 'Client'`;
     return {
       text: `select pg_${action}_backend(pid) as ended from pg_catalog.pg_stat_activity
-             where state <> 'idle' and (starts_with(query, $1::text) or backend_xid::text::bigint = $2::text::bigint % 4294967296)
+             where state <> 'idle' and pid <> pg_backend_pid()
+               and (strpos(query, $1::text) > 0 or backend_xid::text::bigint = $2::text::bigint % 4294967296)
                and ${action === 'cancel' ? '' : 'not'} (${isRunning})`,
       // The connection may have begun another transaction with this mark.
       values: [this.xid === '0' ? this.mark : null, this.xid],
