@@ -18,6 +18,7 @@ RUN npm install --global "@yarnpkg/cli-dist@$(node -p "require('./package.json')
 
 FROM installed AS built
 COPY . .
+RUN node --eval "import('./scripts/build/embed-sql.mjs').then(({ embedSql }) => embedSql())"
 RUN yarn tsc -b packages/*-service packages/webhook packages/operations packages/gateway packages/cli && yarn workspace @ordermill/portal vite build --logLevel warn
 
 FROM installed AS production

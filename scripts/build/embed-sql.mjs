@@ -1,18 +1,18 @@
 // @ts-check
 // The library cannot read its `.sql` files at run time, because a bundler would leave them behind. So the build writes them into a module.
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+// The Dockerfile runs this file too, and has no other scripts.
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../shared/checkout.mjs';
-import { filesIn } from './stamps.mjs';
+import { fileURLToPath } from 'node:url';
 
-const directory = join(root, 'packages/eventing/src/postgres/functions');
+const directory = fileURLToPath(new URL('../../packages/eventing/src/postgres/functions', import.meta.url));
 const target = join(directory, 'embedded.ts');
 
 /** @type {() => void} */
 export const embedSql = () => {
-  mkdirSync(directory, { recursive: true });
-  const entries = filesIn(directory)
-    .filter((name) => name.endsWith('.sql'))
+  const entries = readdirSync(directory)
+    .filter((name) => name.endsWith('.sql') && !name.startsWith('.'))
+    .sort()
     .map((name) => {
       const text = readFileSync(join(directory, name), 'utf8').replaceAll('\r\n', '\n');
       return `  '${name}': \`${text.replaceAll(/[\\`]|\$\{/g, '\\$&')}\`,\n`;

@@ -4,9 +4,7 @@ import type { EventBus, Processor } from '../core/ports.js';
 import { release } from '../engine/retries.js';
 import { readRelayStatus } from '../outbox/relay-status.js';
 import { readInstances } from '../postgres/instances.js';
-import { hasJobsFrom } from '../queue/counts.js';
-import { eventsTable } from '../queue/events.js';
-import { orderedTable } from '../queue/ordered.js';
+import { hasEventsFrom } from '../queue/counts.js';
 
 interface CatchUpOptions {
   readonly database: Queryable;
@@ -109,9 +107,7 @@ export class CatchUp {
     const inFlight = [...this.deliveries];
     await waitFor(() => Promise.resolve(!inFlight.some((delivery) => this.deliveries.has(delivery))));
     const storedAt = performance.now();
-    await waitFor(
-      async () => !(await hasJobsFrom(database, [eventsTable, orderedTable], consumer, performance.now() - storedAt)),
-    );
+    await waitFor(async () => !(await hasEventsFrom(database, consumer, performance.now() - storedAt)));
     if (isCurrent()) this.until = performance.now();
   }
 

@@ -4,7 +4,6 @@ import type { Failure, Inbox, Message, Processor } from '../core/ports.js';
 import { createProcessor } from '../engine/processor.js';
 import { release, retriedForever, type RetryPolicy } from '../engine/retries.js';
 import type { ServiceLog } from '../outbox/log.js';
-import { arrayIn, arrayOf } from '../postgres/sql.js';
 import { ClaimLoop } from '../queue/claim-loop.js';
 import { QueueReader, type QueueReaderOptions } from '../queue/reader.js';
 import { readTimersStatus, type TimersStatus } from '../queue/timer-status.js';
@@ -125,14 +124,14 @@ const inBatches = (options: TimersOptions, slowReaders: Map<string, QueueReader>
   const addReader = (type: string): void => {
     const reader = new QueueReader({
       ...oneByOne(common, capacities.slow),
-      condition: (parameter) => `type = ${parameter(type)}::text`,
+      filter: () => ({ only_types: [type] }),
     });
     slowReaders.set(type, reader);
     reader.start();
   };
   return {
     ...common,
-    condition: (parameter) => `type <> all (${arrayIn(parameter(arrayOf([...slowReaders.keys()])), 'text')})`,
+    filter: () => ({ except_types: [...slowReaders.keys()] }),
     // Timers of a slow type that had no reader yet are released for it.
     process: async (messages, signal) => {
       const types = messages.map(typeOf);

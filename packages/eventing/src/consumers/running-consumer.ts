@@ -276,7 +276,7 @@ export class RunningConsumer {
     await this.storeRetries();
     const limitedMs = (await this.flow.limiter?.askNow()) ?? 0;
     const isBusy = loop.isSettling || (limitedMs > 0 ? this.scheduler.hasAttempts : !this.isIdle);
-    const readers = [...this.readers].map(([{ table }, { store }]) => ({ table, rows: store.rows.bind(store) }));
+    const readers = [...this.readers].map(([{ table }, { store }]) => ({ table, reader: store.reader.bind(store) }));
     return {
       consumer,
       isBusy,

@@ -45,7 +45,7 @@ export interface ConsumerDefinition {
 /** A table that a consumer reads, and what handles its jobs. */
 export interface WorkSource extends Pick<
   QueueReaderOptions,
-  'table' | 'process' | 'condition' | 'createStore' | 'aroundClaim' | 'onClaimed' | 'onSettled'
+  'table' | 'process' | 'filter' | 'createStore' | 'aroundClaim' | 'onClaimed' | 'onSettled'
 > {
   /** The kind of wake-up that triggers a claim. Without one, the source relies on polling. */
   readonly wakesOn?: 'queue' | 'timers' | undefined;

@@ -2,35 +2,19 @@ import { encodeEvent } from '../core/codec.js';
 import type { Queryable } from '../core/database-client.js';
 import { dataSchemaOf, scheduleSource } from '../core/event.js';
 import { isUnclaimed, millisecondsOf, uuidOf } from '../postgres/sql.js';
-import { failedColumn, type QueueTable, stateInColumns, usualClaimMs } from '../queue/table.js';
+import { type QueueTable, usualClaimMs } from '../queue/table.js';
 import { planOf, type ScheduleDefinition } from './planned-times.js';
-import { dueAt, hasNameIn, isDeclared } from './schedule-rows.js';
-
-interface RunRow {
-  readonly key: string;
-  /** The planned time, in milliseconds since 1970. */
-  readonly time: number | string;
-}
+import { dueAt, hasNameIn } from './schedule-rows.js';
 
 /** The runs of schedules. A row stands for a schedule, and its job is the first of its planned `runs`. */
 export const runsTable: QueueTable = {
   kind: 'runs',
   name: 'eventing.schedules',
-  of: (consumer) => `consumer = ${consumer}`,
-  key: 'name',
-  keyType: 'text',
-  jobId: `concat(name, ' ', ${millisecondsOf('runs[1]')})`,
-  due: dueAt,
-  retryAt: 'retry_at',
-  lease: 'claimed_until',
+  functions: 'runs',
   claimMs: usualClaimMs,
-  isSmall: true,
-  lockOrder: 'name',
-  isReady: 'cardinality(runs) > 0',
-  bytes: '0',
-  columns: `${millisecondsOf('runs[1]')} as time, ${failedColumn}`,
+  afterLastFailure: 'dead-letter',
   // Every instance builds the same event for a planned time.
-  toMessage: ({ key: name, time }: RunRow, { consumer, offsetMs }) => {
+  toMessage: ({ key: name, id: time }, { consumer, offsetMs }) => {
     const planned = new Date(Number(time) + offsetMs).toISOString();
     const id = uuidOf(JSON.stringify([consumer, name, planned]));
     const body = encodeEvent({
@@ -48,15 +32,6 @@ export const runsTable: QueueTable = {
     });
     return { body, envelope: { exchange: '', routingKey: name, properties: {}, kind: 'schedule' } };
   },
-  ...stateInColumns,
-  finish: (condition, error) =>
-    `finished as (
-       update eventing.schedules set claim = null, claimed_until = null, retry_at = null, runs = runs[2:], rounds = 0, error = null,
-         first_failed_at = null, postponed = null, last_run = runs[1], last_ended_at = now(), last_error = ${error}
-       where ${condition} and name = any (array(select name from eventing.schedules where ${condition} order by name for update))
-       returning name as key)`,
-  afterLastFailure: 'dead-letter',
-  isWanted: () => isDeclared,
   moveTimes: (earlier, interval) =>
     `update eventing.schedules set ${earlier('next_run', 'retry_at', 'first_failed_at', 'last_run', 'last_ended_at')},
        runs = array(select run - ${interval} from unnest(runs) with ordinality planned (run, place) order by place)

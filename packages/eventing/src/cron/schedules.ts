@@ -10,15 +10,7 @@ import type { Expiry } from '../outbox/retention.js';
 import { eventsTable } from '../queue/events.js';
 import type { Part, RuntimeContext } from '../runtime/parts.js';
 import { planRuns, runsTable } from './runs.js';
-import {
-  addRun,
-  declareSchedules,
-  dormantSchedules,
-  findOutdated,
-  hasNameIn,
-  listSchedules,
-  type NamedSchedule,
-} from './schedule-rows.js';
+import { addRun, declareSchedules, dormantSchedules, findOutdated, listSchedules, type NamedSchedule } from './schedule-rows.js';
 
 /** A schedule that this instance declares. */
 export interface DeclaredSchedule extends NamedSchedule {
@@ -65,7 +57,7 @@ export class Schedules implements Part {
     const redriven = {
       table: eventsTable,
       process: aroundEvents(consumer.process),
-      condition: () => 'type = subject and service is null',
+      filter: () => ({ only_redriven_runs: true }) as const,
     };
     return { sources: [this.sourceOf(consumer), ...(patterns.length === 0 ? [redriven] : [])], aroundEvents };
   }
@@ -106,7 +98,7 @@ export class Schedules implements Part {
     };
     return {
       table: runsTable,
-      condition: (parameter) => hasNameIn(parameter(JSON.stringify(names))),
+      filter: () => ({ only_types: names }),
       process: oneByOne((message) => processors.get(message.envelope?.routingKey ?? '')),
       aroundClaim: async (claim, limit) => {
         try {

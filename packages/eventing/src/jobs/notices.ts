@@ -10,9 +10,8 @@ import type { BatchContext, DeadLetterHandler } from '../engine/consumer-types.j
 import type { Work } from '../engine/scheduler.js';
 import type { TransactionInbox } from '../postgres/inbox.js';
 import { hashOf, storable, uuidOf } from '../postgres/sql.js';
-import { eventsTable } from '../queue/events.js';
-import { base64Of, envelopeOf, errorTextOf } from '../queue/stored-messages.js';
-import type { QueueTable } from '../queue/table.js';
+import { base64Of, envelopeOf, errorTextOf, readMessage } from '../queue/stored-messages.js';
+import { type QueueTable, usualClaimMs } from '../queue/table.js';
 
 // A notice is a pending call of `onDeadLetter`: a copy of the failed message, which is stored before its dead letter.
 
@@ -22,13 +21,16 @@ export const noticesSuffix = ' notices';
 /** After the last of these delays, a notice is retried at that interval until it succeeds. */
 const delays = [1_000, 10_000, 60_000] as const;
 
+/** `advance` moves their times together with those of events. */
 export const noticesTable: QueueTable = {
-  ...eventsTable,
   kind: 'notices',
-  of: (consumer) => `consumer = ${consumer} || '${noticesSuffix}' and key is null`,
-  isRetrying: () => `rounds between 1 and ${delays.length}`,
-  // The statement for events covers these rows.
-  moveTimes: () => 'select',
+  name: 'eventing.jobs',
+  functions: 'events',
+  consumerSuffix: noticesSuffix,
+  claimMs: usualClaimMs,
+  afterLastFailure: 'dead-letter',
+  maxRounds: () => delays.length,
+  toMessage: readMessage,
 };
 
 interface NoticesOptions<Tx> {

@@ -30,6 +30,13 @@ export const isUnclaimed = '(claimed_until is null or claimed_until < now())';
 /** SQL: a time in whole milliseconds since 1970. */
 export const millisecondsOf = (time: string): string => `round(extract(epoch from ${time}) * 1000)::float8`;
 
+/** SQL: a time in microseconds since 1970. */
+export const microsecondsOf = (time: string): string => `round(extract(epoch from ${time}) * 1000000)::float8`;
+
+/** SQL: the time for a parameter that has microseconds since 1970. */
+export const timeOf = (microseconds: string): string =>
+  `(timestamptz 'epoch' + ${microseconds}::text::float8 * interval '1 microsecond')`;
+
 /** SQL: the milliseconds from now until a time. */
 export const millisecondsUntil = (time: string): string => `(extract(epoch from ${time} - now()) * 1000)::float8`;
 

@@ -3,7 +3,7 @@ import { isPaused } from '../postgres/pauses.js';
 import { firstRows, millisecondsUntil, type Parameter, statementOf } from '../postgres/sql.js';
 import { eventsTable } from './events.js';
 import { orderedTable } from './ordered.js';
-import { isFree, isRunning, type QueueTable } from './table.js';
+import { type QueueTable, usualClaimMs } from './table.js';
 import { defaultTimersTable, namedTimersTable } from './timers.js';
 
 /** The jobs of a consumer in the tables. Counted up to 100,000 jobs and 5,000 subjects. */
@@ -23,9 +23,6 @@ export interface QueueCounts {
 /** The tables that every service has. Features add their own. */
 export const queueTables: readonly QueueTable[] = [eventsTable, orderedTable, namedTimersTable, defaultTimersTable];
 
-/** The tables that `QueueCounts` covers. Timers without a consumer and schedules have metrics of their own. */
-const countedTables = [eventsTable, orderedTable, namedTimersTable];
-
 /** Reads one JSON value for each consumer, in one statement. `value` can use the consumer's name as `wanted`. */
 const readForEach = async <Value>(database: Queryable, consumers: readonly string[], value: string): Promise<Value[]> => {
   // The planner expects 100 elements and would multiply its estimate, which turns on JIT. After this condition it expects one.
@@ -37,47 +34,65 @@ const readForEach = async <Value>(database: Queryable, consumers: readonly strin
   return rows.map((row) => JSON.parse(row.value) as Value);
 };
 
-/** SQL: the first rows of the consumer `wanted` that meet a condition. */
-const firstOf = (table: QueueTable, condition: string, limit: number, order = table.due): string => {
-  const rows = `select ${table.size ?? 1} as size, claim, error, ${table.state} as state from ${table.name}
-                where ${table.of('wanted')} and ${condition} order by ${order}`;
-  const most = table.size ? Math.min(limit, 5_000) : limit;
-  // Each level divides the estimated cost by ten, which keeps even a count of 100,000 rows below the threshold of JIT.
-  const limited = (query: string): string => `(${firstRows(query, most)}) job`;
-  return limited(`select * from ${limited(`select * from ${limited(rows)}`)}`);
+// The counts are plain statements, because the console and the command line also read the schemas of earlier releases, which lack the functions.
+
+const maxJobs = 100_000;
+const maxSubjects = 5_000;
+
+/** SQL: the first rows of an ordered query. Each level divides the estimated cost by ten, which keeps even 100,000 rows below the threshold of JIT. */
+const first = (limit: number, ordered: string): string => {
+  const limited = (query: string): string => `(${firstRows(query, limit)}) job`;
+  return limited(`select * from ${limited(`select * from ${limited(ordered)}`)}`);
 };
 
-const isWaiting = (table: QueueTable): string => `${table.due} <= now() and ${isFree(table)}`;
-
-/** SQL: the due jobs, and those behind a running job in the same row. */
-const countWaitingIn = (table: QueueTable, limit: number): string => {
-  const due = `(select coalesce(sum(size), 0) from ${firstOf(table, isWaiting(table), limit)})`;
-  if (!table.size) return due;
-  const mayRun = `due > now() and due <= now() + interval '${table.claimMs} milliseconds'`;
-  return `${due} + (select coalesce(sum(size - 1) filter (where claim is not null and error is null), 0) from ${firstOf(table, mayRun, limit)})`;
+/** SQL: the events and named timers of the consumer `wanted` that are due, and the events behind a running event of an ordered subject. */
+const countWaitingJobs = (limit: number): string => {
+  const subjectLimit = Math.min(limit, maxSubjects);
+  const events = `select 1 from eventing.jobs
+    where consumer = wanted and key is null and due <= now() and (claimed_until is null or claimed_until < now()) order by due`;
+  const timers = `select 1 from eventing.jobs
+    where consumer = wanted and key is not null and due <= now() and (claimed_until is null or claimed_until < now()) order by due`;
+  const dueSubjects = 'select head, tail from eventing.held_subjects where consumer = wanted and due <= now() order by due';
+  const runningSubjects = `select head, tail, claim, error from eventing.held_subjects
+    where consumer = wanted and due > now() and due <= now() + interval '${usualClaimMs} milliseconds' order by due`;
+  return `(select count(*) from ${first(limit, events)})
+    + (select count(*) from ${first(limit, timers)})
+    + (select coalesce(sum(tail - head + 1), 0) from ${first(subjectLimit, dueSubjects)})
+    + (select coalesce(sum(tail - head), 0) from ${first(subjectLimit, runningSubjects)} where claim is not null and error is null)`;
 };
 
 /** For each consumer, the number of jobs that wait for a slot. */
-export const countWaiting = (database: Queryable, consumers: readonly string[], limit = 100_000): Promise<readonly number[]> =>
-  readForEach(database, consumers, countedTables.map((table) => countWaitingIn(table, limit)).join(' + '));
+export const countWaiting = (database: Queryable, consumers: readonly string[], limit = maxJobs): Promise<readonly number[]> =>
+  readForEach(database, consumers, countWaitingJobs(limit));
 
 /** One for each consumer, in one statement. */
 export const countQueues = (database: Queryable, consumers: readonly string[]): Promise<readonly QueueCounts[]> => {
-  const limit = 100_000;
-  const later = countedTables.map(
-    (table) => `select count(error) ${table.afterLastFailure === 'dead-letter' ? '' : '* 0'} as retrying,
-                  sum(size) filter (where state is not null and error is null and claim is null) as postponed
-                from ${firstOf(table, `${table.due} > now()`, limit)}`,
-  );
+  const laterEvents = `select 1 as size, claim, error, postponed, error is not null as is_retrying from eventing.jobs
+    where consumer = wanted and key is null and due > now() order by due`;
+  const laterTimers = `select 1 as size, claim, error, postponed, error is not null as is_retrying from eventing.jobs
+    where consumer = wanted and key is not null and due > now() order by due`;
+  const laterSubjects = `select tail - head + 1 as size, claim, error, postponed, false as is_retrying from eventing.held_subjects
+    where consumer = wanted and due > now() order by due`;
+  const heldSubjects =
+    'select head, tail from eventing.held_subjects where consumer = wanted and error is not null order by letter_id';
   return readForEach(
     database,
     consumers,
-    `select json_build_object('consumer', wanted, 'waiting', ${countedTables.map((table) => countWaitingIn(table, limit)).join(' + ')},
+    `select json_build_object('consumer', wanted, 'waiting', ${countWaitingJobs(maxJobs)},
        'retrying', retrying, 'postponed', postponed, 'heldSubjects', subjects, 'heldEvents', events)
-     from (select sum(retrying) as retrying, coalesce(sum(postponed), 0) as postponed from (${later.join(' union all ')}) counts) later, (
-       select count(*) as subjects, coalesce(sum(size), 0) as events from ${firstOf(orderedTable, 'error is not null', limit, 'letter_id')}) held`,
+     from (
+       select count(*) filter (where is_retrying) as retrying,
+         coalesce(sum(size) filter (where postponed is not null and error is null and claim is null), 0) as postponed
+       from (
+         select * from ${first(maxJobs, laterEvents)}
+         union all select * from ${first(maxJobs, laterTimers)}
+         union all select * from ${first(maxSubjects, laterSubjects)}) jobs) later,
+     (select count(*) as subjects, coalesce(sum(tail - head + 1), 0) as events from ${first(maxSubjects, heldSubjects)}) held`,
   );
 };
+
+/** SQL: the name under which a table stores the rows of the consumer `wanted`. */
+const ownerIn = ({ consumerSuffix = '' }: QueueTable): string => `wanted || '${consumerSuffix}'`;
 
 /** For each consumer and each `kind` of table: the milliseconds for which the first due job has been waiting for a claim, or null. */
 export const readWaitingMs = (
@@ -86,32 +101,26 @@ export const readWaitingMs = (
   consumers: readonly string[],
 ): Promise<readonly Readonly<Record<string, number | null>>[]> => {
   const fields = tables.map(
-    (table) => `'${table.kind}', (
-      select -${millisecondsUntil(`greatest(${table.due}, ${table.lease})`)} from ${table.name}
-      where ${table.of('wanted')} and ${isWaiting(table)} and ${table.isWanted?.('wanted') ?? 'true'} order by ${table.due} limit 1)`,
+    (table) => `'${table.kind}', -${millisecondsUntil(`eventing.waiting_since_${table.functions}(${ownerIn(table)})`)}`,
   );
   return readForEach(database, consumers, `json_build_object(${fields.join(', ')})`);
 };
 
-/** Whether a consumer still has a job in these tables that was due `agoMs` ago, or has followed such a job in its row. Running jobs count. */
-export const hasJobsFrom = async (
-  database: Queryable,
-  tables: readonly QueueTable[],
-  consumer: string,
-  agoMs: number,
-): Promise<boolean> => {
-  const found = tables.map((table) => {
-    const condition = table.size
-      ? `due <= now() + interval '${table.claimMs} milliseconds' and (due <= now() or claim is not null)`
-      : `${table.due} <= now() - interval '1 millisecond' * ${Math.floor(agoMs)}`;
-    return `(select true from ${table.name} where ${table.of('wanted')} and ${condition} order by ${table.due} limit 1)`;
-  });
-  const [hasJobs = false] = await readForEach<boolean>(database, [consumer], `coalesce(${found.join(', ')}, false)`);
-  return hasJobs;
+/** Whether a consumer still has an event that was due `agoMs` ago, or an ordered subject that is due. Running jobs count. */
+export const hasEventsFrom = async (database: Queryable, consumer: string, agoMs: number): Promise<boolean> => {
+  const [hasEvents = false] = await readForEach<boolean>(
+    database,
+    [consumer],
+    `coalesce(
+       (select true from eventing.jobs
+        where consumer = wanted and key is null and due <= now() - interval '1 millisecond' * ${Math.floor(agoMs)} order by due limit 1),
+       (select true from eventing.held_subjects
+        where consumer = wanted and due <= now() + interval '${usualClaimMs} milliseconds' and (due <= now() or claim is not null)
+        order by due limit 1),
+       false)`,
+  );
+  return hasEvents;
 };
-
-const willRetry = ({ isRetrying }: QueueTable, delays: number): string =>
-  `(error is not null and ${isRetrying?.(delays) ?? 'true'})`;
 
 /**
  * Whether one of the consumers has a job that is running, is due, or will be retried without an operator. Paused and postponed jobs do not count.
@@ -124,9 +133,8 @@ export const hasOpenJobs = async (
   delays: number,
 ): Promise<boolean> => {
   const found = tables.map(
-    (table) => `exists (
-      select from ${table.name} where ${table.of('wanted')} and ${table.isWanted?.('wanted') ?? 'true'} and isfinite(${table.due})
-        and (${isRunning(table)} or ((${table.due} <= now() or ${willRetry(table, delays)}) and not ${isPaused('wanted')})))`,
+    (table) =>
+      `eventing.has_open_${table.functions}(${ownerIn(table)}, ${isPaused('wanted')}, ${table.maxRounds?.(delays) ?? 'null'})`,
   );
   return (await readForEach<boolean>(database, consumers, found.join(' or '))).includes(true);
 };
@@ -138,14 +146,13 @@ export const hasOpenJobs = async (
 export const readMsUntilDue = async (
   database: Queryable,
   consumer: string,
-  readers: readonly { readonly table: QueueTable; readonly rows: (parameter: Parameter) => string }[],
+  readers: readonly { readonly table: QueueTable; readonly reader: (parameter: Parameter) => string }[],
   delays: number,
 ): Promise<number> => {
   const statement = statementOf((parameter) => {
     const times = readers.map(
-      ({ table, rows }) => `(
-        select min(${table.lease === 'due' ? 'case when claim is null then due else now() end' : `greatest(${table.due}, ${table.notBefore ?? 'null'})`}) from ${rows(parameter)}
-          and (${table.due} <= now() or error is null or ${willRetry(table, delays)})),`,
+      ({ table, reader }) =>
+        `eventing.next_work_${table.functions}(${reader(parameter)}, ${table.maxRounds?.(delays) ?? 'null'}),`,
     );
     const endOfPause = `(select until from eventing.pauses where consumer = ${parameter(consumer)}::text)`;
     return `select ${millisecondsUntil('due')} as ms from greatest(least(${times.join(' ')} timestamptz 'infinity'), ${endOfPause}) due

@@ -4,34 +4,16 @@ import type { CloudEvent } from '../core/event.js';
 import type { Message, Postponement } from '../core/ports.js';
 import { after, storable } from '../postgres/sql.js';
 import { base64Of, envelopeOf, errorTextOf, readMessage, stateOf } from './stored-messages.js';
-import { failedColumn, type QueueTable, runsElsewhere, stateInColumns, usualClaimMs } from './table.js';
-
-/** What events and the timers of named consumers have in common: both are rows of eventing.jobs. */
-export const jobsColumns = {
-  name: 'eventing.jobs',
-  jobId: 'id::text',
-  due: 'due',
-  retryAt: 'due',
-  lease: 'claimed_until',
-  claimMs: usualClaimMs,
-  hasIdInIndex: true,
-  bytes: 'octet_length(body)',
-  columns: `encode(body, 'base64') as body, envelope, ${failedColumn}`,
-  toMessage: readMessage,
-  state: stateInColumns.state,
-  setState: (state) => `${stateInColumns.setState(state)}, turn = case when ${runsElsewhere} or keeps_claim then turn end`,
-  notBefore: '(select due from eventing.lanes where consumer = jobs.consumer and group_key = jobs.group_key and priority = -1)',
-  afterLastFailure: 'dead-letter',
-} as const satisfies Partial<QueueTable>;
+import { type QueueTable, usualClaimMs } from './table.js';
 
 /** The events of a consumer without `ordered`. Events and timers have an index each, so that a search for one kind never scans a backlog of the other. */
 export const eventsTable: QueueTable = {
-  ...jobsColumns,
   kind: 'events',
-  of: (consumer) => `consumer = ${consumer} and key is null`,
-  key: 'id',
-  keyType: 'uuid',
-  finish: (condition) => `finished as (delete from eventing.jobs where ${condition} returning id as key)`,
+  name: 'eventing.jobs',
+  functions: 'events',
+  claimMs: usualClaimMs,
+  afterLastFailure: 'dead-letter',
+  toMessage: readMessage,
   moveTimes: (earlier) => `update eventing.jobs set ${earlier('due', 'first_failed_at')} where key is null`,
 };
 

@@ -9,23 +9,16 @@ import {
   arrayOf,
   firstRows,
   indexKeyOf,
+  microsecondsOf,
+  millisecondsOf,
   millisecondsUntil,
   type Parameter,
+  statementOf,
   storable,
+  timeOf,
   unflushed,
 } from '../postgres/sql.js';
-import {
-  type ClaimResult,
-  firstId,
-  jobColumnsOf,
-  type JobRow,
-  JobStore,
-  type JobStoreOptions,
-  lateMicroseconds,
-  microsecondsOf,
-  soon,
-  timeOf,
-} from './store.js';
+import { type ClaimResult, firstId, type JobRow, JobStore, type JobStoreOptions, lateMicroseconds } from './store.js';
 import { type MessageRow, readMessage } from './stored-messages.js';
 import type { Job } from './table.js';
 
@@ -54,6 +47,9 @@ interface NewRow extends MessageRow, Record<'due' | 'now' | 'found', number | st
   /** The last row that the statement could look at, as JSON. Null if there are no more. */
   readonly edge: string | null;
 }
+
+/** SQL: the next poll finds the jobs that are due after this time. */
+const soon = `now() + interval '2 seconds'`;
 
 const timerPriority = 10;
 /** One statement sorts at most `rows`, and scans at most `passed`. Claims wait `longestMs` for a large backlog to be sorted. */
@@ -109,12 +105,15 @@ export class LaneStore extends JobStore {
     const rows =
       claimed.length === 0
         ? []
-        : await this.query<JobRow>(
+        : await this.build<JobRow>(
             'read',
-            (parameter) => `select ${jobColumnsOf(this.options.table)}, group_key from eventing.jobs
+            (
+              parameter,
+            ) => `select coalesce(key, id::text) as key, id::text as id, ${microsecondsOf('due')} as due, rounds, postponed as state,
+                              ${millisecondsOf('first_failed_at')} as failed, encode(body, 'base64') as body, envelope, group_key from eventing.jobs
                             where id = any (${arrayIn(parameter(arrayOf(claimed)), 'uuid')}) and claim = ${parameter(claim)}::text::uuid`,
           );
-    const byId = new Map(rows.map((row) => [row.id, { ...row, reclaimed: Number(reclaimed.includes(row.id)) }]));
+    const byId = new Map(rows.map((row) => [row.id, { ...row, was_claimed: Number(reclaimed.includes(row.id)) }]));
     const jobs = this.jobsOf(
       claimed.flatMap((id) => byId.get(id) ?? []),
       claim,
@@ -148,7 +147,7 @@ export class LaneStore extends JobStore {
     clearTimeout(this.waking);
     this.waking = undefined;
     const spacingMs = group?.rateLimit && group.rateLimit.perMs / group.rateLimit.max;
-    const [row] = await this.query<{ claimed: string }>(
+    const [row] = await this.build<{ claimed: string }>(
       'claim-lanes',
       (parameter) => `select ${unflushed} as setting, eventing.claim_from_lanes(${parameter(consumer)}::text, ${this.priorities},
         ${parameter(woken)}::text::text[], ${parameter(claim)}::text::uuid, ${table.claimMs}, ${parameter(limit)}::integer,
@@ -171,9 +170,9 @@ export class LaneStore extends JobStore {
   private async sortAll(): Promise<number> {
     while (!this.isDraining) {
       this.rewind();
-      const all = await this.query<NewRow>('find-new', (parameter) => this.findNew(parameter));
+      const all = await this.build<NewRow>('find-new', (parameter) => this.findNew(parameter));
       const rows = all.filter(({ id }) => id !== null);
-      if (rows.length > 0) await this.query('sort', (parameter) => this.moveToLanes(parameter, rows));
+      if (rows.length > 0) await this.build('sort', (parameter) => this.moveToLanes(parameter, rows));
       const [summary, last] = [all[0], rows.at(-1)];
       if (last?.id && (rows.length === sorting.rows || rows.length < Number(summary?.found)))
         this.cursor = { due: Number(last.due), id: last.id };
@@ -238,6 +237,15 @@ export class LaneStore extends JobStore {
     if (isTimers) return [timerPriority, key, null];
     const priority = textOf(priorityBy);
     return [/^\s*\d\s*$/.test(priority) ? Number(priority) : 0, key, event ? storable(event.source) : null];
+  }
+
+  private rows(parameter: Parameter): string {
+    return `eventing.jobs where consumer = ${parameter(this.options.consumer)}::text and key is ${this.lanes.isTimers ? 'not null' : 'null'}`;
+  }
+
+  private build<Row extends object>(step: string, build: (parameter: Parameter) => string): Promise<Row[]> {
+    const { text, values } = statementOf(build);
+    return this.query<Row>(step, text, values);
   }
 
   private read(row: NewRow): CloudEvent | undefined {

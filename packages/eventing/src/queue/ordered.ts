@@ -3,7 +3,7 @@ import type { CloudEvent } from '../core/event.js';
 import type { Message } from '../core/ports.js';
 import { indexKeyOf, storable } from '../postgres/sql.js';
 import { base64Of, envelopeOf, readMessage } from './stored-messages.js';
-import { failedColumn, type QueueTable, runsElsewhere, stateInColumns, usualClaimMs } from './table.js';
+import { type QueueTable, usualClaimMs } from './table.js';
 
 // The tables of ordered consumers. Only the first event of a subject can be claimed, and every change locks the row of the subject.
 // `due` is the time of the next attempt, the end of a claim, or infinity while a dead letter holds the subject.
@@ -62,20 +62,6 @@ export const holdEvents = async (database: Queryable, consumer: string, arrivals
   await database.query({ text: `with ${holdRows('$1')} select 1 as one`, values: [rows] });
 };
 
-/** SQL: `with` queries that delete the first event of the subjects that match, and subjects without another. */
-const removeFirst = (condition: string): string => `
-  finished as (select id as key, id, head, tail from eventing.held_subjects where ${condition} order by source, subject for update),
-  removed as (
-    delete from eventing.held_events where ctid = any (array(
-      select (select ctid from eventing.held_events where subject_id = finished.id and position = finished.head) from finished))),
-  emptied as (delete from eventing.held_subjects where id = any (array(select id from finished where head = tail))),
-  advanced as (
-    update eventing.held_subjects set head = head + 1, ${resetSubject} where id = any (array(select id from finished where head < tail)))`;
-
-/** SQL: a value of the first event of a subject. It is null if that event was added after the statement had begun. */
-const ofFirstEvent = (value: string): string =>
-  `(select ${value} from eventing.held_events where subject_id = held_subjects.id and position = held_subjects.head)`;
-
 /**
  * The events of ordered consumers. A row stands for a subject, and its job is the subject's first event. That event is removed only after it was
  * handled, so the next one cannot begin before. A repeated event comes after its first copy and the inbox removes it, so an instance that has
@@ -84,24 +70,10 @@ const ofFirstEvent = (value: string): string =>
 export const orderedTable: QueueTable = {
   kind: 'ordered',
   name: 'eventing.held_subjects',
-  of: (consumer) => `consumer = ${consumer}`,
-  key: 'id',
-  keyType: 'uuid',
-  jobId: `concat(id, ' ', head)`,
-  due: 'due',
-  retryAt: 'due',
-  lease: 'due',
+  functions: 'ordered',
   claimMs: usualClaimMs,
-  lockOrder: 'source, subject',
-  size: 'tail - head + 1',
-  bytes: ofFirstEvent('octet_length(body)'),
-  columns: `${ofFirstEvent(`encode(body, 'base64')`)} as body, ${ofFirstEvent('envelope')} as envelope, ${failedColumn}`,
-  toMessage: readMessage,
-  state: stateInColumns.state,
-  setState: (state) =>
-    `${stateInColumns.setState(state)}, letter_id = case when ${runsElsewhere} then letter_id else new_letter end`,
-  finish: removeFirst,
   afterLastFailure: 'dead-letter and hold',
+  toMessage: readMessage,
   // The `due` of a claimed subject is the end of its claim, which keeps real time.
   moveTimes: (earlier, interval) =>
     `update eventing.held_subjects set due = case when claim is null then due - ${interval} else due end, ${earlier('first_failed_at')}
@@ -136,7 +108,10 @@ export const retryHeldEvent = async (
  * An inbox record without tries keeps a repeat of the event from taking effect after them.
  */
 export const discardHeldEvent = async (database: Queryable, consumer: string, letterId: string): Promise<boolean> => {
-  const text = `with ${removeFirst(isHeldByLetter)},
+  const text = `with finished as (select id, head, tail from eventing.held_subjects where ${isHeldByLetter} for update),
+    removed as (delete from eventing.held_events where (subject_id, position) = (select id, head from finished)),
+    emptied as (delete from eventing.held_subjects where id = (select id from finished where head = tail)),
+    advanced as (update eventing.held_subjects set head = head + 1, ${resetSubject} where id = (select id from finished where head < tail)),
     recorded as (
       insert into eventing.inbox (service, source, id, tries)
       select consumer, source, event_id, 0 from finished join eventing.held_subjects using (id)

@@ -217,9 +217,9 @@ export class QueueReader implements Source {
 
   /** During a stop, the claim of a row that a user's transaction has locked is left to expire. */
   private async settleWhenUnlocked(job: Job, outcome: Outcome): Promise<void> {
-    const { isSetByUsers, finish } = this.options.table;
+    const { isSetByUsers, isFinishedByHandler } = this.options.table;
     const { signal } = this.stopping;
-    if (outcome.type === 'done' && !finish) return;
+    if (outcome.type === 'done' && isFinishedByHandler) return;
     if (outcome.type === 'done') await this.finished.join(this.jobs.size - this.unsettled);
     for (let tries = 0; ; tries += 1) {
       await this.apply(job, outcome);
@@ -263,17 +263,13 @@ export class QueueReader implements Source {
     const failed = { ...kept, isFailure: true, endsAnyClaim };
     if (afterLastFailure === 'hold') return write(() => store.defer({ ...failed, ms: Infinity }));
     const { beforeDeadLetter } = options;
-    const isOneStatement = afterLastFailure === 'dead-letter' && !broker?.park;
     // The row names its dead letter first, so that a redrive finds it. It keeps its claim, so that a crash leaves no held row without a letter.
     const letterId = afterLastFailure === 'dead-letter' ? undefined : randomUUID();
-    const reserve = (): Promise<boolean> => store.defer({ ...failed, ms: claimMs, keepsClaim: true, letterId });
-    if ((!isOneStatement || beforeDeadLetter) && !(await write(reserve))) return undefined;
+    const isOurs = await write(() => store.defer({ ...failed, ms: claimMs, keepsClaim: true, letterId }));
+    if (!isOurs) return undefined;
     if (beforeDeadLetter && !(await write(() => beforeDeadLetter(message, failure))))
       return this.repeat(() => store.complete(job));
-    if (isOneStatement) {
-      const stays = await this.excluding(write(() => store.deadLetter({ job, message, failure, endsAnyClaim })));
-      return stays && write(() => store.defer(failed));
-    }
+    if (!letterId && !broker?.park) return this.excluding(write(() => store.deadLetter({ job, message, failure })));
     const letter = { ...failure, ...(letterId && { letterId }) };
     await this.excluding(
       write(

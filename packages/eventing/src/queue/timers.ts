@@ -1,10 +1,7 @@
 import { type CloudEvent, dataSchemaOf, timerSource } from '../core/event.js';
 import type { Envelope } from '../core/ports.js';
-import { isHandledLive } from '../postgres/instances.js';
-import { isoTextOf } from '../postgres/sql.js';
-import { jobsColumns } from './events.js';
-import { envelopeOf } from './stored-messages.js';
-import type { QueueTable } from './table.js';
+import { envelopeOf, readMessage } from './stored-messages.js';
+import { type QueueTable, usualClaimMs } from './table.js';
 
 // The timers of the default consumer are rows of eventing.timers. Those of named consumers are rows of eventing.jobs with `service` and `key`. A
 // key is unique within its service over both tables. A timer's `id` is its event's id, and a key that is set again gets another id.
@@ -63,59 +60,30 @@ export const recordFired = (rows: string, consumer: 'service' | 'consumer'): str
 
 /** A timer that is set again keeps the claim of the timer that it replaces, so it waits for a handler that is still running. */
 export const namedTimersTable: QueueTable = {
-  ...jobsColumns,
   kind: 'named-timers',
-  of: (consumer) => `consumer = ${consumer} and key is not null`,
-  key: 'key',
-  keyType: 'text',
-  hasKeyIn: (keys) => `id = any (array(select unnest(eventing.find_timer_ids(${keys}))))`,
+  name: 'eventing.jobs',
+  functions: 'named_timers',
+  claimMs: usualClaimMs,
   isSetByUsers: true,
-  finish: (condition) =>
-    `finished as (delete from eventing.jobs where ${condition} returning consumer, subject, id, key, type),
-     fired as (${recordFired('finished', 'consumer')})`,
+  afterLastFailure: 'dead-letter',
+  toMessage: readMessage,
   moveTimes: (earlier) => `update eventing.jobs set ${earlier('due', 'first_failed_at')} where key is not null`,
 };
 
-interface TimerRow extends Omit<TimerFields, 'metadata'> {
-  readonly metadata: string;
-  /** In microseconds since 1970. */
-  readonly due: number | string;
-}
-
-/** SQL: the time of a row as the service sees it after `advance`, in the form of `toISOString`. */
-const plannedTime = (due: string): string =>
-  isoTextOf(`(${due} + coalesce((select offset_ms from eventing.clock), 0) * interval '1 millisecond')`);
-
-/**
- * The timers of the default consumer. They never become dead letters, and the handler's transaction deletes them. `metadata` also holds the
- * planned time and the state, because 0.2.0 would not reset new columns when it replaces a timer. No attribute of an event has a name with `_`.
- */
+/** The timers of the default consumer. They never become dead letters, and the handler's transaction deletes them. */
 export const defaultTimersTable: QueueTable = {
   kind: 'timers',
   name: 'eventing.timers',
-  of: (consumer) => `service = ${consumer}`,
-  key: 'key',
-  keyType: 'text',
-  jobId: 'id::text',
-  due: 'due',
-  retryAt: 'due',
-  lease: 'claimed_until',
+  functions: 'timers',
   // After a crash, another process fires the timers within 5 seconds.
   claimMs: 3_500,
   isSetByUsers: true,
-  bytes: 'octet_length(data::text)',
-  columns: `type, subject, data::text as data, (metadata - '_postponed' - '_under')::text as metadata`,
-  toMessage: (row: TimerRow, { offsetMs }) => {
-    const due = new Date(Number(row.due) / 1_000 + offsetMs);
-    return { body: Buffer.from(bodyOfTimer({ ...row, due, metadata: JSON.parse(row.metadata) as object })) };
-  },
-  state: `(metadata -> '_postponed')::text`,
-  // Event-sourced services and 0.2.0 store no planned time, so it is saved before `due` changes.
-  setState: (state) =>
-    `metadata = jsonb_build_object('time', ${plannedTime('due')}) || (metadata - '_postponed')
-       || jsonb_strip_nulls(jsonb_build_object('_postponed', (${state})::jsonb))`,
+  isFinishedByHandler: true,
   afterLastFailure: 'hold',
-  isRetrying: (delays) => `rounds between 1 and ${delays}`,
-  isWanted: (consumer) => isHandledLive(consumer),
+  maxRounds: (delays) => delays,
+  toMessage: ({ key, id, due, body: data, envelope }, { offsetMs }) => {
+    const fields = JSON.parse(envelope) as Pick<TimerFields, 'type' | 'subject' | 'metadata'>;
+    return { body: Buffer.from(bodyOfTimer({ ...fields, key, id, data, due: new Date(Number(due) / 1_000 + offsetMs) })) };
+  },
   moveTimes: (earlier) => `update eventing.timers set ${earlier('due')}`,
 };

@@ -7,10 +7,7 @@ import { readInstances } from '../postgres/instances.js';
 import { listPauses } from '../postgres/pauses.js';
 import { firstRows } from '../postgres/sql.js';
 import { queueTables, readWaitingMs } from '../queue/counts.js';
-import { eventsTable } from '../queue/events.js';
-import { orderedTable } from '../queue/ordered.js';
 import { consumersWithTimers } from '../queue/stored-timers.js';
-import type { QueueTable } from '../queue/table.js';
 import { readQueues } from '../transports/postgres/queues.js';
 import { problemsWithoutBroker } from './presence.js';
 
@@ -71,10 +68,10 @@ export class MissingConsumers {
     const { database, service } = this.log;
     const queues = (await readQueues(database, this.namespace)).map(({ consumer }) => consumer);
     const unread = await this.withStoredWork(queues.filter((consumer) => serviceOf(consumer) !== service && !read.has(consumer)));
-    const newest = ({ name, of }: QueueTable, publisher: string): string =>
-      firstRows(`select ${publisher} as publisher from ${name} where ${of('$1::text')} order by due desc`, 1_000);
+    const events = 'select service as publisher from eventing.jobs where consumer = $1::text and key is null order by due desc';
+    const subjects = 'select substr(source, 2) from eventing.held_subjects where consumer = $1::text order by due desc';
     // 0.2.0 does not store the publisher of an event, so every service reports such a queue.
-    const text = `select 1 as found from ((${newest(eventsTable, 'service')}) union all (${newest(orderedTable, 'substr(source, 2)')})) stored
+    const text = `select 1 as found from ((${firstRows(events, 1_000)}) union all (${firstRows(subjects, 1_000)})) stored
                   where coalesce(publisher = $2::text, true) limit 1`;
     const filled: string[] = [];
     for (const consumer of unread)
