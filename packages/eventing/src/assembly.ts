@@ -142,7 +142,7 @@ const definitionOf = <Tx>(
     resultsMs: tracker && (typeof trackJobs === 'object' ? trackJobs.keepMs : stores.inboxMs),
     notices: handler && noticesWorkOf({ consumer: name, handler, shared, inbox, decode: events.decode }),
     // An ordered consumer has tables of its own.
-    lanes: !ordered && (group ?? priorityBy ?? tracker) ? { group, priorityBy } : undefined,
+    lanes: !ordered && (group ?? priorityBy ?? tracker) ? { group, priorityBy, trackJobs } : undefined,
     ...(isDefault ? { timers } : { namedTimers: timers }),
     deadlineTypes,
     schedules: schedules.withWork(inbox),

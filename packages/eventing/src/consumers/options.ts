@@ -25,7 +25,7 @@ export const defaults = {
   inboxMs: 30 * dayMs,
 };
 
-/** Immediate retries stay within one claim, so by default there are none where they would bypass a group's rate limit. */
+/** Each attempt uses up a start of a group's rate limit, so by default such a consumer has no immediate retries. */
 export const policyOf = ({ retry, group }: HandlingOptions & Pick<ConsumerOptions, 'group'>): RetryPolicy => ({
   ...defaultRetryPolicy,
   immediateTries: retry?.attempts ?? (group?.rateLimit ? 1 : defaultRetryPolicy.immediateTries),

@@ -20,6 +20,7 @@ import type { QueueTable } from '../queue/table.js';
 import { isCopiedTo } from '../transports/rabbitmq/messages.js';
 import { beforeDeadLetterOf, withBeforeDeadLetter } from './before-dead-letters.js';
 import { CatchUp } from './catch-up.js';
+import { ClaimBudget } from './claim-budget.js';
 import type { TimersOptions } from './event-sourced-timers.js';
 import { Flow } from './flow.js';
 import { OrderedIntake } from './ordered-intake.js';
@@ -70,6 +71,7 @@ export class RunningConsumer {
   private readonly scheduler: Scheduler;
   private readonly prefetch: Prefetch | undefined;
   private readonly slots: Slots | undefined;
+  private readonly budget: ClaimBudget | undefined;
   private readonly readers: ReadonlyMap<WorkSource, QueueReader>;
   private readonly intake: OrderedIntake | undefined;
   private readonly catchUp: CatchUp | undefined;
@@ -125,6 +127,11 @@ export class RunningConsumer {
       onChange,
     });
     const { pause, limiter, overflow } = this.flow;
+    this.budget =
+      definition.lanes &&
+      places &&
+      new ClaimBudget({ ...places, slots: () => this.slots, scheduler: () => this.scheduler, onResume: () => loop.wake() });
+    const { budget } = this;
     const scheduler = (this.scheduler = new Scheduler({
       ...definition,
       throttleAfter,
@@ -133,11 +140,23 @@ export class RunningConsumer {
       pause,
       limiter,
       turns,
+      onStart: budget?.noteStart,
       onAttempt: this.onAttempt,
     }));
     const prefetch = (this.prefetch = places && new Prefetch(places, onChange));
     const slots = (this.slots =
-      places && prefetch && new Slots({ ...places, batchBy, scheduler, prefetch, turns, onSaturation: onChange, onError }));
+      places &&
+      prefetch &&
+      new Slots({
+        ...places,
+        batchBy,
+        scheduler,
+        prefetch,
+        turns,
+        onSaturation: onChange,
+        onFinished: budget?.noteFinished,
+        onError,
+      }));
     const isOpen = (): boolean => !watchdog.isSuspended && !pause.isPaused && !this.flow.isHeldBack;
     const catchUp = (this.catchUp =
       deadlineTypes.length > 0
@@ -175,12 +194,16 @@ export class RunningConsumer {
       ...common,
       offsetMs,
       capacity: () => this.limit,
+      budget,
       beforeDeadLetter,
       hasFreeSlot: slots && ((): boolean => slots.hasFreeSlot),
       broker: () => (this.receiver?.isInMemory ? undefined : this.receiver),
     };
     const sources = sourcesOf(context, {
       extensions,
+      loop,
+      budget,
+      wake: (table) => this.readerOf(table)?.wake(),
       readsOrdered,
       overflow,
       catchUp,
@@ -321,10 +344,7 @@ export class RunningConsumer {
 
   private get limit(): number {
     if (this.watchdog.isSuspended || this.flow.isClosed) return 0;
-    // A job that waits in this instance would count towards its group's limit, and no job of a higher priority could overtake it.
-    return (
-      (this.definition.lanes && this.slots ? this.prefetch?.valueForFastOnly(this.slots) : this.prefetch?.value) ?? batchSize
-    );
+    return Math.min(this.prefetch?.value ?? batchSize, this.budget?.capacity ?? Infinity);
   }
 
   /**
@@ -356,6 +376,7 @@ export class RunningConsumer {
   private check(): void {
     this.watchdog.check();
     this.flow.check();
+    this.budget?.check();
     this.catchUp?.check();
     if (this.slots) this.prefetch?.review(this.slots);
   }

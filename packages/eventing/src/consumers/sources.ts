@@ -4,6 +4,7 @@ import type { PrefetchOptions } from '../engine/prefetch.js';
 import type { RetryPolicy } from '../engine/retries.js';
 import type { Work } from '../engine/scheduler.js';
 import type { Watchdog } from '../engine/watchdog.js';
+import type { ClaimLoop } from '../queue/claim-loop.js';
 import { eventsTable } from '../queue/events.js';
 import { LaneStore } from '../queue/lanes.js';
 import { orderedTable } from '../queue/ordered.js';
@@ -11,6 +12,7 @@ import type { QueueReaderOptions } from '../queue/reader.js';
 import type { QueueTable } from '../queue/table.js';
 import { defaultTimersTable, namedTimersTable } from '../queue/timers.js';
 import type { CatchUp } from './catch-up.js';
+import type { ClaimBudget } from './claim-budget.js';
 import type { TimersOptions } from './event-sourced-timers.js';
 import type { Overflow } from './overflow.js';
 
@@ -39,7 +41,7 @@ export interface ConsumerDefinition {
   /** Needs `places`. */
   readonly rateLimit?: RateLimit | undefined;
   /** If present, all messages wait in eventing.jobs and are claimed from lanes. Needs `places`. */
-  readonly lanes?: Pick<ConsumerOptions, 'group' | 'priorityBy'> | undefined;
+  readonly lanes?: Pick<ConsumerOptions, 'group' | 'priorityBy' | 'trackJobs'> | undefined;
 }
 
 /** A table that a consumer reads, and what handles its jobs. */
@@ -81,6 +83,11 @@ export interface ConsumerExtension {
 
 interface SourcesOptions {
   readonly extensions: readonly ConsumerExtension[];
+  readonly loop: ClaimLoop;
+  /** Present if the consumer claims from lanes. */
+  readonly budget: ClaimBudget | undefined;
+  /** Makes the reader of a table claim, although no job was written. */
+  readonly wake: (table: QueueTable) => void;
   /** Whether the consumer may have events in the tables of ordered consumers. */
   readonly readsOrdered: boolean;
   readonly overflow: Overflow;
@@ -90,20 +97,26 @@ interface SourcesOptions {
 
 /** The sources of a consumer: those for its handlers, and those that features add. */
 export const sourcesOf = (
-  { definition, process, processorOf, expect }: ConsumerContext,
-  { extensions, readsOrdered, overflow, catchUp, onTimerFailure }: SourcesOptions,
+  { definition, process, processorOf, expect, onError }: ConsumerContext,
+  { extensions, loop, budget, wake, readsOrdered, overflow, catchUp, onTimerFailure }: SourcesOptions,
 ): readonly WorkSource[] => {
   const { patterns, ordered, timers, namedTimers, lanes, places } = definition;
   const storeOf = ({ decode }: Work, isTimers: boolean): WorkSource['createStore'] =>
     lanes &&
+    budget &&
     ((options) =>
       new LaneStore(options, {
+        loop,
         group: lanes.group,
         priorityBy: lanes.priorityBy,
         batchSize: places?.batchSize ?? 1,
         isTimers,
+        hasUniqueIds: !isTimers && Boolean(lanes.trackJobs),
+        subjectLimits: budget.subjectLimits,
         decode,
-        onYield: () => expect(namedTimersTable),
+        onReady: () => wake(options.table),
+        onYield: () => wake(namedTimersTable),
+        onError,
       }));
   const added = extensions.flatMap(({ sources }) => sources);
   if (patterns.length === 0) return added;
@@ -127,10 +140,10 @@ export const sourcesOf = (
         (inner, { aroundTimers }) => aroundTimers?.(inner) ?? inner,
         catchUp?.aroundTimers(processorOf(namedTimers)) ?? processorOf(namedTimers),
       ),
-      createStore: lanes?.group && storeOf(namedTimers, true),
+      createStore: storeOf(namedTimers, true),
       wakesOn: 'timers',
       // Events of the timer's group may have waited for it.
-      onSettled: lanes?.group && (() => expect(eventsTable)),
+      onSettled: lanes && (() => wake(eventsTable)),
       onClaimed: ({ overdueMs }) => catchUp?.noteOverdue(overdueMs),
     });
   sources.push({

@@ -22,6 +22,8 @@ export interface Message {
   readonly postponed?: Postponed | undefined;
   /** When the message arrived in this process, on the clock of `performance.now()`. Default: when it was passed to the processor. */
   readonly receivedAt?: number;
+  /** Called when a handler starts. Present if the message may start only once per delivery, because a rate limit spaces its starts. */
+  readonly onStart?: () => void;
 }
 
 /** The counts that a postponed delivery carries over to the next delivery. A counted failure resets them. */

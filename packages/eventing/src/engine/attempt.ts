@@ -37,6 +37,10 @@ export class Attempt {
   permit: Permit | undefined;
   /** The number of handler calls that a pause or the rate limit has prevented. The attempt does not count as failed. */
   heldBack: number | undefined;
+  /** Called when the first handler starts. */
+  onStart: (() => void) | undefined;
+  /** Present while the attempt waits for a free transaction. It ends that wait. */
+  stopWaiting: (() => void) | undefined;
   /** What a handler of a single event is told about the earlier attempts. */
   progress = { isLastAttempt: false, postponements: 0 };
   /** What the last handler returned. */
@@ -102,6 +106,7 @@ export class Attempt {
   enter(): void {
     this.check();
     if (this.permit?.use() === false) this.holdBack(1);
+    if (!this.hasEntered) this.onStart?.();
     this.hasEntered = true;
   }
 

@@ -54,6 +54,7 @@ export interface HandlingOptions {
   /**
    * How many events one instance fetches in advance, including those being handled: 1 to 20,000. The default is twice `concurrency` (times
    * `batchSize` for batches). If that is less than 200, it grows up to 200 while handlers are fast or events wait behind others of their subject.
+   * With `group`, `priorityBy` or `trackJobs` it is only an upper limit, because such a consumer claims no more jobs than can start soon.
    */
   readonly prefetch?: number | undefined;
   /** Limits how many handler calls start in a window of time, across all instances and including retries. Further events wait. Default: no limit. */
@@ -66,7 +67,10 @@ export interface GroupOptions {
   readonly by: string;
   /** How many handler calls of one group can be claimed at the same time, across all instances: 1 to 10,000. Default: no limit. */
   readonly concurrency?: number | undefined;
-  /** Claims the jobs of one group at least `perMs / max` milliseconds apart, across all instances. Default: no limit. With a limit, `retry.attempts` defaults to 1, because immediate retries are not spaced. */
+  /**
+   * Starts the handler calls of one group at least `perMs / max` milliseconds apart, across all instances and including retries. Default: no
+   * limit. With a limit, `retry.attempts` defaults to 1.
+   */
   readonly rateLimit?: RateLimit | undefined;
 }
 

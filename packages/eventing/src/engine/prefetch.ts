@@ -44,12 +44,6 @@ export class Prefetch {
     this.most = prefetch ?? Math.max(this.least, limits.usual);
   }
 
-  /** Like `value`, but only enough to fill the slots until the handlers have proved to be fast. */
-  valueForFastOnly({ following }: Load): number {
-    const { concurrency, batchSize, prefetch } = this.options;
-    return prefetch ?? (this.value > this.least ? this.value : Math.min(concurrency * batchSize + following, this.most));
-  }
-
   /** Call it when a message has arrived, and has taken a slot if it can. */
   arrived(bytes: number, load: Load): void {
     this.averageBytes = ((this.averageBytes ?? bytes) * 15 + bytes) / 16;

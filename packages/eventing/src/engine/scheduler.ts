@@ -41,6 +41,8 @@ export interface SchedulerOptions extends AttemptOptions {
   readonly concurrency?: number;
   readonly limiter?: RateLimiter<readonly DecodedTask[]> | undefined;
   readonly turns?: Turns | undefined;
+  /** Called when the first handler of an attempt starts. */
+  readonly onStart?: (() => void) | undefined;
   /** Called after every attempt. */
   readonly onAttempt?: ((seconds: number) => void) | undefined;
 }
@@ -65,6 +67,8 @@ export interface Task {
   readonly deadline: Deadline;
   /** Since when it has waited in this process, by the clock of `performance.now()`. */
   readonly since: number;
+  /** Set when the message is to return to its queue before its next attempt. */
+  isRecalled?: true;
   /** Undefined once the message is settled. */
   resolve: ((outcome: Outcome) => void) | undefined;
 }
@@ -199,6 +203,24 @@ export class Scheduler {
     for (const [{ isWaiting }, tasks] of this.attempts) if (isWaiting) for (const { task } of tasks) this.settle(task, release);
   }
 
+  /**
+   * Returns the messages to their queue that have waited for a transaction or the rate limit since before `time`. The first of each wait stays,
+   * because the consumer would otherwise lose its place in the line. Returns whether one has stayed.
+   */
+  recallUnstarted(time: number): boolean {
+    const { limiter } = this.options;
+    const isLate = (tasks: readonly DecodedTask[]): boolean => tasks.some(({ task }) => task.since < time);
+    const forTransaction = [...this.attempts].filter(([{ stopWaiting }, tasks]) => stopWaiting && isLate(tasks));
+    for (const [attempt, tasks] of forTransaction.slice(1)) {
+      for (const { task } of tasks) task.isRecalled = true;
+      attempt.stopWaiting?.();
+    }
+    const forPermit = limiter?.waiting.filter(isLate) ?? [];
+    const recalled = new Set(forPermit.slice(1));
+    limiter?.cancel((tasks) => recalled.has(tasks));
+    return forTransaction.length + forPermit.length > 0;
+  }
+
   /** Resolves when no attempt is left, including those whose messages were released. Only one call may wait. */
   async drain(): Promise<void> {
     while (this.attempts.size > 0) await new Promise<void>((resolve) => (this.onEnd = resolve));
@@ -214,7 +236,13 @@ export class Scheduler {
 
   private isOver(task: Task): boolean {
     const { watchdog, pause } = this.options;
-    return !task.resolve || isOver(task.deadline) || watchdog?.isSuspended === true || pause?.isPaused === true;
+    return (
+      !task.resolve ||
+      task.isRecalled === true ||
+      isOver(task.deadline) ||
+      watchdog?.isSuspended === true ||
+      pause?.isPaused === true
+    );
   }
 
   /** Resolves with undefined when the messages are to be returned. */
@@ -358,7 +386,8 @@ export class Scheduler {
           outcome = this.withFailed(failed, task, number - 1);
           if (failed.failure.reason === 'exhausted' && !task.work.isUrgent && !isAmongSuccesses) this.failuresInARow += 1;
           watchdog?.progress();
-        } else [number, outage] = [number + 1, undefined];
+        } else if (task.message.onStart) outcome = this.returned(task, number);
+        else [number, outage] = [number + 1, undefined];
       }
     }
     const finishing = this.finish(tasks, outcome);
@@ -392,6 +421,12 @@ export class Scheduler {
       isLastAttempt: isLastDelivery && triesOf(message) + number >= immediateTries,
       postponements: number === 1 ? (message.postponed?.times ?? 0) : 0,
     };
+    const { onStart } = this.options;
+    if (onStart)
+      attempt.onStart = () => {
+        for (const { task } of tasks) task.message.onStart?.();
+        onStart();
+      };
     this.attempts.set(attempt, tasks);
     this.options.turns?.called(work.isUrgent === true, numberOf(message) > 1);
     countRunning(1);

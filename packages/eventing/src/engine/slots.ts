@@ -18,6 +18,8 @@ interface SlotsOptions {
   readonly batchBy?: readonly string[] | undefined;
   /** Called when `isSaturated` has changed. */
   readonly onSaturation: () => void;
+  /** Called when a slot has finished messages that occupied it for `ms`. */
+  readonly onFinished?: ((messages: number, ms: number) => void) | undefined;
   readonly onError: (error: unknown) => void;
 }
 
@@ -35,6 +37,8 @@ interface Waiting {
 interface Taken {
   readonly tasks: DecodedTask[];
   readonly subjects: string[];
+  /** On the clock of `performance.now()`. */
+  readonly takenAt: number;
   bytes: number;
   group: string | undefined;
 }
@@ -67,7 +71,7 @@ export class Slots implements Load {
   private readonly watched = new WeakSet<AbortSignal>();
   private readonly bytes = { waiting: waitingBytes.share(), running: runningBytes.share() };
   private waiting = 0;
-  private occupied = 0;
+  private readonly occupied = new Set<Taken>();
   /** Whether a call of `fill` is scheduled, in which case slots must stay free until then. */
   private isFillPending = false;
   private lacksMemory = false;
@@ -111,7 +115,7 @@ export class Slots implements Load {
   get hasFreeSlot(): boolean {
     const { concurrency } = this.options;
     return (
-      this.occupied < concurrency &&
+      this.occupied.size < concurrency &&
       this.bytes.running.bytes < concurrency * bytesPerSlot &&
       !this.isFillPending &&
       !this.lacksMemory
@@ -124,12 +128,17 @@ export class Slots implements Load {
     return false;
   }
 
+  /** The subjects that have occupied a slot since before this time. */
+  subjectsRunningSince(time: number): readonly string[] {
+    return [...this.occupied].flatMap(({ takenAt, subjects }) => (takenAt < time ? subjects : []));
+  }
+
   /** If any subject has waited for a slot since before `time`, releases all subjects that are waiting for a slot, so that they keep their order. */
   shed(time: number): void {
     const { timers, events } = this.ready;
     const hasWaited = (subject: string): boolean => (this.subjects.get(subject)?.[0]?.readyAt ?? Infinity) < time;
     // A message that waits for memory may get it at any time, without a slot of this consumer becoming free.
-    if (this.occupied < this.options.concurrency || !(timers.some(hasWaited) || events.some(hasWaited))) return;
+    if (this.occupied.size < this.options.concurrency || !(timers.some(hasWaited) || events.some(hasWaited))) return;
     for (const subject of [...timers.splice(0), ...events.splice(0)]) {
       this.release(() => true, [this.subjects.get(subject) ?? []]);
       this.subjects.delete(subject);
@@ -205,7 +214,7 @@ export class Slots implements Load {
       this.lacksMemory = !this.bytes.running.admits(this.subjects.get(ready[0] ?? '')?.[0]?.task.message.body.length ?? 0);
       if (this.lacksMemory) return runningBytes.whenFree(this.fillNow);
       const taken = this.take(ready);
-      this.occupied += 1;
+      this.occupied.add(taken);
       this.bytes.running.add(taken.bytes);
       scheduler.run(taken.tasks).then(
         () => this.free(taken),
@@ -217,7 +226,7 @@ export class Slots implements Load {
   /** Takes the messages for one slot. All slots of the process share the memory budget of one batch, but each can always take one message. */
   private take(ready: string[]): Taken {
     const { batchSize, scheduler } = this.options;
-    const taken: Taken = { tasks: [], subjects: [], bytes: 0, group: undefined };
+    const taken: Taken = { tasks: [], subjects: [], takenAt: performance.now(), bytes: 0, group: undefined };
     const isOfGroup = ({ group }: Waiting): boolean => taken.tasks.length === 0 || group === taken.group;
     const fits = ({ task }: Waiting): boolean => {
       if (taken.tasks.length === 0) return true;
@@ -248,9 +257,11 @@ export class Slots implements Load {
     }
   }
 
-  private free({ tasks, subjects, bytes }: Taken): void {
-    const { prefetch, onSaturation } = this.options;
-    this.occupied -= 1;
+  private free(taken: Taken): void {
+    const { tasks, subjects, takenAt, bytes } = taken;
+    const { prefetch, onSaturation, onFinished } = this.options;
+    this.occupied.delete(taken);
+    onFinished?.(tasks.length, performance.now() - takenAt);
     for (const { task, event } of tasks)
       // Later messages of the subject must not overtake one that has waited for too long.
       if (isLate(task.deadline)) this.release(() => true, [this.subjects.get(event.subject) ?? []]);

@@ -75,12 +75,12 @@ const resultsExpiry = (service: string, inboxMs: number, shortestMs: number): Ex
     case when state = 'cancelled' then ${inboxMs} end)`,
 });
 
-/** The rows that say when a group's limits allowed its next claim. */
+/** The rows that say when a group's rate limit allowed its next start. */
 const ratesExpiry = (service: string): Expiry => ({
-  table: 'eventing.lanes',
-  column: 'due',
+  table: 'eventing.group_rates',
+  column: 'not_before',
   ms: 60_000,
-  condition: `priority = -1 and split_part(consumer, '.', 1) = ${literalOf(service)}`,
+  condition: `split_part(consumer, '.', 1) = ${literalOf(service)}`,
 });
 
 /** Deletes the results and the pending calls of `onDeadLetter` of a consumer that is removed. */

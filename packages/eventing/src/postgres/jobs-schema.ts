@@ -1,7 +1,7 @@
 // The part of schema version 6 for groups, priorities, tracked jobs and erasure. Like every released version, it never changes.
 
 /** The first key of the advisory lock that statements on the groups of a consumer take. */
-export const groupsLock = 1_868_000_007;
+const groupsLock = 1_868_000_007;
 
 const isInLane = 'consumer = of_consumer and priority = of_priority and group_key = of_group';
 

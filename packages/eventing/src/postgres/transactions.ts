@@ -63,7 +63,7 @@ export class Transactions<Tx> {
 
   /** Rejects with DatabaseUnavailable unless the failure is the handler's own, or the attempt was abandoned. */
   async run<Result>(attempt: Attempt, work: Work<Tx, Result>): Promise<Result> {
-    const mark = this.free.pop() ?? (await new Promise<string>((resolve) => this.waiting.push(resolve)));
+    const mark = this.free.pop() ?? (await this.waitForMark(attempt));
     const transaction = new WatchedTransaction(this.client, this.database, mark, attempt, this.onError);
     try {
       attempt.check();
@@ -77,6 +77,24 @@ export class Transactions<Tx> {
       if (waiting) waiting(next);
       else this.free.push(next);
     }
+  }
+
+  private waitForMark(attempt: Attempt): Promise<string> {
+    return new Promise((resolve, reject) => {
+      const take = (mark: string): void => {
+        attempt.stopWaiting = undefined;
+        resolve(mark);
+      };
+      this.waiting.push(take);
+      // A handler without a transaction has started already when it asks for one.
+      if (attempt.begunAt !== undefined) return;
+      attempt.stopWaiting = () => {
+        attempt.stopWaiting = undefined;
+        attempt.heldBack = 1;
+        this.waiting.splice(this.waiting.indexOf(take), 1);
+        reject(new Error('no transaction is free'));
+      };
+    });
   }
 
   /** Ends a failed transaction, and resolves with the error of its attempt. */

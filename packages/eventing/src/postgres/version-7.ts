@@ -57,4 +57,101 @@ const queueTypes: readonly string[] = [
     )`,
 ];
 
-export const version7: readonly string[] = [...queueTypes];
+/**
+ * Groups and priorities, see functions/lanes.sql. These rows change with every claim, and an old snapshot keeps all their earlier versions. So
+ * each key ends with a value that grows with every change, and a search from that end finds the present version first.
+ */
+const lanes: readonly string[] = [
+  // One row for each consumer. `priorities` are those that it has used, highest first. No lane of the priority P is due before `reached[P]`.
+  `create table eventing.lane_cursors (
+      consumer text not null,
+      version bigint not null,
+      locked_at timestamptz not null default now(),
+      priorities smallint[] not null default '{}',
+      reached timestamptz[] not null default array_fill(timestamptz '-infinity', array[11], array[0]),
+      primary key (consumer, version)
+    )`,
+  // A lane holds the jobs of one group and priority, and `due` is its next turn. Timers have the priority 10. `waits_for` is 'limit' or
+  // 'subject' while it has a due job that cannot start. All jobs before (`since`, `since_id`) are finished or listed in `running`, events by their
+  // ids and timers by their keys. `turns` has one entry for each of their handler calls.
+  `create table eventing.group_lanes (
+      consumer text not null,
+      group_key text not null,
+      priority smallint not null,
+      written_at timestamptz not null,
+      due timestamptz not null,
+      waits_for text,
+      since timestamptz not null,
+      since_id uuid not null default '00000000-0000-0000-0000-000000000000',
+      checked_at timestamptz not null default now(),
+      running text[] not null default '{}',
+      turns uuid[] not null default '{}',
+      first_claim_ends timestamptz,
+      primary key (consumer, group_key, priority, written_at)
+    )`,
+  // The index has all rows. The condition keeps the planner from using it to look up one group.
+  'create index group_lanes_due on eventing.group_lanes (consumer, priority, due) where isfinite(due)',
+  // When a group's rate limit allows its next handler call. That is infinity until the worker has reported whether `turn` has started.
+  `create table eventing.group_rates (
+      consumer text not null,
+      group_key text not null,
+      written_at timestamptz not null,
+      not_before timestamptz not null,
+      turn uuid,
+      primary key (consumer, group_key, written_at)
+    )`,
+  'create index group_rates_not_before on eventing.group_rates (not_before)',
+  // `ago_ms` is null for a turn that has ended without a handler call.
+  `create type eventing.start_report as (
+      group_key text,
+      turn uuid,
+      ago_ms float8
+    )`,
+  // What a worker asks of claim_lanes, and what it has to tell since its last claim. See queue/lanes.ts.
+  `create type eventing.lane_request as (
+      consumer text,
+      is_timers boolean,
+      claim uuid,
+      lease_ms float8,
+      max_jobs integer,
+      max_bytes integer,
+      max_per_turn integer,
+      max_per_subject integer,
+      busy_subjects text[],
+      max_running integer,
+      spacing_ms float8,
+      reports_starts boolean,
+      has_unique_ids boolean,
+      freed_groups text[],
+      returned_groups text[],
+      starts eventing.start_report[]
+    )`,
+  // Only the queue's own short statements use eventing.lanes, the table of version 6. This mode of the lock does not wait for a dump.
+  'lock table eventing.lanes in share row exclusive mode',
+  `insert into eventing.lane_cursors (consumer, version, priorities)
+      select consumer, version, array_agg(distinct priority order by priority desc) from eventing.lanes, generate_series(0, 1) version
+      where priority >= 0 group by consumer, version`,
+  `insert into eventing.group_lanes (consumer, group_key, priority, written_at, due, since, running)
+      select consumer, group_key, priority, now(), least(due, now()), '-infinity', array(
+        select coalesce(key, id::text) from eventing.jobs
+        where consumer = lanes.consumer and group_key = lanes.group_key and turn is not null
+          and lanes.priority = case when key is null then priority else 10 end)
+      from eventing.lanes where priority >= 0`,
+  `insert into eventing.group_rates (consumer, group_key, written_at, not_before)
+      select consumer, group_key, now(), due from eventing.lanes where priority = -1 and due > now()`,
+  // Instances of 0.3.0 poll eventing.lanes. A row that is always due makes them call claim_from_lanes once per second.
+  `insert into eventing.lanes (consumer, group_key, priority, due)
+      select distinct consumer, '', priority, timestamptz 'epoch' from eventing.lanes where priority >= 0
+      on conflict (consumer, group_key, priority) do update set due = excluded.due`,
+  `delete from eventing.lanes where due <> 'epoch'`,
+  // They also add their lanes there.
+  `create function eventing.forward_lane() returns trigger language plpgsql as $$
+    begin
+      perform eventing.open_lanes(new.consumer, array[new.group_key], array[new.priority], array[new.due]);
+      return null;
+    end $$`,
+  `create trigger forward_lane before insert on eventing.lanes for each row
+      when (new.priority >= 0 and new.due <> 'epoch') execute function eventing.forward_lane()`,
+];
+
+export const version7: readonly string[] = [...queueTypes, ...lanes];

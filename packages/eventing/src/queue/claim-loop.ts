@@ -24,6 +24,8 @@ export interface Source {
 }
 
 interface State {
+  /** Grows with each source that is added. */
+  readonly position: number;
   /** By the clock of `performance.now()`. */
   dueAt: number;
   claiming?: Promise<void> | undefined;
@@ -46,6 +48,7 @@ export class ClaimLoop {
   private readonly sources = new Map<Source, State>();
   private readonly signal = new Signal();
   private isRunning = false;
+  private added = 0;
   private holds = 0;
   private polling: Promise<void> | undefined;
   private pollAt = 0;
@@ -66,7 +69,8 @@ export class ClaimLoop {
         .renew()
         .catch(source.onError)
         .then(() => (renewing = undefined)));
-    this.sources.set(source, { dueAt: 0, renewal: setInterval(renew, source.claimMs / 3) });
+    this.added += 1;
+    this.sources.set(source, { position: this.added, dueAt: 0, renewal: setInterval(renew, source.claimMs / 3) });
     this.wake();
     if (!this.isRunning) void this.run();
   }
@@ -143,11 +147,14 @@ export class ClaimLoop {
     state.dueAt = Infinity;
     await source.claim().then((ms) => this.expect(source, ms), source.onError);
     state.claiming = undefined;
+    // Sources that share a budget take turns, because the first one to claim gets all its room.
+    if (this.sources.delete(source)) this.sources.set(source, state);
     this.wake();
   }
 
   private async poll(): Promise<void> {
-    const sources = [...this.sources.keys()];
+    // A fixed order keeps the text of the statement the same, and so its plan.
+    const sources = [...this.sources].toSorted(([, a], [, b]) => a.position - b.position).map(([source]) => source);
     const began = performance.now();
     const isThorough = began >= this.thoroughAt;
     const { text, values } = statementOf((parameter) => {

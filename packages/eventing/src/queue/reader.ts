@@ -14,11 +14,18 @@ import { type ClaimResult, type Deferral, JobStore, type JobStoreOptions } from 
 import { stateOf } from './stored-messages.js';
 import type { Job } from './table.js';
 
+/** Lets the readers of a consumer share one capacity. */
+export interface SharedBudget {
+  /** The jobs that are being claimed or handled. */
+  used: number;
+}
+
 export interface QueueReaderOptions extends JobStoreOptions {
   readonly loop: ClaimLoop;
   readonly process: Processor;
   /** The maximum number of jobs that this instance may have in flight now. */
   readonly capacity: () => number;
+  readonly budget?: SharedBudget | undefined;
   /** With it, `process` gets each job by itself. Without it, one batch follows the other. */
   readonly hasFreeSlot?: (() => boolean) | undefined;
   /** The broker that keeps the dead letters of events. Undefined when they are stored in the database. */
@@ -78,8 +85,10 @@ export class QueueReader implements Source {
   }
 
   start(): void {
-    if (this.attached && !this.isStarted) this.options.loop.add(this);
+    if (!this.attached || this.isStarted) return;
     this.isStarted = true;
+    this.store.start?.();
+    this.options.loop.add(this);
   }
 
   /** Finishes the jobs that have begun, and releases the others. */
@@ -90,8 +99,13 @@ export class QueueReader implements Source {
 
   /** A job was written that is due at this time, in milliseconds since 1970. By default it is due now. */
   expect(due = Date.now()): void {
-    this.store.rewindTo(due);
+    this.store.noteWritten(due);
     this.options.loop.expect(this, due - Date.now());
+  }
+
+  /** Claims as soon as there is room, although no job was written. */
+  wake(): void {
+    this.options.loop.expect(this, 0);
   }
 
   /** Like `expect`, for a timer whose transaction may not have committed yet. */
@@ -147,16 +161,36 @@ export class QueueReader implements Source {
   }
 
   private get room(): number {
+    const { budget } = this.options;
     const capacity = this.options.capacity();
-    return capacity > 0 ? capacity - this.jobs.size + Math.min(this.excluded, mostExcluded) : 0;
+    if (capacity <= 0) return 0;
+    const inFlight = this.jobs.size - Math.min(this.excluded, mostExcluded);
+    // A shared budget does not count the jobs whose outcomes are being stored, so these have a limit of their own.
+    return budget ? Math.min(capacity - budget.used, 2 * capacity - inFlight) : capacity - inFlight;
+  }
+
+  private useBudget(jobs: number): void {
+    const { budget, loop } = this.options;
+    if (!budget) return;
+    budget.used += jobs;
+    if (jobs < 0) loop.wake();
   }
 
   private readonly claimJobs = async (): Promise<number> => {
     const { hasFreeSlot, onClaimed } = this.options;
     const mostBytes = claimedBytes.isSpent ? smallBytes : Math.max(smallBytes, (8 * mebibyte) / 2 ** runningClaims);
     runningClaims += 1;
-    const result = await this.store.claim(Math.max(0, this.room), mostBytes).finally(() => (runningClaims -= 1));
+    const limit = Math.max(0, this.room);
+    this.useBudget(limit);
+    let result: ClaimResult;
+    try {
+      result = await this.store.claim(limit, mostBytes);
+    } finally {
+      runningClaims -= 1;
+      this.useBudget(-limit);
+    }
     const { jobs, nextMs } = result;
+    this.useBudget(jobs.length);
     onClaimed?.(result);
     for (const job of jobs) {
       this.jobs.add(job);
@@ -197,6 +231,7 @@ export class QueueReader implements Source {
       // Without a pause, the jobs would be claimed again at once.
       await pausedFor(afterFailureMs, signal);
     }
+    this.useBudget(-jobs.length);
     await Promise.all(jobs.map((job) => this.settle(job, (job.message && outcomes.shift()) ?? release)));
   }
 

@@ -4,6 +4,7 @@ import { nameOf, type Queryable } from '../core/database-client.js';
 import type { Failure, Message, Outcome } from '../core/ports.js';
 import { microsecondsOf, millisecondsOf, type Parameter, timeOf, unflushed } from '../postgres/sql.js';
 import { claimMark } from './claim-loop.js';
+import { Cursor } from './cursor.js';
 import { insertLetters, letterFields, letterOf } from './dead-letters.js';
 import { base64Of, errorTextOf, readState, type StoredState } from './stored-messages.js';
 import type { ClaimedRow, Job, QueueTable } from './table.js';
@@ -70,28 +71,20 @@ interface LastRow {
   readonly now: number | string;
 }
 
-/** A row becomes visible a little after the time that it has as `due`. A poll finds rows that appear even later. */
-export const lateMicroseconds = 1_000_000;
-export const firstId = '00000000-0000-0000-0000-000000000000';
-
 /** SQL: the JSON in the parameter $2 as an array of held jobs. */
 const heldJobs = 'array(select job from json_populate_recordset(null::eventing.held_job, $2::text::json) job)';
 
 /**
  * Claims, renews, completes and defers the jobs of one consumer in one table, through the table's database functions. A job is completed after its
  * handler has committed. If the completion is lost, the job runs again and the inbox removes the repeat.
- *
- * An index keeps the entries of finished jobs until the next vacuum, which an old transaction can delay. So each claim resumes where the last one
- * ended, and only a thorough poll looks further back.
  */
 export class JobStore {
-  /** In microseconds since 1970. */
-  protected cursor = { due: 0, id: firstId };
-  /** The earliest time that was reported since the last claim began, in microseconds. */
-  protected reported = Infinity;
+  private readonly cursor = new Cursor();
 
   constructor(protected readonly options: JobStoreOptions) {}
 
+  /** Called before the first claim. */
+  start?(): void;
   /** Called when a job was settled. Returns whether that may have freed other jobs. */
   settled?(job: Job, outcome: Outcome): boolean;
   /** Called after the last job was settled. */
@@ -110,13 +103,18 @@ export class JobStore {
 
   /** Makes the next claim look back to this time, in milliseconds since 1970. */
   rewindTo(due: number): void {
-    this.reported = Math.min(this.reported, Math.floor(due - 1) * 1_000);
+    this.cursor.report(due);
+  }
+
+  /** A job was written that is due at this time, in milliseconds since 1970. */
+  noteWritten(due: number): void {
+    this.rewindTo(due);
   }
 
   /** Claims at most `limit` due jobs. It takes no further job once their messages have `maxBytes`. */
   async claim(limit: number, maxBytes: number): Promise<ClaimResult> {
     const { functions, claimMs } = this.options.table;
-    this.rewind();
+    this.cursor.rewind();
     const claim = randomUUID();
     const began = Date.now();
     const rows = await this.query<JobRow>(
@@ -130,12 +128,11 @@ export class JobStore {
     );
     const summary = rows.pop() as LastRow | undefined;
     const now = Number(summary?.now);
-    const jobs = this.jobsOf(rows, claim);
+    const jobs = rows.map((row) => this.toJob(row, claim));
     const bytes = jobs.reduce((sum, { message }) => sum + (message?.body.length ?? 0), 0);
     const hasMore = jobs.length === limit || bytes >= maxBytes;
     const last = hasMore ? jobs.at(-1) : undefined;
-    const settled = now - lateMicroseconds;
-    this.cursor = last && last.due < settled ? { due: last.due, id: last.id } : { due: settled, id: firstId };
+    this.cursor.advance(now, last);
     return {
       jobs,
       nextMs: last ? 0 : Math.ceil((Number(summary?.due ?? Infinity) - now) / 1_000),
@@ -200,26 +197,17 @@ export class JobStore {
     return rows.map(({ due }) => ({ isLocked: due === null, dueAt: Number(due ?? Infinity) }));
   });
 
-  /** Moves the cursor back to the earliest time that was reported. */
-  protected rewind(): void {
-    if (this.reported <= this.cursor.due) this.cursor = { due: this.reported, id: firstId };
-    this.reported = Infinity;
-  }
-
-  protected jobsOf(rows: readonly JobRow[], claim: string): readonly Job[] {
+  protected toJob(row: JobRow, claim: string): Job {
     const { table, consumer, offsetMs } = this.options;
-    const context = { consumer, offsetMs: offsetMs?.() ?? 0 };
-    return rows.map((row): Job => {
-      const content = table.toMessage(row, context);
-      const rounds = Number(row.rounds);
-      const message = content && {
-        ...content,
-        ...readState(row),
-        failedDeliveries: rounds,
-        redelivered: Number(row.was_claimed) === 1,
-      };
-      return { key: row.key, id: row.id, claim, due: Number(row.due), group: row.group_key, rounds, message };
-    });
+    const content = table.toMessage(row, { consumer, offsetMs: offsetMs?.() ?? 0 });
+    const rounds = Number(row.rounds);
+    const message = content && {
+      ...content,
+      ...readState(row),
+      failedDeliveries: rounds,
+      redelivered: Number(row.was_claimed) === 1,
+    };
+    return { key: row.key, id: row.id, claim, due: Number(row.due), group: row.group_key, rounds, message };
   }
 
   protected query<Row extends object>(step: string, text: string, values: readonly (string | number | null)[]): Promise<Row[]> {

@@ -34,7 +34,9 @@ export const moveStoredTimes = async (
     columns.map((column) => `${column} = ${column} - ${interval}`).join(', ');
   const changes = [
     ...owners.flatMap(({ moveTimes }) => moveTimes?.(earlier, interval) ?? []),
-    `update eventing.lanes set ${earlier('due')}`,
+    `update eventing.group_lanes set ${earlier('due', 'since')}`,
+    `update eventing.group_rates set ${earlier('not_before')}`,
+    'update eventing.lane_cursors set reached = default',
     `update eventing.pauses set ${earlier('since', 'until')}`,
     `update eventing.rates set slots = (
        select coalesce(jsonb_agg(entry || jsonb_build_object('at', (entry ->> 'at')::float8 - $1::text::float8)), '[]')

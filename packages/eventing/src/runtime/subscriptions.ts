@@ -110,7 +110,10 @@ const removeQueue = (database: Queryable, consumer: string): Promise<unknown> =>
   database.query({
     text: `with queue as (delete from eventing.queues where consumer = $1::text returning has_broker),
            jobs as (delete from eventing.jobs where consumer = $1::text),
-           lanes as (delete from eventing.lanes where consumer = $1::text),
+           earlier_lanes as (delete from eventing.lanes where consumer = $1::text),
+           lanes as (delete from eventing.group_lanes where consumer = $1::text),
+           cursors as (delete from eventing.lane_cursors where consumer = $1::text),
+           rates as (delete from eventing.group_rates where consumer = $1::text),
            pause as (delete from eventing.pauses where consumer = $1::text),
            subjects as (delete from eventing.held_subjects where consumer = $1::text returning id),
            events as (delete from eventing.held_events where subject_id in (select id from subjects))

@@ -61,7 +61,7 @@ describe('Groups and priorities', () => {
       await until(() => seen.running === 2);
       const timer = { consumer: 'work', key: 'a', inMs: 0, type: 'thing.made', subject: 'a', data: { text: 'a timer' } };
       await services.database.transaction((tx) => two.schedule(tx, { ...timer, extensions: { tenant: 'a' } }));
-      await until(async () => (await countOf(services, 'lanes where priority = 10')) === 1);
+      await until(async () => (await countOf(services, 'group_lanes where priority = 10')) === 1);
       await publish(services, two, numbered('b', 5));
       expect(await services.effects(5)).to.have.members(numbered('b', 5));
       end.open();
@@ -69,7 +69,7 @@ describe('Groups and priorities', () => {
       expect(new Set(effects).size).to.equal(36);
       expect(effects.indexOf('a timer'), 'the timer passes the backlog').to.be.below(25);
       expect(seen.most).to.equal(2);
-      await until(async () => (await countOf(services, 'lanes where priority >= 0')) === 0);
+      await until(async () => (await countOf(services, `group_lanes where running <> '{}' and waits_for is not null`)) === 0);
     }),
   );
 
@@ -108,12 +108,12 @@ describe('Groups and priorities', () => {
       await publish(services, strict, ['a1']);
       await until(async () => (await countOf(services, 'jobs where error is not null')) === 1);
       await until(
-        async () => (await countOf(services, `lanes where priority = 0 and due > now() + interval '30 seconds'`)) === 1,
+        async () => (await countOf(services, `group_lanes where priority = 0 and due > now() + interval '30 seconds'`)) === 1,
       );
       await strict.stop();
       expect(calls).to.equal(1);
       // A waiting lane is looked at once per minute.
-      await services.pool.query('update eventing.lanes set due = now() where priority = 0');
+      await services.pool.query('update eventing.group_lanes set due = now() where priority = 0');
       await limited(10).start();
       expect(await services.effects(1)).to.deep.equal(['a1']);
     }),

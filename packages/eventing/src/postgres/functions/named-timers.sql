@@ -134,6 +134,6 @@ create or replace function eventing.next_work_named_timers(reader eventing.reade
 language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 begin
   return (
-    select min(greatest(due, (select due from eventing.lanes where consumer = jobs.consumer and group_key = jobs.group_key and priority = -1)))
+    select min(greatest(due, eventing.end_of_rate_limit(jobs)))
     from eventing.jobs where consumer = reader.consumer and key is not null);
 end $$;

@@ -1,0 +1,363 @@
+-- Claims for consumers with `group`, `priorityBy` or `trackJobs`. Their jobs are rows of eventing.jobs, which lane-sorting.sql has given a group
+-- and a priority. A claim visits the due lanes, highest priority first and then in turns, and takes only jobs that can start.
+--
+-- An old snapshot keeps the index entries of finished jobs and of earlier turns, so no search may pass them. The consumer's cursor says where its
+-- due lanes begin, each lane says where its jobs begin, and each lane lists its running jobs.
+--
+-- The functions without settings of their own are steps of claim_lanes, and run with its settings.
+
+-- Returns JSON with the ids of the claimed jobs. The result is small, so that a client which stops reading cannot keep the lock.
+create or replace function eventing.claim_lanes(request eventing.lane_request) returns text
+language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_bitmapscan = off set enable_sort = off set jit = off as $$
+declare
+  cursors eventing.lane_cursors := eventing.lock_lanes(request.consumer, '{}');
+  moment timestamptz := cursors.locked_at;
+  is_limited boolean := request.max_running is not null or request.spacing_ms is not null;
+  of_priority smallint;
+  lane eventing.group_lanes;
+  obstacle record;
+  taken record;
+  claimed_ids uuid[] := '{}';
+  reclaimed_ids uuid[] := '{}';
+  claimed_subjects text[] := '{}';
+  bytes bigint := 0;
+  idle_visits integer := 0;
+  has_yielded boolean := false;
+  has_more boolean := false;
+begin
+  perform eventing.record_starts(request, moment);
+  perform eventing.wake_lanes(request, cursors.priorities, moment);
+
+  <<priorities>>
+  foreach of_priority in array cursors.priorities loop
+    continue when (of_priority = 10) <> request.is_timers;
+    loop
+      has_more := cardinality(claimed_ids) >= request.max_jobs or bytes >= request.max_bytes or idle_visits >= 1000;
+      exit priorities when has_more;
+
+      moment := greatest(clock_timestamp(), moment + interval '1 microsecond');
+      select * into lane from eventing.group_lanes
+      where consumer = request.consumer and priority = of_priority and isfinite(due) and due between cursors.reached[of_priority] and moment
+      order by due limit 1;
+      cursors.reached[of_priority] := coalesce(lane.due, moment);
+      exit when not found;
+
+      -- A lane that this claim has visited already is up to date.
+      if lane.written_at <= cursors.locked_at and lane.running <> '{}' then
+        lane := eventing.refresh_lane(lane, moment);
+      end if;
+
+      if is_limited then
+        obstacle := eventing.find_obstacle(request, cursors.priorities, lane, moment);
+        if obstacle.until is not null then
+          has_yielded := has_yielded or obstacle.is_timer;
+          idle_visits := idle_visits + 1;
+          lane.due := obstacle.until;
+          lane.waits_for := 'limit';
+          perform eventing.store_lane(lane, moment);
+          continue;
+        end if;
+      end if;
+
+      taken := eventing.take_turn(request, lane, moment,
+        least(request.max_per_turn, request.max_jobs - cardinality(claimed_ids)), request.max_bytes - bytes, claimed_subjects);
+      if taken.ids = '{}' then
+        idle_visits := idle_visits + 1;
+        continue;
+      end if;
+      claimed_ids := claimed_ids || taken.ids;
+      reclaimed_ids := reclaimed_ids || taken.reclaimed_ids;
+      claimed_subjects := claimed_subjects || taken.subjects;
+      bytes := bytes + taken.bytes;
+      if request.spacing_ms is not null then
+        perform eventing.reserve_start(request, lane.group_key, taken.ids[1], moment);
+      end if;
+    end loop;
+  end loop;
+
+  update eventing.lane_cursors set reached = cursors.reached where consumer = cursors.consumer and version = cursors.version;
+  return json_build_object('claimed', claimed_ids, 'reclaimed', reclaimed_ids, 'hasYielded', has_yielded, 'nextMs', case when has_more then 0
+    else ceil(extract(epoch from eventing.first_due_lanes(request.consumer, request.is_timers) - clock_timestamp()) * 1000) end);
+end $$;
+
+-- Changes of a consumer's lanes take turns, so that limits hold across instances. Every lane that a change writes is due at `locked_at` or later,
+-- so it lies ahead of the cursor. Under REPEATABLE READ, the update fails a statement that cannot see the previous change, and that is repeated.
+create or replace function eventing.lock_lanes(of_consumer text, new_priorities smallint[]) returns eventing.lane_cursors
+language plpgsql as $$
+declare
+  cursors eventing.lane_cursors;
+begin
+  perform pg_advisory_xact_lock(1868000007, hashtext(of_consumer));
+  select * into cursors from eventing.lane_cursors where consumer = of_consumer order by version desc limit 1;
+  if not found then
+    -- Version 0 stays, so that a statement which cannot see these rows yet fails here too.
+    insert into eventing.lane_cursors (consumer, version) values (of_consumer, 0), (of_consumer, 1) on conflict do nothing;
+    select * into cursors from eventing.lane_cursors where consumer = of_consumer and version = 1;
+  end if;
+
+  -- The server's clock was set back, or a failover has brought another clock.
+  if clock_timestamp() < any (cursors.reached) then
+    cursors.reached := array_fill(timestamptz '-infinity', array[11], array[0]);
+  end if;
+  if not cursors.priorities @> new_priorities then
+    cursors.priorities := array(select priority from generate_series(10, 0, -1) priority where priority = any (cursors.priorities || new_priorities));
+  end if;
+  update eventing.lane_cursors
+  set version = version + 1, locked_at = clock_timestamp(), priorities = cursors.priorities, reached = cursors.reached
+  where consumer = of_consumer and version = cursors.version
+  returning * into cursors;
+  return cursors;
+end $$;
+
+create or replace function eventing.lanes_of_group(of_consumer text, of_group text, priorities smallint[]) returns setof eventing.group_lanes
+language sql stable as $$
+  select lane.* from unnest(priorities) wanted, lateral (
+    select * from eventing.group_lanes where consumer = of_consumer and group_key = of_group and priority = wanted
+    order by written_at desc limit 1) lane
+$$;
+
+-- A waiting lane is looked at once per minute, which finds jobs that others have made due earlier, such as an operator.
+create or replace function eventing.store_lane(lane eventing.group_lanes, moment timestamptz) returns void
+language plpgsql as $$
+begin
+  update eventing.group_lanes
+  set written_at = moment, due = least(lane.due, moment + interval '1 minute'), waits_for = lane.waits_for,
+    since = lane.since, since_id = lane.since_id, checked_at = lane.checked_at,
+    running = lane.running, turns = lane.turns, first_claim_ends = lane.first_claim_ends
+  where consumer = lane.consumer and group_key = lane.group_key and priority = lane.priority and written_at = lane.written_at;
+end $$;
+
+-- A job that has ended frees its group's waiting lanes. A job that has returned to the queue concerns its own lane too. If a worker dies before it
+-- has told this, the lanes continue when its claims would have expired.
+create or replace function eventing.wake_lanes(request eventing.lane_request, priorities smallint[], moment timestamptz) returns void
+language plpgsql as $$
+declare
+  lane eventing.group_lanes;
+begin
+  for lane in
+    select waiting.* from unnest(request.freed_groups || request.returned_groups) woken,
+      eventing.lanes_of_group(request.consumer, woken, priorities) waiting
+    where waiting.due > moment and (waiting.waits_for is not null or (waiting.running <> '{}' and woken = any (request.returned_groups)))
+  loop
+    lane.due := moment;
+    perform eventing.store_lane(lane, moment);
+  end loop;
+end $$;
+
+-- Drops the jobs from `running` that no longer have a valid claim. If one of them is still in the queue, the lane begins with it again.
+create or replace function eventing.refresh_lane(inout lane eventing.group_lanes, moment timestamptz)
+language plpgsql stable as $$
+declare
+  ids uuid[];
+  first_returned timestamptz;
+begin
+  -- A timer that is set again while it runs gets a new id, and keeps its claim.
+  if lane.priority = 10 then
+    ids := eventing.find_timer_ids(lane.running);
+  else
+    ids := lane.running;
+  end if;
+
+  select coalesce(array_agg(coalesce(key, id::text)) filter (where claimed_until >= moment), '{}'),
+    coalesce(array_agg(distinct turn) filter (where claimed_until >= moment and turn is not null), '{}'),
+    min(greatest(claimed_until, moment + interval '100 ms')) filter (where claimed_until >= moment),
+    min(due) filter (where claimed_until is null or claimed_until < moment)
+  into lane.running, lane.turns, lane.first_claim_ends, first_returned
+  from eventing.jobs where id = any (ids) and coalesce(consumer = lane.consumer, false);
+
+  if first_returned <= lane.since then
+    lane.since := first_returned;
+    lane.since_id := '00000000-0000-0000-0000-000000000000';
+  end if;
+end $$;
+
+-- Until when the limits of its group keep a lane from taking a turn, or null if it may take one now.
+create or replace function eventing.find_obstacle(request eventing.lane_request, priorities smallint[], lane eventing.group_lanes,
+  moment timestamptz, out until timestamptz, out is_timer boolean)
+language plpgsql as $$
+declare
+  other eventing.group_lanes;
+  turns uuid[] := lane.turns;
+  first_claim_ends timestamptz := lane.first_claim_ends;
+  has_due_timer boolean := false;
+  urgent eventing.group_lanes;
+begin
+  is_timer := false;
+  if cardinality(priorities) > 1 then
+    for other in select * from eventing.lanes_of_group(lane.consumer, lane.group_key, array_remove(priorities, lane.priority)) loop
+      if other.running <> '{}' then
+        other := eventing.refresh_lane(other, moment);
+        turns := turns || other.turns;
+        first_claim_ends := least(first_claim_ends, other.first_claim_ends);
+      end if;
+      if other.priority = 10 then
+        has_due_timer := other.due between moment - interval '3 s' and moment;
+      elsif other.priority > lane.priority and (other.due <= moment or other.waits_for = 'limit') then
+        urgent := other;
+      end if;
+    end loop;
+  end if;
+
+  if request.spacing_ms is not null then
+    until := eventing.find_next_start(request, lane.group_key, turns, first_claim_ends, moment);
+  end if;
+  if until is null and cardinality(turns) >= request.max_running then
+    until := first_claim_ends;
+  end if;
+  if until is not null then
+    return;
+  end if;
+
+  -- The group has room, which goes to its timers and its more urgent jobs first. Another statement claims the timers.
+  if urgent.due > moment then
+    urgent.due := moment;
+    perform eventing.store_lane(urgent, moment);
+  end if;
+  if has_due_timer or urgent.due is not null then
+    is_timer := has_due_timer;
+    until := moment + interval '50 ms';
+  end if;
+end $$;
+
+-- Claims the next jobs of a lane, and moves the lane to the back, or to the time at which it can continue. The id of the first job names the turn.
+create or replace function eventing.take_turn(request eventing.lane_request, lane eventing.group_lanes, moment timestamptz,
+  max_jobs integer, max_bytes bigint, claimed_subjects text[], out ids uuid[], out reclaimed_ids uuid[], out subjects text[], out bytes bigint)
+language plpgsql as $$
+declare
+  is_check_due boolean := lane.checked_at not between moment - interval '59 s' and moment;
+  -- Once per minute, the search looks back for a job that became due behind the lane's cursor.
+  look_from timestamptz := case when is_check_due then lane.since - interval '2 minutes' else lane.since end;
+  look_from_id uuid := lane.since_id;
+  lease_ends timestamptz := moment + request.lease_ms * interval '1 ms';
+  job record;
+  next_due timestamptz;
+  skipped integer := 0;
+  can_start boolean;
+begin
+  ids := '{}';
+  reclaimed_ids := '{}';
+  subjects := '{}';
+  bytes := 0;
+  for job in
+    select ctid, id, key, due, subject, source, event_id, turn, claimed_until, octet_length(body) as size from eventing.jobs
+    where consumer = lane.consumer and priority = lane.priority and group_key = lane.group_key and (due, id) >= (look_from, look_from_id)
+    order by due, id
+  loop
+    if job.due > moment or cardinality(ids) >= max_jobs or bytes >= max_bytes then
+      next_due := greatest(job.due, moment);
+      exit;
+    end if;
+    if skipped = 0 then
+      lane.since := job.due;
+      lane.since_id := job.id;
+    end if;
+
+    -- An instance without these options may have claimed the job, or its worker has renewed a claim that had expired.
+    if job.claimed_until >= moment then
+      if coalesce(job.key, job.id::text) <> all (lane.running) then
+        lane.running := lane.running || coalesce(job.key, job.id::text);
+        lane.turns := array_remove(array_remove(lane.turns, job.turn) || job.turn, null);
+        lane.first_claim_ends := least(lane.first_claim_ends, greatest(job.claimed_until, moment + interval '100 ms'));
+      end if;
+      continue;
+    end if;
+
+    can_start := job.subject <> all (request.busy_subjects)
+      and cardinality(array_positions(claimed_subjects, job.subject)) + cardinality(array_positions(subjects, job.subject)) < request.max_per_subject;
+    if can_start and request.has_unique_ids then
+      can_start := not exists (
+        select from eventing.jobs where event_id = job.event_id and source is not null
+          and coalesce(consumer = lane.consumer and source = job.source and claimed_until >= moment, false));
+    end if;
+    if can_start then
+      update eventing.jobs set claim = request.claim, claimed_until = lease_ends, turn = coalesce(ids[1], job.id)
+      where ctid = (select ctid from eventing.jobs where ctid = job.ctid for update skip locked);
+      can_start := found;
+    end if;
+    if not can_start then
+      skipped := skipped + 1;
+      exit when skipped >= 200;
+      continue;
+    end if;
+
+    ids := ids || job.id;
+    subjects := subjects || job.subject;
+    bytes := bytes + job.size;
+    lane.running := lane.running || coalesce(job.key, job.id::text);
+    if job.claimed_until is not null then
+      reclaimed_ids := reclaimed_ids || job.id;
+    end if;
+  end loop;
+
+  if ids <> '{}' then
+    lane.turns := lane.turns || ids[1];
+    lane.first_claim_ends := least(lane.first_claim_ends, lease_ends);
+  end if;
+  -- Another worker can take the skipped jobs, so the lane waits only briefly.
+  lane.waits_for := case when skipped > 0 then 'subject' end;
+  lane.due := least(next_due, lane.first_claim_ends, case when skipped > 0 then moment + interval '250 ms' end);
+
+  -- An empty lane stays until its check, because a lane that came and went with each job would leave a growing number of dead rows to search.
+  if is_check_due then
+    lane.checked_at := moment;
+    if lane.due is null then
+      select due, id into lane.since, lane.since_id from eventing.jobs
+      where consumer = lane.consumer and priority = lane.priority and group_key = lane.group_key order by due, id limit 1;
+      if not found then
+        delete from eventing.group_lanes
+        where consumer = lane.consumer and group_key = lane.group_key and priority = lane.priority and written_at = lane.written_at;
+        return;
+      end if;
+      lane.due := moment;
+    end if;
+  end if;
+  lane.due := coalesce(lane.due, lane.checked_at + interval '1 minute');
+  perform eventing.store_lane(lane, moment);
+end $$;
+
+-- For the poll: when the first lane is due, if that is within two seconds.
+create or replace function eventing.first_due_lanes(of_consumer text, is_timers boolean) returns timestamptz
+language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_bitmapscan = off set enable_sort = off
+set jit = off as $$
+declare
+  cursors eventing.lane_cursors;
+begin
+  select * into cursors from eventing.lane_cursors where consumer = of_consumer order by version desc limit 1;
+  return (
+    select min(lane.due) from unnest(cursors.priorities) wanted, lateral (
+      select due from eventing.group_lanes
+      where consumer = of_consumer and priority = wanted and isfinite(due)
+        and due >= least(cursors.reached[wanted], now()) and due < now() + interval '2 s'
+      order by due limit 1) lane
+    where (wanted = 10) = is_timers);
+end $$;
+
+-- The claim of 0.3.0, whose instances share the lanes and the limits with newer ones during an update. They poll eventing.lanes, where a row
+-- that is always due makes them call this function once per second.
+create or replace function eventing.claim_from_lanes(of_consumer text, of_priorities integer[], woken text[], new_claim uuid, claim_ms float8,
+  most integer, most_bytes integer, per_turn integer, most_running integer, spacing_ms float8) returns text
+language plpgsql as $$
+declare
+  request eventing.lane_request;
+  result text;
+begin
+  request.consumer := of_consumer;
+  request.is_timers := 10 = any (of_priorities);
+  request.claim := new_claim;
+  request.lease_ms := claim_ms;
+  request.max_jobs := most;
+  request.max_bytes := most_bytes;
+  request.max_per_turn := per_turn;
+  request.max_per_subject := most;
+  request.busy_subjects := '{}';
+  request.max_running := most_running;
+  request.spacing_ms := claim_from_lanes.spacing_ms;
+  request.reports_starts := false;
+  request.has_unique_ids := false;
+  request.freed_groups := '{}';
+  request.returned_groups := woken;
+  request.starts := '{}';
+  result := eventing.claim_lanes(request);
+  insert into eventing.lanes (consumer, group_key, priority, due) values (of_consumer, '', of_priorities[1], 'epoch') on conflict do nothing;
+  return result;
+end $$;

@@ -1,0 +1,37 @@
+/** A row becomes visible a little after the time that it has as `due`. A poll finds rows that appear even later. */
+const lateMicroseconds = 1_000_000;
+const firstId = '00000000-0000-0000-0000-000000000000';
+
+/**
+ * Where a search through due jobs resumes. An index keeps the entries of finished jobs until the next vacuum, which an old transaction can delay.
+ * So each search begins where the last one ended, and only a thorough poll looks further back.
+ */
+export class Cursor {
+  /** In microseconds since 1970, like the other times of the database. */
+  due = 0;
+  id = firstId;
+  private reported = Infinity;
+
+  /** Makes the next search look back to this time, in milliseconds since 1970. */
+  report(due: number): void {
+    this.reported = Math.min(this.reported, Math.floor(due - 1) * 1_000);
+  }
+
+  /** Call this before each search. It moves back to the earliest time that was reported. */
+  rewind(): void {
+    if (this.reported <= this.due) this.moveTo(this.reported, firstId);
+    this.reported = Infinity;
+  }
+
+  moveTo(due: number, id: string): void {
+    this.due = due;
+    this.id = id;
+  }
+
+  /** Moves as far as the search at `now` has certainly seen all rows. `last` is the last job of a search that has left others. */
+  advance(now: number, last?: { readonly due: number; readonly id: string }): void {
+    const settled = now - lateMicroseconds;
+    if (last && last.due < settled) this.moveTo(last.due, last.id);
+    else this.moveTo(settled, firstId);
+  }
+}

@@ -1,0 +1,188 @@
+import { withDeadline } from '../core/background.js';
+import type { Queryable } from '../core/database-client.js';
+import type { CloudEvent } from '../core/event.js';
+import type { Message } from '../core/ports.js';
+import { indexKeyOf, microsecondsOf, type Parameter, storable, timeOf, unflushed } from '../postgres/sql.js';
+import type { ClaimLoop, Source } from './claim-loop.js';
+import { Cursor } from './cursor.js';
+import { type MessageRow, readMessage } from './stored-messages.js';
+import { usualClaimMs } from './table.js';
+
+export interface LaneSorterOptions {
+  readonly database: Queryable;
+  readonly loop: ClaimLoop;
+  readonly consumer: string;
+  readonly isTimers: boolean;
+  /** `'subject'`, or the name of an extension. */
+  readonly groupBy: string | undefined;
+  readonly priorityBy: string | undefined;
+  readonly decode: (message: Message) => CloudEvent;
+  /** Called when lanes have received jobs. */
+  readonly onSorted: () => void;
+  readonly onError: (error: unknown) => void;
+}
+
+/** A row of `eventing.find_unsorted`. The times are in microseconds since 1970. */
+interface UnsortedRow extends MessageRow {
+  readonly id: string | null;
+  readonly due: number | string | null;
+  readonly now: number | string;
+}
+
+interface Lane {
+  readonly priority: number;
+  readonly group: string;
+  readonly source: string | null;
+}
+
+const timerPriority = 10;
+/** How long claims wait for a backlog to be sorted, so that its priorities hold from the first job on. */
+const maxWaitMs = 5_000;
+/** While jobs keep arriving, the next search follows after this time, even if nothing has announced them. */
+const followUpMs = 50;
+/** How far thorough polls look back for new events, and how often they look at all of them. */
+const lookBack = { microseconds: 60_000_000, whollyEveryMs: 300_000 };
+
+/** Gives the new jobs of a consumer their group and priority. It works whether or not the consumer has a free slot. */
+export class LaneSorter implements Source {
+  readonly claimMs = usualClaimMs;
+  readonly hasRoom = true;
+  readonly onError: (error: unknown) => void;
+  private readonly cursor = new Cursor();
+  private pass: { readonly nextMs: Promise<number>; readonly waitUntil: number } | undefined;
+  private isExpected = true;
+  private isDraining = false;
+  private lookedWhollyAt = performance.now();
+
+  constructor(private readonly options: LaneSorterOptions) {
+    this.onError = options.onError;
+  }
+
+  start(): void {
+    this.options.loop.add(this);
+  }
+
+  drain(): Promise<void> {
+    this.isDraining = true;
+    return this.options.loop.remove(this, () => Promise.allSettled([this.pass?.nextMs]));
+  }
+
+  /** A job was written that is due at this time, in milliseconds since 1970. */
+  expect(due: number): void {
+    const inMs = due - Date.now();
+    this.found(due, inMs);
+    this.options.loop.expect(this, inMs);
+  }
+
+  /** Resolves when the jobs that are known to be new are sorted. The sorting of a large backlog continues beside the claims. */
+  async catchUp(): Promise<void> {
+    if (!this.pass && !this.isExpected) return;
+    const { nextMs, waitUntil } = this.beginPass();
+    const waitMs = waitUntil - performance.now();
+    if (waitMs > 0) await withDeadline(nextMs, waitMs, () => 0);
+  }
+
+  firstDue(parameter: Parameter, isThorough: boolean): string {
+    const { consumer, isTimers } = this.options;
+    // A timer can be set to any time in the past.
+    const isWhole = isThorough && (isTimers || performance.now() - this.lookedWhollyAt > lookBack.whollyEveryMs);
+    if (isWhole) this.lookedWhollyAt = performance.now();
+    const since = this.cursor.due - (isThorough ? lookBack.microseconds : 0);
+    const from = isWhole ? `'-infinity'` : timeOf(parameter(`${since}`));
+    return `select eventing.first_due_unsorted(${parameter(consumer)}::text, ${isTimers}, ${from})`;
+  }
+
+  found(due: number, inMs: number): void {
+    this.cursor.report(due);
+    if (inMs <= 0) this.isExpected = true;
+  }
+
+  claim(): Promise<number> {
+    return this.beginPass().nextMs;
+  }
+
+  /** Sorting claims nothing. */
+  renew(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  private beginPass(): NonNullable<LaneSorter['pass']> {
+    if (this.pass) return this.pass;
+    const nextMs = this.sortAll().finally(() => (this.pass = undefined));
+    // The callers report a failure, and the next poll finds the jobs again.
+    void nextMs.then((ms) => this.options.loop.expect(this, ms), ignore);
+    this.pass = { nextMs, waitUntil: performance.now() + maxWaitMs };
+    return this.pass;
+  }
+
+  /** Resolves with the milliseconds until there may be more new jobs. */
+  private async sortAll(): Promise<number> {
+    let hasSorted = false;
+    while (!this.isDraining) {
+      this.isExpected = false;
+      this.cursor.rewind();
+      const jobs = await this.findUnsorted();
+      const last = jobs.pop();
+      if (jobs.length > 0) {
+        await this.sort(jobs);
+        hasSorted = true;
+        this.options.onSorted();
+      }
+      if (last?.id) {
+        this.cursor.moveTo(Number(last.due), last.id);
+        continue;
+      }
+      const now = Number(last?.now);
+      this.cursor.advance(now);
+      if (this.isExpected) return 0;
+      return Math.min(Math.ceil((Number(last?.due ?? Infinity) - now) / 1_000), hasSorted ? followUpMs : Infinity);
+    }
+    return Infinity;
+  }
+
+  private findUnsorted(): Promise<UnsortedRow[]> {
+    const { database, consumer, isTimers } = this.options;
+    return database.query<UnsortedRow>({
+      name: 'find-unsorted',
+      text: `select job_id::text as id, ${microsecondsOf('job_due')} as due, job_body as body, job_envelope as envelope,
+               (select ${microsecondsOf('now()')}) as now
+             from eventing.find_unsorted($1::text, $2::text::boolean, ${timeOf('$3')}, $4::text::uuid)`,
+      values: [consumer, `${isTimers}`, `${this.cursor.due}`, this.cursor.id],
+    });
+  }
+
+  private async sort(jobs: readonly UnsortedRow[]): Promise<void> {
+    const { database, consumer } = this.options;
+    const lanes = Object.fromEntries(jobs.map((job) => [job.id ?? '', this.chooseLane(job)]));
+    await database.query({
+      name: 'sort-jobs',
+      text: `select eventing.sort_jobs($1::text, $2::text::jsonb)::text as sorted, ${unflushed} as setting`,
+      values: [consumer, JSON.stringify(lanes)],
+    });
+  }
+
+  /** A message that cannot be read becomes a dead letter when it is claimed. */
+  private chooseLane(row: MessageRow): Lane {
+    const { groupBy, priorityBy, isTimers } = this.options;
+    const event = this.read(row);
+    const textOf = (name: string | undefined): string => {
+      const value: unknown = event && name !== undefined ? Reflect.get(event, name) : undefined;
+      return typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean' ? String(value) : '';
+    };
+    const group = indexKeyOf(textOf(groupBy));
+    if (isTimers) return { priority: timerPriority, group, source: null };
+    const priority = textOf(priorityBy);
+    return { priority: /^\s*\d\s*$/.test(priority) ? Number(priority) : 0, group, source: event ? storable(event.source) : null };
+  }
+
+  private read(row: MessageRow): CloudEvent | undefined {
+    try {
+      const content = readMessage(row);
+      return content && this.options.decode({ ...content, failedDeliveries: 1, redelivered: false });
+    } catch {
+      return undefined;
+    }
+  }
+}
+
+const ignore = (): void => undefined;

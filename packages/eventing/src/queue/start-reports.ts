@@ -1,0 +1,60 @@
+import type { Job } from './table.js';
+
+/** The fields of eventing.start_report. */
+interface StartReport {
+  readonly group_key: string;
+  readonly turn: string;
+  /** Null if no handler was called. */
+  readonly ago_ms: number | null;
+}
+
+/** The jobs of one group that were claimed for one handler call. */
+interface Turn {
+  readonly group: string;
+  readonly unsettled: Set<Job>;
+}
+
+/**
+ * For a group's rate limit: notes when the handler of each claimed turn starts, or that the turn has ended without a call. The group gets no other
+ * turn until the database has this report. See postgres/functions/group-rates.sql.
+ */
+export class StartReports {
+  private readonly unstarted = new Map<string, Turn>();
+  /** By turn. `startedAt` is on the clock of `performance.now()`. */
+  private readonly reports = new Map<string, { readonly group: string; readonly startedAt: number | undefined }>();
+
+  constructor(private readonly onReport: (group: string) => void) {}
+
+  /** Returns the job with a message that tells when its handler starts. */
+  follow(claimed: Job, turnId: string): Job {
+    const turn = this.unstarted.get(turnId) ?? { group: claimed.group ?? '', unsettled: new Set<Job>() };
+    const onStart = (): void => this.report(turnId, turn, performance.now());
+    const job = { ...claimed, message: claimed.message && { ...claimed.message, onStart } };
+    turn.unsettled.add(job);
+    this.unstarted.set(turnId, turn);
+    return job;
+  }
+
+  settled(job: Job): void {
+    for (const [turnId, turn] of this.unstarted)
+      if (turn.unsettled.delete(job) && turn.unsettled.size === 0) this.report(turnId, turn, undefined);
+  }
+
+  unsent(): readonly StartReport[] {
+    const now = performance.now();
+    return [...this.reports].map(([turn, { group, startedAt }]) => {
+      return { group_key: group, turn, ago_ms: startedAt === undefined ? null : now - startedAt };
+    });
+  }
+
+  markSent(reports: readonly StartReport[]): void {
+    for (const { turn } of reports) this.reports.delete(turn);
+  }
+
+  private report(turnId: string, turn: Turn, startedAt: number | undefined): void {
+    if (this.unstarted.get(turnId) !== turn) return;
+    this.unstarted.delete(turnId);
+    this.reports.set(turnId, { group: turn.group, startedAt });
+    this.onReport(turn.group);
+  }
+}
