@@ -19,7 +19,7 @@ const SUITES = {
   held: 'an ordered consumer that holds 100,000 events',
   timers: '10,000 and 100,000 timers that are due at once',
   fairness: "a new tenant's wait behind 100 and 100,000 jobs of another",
-  jobs: 'what group, priorityBy and trackJobs cost',
+  jobs: 'workers with and without group, priorityBy and trackJobs, against pg-boss',
   lifecycle: 'from POST /api/orders to the delivered order and its voucher',
   place: 'POST /api/orders alone',
   publish: 'events to RabbitMQ, confirmed',

@@ -14,6 +14,10 @@ export interface Workload {
   readonly timers?: 'default' | 'named';
   /** A feature of job queues. With `group`, each subject is a group that runs one job at a time. */
   readonly feature?: 'group' | 'priority' | 'tracking';
+  /** For `single`: how many messages are handled at the same time. Every contender then has a transaction for each. */
+  readonly slots?: number;
+  /** For Ordermill: its database client. Default `pg`. */
+  readonly client?: 'typeorm';
 }
 
 export interface Setup extends Workload {
@@ -88,6 +92,21 @@ export const writeOnce = (pool: Pool, messages: readonly Message[], started = no
     [messages.map(({ n }) => n), started],
   );
 
+/** Records the message as handled and writes its row in a transaction, as a handler with effects of its own must. */
+const writeInTransaction = async (pool: Pool, message: Message, started: number): Promise<void> => {
+  const tx = await pool.connect();
+  try {
+    await tx.query('begin');
+    const added = await tx.query('insert into handled values ($1) on conflict do nothing', [message.n]);
+    if (added.rowCount === 1) await write(tx, [message], started);
+    await tx.query('commit');
+  } finally {
+    tx.release();
+  }
+};
+
 export const handleOnce = async (workload: Workload, pool: Pool, message: Message): Promise<void> => {
-  await writeOnce(pool, [message], await callOut(workload, message));
+  const started = await callOut(workload, message);
+  if (waits(workload) || workload.slots !== undefined) await writeInTransaction(pool, message, started);
+  else await writeOnce(pool, [message], started);
 };

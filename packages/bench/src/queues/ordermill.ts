@@ -1,5 +1,6 @@
-import { type CloudEvent, createEventing, PermanentError } from '@ordermill/eventing';
+import { type CloudEvent, type ConsumerOptions, createEventing, PermanentError } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
+import { fromTypeOrm } from '@ordermill/eventing/typeorm';
 import type { Pool } from 'pg';
 import {
   batchSize,
@@ -10,6 +11,7 @@ import {
   poolSize,
   type Producer,
   type Setup,
+  type Stop,
   waits,
   write,
 } from './contender.js';
@@ -32,11 +34,34 @@ const features = {
   tracking: { trackJobs: true },
 } as const;
 
+const optionsOf = ({ ordered = false, feature, slots }: Setup): Omit<ConsumerOptions, 'transaction'> => ({
+  ordered,
+  ...(feature && features[feature]),
+  ...(slots && { concurrency: slots }),
+});
+
+/** TypeORM is loaded late, so that it does not count towards the memory of other measurements. */
+const consumeWithTypeOrm = async (setup: Setup, broker: string): Promise<Stop> => {
+  const { DataSource } = await import('typeorm');
+  const dataSource = await new DataSource({ type: 'postgres', url: setup.databaseUrl, poolSize }).initialize();
+  const database = fromTypeOrm(dataSource);
+  const eventing = createEventing({ service: 'billing', namespace: setup.name, broker, database, onError });
+  eventing.consumer('work', optionsOf(setup)).on(type, async (event: CloudEvent<Message>, manager) => {
+    await write(manager, [event.data]);
+  });
+  await eventing.start();
+  return async () => {
+    await eventing.stop();
+    await dataSource.destroy();
+  };
+};
+
 const contenderOn = (brokerOf: (setup: Setup) => string): Contender => ({
   consume: async (setup, pool) => {
-    const { name: namespace, handler, ordered = false, connections = poolSize } = setup;
+    const { name: namespace, handler, connections = poolSize } = setup;
     const broker = brokerOf(setup);
-    const options = { ordered, ...(setup.feature && features[setup.feature]) };
+    const options = optionsOf(setup);
+    if (setup.client === 'typeorm') return consumeWithTypeOrm(setup, broker);
     if (setup.leads) return (await startProducer(namespace, broker, pool)).stop;
     const eventing = createEventing({
       service: 'billing',
@@ -56,7 +81,11 @@ const contenderOn = (brokerOf: (setup: Setup) => string): Contender => ({
         });
     else if (handler === 'batch')
       eventing.consumer('work', { batchSize, ...options }).onBatch(type, (events, tx) => write(tx, events.map(messageOf)));
-    else eventing.consumer('work', options).on(type, (event: CloudEvent<Message>, tx) => write(tx, [messageOf(event)]));
+    else
+      eventing.consumer('work', options).on(type, async (event: CloudEvent<Message>, tx) => {
+        // The result of the query is not returned, because `trackJobs` would store it.
+        await write(tx, [messageOf(event)]);
+      });
     await eventing.start();
     return () => eventing.stop();
   },

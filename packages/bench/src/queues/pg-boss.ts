@@ -24,7 +24,7 @@ export const contender: Contender = {
     const boss = await start(setup, notify);
     await boss.createQueue(setup.name, { notify, policy: setup.ordered ? 'key_strict_fifo' : 'standard' });
     const polling = { burstWhenBatchFull: true, pollingIntervalSeconds: 0.5, notifyPollingIntervalSeconds: 0.5 };
-    const isBulk = setup.handler === 'single' && (setup.isSaturated ?? setup.feature === 'group');
+    const isBulk = setup.handler === 'single' && setup.isSaturated;
     const options = {
       ...workers[isBulk ? 'batch' : setup.handler],
       ...polling,

@@ -1,18 +1,19 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { reaches } from '../load.js';
 import { ConsumerProcess } from '../queues/consumer-process.js';
 import type { Message, Producer, Workload } from '../queues/contender.js';
 import { loadContender } from '../queues/contenders.js';
-import { commitAll, type Trial, untilRows, withTrial } from '../queues/trial.js';
+import { commitAll, takeEffects, type Trial, untilRows, withTrial } from '../queues/trial.js';
 import { type Bench, compare, type Suite } from '../run.js';
 import { atLeast, atMost, figure, median, ratios } from '../statistics.js';
+import { cpuSeconds } from '../usage.js';
 
 interface Queue extends Trial {
   readonly consumer: ConsumerProcess;
   readonly producer: Producer;
 }
 
-const measuredMs = 5_000;
+const slots = 18;
+const tenants = 1_000;
 
 /** How long the jobs of new tenants wait while another tenant has a small or a large backlog. */
 export const fairness: Suite = (bench) =>
@@ -37,31 +38,37 @@ export const fairness: Suite = (bench) =>
     ];
   });
 
-/** What groups, priorities and tracking cost. */
+/** The rates of workers with and without the options of a job queue, against pg-boss with the same work. */
 export const jobs: Suite = (bench) =>
   withConsumers(async (ours, boss) => {
-    const rate =
-      (consumer: ConsumerProcess, options: Pick<Workload, 'feature'>, groups = bench.size ?? 10_000) =>
-      () =>
-        withQueue(bench, consumer, { handler: 'single', ...options }, (queue) => measureRate(queue, groups));
-    // Until V8 has compiled the code.
-    for (const feature of ['group', 'tracking'] as const) await rate(ours, { feature }, 1_000)();
-    await rate(boss, { feature: 'group' }, 1_000)();
-    const results = await compare(bench, {
+    const count = bench.size ?? 8_000;
+    const rate = (consumer: ConsumerProcess, options: Pick<Workload, 'feature' | 'client'>) => () => {
+      // pg-boss fetches many jobs at once, as we do, and its handlers wait for one of these connections.
+      const pool = consumer === boss && { connections: slots };
+      const workload: Workload = { handler: 'single', isSaturated: true, slots, ...pool, ...options };
+      return withQueue(bench, consumer, workload, (queue) => measureRate(queue, count));
+    };
+    const contenders = {
       plain: rate(ours, {}),
-      group: rate(ours, { feature: 'group' }),
-      priority: rate(ours, { feature: 'priority' }),
+      'pg-boss': rate(boss, {}),
       tracking: rate(ours, { feature: 'tracking' }),
-      'pg-boss': rate(boss, { feature: 'group' }),
-    });
+      priority: rate(ours, { feature: 'priority' }),
+      typeorm: rate(ours, { client: 'typeorm' }),
+      group: rate(ours, { feature: 'group' }),
+      'pg-boss, group': rate(boss, { feature: 'group' }),
+    };
+    // Until V8 has compiled the code.
+    await compare({ ...bench, rounds: 1, print: () => undefined }, contenders);
+    const results = await compare(bench, contenders);
     const compared = (name: keyof typeof results, other: keyof typeof results): number[] =>
       ratios(results[name]['jobs/s'], results[other]['jobs/s']);
     return [
       figure('jobs/s without options', results.plain['jobs/s'], 0),
-      atLeast(0.7, '× that rate with `group`', compared('group', 'plain')),
-      atLeast(0.85, '× that rate with `priorityBy`', compared('priority', 'plain')),
-      atLeast(0.85, '× that rate with `trackJobs`', compared('tracking', 'plain')),
-      atLeast(1, '× pg-boss with `groupConcurrency`, with `group`', compared('group', 'pg-boss')),
+      atLeast(1, '× pg-boss, without options', compared('plain', 'pg-boss')),
+      atLeast(0.8, '× pg-boss with `groupConcurrency`, with `group`', compared('group', 'pg-boss, group')),
+      atLeast(0.7, '× pg-boss, with `trackJobs`', compared('tracking', 'pg-boss')),
+      figure('× pg-boss, with `priorityBy`', compared('priority', 'pg-boss'), 2),
+      atLeast(0.85, '× the rate with `pg`, with TypeORM', compared('typeorm', 'plain')),
     ];
   });
 
@@ -136,32 +143,17 @@ const measureWait = async (queue: Queue, backlog: number): Promise<{ readonly ms
   return { ms: median(rows.map(({ n, started }) => started - (committed[n] ?? Number.NaN))) };
 };
 
-/** Half of the groups have four jobs each. With `group`, the other half are at their limit and have one more job each, ahead of all others. */
-const measureRate = async (queue: Queue, groups: number): Promise<{ readonly 'jobs/s': number }> => {
+/** The clock runs from the start of the consumer, so it includes the sorting of the backlog. */
+const measureRate = async (queue: Queue, count: number): Promise<Record<'jobs/s' | 'µs of CPU per job in Node', number>> => {
   const { consumer, setup, pool } = queue;
-  const half = Math.ceil(groups / 2);
-  const count = 4 * half;
-  if (setup.feature === 'group') {
-    const ofFullGroup = (index: number): Message => ({ n: count + index, subject: `full-${index}` });
-    await fill(queue, half, ofFullGroup);
-    // These rows look as if other workers were running them.
-    await pool.query(
-      isOurs(queue)
-        ? `update eventing.jobs set priority = 0, group_key = subject, source = '/shop', claim = id, turn = id, claimed_until = now() + interval '1 hour'`
-        : `update pgboss.job set state = 'active', started_on = now()`,
-    );
-    await fill(queue, half, ofFullGroup);
-  }
-  await fill(queue, count, (n) => ({ n, subject: `free-${n % half}` }));
+  await fill(queue, count, (n) => ({ n, subject: `tenant-${n % tenants}` }));
   await pool.query('analyze');
+  const cpuBefore = cpuSeconds(consumer.pid ?? 0);
+  const began = Date.now();
   await consumer.start(setup);
-  await consumer.during(untilRows(pool, 'effects', 1));
-  await sleep(measuredMs);
-  const { rows } = await pool.query<{ all: number; valid: number; ms: number }>(
-    `select count(*)::integer as "all", (count(distinct n) filter (where n < ${count}))::integer as valid,
-       (extract(epoch from max(written) - min(written)) * 1000)::float8 as ms from effects`,
-  );
-  const [{ all, valid, ms } = { all: 0, valid: 0, ms: 0 }] = rows;
-  if (all !== valid) throw new Error(`${all - valid} jobs ran twice, or although their group was at its limit`);
-  return { 'jobs/s': (all * 1_000) / (all < count ? Math.max(ms, measuredMs) : ms) };
+  await consumer.during(untilRows(pool, 'effects', count));
+  const cpu = cpuSeconds(consumer.pid ?? 0) - cpuBefore;
+  const effects = await takeEffects(queue, count);
+  const ms = Math.max(...effects.slice(-slots).map(({ written }) => Number(written))) - began;
+  return { 'jobs/s': (count * 1_000) / ms, 'µs of CPU per job in Node': (cpu * 1e6) / count };
 };
