@@ -1,6 +1,7 @@
 import { withDeadline } from '../core/background.js';
 import type { Queryable } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
+import { extensionsOf } from '../core/extensions.js';
 import type { Message } from '../core/ports.js';
 import { indexKeyOf, microsecondsOf, type Parameter, storable, timeOf, unflushed } from '../postgres/sql.js';
 import type { ClaimLoop, Source } from './claim-loop.js';
@@ -40,6 +41,8 @@ const timerPriority = 10;
 const maxWaitMs = 5_000;
 /** While jobs keep arriving, the next search follows after this time, even if nothing has announced them. */
 const followUpMs = 50;
+/** After this many events without the grouping extension, and none with it, its name is probably misspelt. */
+const eventsBeforeWarning = 10;
 /** How far thorough polls look back for new events, and how often they look at all of them. */
 const lookBack = { microseconds: 60_000_000, whollyEveryMs: 300_000 };
 
@@ -52,6 +55,8 @@ export class LaneSorter implements Source {
   private pass: { readonly nextMs: Promise<number>; readonly waitUntil: number } | undefined;
   private isExpected = true;
   private isDraining = false;
+  /** Undefined once an event has had the grouping extension, or its absence has been reported. */
+  private eventsWithoutGroup: number | undefined = 0;
   private lookedWhollyAt = performance.now();
 
   constructor(private readonly options: LaneSorterOptions) {
@@ -171,8 +176,23 @@ export class LaneSorter implements Source {
     };
     const group = indexKeyOf(textOf(groupBy));
     if (isTimers) return { priority: timerPriority, group, source: null };
+    if (event) this.checkGrouping(event);
     const priority = textOf(priorityBy);
     return { priority: /^\s*\d\s*$/.test(priority) ? Number(priority) : 0, group, source: event ? storable(event.source) : null };
+  }
+
+  private checkGrouping(event: CloudEvent): void {
+    const { consumer, groupBy } = this.options;
+    if (this.eventsWithoutGroup === undefined || groupBy === undefined) return;
+    this.eventsWithoutGroup = groupBy in event ? undefined : this.eventsWithoutGroup + 1;
+    if (this.eventsWithoutGroup !== eventsBeforeWarning) return;
+    this.eventsWithoutGroup = undefined;
+    const names = Object.keys(extensionsOf(event) ?? {}).join(', ') || 'none';
+    this.onError(
+      new Error(
+        `${consumer} groups its jobs by "${groupBy}", but none of its first ${eventsBeforeWarning} events has that extension, so they share the limits of one group. Check group.by. Extensions of the last event: ${names}.`,
+      ),
+    );
   }
 
   private read(row: MessageRow): CloudEvent | undefined {

@@ -33,6 +33,8 @@ interface Claimed {
   readonly claimed: readonly string[];
   readonly reclaimed: readonly string[];
   readonly hasYielded: boolean;
+  /** Whether it has passed a job whose subject or id is busy. */
+  readonly hasSkipped: boolean;
   readonly nextMs: number | null;
 }
 
@@ -43,6 +45,8 @@ interface LaneRow extends JobRow {
 
 /** How long news about groups waits for this instance's next claim, before it is sent by itself for the sake of other instances. */
 const newsMs = 50;
+/** A lane with a skipped job is visited several times within this time. */
+const skippingMs = 1_000;
 
 /**
  * Claims the jobs of a consumer by priority, and in turns between groups, with the functions in postgres/functions/lanes.sql. The jobs are ordinary
@@ -54,6 +58,7 @@ export class LaneStore extends JobStore {
   /** Groups whose waiting jobs may be able to start, and groups with a job that has returned to the queue, since the last claim. */
   private readonly freedGroups = new Set<string>();
   private readonly returnedGroups = new Set<string>();
+  private skippedAt = -Infinity;
   private newsTimer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -99,10 +104,22 @@ export class LaneStore extends JobStore {
     return { jobs, nextMs: Math.max(0, nextMs ?? Infinity), claimedUpTo: began, overdueMs: 0 };
   }
 
+  /** The subject is free before the job is settled. Its lanes must wake now, or a less urgent one might get its turn first. */
+  override handled({ group = '' }: Job): void {
+    if (this.isSkipping) this.addNews(this.freedGroups, group);
+  }
+
   override settled(job: Job, { type }: Outcome): boolean {
+    const { group = '' } = job;
     this.starts?.settled(job);
-    this.addNews(type === 'done' ? this.freedGroups : this.returnedGroups, job.group ?? '');
+    if (type !== 'done') this.addNews(this.returnedGroups, group);
+    else if (this.isSkipping || this.lanes.group?.concurrency !== undefined) this.addNews(this.freedGroups, group);
+    else return false;
     return true;
+  }
+
+  private get isSkipping(): boolean {
+    return performance.now() - this.skippedAt < skippingMs;
   }
 
   private addNews(groups: Set<string>, group: string): void {
@@ -150,6 +167,7 @@ export class LaneStore extends JobStore {
     );
     this.starts?.markSent(reports);
     const claimed = JSON.parse(row?.claimed ?? '') as Claimed;
+    if (claimed.hasSkipped) this.skippedAt = performance.now();
     if (claimed.hasYielded) onYield();
     return claimed;
   }

@@ -238,6 +238,7 @@ export class QueueReader implements Source {
   private async settle(job: Job, outcome: Outcome): Promise<void> {
     const { loop, onSettled, onError } = this.options;
     this.unsettled += 1;
+    this.store.handled?.(job);
     await this.settleWhenUnlocked(job, outcome).catch(onError);
     this.unsettled -= 1;
     if (outcome.type === 'retry') loop.expect(this, outcome.delay.ms);

@@ -85,6 +85,8 @@ export class JobStore {
 
   /** Called before the first claim. */
   start?(): void;
+  /** Called when the handler of a job has ended, before its outcome is stored. */
+  handled?(job: Job): void;
   /** Called when a job was settled. Returns whether that may have freed other jobs. */
   settled?(job: Job, outcome: Outcome): boolean;
   /** Called after the last job was settled. */

@@ -69,7 +69,14 @@ describe('Groups and priorities', () => {
       expect(new Set(effects).size).to.equal(36);
       expect(effects.indexOf('a timer'), 'the timer passes the backlog').to.be.below(25);
       expect(seen.most).to.equal(2);
-      await until(async () => (await countOf(services, `group_lanes where running <> '{}' and waits_for is not null`)) === 0);
+      // Empty lanes are deleted at their next check, a minute later.
+      await until(async () => (await countOf(services, 'jobs')) === 0);
+      await until(async () => {
+        await services.pool.query(
+          `update eventing.group_lanes set due = clock_timestamp(), checked_at = now() - interval '1 minute'`,
+        );
+        return (await countOf(services, 'group_lanes')) === 0;
+      });
     }),
   );
 

@@ -35,8 +35,8 @@ describe('A claim under repeatable read', () => {
     const outcomes: unknown[] = [];
     const query: Queryable['query'] = async (statement) => {
       if (!statement.name?.startsWith('sort-')) return services.database.query(statement);
-      await claimer.query(`insert into eventing.lanes values ('shop.work', 'a', 0, now())`);
-      await claimer.query('begin isolation level repeatable read; select from eventing.lanes');
+      await claimer.query(`select eventing.open_lanes('shop.work', '{a}', '{0}', array[now()])`);
+      await claimer.query('begin isolation level repeatable read; select from eventing.group_lanes');
       await services.database.query(statement);
       outcomes.push(await claimer.query(claim).then(() => 'claimed', sqlStateOf));
       await claimer.query('rollback');

@@ -41,7 +41,7 @@ describe('The statements of a service with large tables', () => {
         await shop.schedule(tx, { consumer, key: `${consumer}`, inMs: 0, type: 'thing.made', subject: 'a', data: { text: 'a' } });
     });
     await services.effects(11);
-    await until(() => [...statements.keys()].some((text) => text.includes('last_ended_at = now()')));
+    await until(() => [...statements.keys()].some((text) => text.includes('finish_runs')));
     await Promise.all([shop.status(), readMetrics()]);
     await shop.stop();
 

@@ -23,6 +23,7 @@ declare
   bytes bigint := 0;
   idle_visits integer := 0;
   has_yielded boolean := false;
+  has_skipped boolean := false;
   has_more boolean := false;
 begin
   perform eventing.record_starts(request, moment);
@@ -61,6 +62,7 @@ begin
 
       taken := eventing.take_turn(request, lane, moment,
         least(request.max_per_turn, request.max_jobs - cardinality(claimed_ids)), request.max_bytes - bytes, claimed_subjects);
+      has_skipped := has_skipped or taken.skipped > 0;
       if taken.ids = '{}' then
         idle_visits := idle_visits + 1;
         continue;
@@ -76,8 +78,9 @@ begin
   end loop;
 
   update eventing.lane_cursors set reached = cursors.reached where consumer = cursors.consumer and version = cursors.version;
-  return json_build_object('claimed', claimed_ids, 'reclaimed', reclaimed_ids, 'hasYielded', has_yielded, 'nextMs', case when has_more then 0
-    else ceil(extract(epoch from eventing.first_due_lanes(request.consumer, request.is_timers) - clock_timestamp()) * 1000) end);
+  return json_build_object('claimed', claimed_ids, 'reclaimed', reclaimed_ids, 'hasYielded', has_yielded, 'hasSkipped', has_skipped,
+    'nextMs', case when has_more then 0
+      else ceil(extract(epoch from eventing.first_due_lanes(request.consumer, request.is_timers) - clock_timestamp()) * 1000) end);
 end $$;
 
 -- Changes of a consumer's lanes take turns, so that limits hold across instances. Every lane that a change writes is due at `locked_at` or later,
@@ -221,7 +224,8 @@ end $$;
 
 -- Claims the next jobs of a lane, and moves the lane to the back, or to the time at which it can continue. The id of the first job names the turn.
 create or replace function eventing.take_turn(request eventing.lane_request, lane eventing.group_lanes, moment timestamptz,
-  max_jobs integer, max_bytes bigint, claimed_subjects text[], out ids uuid[], out reclaimed_ids uuid[], out subjects text[], out bytes bigint)
+  max_jobs integer, max_bytes bigint, claimed_subjects text[],
+  out ids uuid[], out reclaimed_ids uuid[], out subjects text[], out bytes bigint, out skipped integer)
 language plpgsql as $$
 declare
   is_check_due boolean := lane.checked_at not between moment - interval '59 s' and moment;
@@ -231,13 +235,13 @@ declare
   lease_ends timestamptz := moment + request.lease_ms * interval '1 ms';
   job record;
   next_due timestamptz;
-  skipped integer := 0;
   can_start boolean;
 begin
   ids := '{}';
   reclaimed_ids := '{}';
   subjects := '{}';
   bytes := 0;
+  skipped := 0;
   for job in
     select ctid, id, key, due, subject, source, event_id, turn, claimed_until, octet_length(body) as size from eventing.jobs
     where consumer = lane.consumer and priority = lane.priority and group_key = lane.group_key and (due, id) >= (look_from, look_from_id)
