@@ -5,7 +5,7 @@ import { readSource } from './source.mjs';
 /** @type {(page: string) => string} */
 export const updateTablesAndHeaders = (page) => {
   const tables = namesIn(
-    ['postgres/schema.ts', 'postgres/jobs-schema.ts', 'event-sourcing/migrations.ts'],
+    ['postgres/schema.ts', 'postgres/jobs-schema.ts', 'postgres/version-7.ts', 'event-sourcing/migrations.ts'],
     /(?<=create table (if not exists )?)eventing\.\w+/g,
   );
   const headers = namesIn(['transports/rabbitmq/messages.ts'], /x-ordermill-[a-z-]+/g);

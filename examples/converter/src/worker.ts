@@ -18,7 +18,6 @@ eventing
     transaction: false,
     timeoutMs: 3_600_000,
     concurrency: 1,
-    prefetch: 1,
     group: { by: 'tenant', concurrency: 1 },
     priorityBy: 'priority',
     trackJobs: true,
