@@ -126,25 +126,7 @@ const lanes: readonly string[] = [
       returned_groups text[],
       starts eventing.start_report[]
     )`,
-  // Only the queue's own short statements use eventing.lanes, the table of version 6. This mode of the lock does not wait for a dump.
-  'lock table eventing.lanes in share row exclusive mode',
-  `insert into eventing.lane_cursors (consumer, version, priorities)
-      select consumer, version, array_agg(distinct priority order by priority desc) from eventing.lanes, generate_series(0, 1) version
-      where priority >= 0 group by consumer, version`,
-  `insert into eventing.group_lanes (consumer, group_key, priority, written_at, due, since, running)
-      select consumer, group_key, priority, now(), least(due, now()), '-infinity', array(
-        select coalesce(key, id::text) from eventing.jobs
-        where consumer = lanes.consumer and group_key = lanes.group_key and turn is not null
-          and lanes.priority = case when key is null then priority else 10 end)
-      from eventing.lanes where priority >= 0`,
-  `insert into eventing.group_rates (consumer, group_key, written_at, not_before)
-      select consumer, group_key, now(), due from eventing.lanes where priority = -1 and due > now()`,
-  // Instances of 0.3.0 poll eventing.lanes. A row that is always due makes them call claim_from_lanes once per second.
-  `insert into eventing.lanes (consumer, group_key, priority, due)
-      select distinct consumer, '', priority, timestamptz 'epoch' from eventing.lanes where priority >= 0
-      on conflict (consumer, group_key, priority) do update set due = excluded.due`,
-  `delete from eventing.lanes where due <> 'epoch'`,
-  // They also add their lanes there.
+  // Instances of 0.3.0 add their lanes to eventing.lanes, the table of version 6.
   `create function eventing.forward_lane() returns trigger language plpgsql as $$
     begin
       perform eventing.open_lanes(new.consumer, array[new.group_key], array[new.priority], array[new.due]);
@@ -152,6 +134,43 @@ const lanes: readonly string[] = [
     end $$`,
   `create trigger forward_lane before insert on eventing.lanes for each row
       when (new.priority >= 0 and new.due <> 'epoch') execute function eventing.forward_lane()`,
+  // Only the queue's own short statements use that table, and this mode of the lock does not wait for a dump. The rows that remain are always
+  // due, so that the poll of 0.3.0 makes it call claim_from_lanes once per second.
+  `do $$
+    begin
+      lock table eventing.lanes in share row exclusive mode;
+
+      insert into eventing.lane_cursors (consumer, version, priorities)
+      select consumer, version, array_agg(distinct priority order by priority desc) from eventing.lanes, generate_series(0, 1) version
+      where priority >= 0 group by consumer, version;
+
+      insert into eventing.group_lanes (consumer, group_key, priority, written_at, due, since, running)
+      select consumer, group_key, priority, now(), least(due, now()), '-infinity', array(
+        select coalesce(key, id::text) from eventing.jobs
+        where consumer = lanes.consumer and group_key = lanes.group_key and turn is not null
+          and lanes.priority = case when key is null then priority else 10 end)
+      from eventing.lanes where priority >= 0;
+
+      insert into eventing.group_rates (consumer, group_key, written_at, not_before)
+      select consumer, group_key, now(), due from eventing.lanes where priority = -1 and due > now();
+
+      insert into eventing.lanes (consumer, group_key, priority, due)
+      select distinct consumer, '', priority, timestamptz 'epoch' from eventing.lanes where priority >= 0
+      on conflict (consumer, group_key, priority) do update set due = excluded.due;
+      delete from eventing.lanes where due <> 'epoch';
+    end $$`,
+  // A role that may use the old table needs the new ones, also while it still runs 0.3.0.
+  `do $$
+    declare
+      given record;
+    begin
+      for given in
+        select privilege_type, case when grantee = 0 then 'public' else grantee::regrole::text end as role
+        from pg_catalog.pg_class, aclexplode(relacl) where pg_class.oid = 'eventing.lanes'::regclass
+      loop
+        execute format('grant %s on eventing.lane_cursors, eventing.group_lanes, eventing.group_rates to %s', given.privilege_type, given.role);
+      end loop;
+    end $$`,
 ];
 
 export const version7: readonly string[] = [...queueTypes, ...lanes];

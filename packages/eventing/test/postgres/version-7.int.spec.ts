@@ -27,10 +27,11 @@ describe('The migration to version 7', () => {
   };
 
   /** Claims as 0.3.0 does, for a group that runs one job at a time. Resolves with the ids of the events. */
-  const claimAsBefore = async (woken: string[] = []): Promise<string[]> => {
+  const claimAsBefore = async (woken: string[] = [], role = 'none'): Promise<string[]> => {
     const { rows } = await services.pool.query<{ result: string }>(
-      `select eventing.claim_from_lanes('shop.work', array[9, 8, 7, 6, 5, 4, 3, 2, 1, 0], $1, gen_random_uuid(), 600000, 1, 100000, 1, 1, null) as result`,
-      [woken],
+      `select eventing.claim_from_lanes('shop.work', array[9, 8, 7, 6, 5, 4, 3, 2, 1, 0], $1, gen_random_uuid(), 600000, 1, 100000, 1, 1, null) as result
+       where (select set_config('role', $2, true)) is not null`,
+      [woken, role],
     );
     const { claimed } = JSON.parse(rows[0]?.result ?? '') as { claimed: string[] };
     const jobs = await services.pool.query<{ event_id: string }>('select event_id from eventing.jobs where id = any ($1)', [
@@ -42,8 +43,9 @@ describe('The migration to version 7', () => {
   it('does not wait for a long handler, whichever tables its transaction has written', async () => {
     const handler = await services.pool.connect();
     try {
+      // Only the library's own short statements write the two tables that are left out.
       const { rows } = await handler.query<{ name: string }>(
-        `select 'eventing.' || tablename as name from pg_tables where schemaname = 'eventing' and tablename <> 'lanes'`,
+        `select 'eventing.' || tablename as name from pg_tables where schemaname = 'eventing' and tablename not in ('lanes', 'held_events')`,
       );
       await handler.query(`begin; lock table ${rows.map(({ name }) => name).join(', ')} in row exclusive mode`);
       // A dump reads this table too.
@@ -53,6 +55,15 @@ describe('The migration to version 7', () => {
     } finally {
       handler.release(true);
     }
+  });
+
+  it('lets a role that does not own the schema go on claiming', async () => {
+    const role = services.namespace;
+    await services.pool.query(`create role ${role}; grant usage on schema eventing to ${role};
+      grant select, insert, update, delete on all tables in schema eventing to ${role}`);
+    await addSorted('a1');
+    await services.open().prepare();
+    expect(await claimAsBefore([], role)).to.deep.equal(['a1']);
   });
 
   it('keeps the lanes, the claims and the limits that an instance of 0.3.0 shares with a new one', async () => {
