@@ -1,4 +1,4 @@
-import { batched, groupBy } from '../core/collections.js';
+import { batched } from '../core/collections.js';
 import { type DatabaseClient, type Queryable, throwOutage } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import type { Attempt } from '../engine/attempt.js';
@@ -6,7 +6,7 @@ import type { KeyGuard } from '../engine/handler-scope.js';
 import type { TransactionInbox } from '../postgres/inbox.js';
 import { withRole } from '../postgres/roles.js';
 import type { QueueTable } from '../queue/table.js';
-import { findTimers, fireTimers, type RunningTimer } from '../queue/timer-changes.js';
+import { findTimers, fireTimers, lockTimerKey, type RunningTimer } from '../queue/timer-changes.js';
 import { type TimerId, timerOf } from '../queue/timers.js';
 
 /** Rolls back what a handler has done, because its timer was cancelled or replaced meanwhile. */
@@ -54,8 +54,8 @@ export class Firing<Tx> {
         );
         await withRole(transaction, first.role, async ({ tx }) => {
           // The row of a timer that repeats stays for its next run.
-          for (const [keepsRow, some] of groupBy(timers, ({ repeats }) => Number(repeats) === 1))
-            if (!(await fireTimers(client, tx, table, some, { mayBeReplaced: true, keepsRow }))) throw new TimerGone();
+          const fired = timers.map((timer) => ({ ...timer, keepsRow: Number(timer.repeats) === 1, mayBeReplaced: true }));
+          if (!(await fireTimers(client, tx, table, fired))) throw new TimerGone();
         });
       });
     } catch (error) {
@@ -101,7 +101,8 @@ export class Firing<Tx> {
       if (!timer || own === undefined) return true;
       // A nested transaction is another object with the same id. The handler's own transaction may have ended by now.
       if (tx !== own && (await idOf(tx)) !== (await idOf(own).catch(() => undefined))) return true;
-      return fireTimers(client, tx, table, [timer], { lockFor: { service }, keepsRow });
+      await lockTimerKey(client, tx, service, key);
+      return fireTimers(client, tx, table, [{ ...timer, keepsRow, mayBeReplaced: false }]);
     };
   }
 }

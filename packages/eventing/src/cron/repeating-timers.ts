@@ -75,15 +75,14 @@ class RepeatingTimers {
     const planned = Date.parse(event.time);
     const now = (await this.readNow(undefined)) + this.context.offsetMs();
     const [latest = planned] = planOf({ ...repeat, missed: 'latest' }, planned, now).runs;
-    return latest === planned ? message : { ...message, body: Buffer.from(await this.moveTo(event, event.id, latest)) };
+    if (latest === planned) return message;
+    await this.moveTo(event, event.id, latest);
+    return { ...message, body: Buffer.from(JSON.stringify({ ...event, time: new Date(latest).toISOString() })) };
   }
 
-  /** Resolves with the new body. */
-  private async moveTo(event: CloudEvent, id: string, time: number): Promise<string> {
+  private async moveTo({ id }: CloudEvent, nextId: string, time: number): Promise<void> {
     const { log, offsetMs } = this.context;
-    const body = JSON.stringify({ ...event, id, time: new Date(time).toISOString() });
-    await replaceRun(log.database, { id: event.id, nextId: id, due: time - offsetMs(), body });
-    return body;
+    await replaceRun(log.database, { id, nextId, due: time - offsetMs(), time: new Date(time).toISOString() });
   }
 
   private readonly readNow = batched(async (calls: readonly undefined[]) => {

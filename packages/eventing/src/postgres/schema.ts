@@ -549,7 +549,9 @@ export const checkSchema = async (run: Execute): Promise<void> => {
   const missing = new Set(
     schemaVersions
       .flat()
-      .flatMap((text) => /^create ((?:table|trigger) \S+)/.exec(text.replace(' if not exists', ''))?.[1] ?? []),
+      .flatMap(
+        (text) => /^create ((?:table|trigger) \S+)/.exec(text.replace(/ if not exists| constraint(?= trigger)/, ''))?.[1] ?? [],
+      ),
   );
   for (const { name } of rows) missing.delete(name);
   if (missing.size > 0) throw damaged(`it lacks ${[...missing].join(', ')}`);

@@ -173,4 +173,45 @@ const lanes: readonly string[] = [
     end $$`,
 ];
 
-export const version7: readonly string[] = [...queueTypes, ...lanes];
+/** Timers with `ifExists: 'keep'` wait here until their transaction commits, so no row is ever committed. See functions/timer-changes.sql. */
+const timerRequests: readonly string[] = [
+  `create table eventing.timer_requests (
+      key text not null,
+      service text not null,
+      id uuid not null,
+      consumer text,
+      due timestamptz not null,
+      type text not null,
+      subject text not null,
+      data jsonb,
+      metadata jsonb,
+      body bytea,
+      envelope text,
+      primary key (key, service, id)
+    )`,
+  // By the time of the commit, a handler may have taken a role without rights in this schema.
+  `create function eventing.on_timer_request() returns trigger language plpgsql security definer set search_path = pg_catalog, pg_temp as $$
+    begin
+      perform eventing.apply_timer_request(new);
+      return null;
+    end $$`,
+  `create constraint trigger on_timer_request after insert on eventing.timer_requests deferrable initially deferred
+      for each row execute function eventing.on_timer_request()`,
+  // The roles that can set timers today must still be able to.
+  `do $$
+    declare
+      role text;
+    begin
+      for role in
+        select case when grantee = 0 then 'public' else grantee::regrole::text end
+        from pg_catalog.pg_class, aclexplode(relacl) where oid = 'eventing.timers'::regclass and privilege_type = 'INSERT'
+      loop
+        execute 'grant select, insert, delete on eventing.timer_requests to ' || role;
+      end loop;
+    end $$`,
+];
+
+/** For `getJob`. Only the library's own short statements write to this table. */
+const heldEventsIndex = 'create index held_events_event on eventing.held_events (event_id)';
+
+export const version7: readonly string[] = [...queueTypes, ...lanes, ...timerRequests, heldEventsIndex];

@@ -83,6 +83,7 @@ const countByType = (database: Queryable, consumer: string) =>
   database.query<{ type: string; count: number | string }>({
     text: `select type, count(*)::integer as count from (
              select type from eventing.jobs where consumer = $1::text union all
+             select type from eventing.timers where service = $1::text and data is not null union all
              select type from eventing.held_events join eventing.held_subjects on id = subject_id where consumer = $1::text) stored
            group by type`,
     values: [consumer],
@@ -96,7 +97,7 @@ const checkUnused = async (
 ): Promise<void> => {
   if (waiting > 0)
     throw new Error(
-      `Events or timers are waiting for ${consumer}: ${waiting}. Run an instance that has their handler. With --force, they ${pattern === undefined ? 'are deleted' : 'stay, and become dead letters without a handler'}.`,
+      `Events or timers are waiting for ${consumer}: ${waiting}. Run an instance that has their handler. With --force, they ${pattern === undefined ? 'are deleted' : 'stay, and fail without a handler'}.`,
     );
   const running = (await readInstances(database)).flatMap(({ consumers }) => Object.entries(consumers));
   if (running.some(([name, patterns]) => name === consumer && (pattern === undefined || patterns.includes(pattern))))
@@ -110,6 +111,7 @@ const removeQueue = (database: Queryable, consumer: string): Promise<unknown> =>
   database.query({
     text: `with queue as (delete from eventing.queues where consumer = $1::text returning has_broker),
            jobs as (delete from eventing.jobs where consumer = $1::text),
+           timers as (delete from eventing.timers where service = $1::text and data is not null),
            earlier_lanes as (delete from eventing.lanes where consumer = $1::text),
            lanes as (delete from eventing.group_lanes where consumer = $1::text),
            cursors as (delete from eventing.lane_cursors where consumer = $1::text),

@@ -1,6 +1,7 @@
 import type pg from 'pg';
 import type { Eventing, NewExtensions } from '../../src/index.js';
 import { Services, type transports } from '../support/services.js';
+import { until } from '../support/test-log.js';
 
 export type Shop = Eventing<pg.PoolClient>;
 
@@ -34,3 +35,10 @@ export const publish = (services: Services, shop: Shop, names: readonly string[]
   );
 
 export const numbered = (prefix: string, count: number): string[] => Array.from({ length: count }, (_, n) => `${prefix}${n}`);
+
+/** Resolves when a statement waits for a lock. */
+export const untilOneWaits = ({ pool }: Services): Promise<void> =>
+  until(async () => {
+    const text = `select from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'`;
+    return (await pool.query(text)).rowCount === 1;
+  });

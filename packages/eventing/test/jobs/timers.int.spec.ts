@@ -1,8 +1,10 @@
 import { expect } from 'chai';
+import type pg from 'pg';
+import { removeConsumer } from '../../src/features.js';
 import { PermanentError } from '../../src/index.js';
 import { countOf, gate, textOf, writeEffect } from '../support/services.js';
 import { until } from '../support/test-log.js';
-import { withServices } from './support.js';
+import { untilOneWaits, withServices } from './support.js';
 
 const hour = 3_600_000;
 
@@ -25,12 +27,7 @@ describe("A timer with ifExists: 'keep'", () => {
           services.database.transaction((tx) => shop.schedule(tx, timerOf(text, inMs)));
         await shop.start();
         await keep('first', hour);
-        await services.database.transaction(async (tx) => {
-          await shop.schedule(tx, timerOf('ignored', 0));
-          const table = consumer ? 'jobs' : 'timers';
-          const { rowCount } = await services.pool.query(`select from eventing.${table} for update skip locked`);
-          expect(rowCount, 'the timer cannot start before the commit').to.equal(0);
-        });
+        await keep('ignored', 0);
         await services.pool.query('update eventing.jobs set due = now(); update eventing.timers set due = now()');
         await until(() => calls.length === 1);
         await keep('second', 0);
@@ -41,6 +38,58 @@ describe("A timer with ifExists: 'keep'", () => {
         expect([await services.effects(), services.errors.all]).to.deep.equal([['first', 'second'], []]);
       }),
     );
+
+  for (const consumer of [undefined, 'named']) {
+    const kind = `${consumer ? 'with' : 'without'} a consumer`;
+    const timerOf = (text: string, inMs: number) =>
+      ({ consumer, key: 'sync', ifExists: 'keep', inMs, type: 'due', subject: 'a', data: { text } }) as const;
+
+    it(
+      `is not delayed by an open transaction that keeps it, and runs again for that one, ${kind}`,
+      withServices(async (services) => {
+        const shop = services.open();
+        (consumer ? shop.consumer(consumer) : shop).on('due', writeEffect);
+        await shop.prepare();
+        await services.database.transaction((tx) => shop.schedule(tx, timerOf('first', 0)));
+        await services.database.transaction(async (tx) => {
+          await shop.schedule(tx, timerOf('second', 0));
+          await shop.start();
+          expect(await services.effects(1)).to.deep.equal(['first']);
+        });
+        expect(await services.effects(2)).to.deep.equal(['first', 'second']);
+      }),
+    );
+
+    it(
+      `follows the order of the calls in one transaction, and the later commit, ${kind}`,
+      withServices(async (services) => {
+        const shop = services.open();
+        (consumer ? shop.consumer(consumer) : shop).on('due', writeEffect);
+        await shop.start();
+        const keep = (tx: pg.PoolClient, text: string) => shop.schedule(tx, timerOf(text, hour));
+        const replace = (tx: pg.PoolClient, text: string) => shop.schedule(tx, { ...timerOf(text, hour), ifExists: 'replace' });
+        const transactions: ((tx: pg.PoolClient) => Promise<unknown>)[] = [
+          (tx) => keep(tx, 'kept').then(() => keep(tx, 'no')),
+          (tx) => keep(tx, 'no').then(() => replace(tx, 'replaced')),
+          (tx) => replace(tx, 'set first').then(() => keep(tx, 'no')),
+          async (tx) => {
+            await keep(tx, 'no');
+            expect(await shop.cancel(tx, 'sync')).to.equal(true);
+          },
+          async (tx) => {
+            await keep(tx, 'committed later');
+            await services.database.transaction((other) => shop.cancel(other, 'sync'));
+          },
+        ];
+        for (const work of transactions) {
+          await services.database.transaction(work);
+          await shop.advance(2 * hour);
+        }
+        expect(await services.effects()).to.deep.equal(['kept', 'replaced', 'set first', 'committed later']);
+        expect(await countOf(services, 'timer_requests')).to.equal(0);
+      }),
+    );
+  }
 
   for (const options of [undefined, {}, { transaction: false }])
     it(
@@ -127,10 +176,83 @@ describe('A timer with cron', () => {
       await set({});
       await started.opened;
       await set({ ifExists: 'keep', extensions: { tenant: 'other' } });
-      expect(await shop.erase({ extensions: { tenant: 'acme' } })).to.deep.equal({ deleted: 1, remaining: 0 });
+      const filter = { extensions: { tenant: 'acme' } };
+      expect(await shop.erase(filter)).to.deep.equal({ deleted: 0, remaining: 1 });
       end.open();
+      await until(async () => (await countOf(services, 'jobs')) === 0);
+      expect([await services.effects(), (await shop.erase(filter)).remaining]).to.deep.equal([['a'], 0]);
+    }),
+  );
+
+  for (const [state, group] of ['is due', 'waits for a retry', 'is running'].flatMap((one) => [[one], [one, 'tenant']]))
+    it(
+      `keeps a run that ${state} when it is set again with the same pattern, and takes the new data, ${group ? 'with' : 'without'} groups`,
+      withServices(async (services) => {
+        const shop = services.open();
+        const cron = hourly();
+        const set = (text: string) =>
+          services.database.transaction((tx) => shop.schedule(tx, { ...timer, cron, data: { text, id: 'x', time: 'y' } }));
+        const runs: { time: number; text: string }[] = [];
+        const options = { retry: { attempts: 1, delays: [hour / 10] }, ...(group && { group: { by: group, concurrency: 1 } }) };
+        shop.consumer('work', options).on('due', async (event) => {
+          const isFirst = runs.push({ time: Date.parse(event.time), text: textOf(event) }) === 1;
+          expect(event.data).to.include({ id: 'x', time: 'y' });
+          if (isFirst && state === 'is running') await set('new');
+          if (isFirst && state !== 'is due') throw new Error('no');
+        });
+        await shop.start();
+        await set('old');
+        if (state === 'is due') await shop.pause('work');
+        await shop.advance(hour / 2 + 60_000);
+        if (state !== 'is running') await set('new');
+        await shop.resume('work');
+        await shop.advance(hour);
+        const seen = runs.map(({ time, text }) => `${(time - (runs[0]?.time ?? NaN)) / hour} ${text}`);
+        expect(seen).to.deep.equal([...(state === 'is due' ? [] : ['0 old']), '0 new', '1 new']);
+      }),
+    );
+
+  it(
+    'drops a due run when it is set again with another zone',
+    withServices(async (services) => {
+      const shop = services.open();
+      shop.consumer('work').on('due', writeEffect);
+      const { pattern } = hourly();
+      const set = (timeZone: string) =>
+        services.database.transaction((tx) => shop.schedule(tx, { ...timer, cron: { pattern, timeZone } }));
+      await shop.start();
+      await set('UTC');
+      await shop.pause('work');
+      await shop.advance(0.75 * hour);
+      await set('Europe/Berlin');
+      await shop.resume('work');
       await shop.idle();
-      expect([await services.effects(), await countOf(services, 'jobs')]).to.deep.equal([[], 0]);
+      expect(await services.effects()).to.deep.equal([]);
+    }),
+  );
+
+  it(
+    'is cancelled, replaced or kept by a call that meets the change to its next run',
+    withServices(async (services) => {
+      const shop = services.open();
+      await shop.prepare();
+      const once = { ...timer, inMs: hour };
+      const calls: [call: (tx: pg.PoolClient) => Promise<unknown>, stored: number[]][] = [
+        [(tx) => shop.cancel(tx, 'report'), [0, 0]],
+        [(tx) => shop.schedule(tx, { ...once, consumer: undefined }), [0, 1]],
+        [(tx) => shop.schedule(tx, { ...once, consumer: undefined, ifExists: 'keep' }), [1, 0]],
+      ];
+      for (const [call, stored] of calls) {
+        await services.database.transaction((tx) => shop.schedule(tx, { ...timer, cron: hourly() }));
+        let calling: Promise<unknown> | undefined;
+        await services.database.transaction(async (tx) => {
+          await tx.query(`select eventing.replace_run(id, gen_random_uuid(), 0, '') from eventing.jobs`);
+          calling = services.database.transaction(call);
+          await untilOneWaits(services);
+        });
+        await calling;
+        expect([await countOf(services, 'jobs'), await countOf(services, 'timers')]).to.deep.equal(stored);
+      }
     }),
   );
 
@@ -156,4 +278,25 @@ describe('A timer with cron', () => {
         expect(await set(more).catch(String)).to.include(`InvalidValue: ${message}`);
     }),
   );
+});
+
+describe('A waiting timer', () => {
+  for (const consumer of [undefined, 'named'])
+    it(
+      `prevents the removal of its subscription, ${consumer ? 'with' : 'without'} a consumer`,
+      withServices(async (services) => {
+        const shop = services.open();
+        (consumer ? shop.consumer(consumer) : shop).on('due', writeEffect);
+        await shop.start();
+        await services.database.transaction((tx) =>
+          shop.schedule(tx, { consumer, key: 'a', inMs: hour, type: 'due', subject: 'a', data: {} }),
+        );
+        await shop.stop();
+        const name = consumer ? 'shop.named' : 'shop';
+        for (const pattern of ['due', undefined])
+          expect(await removeConsumer(services.database, name, { pattern }).catch(String)).to.include(`waiting for ${name}: 1`);
+        expect(await removeConsumer(services.database, name, { force: true })).to.equal(1);
+        expect((await countOf(services, 'jobs')) + (await countOf(services, 'timers'))).to.equal(0);
+      }),
+    );
 });
