@@ -81,7 +81,11 @@ export const assemble = <Tx>(setup: Setup<Tx>): { readonly bus: EventBus; readon
     tables,
     encode: options.encode,
     listen: setup.listen,
-    presence: { transport, subscribers: transport === 'postgres' ? queuesOf(options) : [] },
+    presence: {
+      transport,
+      subscribers: transport === 'postgres' ? queuesOf(options) : [],
+      onLate: () => transactions.showLife(),
+    },
     consumers: consumers.map((consumer) => definitionOf(consumer, stores)),
     policy: policyOf(options),
     offsetMs: setup.offsetMs,

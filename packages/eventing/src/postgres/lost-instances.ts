@@ -2,33 +2,54 @@ import { messageOf, type Queryable } from '../core/database-client.js';
 import type { Problem } from '../core/ports.js';
 import { instanceLock } from './schema.js';
 
-// When the host of an instance vanishes, PostgreSQL keeps its transactions and their locks until TCP gives up, which can take hours.
+// When the host of an instance vanishes, PostgreSQL keeps its transactions and their locks until TCP gives up, which can take hours. An instance
+// whose pool is full misses its heartbeats too, so it sends statements in its open transactions instead, and other instances look for those.
 
-/** SQL: the instance has been silent for so long that others end its transactions. */
-export const isLost = `seen_at < now() - interval '60 seconds'`;
+/** SQL: the transactions of handlers in the instances of the service $1. Each of them holds an advisory lock that names its instance. */
+const transactions = `
+  select id, pid, seen_at, query_start, coalesce(state = 'active' and wait_event_type is distinct from 'Client', false) as is_busy
+  from eventing.instances
+  join pg_catalog.pg_locks on locktype = 'advisory' and classid = ${instanceLock} and objid = hashtext(id)::oid and objsubid = 2
+    and database = (select oid from pg_catalog.pg_database where datname = current_database())
+  left join pg_catalog.pg_stat_activity using (pid)
+  where service = $1::text`;
 
-/** SQL: the transactions of handlers in the lost instances of the service $1. Each of them holds an advisory lock that names its instance. */
-const lostTransactions = `
-  select id, pid from eventing.instances join pg_catalog.pg_locks
-    on locktype = 'advisory' and classid = ${instanceLock} and objid = hashtext(id)::oid and objsubid = 2
-      and database = (select oid from pg_catalog.pg_database where datname = current_database())
-  where service = $1::text and ${isLost}`;
+/** SQL: the instance has been silent for $2 milliseconds. */
+const isSilent = `seen_at < now() - $2::text::float8 * interval '1 millisecond'`;
 
-/** Ends the transactions of a service's lost instances, and forgets the instances that have none. Resolves with a problem if it may not end them. */
-export const endLostTransactions = async (database: Queryable, service: string): Promise<readonly Problem[]> => {
-  const held = await database.query<{ pid: number | string }>({
-    text: `with held as (${lostTransactions}),
-           forgotten as (
-             delete from eventing.instances where id in (
-               select id from eventing.instances where service = $1::text and ${isLost} and id not in (select id from held) for update skip locked))
-           select pid from held order by pid`,
+/** SQL: a connection cannot show life while it runs a statement, so it is spared until that has ended. */
+const lostTransactions = `select pid from (${transactions}) held where ${isSilent} and not is_busy`;
+
+/**
+ * Ends the transactions of a service's instances that have been silent for `silentMs`, and forgets those that have none. Resolves with a problem if it
+ * may not end them.
+ */
+export const endLostTransactions = async (
+  database: Queryable,
+  service: string,
+  silentMs = 60_000,
+): Promise<readonly Problem[]> => {
+  await database.query({
+    text: `update eventing.instances set seen_at = sign.at
+           from (select id, max(query_start) as at from (${transactions}) held group by id) sign
+           where instances.id = sign.id and seen_at < sign.at
+             and instances.id in (select id from eventing.instances where service = $1::text for update skip locked)`,
     values: [service],
+  });
+  const values = [service, `${silentMs}`];
+  const held = await database.query<{ pid: number | string }>({
+    text: `with forgotten as (
+             delete from eventing.instances where id in (
+               select id from eventing.instances where service = $1::text and ${isSilent} and id not in (select id from (${transactions}) held)
+               for update skip locked))
+           ${lostTransactions} order by pid`,
+    values,
   });
   if (held.length === 0) return [];
   try {
     await database.query({
-      text: `select pg_terminate_backend(pid) as ended from (${lostTransactions} offset 0) held`,
-      values: [service],
+      text: `select pg_terminate_backend(pid) as ended from (${lostTransactions} offset 0) lost`,
+      values,
     });
     return [];
   } catch (error) {

@@ -47,6 +47,7 @@ export class Transactions<Tx> {
    * cache a plan for each text.
    */
   private readonly free: string[];
+  private readonly open = new Set<WatchedTransaction<Tx>>();
   private readonly waiting: ((mark: string) => void)[] = [];
   /** Transactions that were abandoned while the database could not be reached. The server may still hold their locks. */
   private readonly unended: Statement[] = [];
@@ -65,6 +66,7 @@ export class Transactions<Tx> {
   async run<Result>(attempt: Attempt, work: Work<Tx, Result>): Promise<Result> {
     const mark = this.free.pop() ?? (await this.waitForMark(attempt));
     const transaction = new WatchedTransaction(this.client, this.database, mark, attempt, this.onError);
+    this.open.add(transaction);
     try {
       attempt.check();
       if (this.unended.length > 0) await this.endUnended();
@@ -72,6 +74,7 @@ export class Transactions<Tx> {
     } catch (error) {
       throw await this.judge(transaction, attempt, error);
     } finally {
+      this.open.delete(transaction);
       const next = transaction.isGivenUp ? newMark() : mark;
       const waiting = this.waiting.shift();
       if (waiting) waiting(next);
@@ -95,6 +98,11 @@ export class Transactions<Tx> {
         reject(new Error('no transaction is free'));
       };
     });
+  }
+
+  /** Tells other instances that this one still runs, without a free connection. See lost-instances.ts. */
+  showLife(): void {
+    for (const transaction of this.open) transaction.showLife();
   }
 
   /** Ends a failed transaction, and resolves with the error of its attempt. */
@@ -197,6 +205,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   /** Resolves when the client has committed or rolled back. */
   ended: Promise<void> = Promise.resolve();
   private isOpen = false;
+  private probing: Promise<unknown> | undefined;
   private xid = '0';
   private loan: Loan<Tx> | undefined;
   private deadline: NodeJS.Timeout | undefined;
@@ -284,6 +293,12 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
         fail(error);
       }
     });
+  }
+
+  /** Sends a statement between those of the handler. */
+  showLife(): void {
+    if (this.phase !== 'handler' || !this.isOpen || this.isGivenUp) return;
+    this.probing ??= this.findLoss().then(() => (this.probing = undefined));
   }
 
   /** PostgreSQL keeps the locks of a silent connection. A commit is never interrupted. */

@@ -3,7 +3,7 @@ import type { Problem } from '../core/ports.js';
 import type { ServiceLog } from '../outbox/log.js';
 import { textOfTime } from '../outbox/log-mark.js';
 import { heartbeatMs, type Instance, isAlive } from '../postgres/instances.js';
-import { endLostTransactions, isLost } from '../postgres/lost-instances.js';
+import { endLostTransactions } from '../postgres/lost-instances.js';
 import { bindQueues, markQueues, type QueueDefinition } from '../transports/postgres/queues.js';
 
 export interface PresenceOptions {
@@ -21,10 +21,14 @@ export interface PresenceOptions {
   /** Whether the broker routes events to all consumers. */
   readonly isBound: () => boolean;
   readonly onHeartbeat: () => Promise<unknown>;
+  /** Called in place of each heartbeat that does not get through, for example because the pool is full. */
+  readonly onLate?: (() => void) | undefined;
   readonly onError: (error: unknown) => void;
 }
 
 const thisProcess = randomUUID();
+/** An instance that has been silent for this long has missed a heartbeat. */
+const lateMs = 1.5 * heartbeatMs;
 
 /** Tells the other instances that this one runs, and keeps the subscriptions of its consumers in the database. */
 export class Presence {
@@ -56,7 +60,11 @@ export class Presence {
         .then(this.options.onHeartbeat)
         .catch(this.options.onError)
         .then(() => (this.beating = undefined)));
-    this.timer ??= setInterval(beat, heartbeatMs).unref();
+    const tick = (): void => {
+      if (performance.now() - (this.beatAt ?? Infinity) > lateMs) this.options.onLate?.();
+      beat();
+    };
+    this.timer ??= setInterval(tick, heartbeatMs).unref();
     if (this.options.transport === 'rabbitmq' || this.options.transport === 'own') beat();
   }
 
@@ -74,7 +82,7 @@ export class Presence {
     const patterns = Object.fromEntries(consumers.map(({ consumer, patterns: own }) => [consumer, own]));
     const schedules = Object.fromEntries(consumers.map(({ consumer, schedules: names = [] }) => [consumer, names]));
     const ordered = consumers.flatMap((one) => (one.ordered ? one.consumer : []));
-    const [row] = await database.query<Record<'postgres' | 'lost', number | string> & { started: string }>({
+    const [row] = await database.query<Record<'postgres' | 'late', number | string> & { started: string }>({
       text: `with seen as (
                insert into eventing.instances (id, service, namespace, process, transport, consumers, schedules, ordered, started_at)
                values ($1::text, $2::text, $3::text, $4::text, $5::text, $6::text::jsonb, $7::text::jsonb, $8::text::jsonb,
@@ -84,7 +92,8 @@ export class Presence {
                delete from eventing.instances where id in (
                  select id from eventing.instances where id <> $1::text and seen_at < now() - interval '1 day' for update skip locked))
              select (count(*) filter (where transport = 'postgres' and ${isAlive}))::integer as postgres,
-               (count(*) filter (where id <> $1::text and ${isLost}))::integer as lost, (select ${textOfTime('started_at')} from seen) as started
+               (count(*) filter (where id <> $1::text and seen_at < now() - interval '${lateMs} milliseconds'))::integer as late,
+               (select ${textOfTime('started_at')} from seen) as started
              from eventing.instances where service = $2::text`,
       values: [
         id,
@@ -101,7 +110,7 @@ export class Presence {
     const now = performance.now();
     if (now - (this.beatAt ?? now) > 3 * heartbeatMs) this.trustsSilenceAt = now + 2 * heartbeatMs;
     this.beatAt = now;
-    this.problems = Number(row?.lost) > 0 && now >= this.trustsSilenceAt ? await endLostTransactions(database, service) : [];
+    this.problems = Number(row?.late) > 0 && now >= this.trustsSilenceAt ? await endLostTransactions(database, service) : [];
     const queues = consumers.filter(
       ({ patterns: own, exchange = `${namespace}.events` }) => own.length > 0 && exchange === `${namespace}.events`,
     );

@@ -19,6 +19,7 @@ import { countWaiting, hasOpenJobs, queueTables, readWaitingMs } from '../queue/
 import type { QueueTable } from '../queue/table.js';
 import { LocalBus } from '../transports/in-process/local-bus.js';
 import type { PostgresBus } from '../transports/postgres/bus.js';
+import { type ConsumerSettings, refreshSettings, storeSettings } from './consumer-settings.js';
 import { expiriesOfService } from './expiries.js';
 import { readGauges } from './gauges.js';
 import { hasPendingEvents, lookAtNamespace, type Quiet, untilQuiet } from './idle.js';
@@ -34,7 +35,7 @@ export interface RuntimeOptions {
   /** Fills the queues in the database. It can be `bus` itself. */
   readonly tables?: PostgresBus | undefined;
   /** If set, this instance registers itself in eventing.instances. */
-  readonly presence?: Pick<PresenceOptions, 'transport' | 'subscribers'>;
+  readonly presence?: Pick<PresenceOptions, 'transport' | 'subscribers' | 'onLate'>;
   /** If set, instances wake each other with LISTEN/NOTIFY. */
   readonly listen?: Pick<WakeupsOptions, 'connect' | 'isChosen'> | undefined;
   /** `resultsMs` is how long a consumer keeps the results of its jobs. */
@@ -145,7 +146,10 @@ export class Runtime {
           schedules: added.flatMap((part) => part.namesOf?.(name) ?? []),
         })),
         isBound: () => this.attached && bus.connected,
-        onHeartbeat: () => Promise.all(added.map(async (part) => part.onHeartbeat?.())),
+        onHeartbeat: async () => {
+          await refreshSettings(log.database, this.relay.id, this.settings);
+          await Promise.all(added.map(async (part) => part.onHeartbeat?.()));
+        },
         onError: errorsOf('samples'),
       });
     const isPaused = (): boolean => this.find(service)?.flow.pause.isPaused === true;
@@ -192,28 +196,11 @@ export class Runtime {
     return this.consumers.find(({ refusal }) => refusal)?.refusal;
   }
 
-  /**
-   * Stores the settings of features, and lists the consumers for operators. A consumer that has only schedules in this instance
-   * does not overwrite the patterns that other instances have stored.
-   */
+  /** Stores the settings of features, and lists the consumers for operators. */
   async register(): Promise<void> {
     const { database, service } = this.log;
     await Promise.all(this.parts.map(async (part) => part.register?.()));
-    const rows = this.options.consumers.map(
-      ({ name, patterns, policy: { delays }, ordered = false, exchange, resultsMs = 0 }) => {
-        return { consumer: name, patterns, delays, ordered, exchange, results_ms: resultsMs };
-      },
-    );
-    await database.query({
-      text: `insert into eventing.consumers (service, namespace, consumer, patterns, delays, ordered, exchange, results_ms, inbox_ms)
-             select $1::text, $2::text, known.*, $4::text::float8 from json_to_recordset($3::text::json)
-               as known (consumer text, patterns jsonb, delays jsonb, ordered boolean, exchange text, results_ms float8) order by consumer
-             on conflict (consumer) do update set namespace = excluded.namespace, patterns = excluded.patterns, delays = excluded.delays,
-               ordered = excluded.ordered, exchange = excluded.exchange, inbox_ms = excluded.inbox_ms,
-               results_ms = excluded.results_ms, started_at = now()
-             where excluded.patterns <> '[]' or consumers.patterns = '[]'`,
-      values: [service, this.options.namespace, JSON.stringify(rows), `${this.options.inboxMs}`],
-    });
+    await storeSettings(database, service, this.settings);
   }
 
   /** Starts to receive messages. */
@@ -320,6 +307,13 @@ export class Runtime {
     if (await hasPendingEvents(database, service)) return false;
     return !(await hasOpenJobs(database, this.queueTables, consumers, this.options.policy.delays.length));
   };
+
+  private get settings(): readonly ConsumerSettings[] {
+    const { consumers, namespace, inboxMs } = this.options;
+    return consumers.map(({ name, patterns, policy: { delays }, ordered = false, exchange, resultsMs = 0 }) => {
+      return { consumer: name, namespace, patterns, delays, ordered, exchange, inboxMs, resultsMs };
+    });
+  }
 
   private find(name: string): RunningConsumer | undefined {
     return this.consumers.find(({ definition }) => definition.name === name);

@@ -22,6 +22,19 @@ describe('Instances that share a database', () => {
     expect(await settings(services)).to.deep.equal([1, '0 2 * * *']);
   });
 
+  it('track jobs while one of them does, and store the other settings of the newest', async () => {
+    const open = (trackJobs: boolean, delay: number) => {
+      const instance = services.open();
+      instance.consumer('work', { trackJobs, retry: { delays: [delay] } }).on('thing.made', () => undefined);
+      return instance;
+    };
+    const stored = async () =>
+      (await services.pool.query<object>('select delays, results_ms > 0 as tracks from eventing.consumers')).rows;
+    await open(true, 1_000).start();
+    await open(false, 2_000).start();
+    expect(await stored()).to.deep.equal([{ delays: [2_000], tracks: true }]);
+  });
+
   it('keep their own rate limit beside one with a shorter period', async () => {
     await services.open().prepare();
     const request = { begun: 0, agoMs: 0, held: 0, wanted: 5, least: 1, leaseMs: 0 };
@@ -52,12 +65,17 @@ describe('Instances that share a database', () => {
       ).rowCount;
 
     it('end its transactions, but not before', async () => {
-      await silence(50);
       await endLostTransactions(services.database, 'shop');
       expect(await transactions()).to.equal(1);
+      await endLostTransactions(services.database, 'shop', 0);
+      await until(async () => (await transactions()) === 0);
+    });
+
+    it('take a recent statement in one of its transactions for a heartbeat', async () => {
       await silence(61);
       await services.open().start();
-      await until(async () => (await transactions()) === 0);
+      expect(await transactions()).to.equal(1);
+      expect(await countOf(services, `instances where seen_at < now() - interval '30 s'`)).to.equal(0);
     });
 
     it('name its transactions if their role may not end them', async () => {
