@@ -48,8 +48,8 @@ import {
   type JobQuery,
   type JobStatus,
   notTracked,
-  readJob,
 } from './jobs/results.js';
+import { waitForJob } from './jobs/waiting.js';
 import type { ServiceLog, Written } from './outbox/log.js';
 import { pauseConsumer, type PauseOptions, resumeConsumer } from './postgres/pauses.js';
 import { explainMissingSchema } from './postgres/schema.js';
@@ -242,14 +242,17 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   /**
    * Reads the state and the result of a job of a consumer with `trackJobs`. Resolves with undefined until the job has reached the consumer's
    * queue, and after its record has expired. With `waitMs`, it waits up to that long for the job to end. It works without `start`.
+   * `Result` is the type of what the handler returns, and is not checked.
    *
    * @example
    * const job = await eventing.getJob({ consumer: 'convert', eventId: 'document-7', waitMs: 10_000 });
    * if (job?.state === 'done') console.log(job.result);
    */
-  async getJob(query: JobQuery): Promise<JobStatus | undefined> {
-    const database = withDeadlines(this.database);
-    return readJob(database, await this.trackedJob(database, query, true), query.waitMs).catch(explainMissingSchema);
+  // oxlint-disable-next-line typescript/no-explicit-any -- the caller says what it expects
+  async getJob<Result = any>(query: JobQuery): Promise<JobStatus<Result> | undefined> {
+    const key = this.trackedJob(query, true);
+    const onUnknown = (): Promise<void> => this.expectConsumer(withDeadlines(this.database), key);
+    return waitForJob(this.database, key, query.waitMs ?? 0, onUnknown).catch(explainMissingSchema);
   }
 
   /**
@@ -260,19 +263,21 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * await database.transaction((tx) => eventing.cancelJob(tx, { consumer: 'convert', eventId: 'document-7' }));
    */
   async cancelJob(tx: Tx, job: JobId): Promise<boolean> {
-    const key = await this.trackedJob({ query: (statement) => this.database.queryIn(tx, statement) }, job, false);
+    const key = this.trackedJob(job, false);
+    await this.expectConsumer({ query: (statement) => this.database.queryIn(tx, statement) }, key);
     return cancelJobIn(this.database, tx, key).catch(explainMissingSchema);
   }
 
   /**
-   * Deletes what this service has stored in PostgreSQL about the matching events, except the inbox records that prevent repeats. It skips
-   * unpublished events, running jobs and running sagas, so repeat the call until `remaining` is 0. It cannot reach messages in RabbitMQ.
+   * Deletes what this service has stored in PostgreSQL about the matching events, except the inbox records that prevent repeats. Jobs that
+   * have not begun never run. It skips unpublished events, running jobs and running sagas, so repeat the call until `remaining` is 0. It cannot
+   * delete messages in RabbitMQ.
    *
    * @example
    * const { remaining } = await eventing.erase({ extensions: { tenant: 'acme' } });
    */
   async erase(filter: EraseFilter): Promise<EraseResult> {
-    return eraseEvents(withDeadlines(this.database), this.options.service, filter).catch(explainMissingSchema);
+    return eraseEvents(this.database, this.options.service, filter).catch(explainMissingSchema);
   }
 
   /**
@@ -559,13 +564,17 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
     return this.clock.now();
   }
 
-  private async trackedJob(database: Queryable, job: JobQuery, mayWait: boolean): Promise<JobKey> {
-    const { service, subscribers = {} } = this.options;
-    const key = jobKeyOf(service, job, mayWait);
+  private trackedJob(job: JobQuery, mayWait: boolean): JobKey {
+    const key = jobKeyOf(this.options.service, job, mayWait);
     const own = this.consumers.find(({ name }) => name === key.consumer);
     if (own && !own.handlers.options.trackJobs) throw notTracked(key.consumer);
-    if (!own && !(key.consumer in subscribers)) await expectKnown(database, service, key.consumer).catch(explainMissingSchema);
     return key;
+  }
+
+  private async expectConsumer(database: Queryable, { consumer }: JobKey): Promise<void> {
+    const { service, subscribers = {} } = this.options;
+    if (consumer in subscribers || this.consumers.some(({ name }) => name === consumer)) return;
+    await expectKnown(database, service, consumer).catch(explainMissingSchema);
   }
 
   private freeNameOf(name: string): string {

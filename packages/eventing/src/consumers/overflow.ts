@@ -111,8 +111,8 @@ export class Overflow {
   /** A message that cannot be read becomes a dead letter when it is claimed. */
   private read(message: Message): PostponedMessage['event'] {
     try {
-      const { id, type, subject } = this.options.decode(message);
-      return { id, type, subject };
+      const { id, type, subject, source } = this.options.decode(message);
+      return { id, type, subject, source };
     } catch {
       return { id: '', type: '', subject: '' };
     }

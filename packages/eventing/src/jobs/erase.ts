@@ -1,11 +1,10 @@
 import { anything, onlyFields } from '../core/checks.js';
-import type { Queryable } from '../core/database-client.js';
+import { type DatabaseClient, type Queryable, withDeadlines } from '../core/database-client.js';
 import { addExtensions, type NewExtensions } from '../core/extensions.js';
 import { checkText, InvalidValue } from '../core/validation.js';
 import { publishedEvents } from '../outbox/retention.js';
-import { firstRows, isUnclaimed, literalOf, type Parameter, statementOf } from '../postgres/sql.js';
+import { firstRows, literalOf, type Parameter, statementOf } from '../postgres/sql.js';
 import { resetSubject } from '../queue/ordered.js';
-import { repeats } from '../queue/timers.js';
 
 /** Which events `erase` is about. If you give both fields, an event must match both. */
 export interface EraseFilter {
@@ -17,7 +16,7 @@ export interface EraseFilter {
 /** What `erase` resolves with. Both numbers count stored rows, so one event can count several times. */
 export interface EraseResult {
   readonly deleted: number;
-  /** Rows that were skipped because they are still in use. Call `erase` again until this is 0. */
+  /** Rows that are still in use, or were stored meanwhile. Call `erase` again until this is 0. */
   readonly remaining: number;
 }
 
@@ -34,12 +33,17 @@ interface Target {
   readonly hasSubjectIndex?: true;
   /** Whether a row has the extensions of a jsonb value. Absent if the table has no extensions. */
   readonly hasExtensions?: (extensions: string) => string;
-  readonly isInUse?: string;
+  /** Whether a locked row may be deleted. If not, it stops what it can of the row's work. See postgres/functions/erasing.sql. */
+  readonly release?: string;
+  /** Whether its rows stand for work that can store more rows. */
+  readonly isWork?: true;
 }
 
 interface Filter {
   readonly service: string;
   readonly subject: string | undefined;
+  /** If false, the matching rows are only counted. */
+  readonly deletes: boolean;
   /** For each extension, the JSON objects of which an event must contain one. */
   readonly extensions: readonly (readonly string[])[] | undefined;
 }
@@ -59,7 +63,7 @@ const targetsOf = (service: string): readonly (Target | 'ordered')[] => [
     scope: 'stream is null',
     hasSubjectIndex: true,
     hasExtensions: (extensions) => `metadata -> 'extensions' @> ${extensions}`,
-    isInUse: `not (${publishedEvents(service, 0).condition})`,
+    release: `eventing.release_logged_event(service, metadata ->> 'source', id, type, ${publishedEvents(service, 0).condition})`,
   },
   {
     table: 'timers',
@@ -69,15 +73,16 @@ const targetsOf = (service: string): readonly (Target | 'ordered')[] => [
     scope: 'data is not null',
     hasSubjectIndex: true,
     hasExtensions: (extensions) => `metadata @> ${extensions}`,
-    isInUse: `not ${isUnclaimed}`,
+    release: `case when claimed_until is null then true else eventing.skip_event(service, '/timers', id::text) end`,
+    isWork: true,
   },
   {
     table: 'jobs',
     key: { id: 'uuid' },
     owner: 'consumer',
     hasExtensions: inBody,
-    // The runs of a repeating timer can follow each other without a gap, so it is cancelled even while it runs.
-    isInUse: `not (${isUnclaimed} or ${repeats}) or ${hasRunningSaga('jobs')}`,
+    release: `case when ${hasRunningSaga('jobs')} then false when claimed_until is null then true else eventing.release_claimed_job(id) end`,
+    isWork: true,
   },
   'ordered',
   { table: 'dead_letters', key: { id: 'bigint' }, owner: 'service', hasExtensions: inBody },
@@ -99,19 +104,21 @@ const targetsOf = (service: string): readonly (Target | 'ordered')[] => [
     key: { consumer: 'text', subject: 'text', id: 'uuid' },
     owner: 'consumer',
     hasExtensions: (extensions) => `eventing.has_attributes(convert_to(body, 'UTF8'), ${extensions})`,
-    isInUse: hasRunningSaga('saga_events'),
+    release: `not ${hasRunningSaga('saga_events')}`,
+    isWork: true,
   },
   {
     table: 'sagas',
     key: { consumer: 'text', subject: 'text' },
     owner: 'consumer',
     hasExtensions: (extensions) => `metadata @> ${extensions}`,
-    isInUse: isSagaRunning,
+    release: `not (${isSagaRunning})`,
+    isWork: true,
   },
 ];
 
 /** Deletes what a service has stored about the matching events, in steps that each read a bounded number of rows. */
-export const eraseEvents = async (database: Queryable, service: string, given: EraseFilter): Promise<EraseResult> => {
+export const eraseEvents = async <Tx>(client: DatabaseClient<Tx>, service: string, given: EraseFilter): Promise<EraseResult> => {
   onlyFields({ subject: checkText, extensions: anything })('', given);
   const extensions = addExtensions('extensions', given.extensions);
   // A variable that is undefined by mistake must not widen the filter.
@@ -119,14 +126,40 @@ export const eraseEvents = async (database: Queryable, service: string, given: E
   if (missing) throw new InvalidValue(`extensions.${missing}: must have a value`);
   if (given.subject === undefined && !extensions)
     throw new InvalidValue('subject: pass a subject or extensions to say what to erase');
-  const filter = { service, subject: given.subject, extensions: extensions && Object.entries(extensions).map(spellingsOf) };
-  let [deleted, matching] = [0, 0];
-  for (const target of targetsOf(service))
+  const filter = {
+    service,
+    subject: given.subject,
+    extensions: extensions && Object.entries(extensions).map(spellingsOf),
+    deletes: true,
+  };
+  const { deleted, remaining } = await sweep(withDeadlines(client), targetsOf(service), filter);
+  return { deleted, remaining: remaining > 0 ? remaining : await countStored(client, { ...filter, deletes: false }) };
+};
+
+const sweep = async (database: Queryable, targets: readonly (Target | 'ordered')[], filter: Filter): Promise<EraseResult> => {
+  let deleted = 0;
+  let matching = 0;
+  for (const target of targets)
     for await (const step of target === 'ordered' ? eraseOrdered(database, filter) : eraseRows(database, target, filter)) {
       deleted += Number(step.deleted);
       matching += Number(step.matching);
     }
   return { deleted, remaining: matching - deleted };
+};
+
+/**
+ * A handler can store its next step in a table that a sweep has passed, and its own row can be gone before the sweep arrives. So the tables of work
+ * are counted in one snapshot. Whatever had left them by then is in the other tables, where it stays.
+ */
+const countStored = async <Tx>(client: DatabaseClient<Tx>, filter: Filter): Promise<number> => {
+  const targets = targetsOf(filter.service);
+  const work = targets.filter((target) => target === 'ordered' || target.isWork);
+  const others = targets.filter((target) => !work.includes(target));
+  const inSnapshot = await client.transaction(async (tx) => {
+    await client.queryIn(tx, { text: 'set transaction isolation level repeatable read' });
+    return sweep({ query: (statement) => client.queryIn(tx, statement) }, work, filter);
+  });
+  return inSnapshot.remaining + (await sweep(withDeadlines(client), others, filter)).remaining;
 };
 
 /** An id from a URL is text, although the event may have it as a number. Groups do not tell the two apart either. */
@@ -151,7 +184,7 @@ const hasSubject = ({ subject }: Filter, parameter: Parameter): string =>
   subject === undefined ? 'true' : `subject = ${parameter(subject)}::text`;
 
 async function* eraseRows(database: Queryable, target: Target, filter: Filter): AsyncGenerator<Step> {
-  const { key, owner, scope = 'true', hasSubjectIndex, hasExtensions, isInUse = 'false' } = target;
+  const { key, owner, scope = 'true', hasSubjectIndex, hasExtensions, release = 'true' } = target;
   if (filter.extensions !== undefined && !hasExtensions) return;
   const [table, columns] = [`eventing.${target.table}`, Object.keys(key)];
   for (let last: readonly string[] | undefined; ;) {
@@ -165,10 +198,10 @@ async function* eraseRows(database: Queryable, target: Target, filter: Filter): 
                        and ${hasAll(filter, parameter, hasExtensions)}`;
       return `with passed as (${firstRows(rows, rowsPerStep)}),
               matching as (select ctid as place from ${table} where ctid = any (array(select place from passed)) and coalesce(${matches}, false)),
+              locked as materialized (
+                select ctid as place, * from ${table} where ${filter.deletes} and ctid = any (array(select place from matching)) for update skip locked),
               deleted as (
-                delete from ${table} where ctid = any (array(
-                  select ctid from ${table} where ctid = any (array(select place from matching)) and not (${isInUse}) for update skip locked))
-                returning 1)
+                delete from ${table} where ctid = any (array(select place from locked ${target.table} where ${release})) returning 1)
               select (select count(*)::integer from matching) as matching, (select count(*)::integer from deleted) as deleted, (
                 select json_build_array(${columns.map((column) => `${column}::text`).join()})::text
                 from passed order by ${columns.map((column) => `passed.${column}`).join()} offset ${rowsPerStep - 1}) as last`;
@@ -180,7 +213,10 @@ async function* eraseRows(database: Queryable, target: Target, filter: Filter): 
   }
 }
 
-/** The events of ordered consumers. A subject's remaining events get new positions, because its positions must have no gaps. */
+/**
+ * The events of ordered consumers. A subject's remaining events get new positions, because its positions must have no gaps. That cannot be done while
+ * the subject is claimed, so its worker is made to skip the matching events instead.
+ */
 async function* eraseOrdered(database: Queryable, filter: Filter): AsyncGenerator<Step> {
   for (let last: string | null | undefined = '00000000-0000-0000-0000-000000000000'; last;) {
     const after: string = last;
@@ -189,14 +225,17 @@ async function* eraseOrdered(database: Queryable, filter: Filter): AsyncGenerato
       // A subject is skipped if it has changed since this statement began, because the statement does not see its newest events.
       return `with passed as (${firstRows(rows, rowsPerStep / 10)}),
               event as (
-                select id, position, is_match from passed, lateral (
-                  select position, ${hasAll(filter, parameter, inBody)} as is_match from eventing.held_events where subject_id = passed.id offset 0) own
+                select id, consumer, source, subject, event_id, position, is_match from passed, lateral (
+                  select event_id, position, ${hasAll(filter, parameter, inBody)} as is_match from eventing.held_events where subject_id = passed.id offset 0) own
                 where ${isOwn('consumer', filter)} and ${hasSubject(filter, parameter)}),
               locked as (
                 select id, head, tail from eventing.held_subjects
-                where id = any (array(select id from event where is_match)) and (claim is null or due <= now())
+                where ${filter.deletes} and id = any (array(select id from event where is_match)) and (claim is null or due <= now())
                   and coalesce((id, head, tail) in (select id, head, tail from passed), false) and not ${hasRunningSaga('held_subjects')}
                 for update skip locked),
+              skipped as (
+                select count(eventing.skip_event(consumer, source, event_id))::integer as count from event
+                where ${filter.deletes} and is_match and id not in (select id from locked) and not ${hasRunningSaga('event')}),
               change as (
                 select id, position, is_match, position = head as is_first,
                   tail + count(*) filter (where not is_match) over (partition by id order by position) as new_position
@@ -217,7 +256,7 @@ async function* eraseOrdered(database: Queryable, filter: Filter): AsyncGenerato
               shortened as (
                 update eventing.held_subjects set head = tail + 1, tail = tail + kept from subject where id = key and kept > 0 and not loses_first)
               select (select count(*)::integer from event where is_match) as matching, (select count(*)::integer from deleted) as deleted,
-                (select id::text from passed order by passed.id offset ${rowsPerStep / 10 - 1}) as last`;
+                (table skipped) as skipped, (select id::text from passed order by passed.id offset ${rowsPerStep / 10 - 1}) as last`;
     });
     const [step] = await database.query<Step & { last: string | null }>(statement);
     if (step) yield step;

@@ -1,10 +1,10 @@
 import type { ConsumerExtension } from '../consumers/sources.js';
-import { keepRunning, pausedFor } from '../core/background.js';
 import type { Queryable } from '../core/database-client.js';
 import type { OnError } from '../core/errors.js';
 import type { Work } from '../engine/scheduler.js';
 import type { Expiry } from '../outbox/retention.js';
 import { literalOf } from '../postgres/sql.js';
+import { tracksJobs } from '../runtime/consumer-settings.js';
 import type { Feature, Part } from '../runtime/parts.js';
 import { noticesOf, noticesSuffix, noticesTable } from './notices.js';
 import type { Tracker } from './tracker.js';
@@ -17,27 +17,18 @@ export interface JobsOfConsumer {
   readonly notices?: Work | undefined;
 }
 
-const pollMs = 1_000;
-
 /** Records the results of tracked jobs, and calls `onDeadLetter`. */
 export const jobsFeatures = (consumers: readonly JobsOfConsumer[], inboxMs: number, onError: OnError): readonly Feature[] => {
   const find = (name: string): JobsOfConsumer | undefined => consumers.find((consumer) => consumer.name === name);
   const tracking: Feature = ({ log }): Part => {
     const stopping = new AbortController();
-    const { signal } = stopping;
-    const follow = ({ name: consumer, tracker }: JobsOfConsumer): Promise<void> | undefined => {
-      const run = async (): Promise<void> => {
-        for (await pausedFor(pollMs, signal); !signal.aborted; await pausedFor(pollMs, signal))
-          await tracker?.followCancellations();
-      };
-      return tracker && keepRunning(run, { signal, onError: (error) => onError(error, { part: 'consumer', consumer }) });
-    };
     let following: Promise<unknown> | undefined;
     return {
       expiries: [
         resultsExpiry(log.service, inboxMs, Math.min(inboxMs, ...consumers.map(({ resultsMs }) => resultsMs ?? Infinity))),
         ratesExpiry(log.service),
       ],
+      namesOf: (consumer) => (find(consumer)?.tracker ? [tracksJobs] : []),
       extend: ({ definition: { name, events } }): ConsumerExtension | undefined => {
         const tracker = find(name)?.tracker;
         return (
@@ -47,7 +38,7 @@ export const jobsFeatures = (consumers: readonly JobsOfConsumer[], inboxMs: numb
           }
         );
       },
-      start: () => void (following ??= Promise.all(consumers.map(async (consumer) => follow(consumer)))),
+      start: () => void (following ??= Promise.all(consumers.map(async ({ tracker }) => tracker?.follow(stopping.signal)))),
       drain: async () => {
         stopping.abort();
         await following;

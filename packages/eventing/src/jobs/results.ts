@@ -1,14 +1,12 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { pauseBefore } from '../core/background.js';
 import { anything, consumerName, dayMs, onlyFields, wholeNumber } from '../core/checks.js';
+import { inChunks } from '../core/collections.js';
 import { type DatabaseClient, isOpen, type Queryable, writeIn } from '../core/database-client.js';
 import { withoutErrorName } from '../core/errors.js';
 import { checkText, InvalidValue } from '../core/validation.js';
-import { millisecondsOf } from '../postgres/sql.js';
 
 // A row of eventing.job_results says how a job ended. Its primary key decides between a cancellation and the handler's commit: a handler adds the
 // row as the last step of its transaction, so a cancellation waits for a commit but not for a handler. The state `committed` means that a handler
-// without a transaction has committed its effect, but has not returned its result yet.
+// without a transaction has committed its effect, but has not returned its result yet. `done` and `cancelled` are final.
 
 /** Names a job: one event at one consumer. */
 export interface JobId {
@@ -26,7 +24,8 @@ export interface JobQuery extends JobId {
 }
 
 /** What `getJob` resolves with. */
-export interface JobStatus {
+// oxlint-disable-next-line typescript/no-explicit-any -- the caller says what it expects
+export interface JobStatus<Result = any> {
   /** `running` means that an instance has claimed the job, and `failed` that it became a dead letter. */
   readonly state: 'waiting' | 'running' | 'done' | 'failed' | 'cancelled';
   /** The number of the last attempt that is known to have begun, or 0 before the first. It is 0 for a cancelled job too. */
@@ -34,8 +33,7 @@ export interface JobStatus {
   /** The message of the last error. Null if there was none, and once the job is done. */
   readonly error: string | null;
   /** What the handler returned, as JSON keeps it. Null unless the job is done. */
-  // oxlint-disable-next-line typescript/no-explicit-any -- the caller says what it expects
-  readonly result: any;
+  readonly result: Result | null;
 }
 
 /** A job with the full name of its consumer, `SERVICE.NAME`. */
@@ -68,112 +66,124 @@ export const expectKnown = async (database: Queryable, service: string, consumer
     );
 };
 
-const valuesOf = ({ consumer, source, eventId }: JobKey): readonly string[] => [consumer, source, eventId];
-const isJob = 'consumer = $1::text and source = $2::text and event_id = $3::text';
-
-interface Ended extends Omit<JobStatus, 'state' | 'result'> {
-  readonly state: JobStatus['state'] | 'committed';
-  readonly result: string | null;
-  /** In milliseconds since 1970. */
-  readonly endedAt: number;
+export interface JobRead extends JobKey {
+  /** Without it, a job that has no result reads as unknown, which is enough for a caller that waits for its end. */
+  readonly needsQueue: boolean;
 }
 
-interface Queued extends Pick<JobStatus, 'error'> {
-  readonly isRunning: boolean;
-  /** The JSON of `stateOf`. */
-  readonly counts: { readonly attempts?: number; readonly tries: number } | null;
-  readonly firstFailedAt: number | null;
+/** What the tables know about a job at one moment. */
+export interface StoredJob {
+  /** False if the consumer was never started or subscribed. */
+  readonly isConsumerKnown: boolean;
+  readonly isUntracked: boolean;
+  readonly ended: {
+    readonly state: JobStatus['state'] | 'committed';
+    readonly attempt: number;
+    readonly error: string | null;
+    readonly result: string | null;
+  } | null;
+  /** A copy in the consumer's queue that has not ended. */
+  readonly queued: {
+    readonly isRunning: boolean;
+    readonly error: string | null;
+    /** The JSON of `stateOf`. */
+    readonly counts: { readonly attempts?: number; readonly tries: number } | null;
+  } | null;
 }
 
-const readEnded = async (database: Queryable, job: JobKey): Promise<Ended | undefined> => {
-  const [row] = await database.query<{ ms: number | string | null; ended: string | null }>({
-    text: `select ms, (
-             select json_build_object('state', state, 'attempt', attempt, 'error', error, 'result', result,
-               'endedAt', ${millisecondsOf('ended_at')})::text
-             from eventing.job_results where ${isJob} and (state = 'cancelled' or coalesce(ended_at > now() - ms * interval '1 millisecond', true))) as ended
-           from (select (select results_ms from eventing.consumers where consumer = $1::text) as ms) known`,
-    values: valuesOf(job),
-  });
-  if (Number(row?.ms ?? 1) === 0) throw notTracked(job.consumer);
-  return row?.ended ? (JSON.parse(row.ended) as Ended) : undefined;
+// The console runs this on schemas of 0.3.0 too, so it is no function. `offset 0` and `coalesce` keep the planner on the indexes of the event's id.
+// The row of a failed job stays until its dead letter is stored, or while the dead letter holds its subject. A copy that was redriven or published
+// again has no earlier failure. The last condition lowers the planner's estimate, which would otherwise turn on JIT.
+const readStatement = `
+  select json_build_object(
+      'isConsumerKnown', known.consumer is not null or exists (select from eventing.queues where consumer = job.consumer offset 0),
+      'isUntracked', coalesce(known.results_ms = 0, false),
+      'ended', case when ended.state is not null then
+        json_build_object('state', ended.state, 'attempt', ended.attempt, 'error', ended.error, 'result', ended.result) end,
+      'queued', case when coalesce(ended.state in ('committed', 'failed'), job.needs_queue) then (
+        select json_build_object('isRunning', is_running, 'error', error, 'counts', postponed::json) from (
+          (select coalesce(claimed_until > now(), false) as is_running, error, postponed, first_failed_at from eventing.jobs
+           where event_id = job.event_id and source is not null and coalesce(source = job.source and consumer = job.consumer, false) limit 100)
+          union all
+          (select is_first and claim is not null and due > now(), case when is_first then error end, case when is_first then postponed end,
+             case when is_first then first_failed_at end
+           from eventing.held_events, lateral (
+             select *, position = head as is_first from eventing.held_subjects where id = subject_id offset 0) held
+           where event_id = job.event_id and held.source = job.source and held.consumer = job.consumer limit 100)) copy
+        where not coalesce(ended.state = 'failed' and first_failed_at <= ended.ended_at, false)
+        order by is_running desc, error nulls last limit 1) end)::text as stored
+  from rows from (json_to_recordset($1::text::json) as (consumer text, source text, "eventId" text, "needsQueue" boolean))
+    with ordinality job (consumer, source, event_id, needs_queue, place)
+  left join lateral (select consumer, results_ms from eventing.consumers where consumer = job.consumer offset 0) known on true
+  left join lateral (
+    select * from eventing.job_results
+    where event_id = job.event_id and source = job.source and consumer = job.consumer offset 0) ended
+    on ended.state = 'cancelled' or coalesce(ended.ended_at > now() - known.results_ms * interval '1 millisecond', true)
+  where place * 0 = 0 order by place`;
+
+/** A result can have 64 KiB. */
+const jobsPerStatement = 200;
+
+export const readJobs = async (database: Queryable, reads: readonly JobRead[]): Promise<readonly StoredJob[]> => {
+  const found: StoredJob[] = [];
+  for (const chunk of inChunks(reads, () => 1, jobsPerStatement)) {
+    const rows = await database.query<{ stored: string }>({ text: readStatement, values: [JSON.stringify(chunk)] });
+    found.push(...rows.map(({ stored }) => JSON.parse(stored) as StoredJob));
+  }
+  return found;
 };
 
-/** Only jobs in lanes have an index by event. The other two searches read the consumer's backlog, so they come last. */
-const readQueued = async (database: Queryable, job: JobKey): Promise<Queued | undefined> => {
-  const fields = (isRunning: string): string =>
-    `json_build_object('isRunning', coalesce(${isRunning}, false), 'error', error, 'counts', postponed::json,
-       'firstFailedAt', ${millisecondsOf('first_failed_at')})::text`;
-  const jobs = `select ${fields('claimed_until > now()')} from eventing.jobs`;
-  const [row] = await database.query<{ queued: string | null }>({
-    text: `select coalesce(
-             (${jobs} where event_id = $3::text and source is not null and coalesce(${isJob}, false) limit 1),
-             (${jobs} where consumer = $1::text and key is null and source is null and event_id = $3::text
-                and coalesce('/' || service = $2::text, true) limit 1),
-             (select case when position = head then ${fields('claim is not null and due > now()')} else '{"error":null}' end
-              from eventing.held_subjects join eventing.held_events on subject_id = id where ${isJob} limit 1)) as queued`,
-    values: valuesOf(job),
-  });
-  return row?.queued ? (JSON.parse(row.queued) as Queued) : undefined;
-};
-
-const isFinal = (ended: Ended | undefined): boolean => ended?.state === 'done' || ended?.state === 'cancelled';
-
-const statusOf = ({ state, attempt, error, result }: Ended): JobStatus => ({
-  state: state === 'committed' ? 'done' : state,
-  attempt,
-  error: error && withoutErrorName(error),
-  result: JSON.parse(result ?? 'null') as unknown,
-});
-
-/** `first` is the result of `readEnded` just before. */
-const readStatus = async (database: Queryable, job: JobKey, first: Ended | undefined): Promise<JobStatus | undefined> => {
-  if (first && isFinal(first)) return statusOf(first);
-  const queued = await readQueued(database, job);
-  // The job may have ended between the two statements.
-  const ended = queued ? first : await readEnded(database, job);
-  // The row of a failed job stays until its dead letter is stored, or while the dead letter holds its subject. A redriven job has no earlier failure.
-  const hasFailed = ended?.state === 'failed' && (queued?.firstFailedAt ?? Infinity) <= ended.endedAt;
-  if (!queued || hasFailed) return ended && statusOf(ended);
-  const { isRunning, counts, error } = queued;
+/** Throws InvalidValue if the consumer does not track its jobs. */
+export const statusOf = ({ consumer }: JobKey, { isUntracked, ended, queued }: StoredJob): JobStatus | undefined => {
+  if (isUntracked) throw notTracked(consumer);
+  if (queued) {
+    const { isRunning, counts, error } = queued;
+    return {
+      state: isRunning ? 'running' : 'waiting',
+      attempt: (counts?.attempts ?? 0) + (counts?.tries ?? 0) + (isRunning ? 1 : 0),
+      error: error && withoutErrorName(error),
+      result: null,
+    };
+  }
+  if (!ended) return undefined;
+  const { state, attempt, error, result } = ended;
   return {
-    state: isRunning ? 'running' : 'waiting',
-    attempt: (counts?.attempts ?? 0) + (counts?.tries ?? 0) + (isRunning ? 1 : 0),
+    state: state === 'committed' ? 'done' : state,
+    attempt,
     error: error && withoutErrorName(error),
-    result: null,
+    result: JSON.parse(result ?? 'null') as unknown,
   };
 };
 
-const hasEnded = (status: JobStatus | undefined): boolean =>
-  status?.state !== undefined && !['waiting', 'running'].includes(status.state);
+export const hasEnded = (status: JobStatus | undefined): boolean =>
+  status !== undefined && status.state !== 'waiting' && status.state !== 'running';
 
-/** Polls, so that waiting holds no connection. */
-export const readJob = async (database: Queryable, job: JobKey, waitMs = 0): Promise<JobStatus | undefined> => {
-  const endsAt = performance.now() + waitMs;
-  for (let polls = 0; ; polls += 1) {
-    const isLast = performance.now() >= endsAt;
-    const ended = await readEnded(database, job);
-    const status = ended || isLast ? await readStatus(database, job, ended) : undefined;
-    if (isLast || hasEnded(status)) return status;
-    await sleep(Math.max(0, Math.min(pauseBefore(polls / 2, 1, { first: 10, longest: 200 }), endsAt - performance.now())));
-  }
+export const readJob = async (database: Queryable, job: JobKey): Promise<JobStatus | undefined> => {
+  const [stored] = await readJobs(database, [{ ...job, needsQueue: true }]);
+  return stored && statusOf(job, stored);
 };
+
+/** SQL: tells `record_jobs` in tracked-jobs.sql that this transaction cancels the job. Jobs share these locks, so that there are never many. */
+const markAsCancelling = `pg_advisory_xact_lock_shared(1868000011, hashtext($1::text || ' ' || $3::text) & 1023) is not null`;
 
 /** Records a job as cancelled in the caller's transaction. Resolves with false if the job has ended otherwise. */
 export const cancelJobIn = async <Tx>(client: Pick<DatabaseClient<Tx>, 'queryIn'>, tx: Tx, job: JobKey): Promise<boolean> => {
   const database: Queryable = { query: (statement) => client.queryIn(tx, statement) };
-  const ended = await readEnded(database, job);
-  const isRedriven = ended?.state === 'failed' && !hasEnded(await readStatus(database, job, ended));
+  const [stored] = await readJobs(database, [{ ...job, needsQueue: false }]);
+  if (stored?.isUntracked) throw notTracked(job.consumer);
+  const isQueuedAgain = stored?.ended?.state === 'failed' && stored.queued !== null;
   // The inbox also knows jobs whose result has expired.
   const [row] = await writeIn<{ count: number | string }, Tx>(client, tx, {
     text: `with cancelled as (
              insert into eventing.job_results as known (consumer, source, event_id, state, is_new_cancellation)
              select $1::text, $2::text, $3::text, 'cancelled', true
-             where ${isOpen} and not exists (select from eventing.inbox where service = $1::text and source = $2::text and id = $3::text)
+             where ${isOpen} and ${markAsCancelling}
+               and not exists (select from eventing.inbox where service = $1::text and source = $2::text and id = $3::text)
              on conflict (event_id, source, consumer) do update
-             set state = 'cancelled', is_new_cancellation = true, error = null, subject = null, extensions = null, ended_at = now()
-             where known.state = 'cancelled' or (known.state = 'failed' and ${isRedriven}) returning 1)
+             set state = 'cancelled', is_new_cancellation = true, attempt = 0, error = null, subject = null, extensions = null, ended_at = now()
+             where known.state = 'cancelled' or (known.state = 'failed' and ${isQueuedAgain}) returning 1)
            select count(*)::integer as count from cancelled having ${isOpen}`,
-    values: valuesOf(job),
+    values: [job.consumer, job.source, job.eventId],
   });
-  return Number(row?.count) === 1 || ended?.state === 'cancelled';
+  return Number(row?.count) === 1 || stored?.ended?.state === 'cancelled';
 };

@@ -1,6 +1,7 @@
 import { throughOutage } from '../consumers/without-transaction.js';
+import { pausedFor, Signal } from '../core/background.js';
 import { batched } from '../core/collections.js';
-import { nameOf, type Queryable, type Statement, throwOutage } from '../core/database-client.js';
+import { asOutage, lockTimeout, nameOf, type Queryable, sqlStateOf, throwOutage } from '../core/database-client.js';
 import { contextOf, type OnError } from '../core/errors.js';
 import { type CloudEvent, scheduleSource, timerSource } from '../core/event.js';
 import { extensionsOf } from '../core/extensions.js';
@@ -32,8 +33,11 @@ interface Ending {
   readonly attempt: number;
   readonly error?: string;
   readonly result?: string | undefined;
+  /** No handler ran, perhaps because the event was erased, so only its id is stored. */
+  readonly isSkipped?: boolean;
 }
 
+const pollMs = 1_000;
 const mostResultBytes = 64 * 1024;
 
 /** Redriven timers and runs of schedules arrive among the events. */
@@ -42,6 +46,7 @@ const isJob = ({ source }: CloudEvent): boolean => source !== timerSource && sou
 /** Records how the jobs of a consumer with `trackJobs` end, and stops those that were cancelled. See results.ts. */
 export class Tracker {
   private readonly running = new Set<Attempt>();
+  private readonly idle = new Signal();
 
   constructor(private readonly options: TrackerOptions) {}
 
@@ -56,25 +61,43 @@ export class Tracker {
     const result = hasTransaction ? this.resultOf(attempt) : undefined;
     const endings = events.filter(isJob).map((event) => ({ event, attempt: attempt.numberOf(event), result }));
     return async (tx) => {
-      const recorded = await tx.query(this.record(hasTransaction ? 'done' : 'committed', endings));
-      if (recorded.length < endings.length) throw new JobCancelled();
+      if ((await this.record(tx, hasTransaction ? 'done' : 'committed', endings)) === 'cancelled') throw new JobCancelled();
     };
   };
 
-  /** Resolves with false if the job was cancelled, because it must not become a dead letter then. */
+  /** Resolves with false if the job was cancelled or is done, because it must not become a dead letter then. */
   async recordFailure(decode: Work['decode'], message: Message, { event: name, tries, error }: Failure): Promise<boolean> {
     if (!name || message.envelope?.kind) return true;
     const ending = { event: decode(message), attempt: tries, error: errorTextOf(error) };
-    return (await this.options.database.query(this.record('failed', [ending]))).length > 0;
+    return (await this.record(this.options.database, 'failed', [ending])) === 'recorded';
   }
 
-  /** Aborts the running handlers of cancelled jobs, and removes cancelled jobs that would otherwise wait for a retry or for their group. */
-  async followCancellations(): Promise<void> {
-    const { database, consumer } = this.options;
+  /** Applies cancellations until the instance stops and its last handler has ended. Never rejects. */
+  async follow(stopping: AbortSignal): Promise<void> {
+    const { consumer, onError } = this.options;
+    const report = (error: unknown): void => {
+      if (!stopping.aborted) onError(error, { part: 'consumer', consumer });
+    };
+    for (await pausedFor(pollMs, stopping); !stopping.aborted; await pausedFor(pollMs, stopping)) {
+      await this.abortCancelled().catch(report);
+      await this.removeCancelled().catch(report);
+    }
+    while (this.running.size > 0) {
+      await this.abortCancelled().catch(report);
+      await this.idle.wait(pollMs);
+    }
+  }
+
+  private async abortCancelled(): Promise<void> {
     const abort = async (attempt: Attempt): Promise<void> => {
       if ((await this.findCancelled(attempt)).length > 0 && this.running.has(attempt)) attempt.abandon(new JobCancelled());
     };
     await Promise.all([...this.running].map(abort));
+  }
+
+  /** Removes cancelled jobs that would otherwise wait for a retry or for their group. */
+  private async removeCancelled(): Promise<void> {
+    const { database, consumer } = this.options;
     // A job that is being settled is skipped, so a cancellation is applied several times.
     await database.query({
       text: `with fresh as (
@@ -97,7 +120,8 @@ export class Tracker {
 
   private async run(work: Work, attempt: Attempt): Promise<readonly CloudEvent[] | undefined> {
     const { events } = attempt;
-    const cancelled = await this.findCancelled(attempt);
+    // With a transaction, the statement that adds the inbox records leaves out cancelled jobs.
+    const cancelled = this.options.hasTransaction ? [] : await this.findCancelled(attempt);
     if (cancelled.length > 0) return events.filter((event) => !cancelled.includes(event));
     this.running.add(attempt);
     try {
@@ -108,13 +132,13 @@ export class Tracker {
       throw error;
     } finally {
       this.running.delete(attempt);
+      if (this.running.size === 0) this.idle.notify();
     }
     if (this.options.hasTransaction) return undefined;
     const result = this.resultOf(attempt);
-    const endings = events.map((event) => ({ event, attempt: attempt.numberOf(event), result }));
-    // A repeat of an event that was handled must not replace its result.
-    const statement = this.record('done', endings, `known.state in ('committed', 'failed')`, unflushed);
-    await throughOutage(attempt, () => this.options.database.query(statement).catch(throwOutage));
+    const isSkipped = attempt.begunAt === undefined;
+    const endings = events.map((event) => ({ event, attempt: attempt.numberOf(event), result, isSkipped }));
+    await throughOutage(attempt, () => this.record(this.options.database, 'done', endings, unflushed).catch(throwOutage));
     return undefined;
   }
 
@@ -142,22 +166,28 @@ export class Tracker {
     return events.map((_, index) => cancelled.has(index));
   });
 
-  /** The statement returns a row for each job that it has recorded. */
-  private record(state: string, endings: readonly Ending[], mayReplace = `known.state <> 'cancelled'`, setting = '1'): Statement {
-    const rows = endings.map(({ event, ...ending }) => ({
+  /** Resolves with 'recorded', or with the final state that a job already has. `setting` is SQL that runs with the statement. */
+  private async record(
+    database: Queryable,
+    state: string,
+    endings: readonly Ending[],
+    setting = `''`,
+  ): Promise<string | undefined> {
+    const jobs = endings.map(({ event, isSkipped, ...ending }) => ({
       ...ending,
       source: storable(event.source),
       id: storable(event.id),
-      subject: storable(event.subject),
-      extensions: extensionsOf(event),
+      ...(!isSkipped && { subject: storable(event.subject), extensions: extensionsOf(event) }),
     }));
-    const text = `insert into eventing.job_results as known (consumer, state, ended_at, source, event_id, attempt, error, result, subject, extensions)
-             select $1::text, '${state}', clock_timestamp(), job.* from json_to_recordset($2::text::json)
-               as job (source text, id text, attempt integer, error text, result text, subject text, extensions jsonb) order by id, source
-             on conflict (event_id, source, consumer) do update set state = excluded.state, ended_at = excluded.ended_at,
-               attempt = excluded.attempt, error = excluded.error, result = excluded.result
-             where ${mayReplace} returning ${setting} as recorded`;
-    return { name: nameOf('record-jobs', text), text, values: [this.options.consumer, JSON.stringify(rows)] };
+    const text = `select eventing.record_jobs($1::text, $2::text, $3::text::json) as outcome, ${setting} as setting`;
+    const statement = { name: nameOf('record-jobs', text), text, values: [this.options.consumer, state, JSON.stringify(jobs)] };
+    try {
+      const [row] = await database.query<{ outcome: string }>(statement);
+      return row?.outcome;
+    } catch (error) {
+      // The job has given way to a transaction that is cancelling it, which costs no attempt.
+      throw sqlStateOf(error) === lockTimeout ? asOutage(error) : error;
+    }
   }
 
   /** What the handler returned, as JSON. A value that cannot be stored is reported, and does not fail the job. */

@@ -2,6 +2,8 @@ import { type DatabaseClient, isOpen, type Statement, writeIn } from '../core/da
 import { type CloudEvent, dataSchemaOf } from '../core/event.js';
 import type { ExtensionValues } from '../core/extensions.js';
 
+type Named = Statement & { readonly name: string };
+
 interface OutboxEvent {
   readonly id: string;
   readonly type: string;
@@ -14,31 +16,34 @@ interface OutboxEvent {
 /**
  * Appends events to the log in the caller's transaction, in one statement. Until that transaction ends, others that publish for the same
  * subjects wait: a subject is locked before its event gets a position, so that positions are in the order of commits. Resolves with the id of the
- * transaction.
+ * transaction. With `mayRepeatIds`, an event may be a job that has failed before, which then no longer reads as failed.
  */
 export const appendToOutbox = async <Tx>(
   database: DatabaseClient<Tx>,
   tx: Tx,
   service: string,
   events: readonly OutboxEvent[],
+  mayRepeatIds = false,
 ): Promise<string | undefined> => {
   const [event] = events;
-  const statement = event && events.length === 1 ? insertOne(service, event) : insertAll(service, events);
-  return (await writeIn<{ xid: string }, Tx>(database, tx, statement))[0]?.xid;
+  const forgotten = mayRepeatIds ? `eventing.forget_failed_job(metadata ->> 'source', id, type)::integer` : '0';
+  const statement = event && events.length === 1 ? insertOne(service, event, forgotten) : insertAll(service, events, forgotten);
+  const name = mayRepeatIds ? `${statement.name}-with-ids` : statement.name;
+  return (await writeIn<{ xid: string }, Tx>(database, tx, { ...statement, name }))[0]?.xid;
 };
 
 /** Where no plans are kept, this statement takes half the time of the one for several events. */
-const insertOne = (service: string, { id, type, subject, time, data, metadata }: OutboxEvent): Statement => ({
+const insertOne = (service: string, { id, type, subject, time, data, metadata }: OutboxEvent, forgotten: string): Named => ({
   name: 'append-event',
   text: `
     insert into eventing.event_log (service, id, type, schema_version, subject, time, data, metadata)
     select $1::text, $2::text, $3::text, 1, $4::text, $5::text::timestamptz, $6::text::jsonb, $7::text::jsonb
     where ${isOpen} and pg_advisory_xact_lock(hashtextextended($1::text || ' ' || $4::text, 0)) is not null
-    returning pg_current_xact_id()::text as xid`,
+    returning pg_current_xact_id()::text as xid, ${forgotten} as forgotten`,
   values: [service, id, type, subject, time, JSON.stringify(data), JSON.stringify(metadata)],
 });
 
-const insertAll = (service: string, events: readonly OutboxEvent[]): Statement => ({
+const insertAll = (service: string, events: readonly OutboxEvent[], forgotten: string): Named => ({
   name: 'append-events',
   text: `
       with event as (
@@ -50,7 +55,7 @@ const insertAll = (service: string, events: readonly OutboxEvent[]): Statement =
       written as (
         insert into eventing.event_log (service, id, type, schema_version, subject, time, data, metadata)
         select $1::text, id, type, 1, subject, time::timestamptz, data, metadata
-        from locked, event where subjects > 0 and ${isOpen} order by place returning 1)
+        from locked, event where subjects > 0 and ${isOpen} order by place returning ${forgotten})
       select pg_current_xact_id()::text as xid from written having count(*) > 0`,
   values: [service, JSON.stringify(events)],
 });

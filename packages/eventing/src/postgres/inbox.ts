@@ -28,7 +28,7 @@ export class TransactionInbox<Tx> {
     private readonly consumer: string,
     /** The id of this instance in eventing.instances. */
     private readonly instanceId: () => string,
-    /** Returns a last step for the transaction of a handler, or undefined if the attempt needs none. */
+    /** Present if the consumer tracks its jobs. Returns a last step for the transaction of a handler, or undefined if the attempt needs none. */
     private readonly lastStepOf?: (attempt: Attempt, events: readonly CloudEvent[]) => LastStep<Tx> | undefined,
   ) {}
 
@@ -48,6 +48,7 @@ export class TransactionInbox<Tx> {
           this.insert(
             events.map((event) => recordOf(event, numberOf(event))),
             attempt,
+            this.lastStepOf !== undefined,
           ),
         )
         .catch(explainLock);
@@ -70,7 +71,8 @@ export class TransactionInbox<Tx> {
     return this.transactions.run(attempt, async (steps) => {
       if (event.source === timerSource) await steps.query(readCommitted);
       const added = await steps.query<Added>(this.insert(recordsOf(attempt, event, suffixes), attempt)).catch(explainLock);
-      if (!added[0] || added.length < suffixes.length) return undefined;
+      if (!added[0]) return undefined;
+      if (added.length < suffixes.length && !(await this.wasErased(steps, event))) return undefined;
       const result = await steps.call(work);
       const step = this.lastStepOf?.(attempt, [event]);
       if (step) await withRole(steps, added[0].role, step);
@@ -107,13 +109,24 @@ export class TransactionInbox<Tx> {
     },
   );
 
+  /** `erase` adds the record of an event so that its handler does not begin. A handler that had already begun may still commit. */
+  private async wasErased(transaction: Queryable, event: CloudEvent): Promise<boolean> {
+    const { source, id } = storedKeyOf(event);
+    const rows = await transaction.query({
+      text: 'select 1 as found from eventing.inbox where source = $1::text and id = $2::text and service = $3::text',
+      values: [source, `${id} erased`, this.consumer],
+    });
+    return rows.length > 0;
+  }
+
   private readonly write = batched((records: readonly (readonly InboxRecord[])[]) =>
     this.database.query(this.insert(records.flat())).catch(throwOutage),
   );
 
-  private insert(records: readonly InboxRecord[], attempt?: Attempt): Statement {
+  private insert(records: readonly InboxRecord[], attempt?: Attempt, skipsCancelled = false): Statement {
+    const wanted = skipsCancelled ? 'eventing.without_cancelled_jobs($1::text, $3::text::json)' : '$3::text::json';
     const text = `select added_source as source, added_id as id, current_setting('role') as role, pg_current_xact_id()::text as xid${limitsOf(attempt?.options.timeoutMs)}
-             from eventing.add_to_inbox($1::text, $2::text, $3::text::json)`;
+             from eventing.add_to_inbox($1::text, $2::text, ${wanted})`;
     return { name: nameOf('add-to-inbox', text), text, values: [this.consumer, this.instanceId(), JSON.stringify(records)] };
   }
 }

@@ -66,3 +66,8 @@ export const uuidOf = (text: string): string => hashOf(text).replace(/^(.{8})(.{
 
 /** Text as the key of an index, whose entries have at most 2,700 bytes. */
 export const indexKeyOf = (text: string): string => storable(text.length > 320 ? `${text.slice(0, 255)} ${hashOf(text)}` : text);
+
+/** SQL: the column `source` of a new job. `getJob` finds jobs by an index on the rows that have it, which other consumers should not pay for. */
+export const sourceIfTracked = (consumer: string, source: string): string =>
+  `case when strpos(${consumer}, '.') > 0
+     and ${consumer} not in (select known.consumer from eventing.consumers known where coalesce(results_ms, 0) = 0) then ${source} end`;

@@ -64,7 +64,7 @@ export const moveLettersToJobs = async (
   const envelope = `coalesce(envelope, case when type is not null then json_build_object('envelope', json_build_object(
     'exchange', '', 'routingKey', type, 'properties', json_strip_nulls(json_build_object('messageId', event_id, 'type', type))))::text end)`;
   const earlier = `json_build_object('tries', tries, 'firstFailedAt', floor(extract(epoch from first_failed_at) * 1000), 'letterId', letter_id)`;
-  const rows = await database.query({
+  const rows = await database.query<{ id: string; tracks: number | string }>({
     text: `with moved as (
              delete from eventing.dead_letters where service = $1::text and letter_id = any ($2::text::uuid[]) returning *)
            insert into eventing.jobs (consumer, due, event_id, type, subject, body, envelope)
@@ -72,7 +72,7 @@ export const moveLettersToJobs = async (
              coalesce($4::text, event_id, ''), coalesce($5::text, type, ''), coalesce($6::text, subject, ''),
              coalesce(decode($3::text, 'base64'), body),
              coalesce(left(nullif(${envelope}, '{}'), -1) || ',', '{') || '"earlier":' || ${earlier}::text || '}'
-           from moved returning 1 as moved`,
+           from moved returning id::text as id, (to_regclass('eventing.job_results') is not null)::integer as tracks`,
     values: [
       consumer,
       `{${letterIds.join()}}`,
@@ -80,6 +80,14 @@ export const moveLettersToJobs = async (
       ...[eventId, type, subject].map((text) => text && storable(text)),
     ],
   });
+  // `getJob` finds a job by its source, which only the record of its failure has. The console also works on schemas without that table.
+  if (Number(rows[0]?.tracks) === 1)
+    await database.query({
+      text: `update eventing.jobs
+             set source = (select source from eventing.job_results where event_id = jobs.event_id and consumer = jobs.consumer and state = 'failed' limit 1)
+             where id = any (array(select id from eventing.jobs where id = any ($1::text::uuid[]) and source is null for update skip locked))`,
+      values: [`{${rows.map(({ id }) => id).join()}}`],
+    });
   return rows.length;
 };
 

@@ -2,7 +2,7 @@ import { inChunks } from '../core/collections.js';
 import type { Queryable } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import type { Message, Postponement } from '../core/ports.js';
-import { after, storable } from '../postgres/sql.js';
+import { after, sourceIfTracked, storable } from '../postgres/sql.js';
 import { base64Of, envelopeOf, errorTextOf, readMessage, stateOf } from './stored-messages.js';
 import { type QueueTable, usualClaimMs } from './table.js';
 
@@ -19,7 +19,7 @@ export const eventsTable: QueueTable = {
 
 export interface PostponedMessage {
   readonly message: Message;
-  readonly event: Pick<CloudEvent, 'id' | 'type' | 'subject'>;
+  readonly event: Pick<CloudEvent, 'id' | 'type' | 'subject'> & { readonly source?: string };
   readonly postponement: Postponement;
   /** Present when it waits for a retry. */
   readonly error?: string;
@@ -30,12 +30,13 @@ export const storePostponed = async (database: Queryable, consumer: string, all:
   for (const chunk of inChunks(all, ({ message }) => message.body.length)) {
     // A microsecond for each row keeps their order.
     await database.query({
-      text: `insert into eventing.jobs (consumer, due, rounds, first_failed_at, postponed, error, event_id, type, subject, body, envelope)
+      text: `insert into eventing.jobs (consumer, due, rounds, first_failed_at, postponed, error, event_id, type, subject, body, envelope, source)
              select $1::text, ${after('ms')} + place * interval '1 microsecond', rounds, to_timestamp(failed / 1000), postponed, error,
-               id, type, subject, decode(body, 'base64'), envelope
+               id, type, subject, decode(body, 'base64'), envelope, ${sourceIfTracked('$1::text', 'source')}
              from rows from (json_to_recordset($2::text::json)
-                 as (ms float8, rounds integer, failed float8, postponed text, error text, id text, type text, subject text, body text, envelope text))
-               with ordinality job (ms, rounds, failed, postponed, error, id, type, subject, body, envelope, place)`,
+                 as (ms float8, rounds integer, failed float8, postponed text, error text, id text, type text, subject text, body text, envelope text,
+                   source text))
+               with ordinality job (ms, rounds, failed, postponed, error, id, type, subject, body, envelope, source, place)`,
       values: [consumer, JSON.stringify(chunk.map(rowOf))],
     });
   }
@@ -52,6 +53,7 @@ const rowOf = ({ message, event, postponement, error }: PostponedMessage): objec
     postponed: stateOf({ postponed: postponement.postponed, attempts: message.attempts }),
     error: error && errorTextOf(error),
     id: storable(event.id),
+    source: event.source && storable(event.source),
     type: storable(event.type),
     subject: storable(event.subject),
     body: base64Of(message.body),

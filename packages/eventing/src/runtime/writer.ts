@@ -50,7 +50,8 @@ export class Writer<Tx> {
       const metadata = { ...usual, correlationid: correlationId, ...(extensions && { extensions }) };
       return { id: eventId, type, subject, time, data, metadata };
     });
-    const transactionId = await appendToOutbox(database, tx, service, rows).catch(explainMissingSchema);
+    const mayRepeatIds = checked.some(({ eventId }) => eventId !== undefined);
+    const transactionId = await appendToOutbox(database, tx, service, rows, mayRepeatIds).catch(explainMissingSchema);
     this.notifyAfter(tx, { events: rows.map(({ id }) => ({ id })), nextTimer: Infinity, transactionId });
   }
 

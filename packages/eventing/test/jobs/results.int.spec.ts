@@ -5,12 +5,18 @@ import { type CloudEvent, type ConsumerOptions, type JobContext, PermanentError,
 import { moveLettersToJobs } from '../../src/queue/dead-letters.js';
 import { countOf, gate, Services, transports, writeEffect } from '../support/services.js';
 import { until } from '../support/test-log.js';
-import { publish, type Shop, withServices } from './support.js';
+import { publish, type Shop, untilOneWaits, withServices } from './support.js';
 
-type Commit = () => Promise<unknown>;
+/** Writes the job's effect in its transaction, after `before`. */
+type Commit = (before?: (tx: pg.PoolClient) => Promise<unknown>) => Promise<unknown>;
 type Handler = (commit: Commit, context: JobContext) => unknown;
 
 const hour = 3_600_000;
+
+const write = async (event: CloudEvent, tx: pg.PoolClient, before: Parameters<Commit>[0]): Promise<void> => {
+  await before?.(tx);
+  await writeEffect(event, tx);
+};
 
 describe('A tracked job', () => {
   const consumers: Record<string, ConsumerOptions> = { plain: {}, detached: { transaction: false }, ordered: { ordered: true } };
@@ -32,12 +38,12 @@ describe('A tracked job', () => {
           worker
             .consumer(consumer, { ...all, transaction: false })
             .on('thing.made', (event, context) =>
-              handle(event, () => context.transaction((tx) => writeEffect(event, tx)), context),
+              handle(event, (before) => context.transaction((tx) => write(event, tx, before)), context),
             );
         else
           worker
             .consumer(consumer, { ...all, transaction: true })
-            .on('thing.made', (event, tx, context) => handle(event, () => writeEffect(event, tx), context));
+            .on('thing.made', (event, tx, context) => handle(event, (before) => write(event, tx, before), context));
         await worker.start();
       });
       after(() => services.close());
@@ -52,7 +58,7 @@ describe('A tracked job', () => {
         expect(await job('a', 20)).to.equal(undefined);
         const ending = job('a', hour);
         await worker.pause(consumer);
-        await add('a', (commit) => end.opened.then(commit).then(() => ({ pages: 12, name: 'a\0' })));
+        await add('a', (commit) => end.opened.then(() => commit()).then(() => ({ pages: 12, name: 'a\0' })));
         await until(async () => (await job('a')) !== undefined);
         expect(await job('a')).to.deep.equal({ state: 'waiting', attempt: 0, error: null, result: null });
         await worker.resume(consumer);
@@ -78,6 +84,49 @@ describe('A tracked job', () => {
         await add('failing', () => Promise.reject(new PermanentError('corrupt file')));
         expect(await job('failing', hour)).to.deep.equal({ state: 'failed', attempt: 1, error: 'corrupt file', result: null });
         expect(await cancel('failing')).to.equal(false);
+      });
+
+      it('gives way to a request that cancels it and then changes a row of its handler', async () => {
+        // The handler ends either before or after PostgreSQL has first looked for a deadlock.
+        for (const seconds of [0, 1.2]) {
+          const [eventId, started, end] = [`shared${seconds}`, gate(), gate()];
+          const change = (tx: pg.PoolClient) => tx.query('select pg_advisory_xact_lock(7)');
+          await add(eventId, (commit) =>
+            commit(async (tx) => {
+              await change(tx);
+              started.open();
+              await end.opened;
+              await tx.query('select pg_sleep($1)', [seconds]);
+            }),
+          );
+          await started.opened;
+          await services.database.transaction(async (tx) => {
+            expect(await web.cancelJob(tx, { consumer, eventId })).to.equal(true);
+            end.open();
+            await change(tx);
+          });
+          expect([(await job(eventId))?.state, await hasEffect(eventId)]).to.deep.equal(['cancelled', false]);
+        }
+      });
+
+      it('waits for an open cancellation, and commits if that rolls back', async () => {
+        const [started, end] = [gate(), gate()];
+        let calls = 0;
+        await add('patient', (commit) => {
+          calls += 1;
+          started.open();
+          return end.opened.then(() => commit());
+        });
+        await started.opened;
+        const cancelAndFail = async (tx: pg.PoolClient) => {
+          await web.cancelJob(tx, { consumer, eventId: 'patient' });
+          end.open();
+          await untilOneWaits(services);
+          await tx.query('select pg_sleep(0.6)');
+          throw new Error('rolled back');
+        };
+        expect(await services.database.transaction(cancelAndFail).catch(String)).to.include('rolled back');
+        expect([(await job('patient', hour))?.state, calls]).to.deep.equal(['done', 1]);
       });
 
       it('never runs if it was cancelled before it arrived', async () => {

@@ -2,7 +2,7 @@ import { nameOf, type Queryable } from '../../core/database-client.js';
 import type { CloudEvent } from '../../core/event.js';
 import type { Message } from '../../core/ports.js';
 import type { Fence } from '../../outbox/table-bus.js';
-import { type Parameter, statementOf, storable } from '../../postgres/sql.js';
+import { type Parameter, sourceIfTracked, statementOf, storable } from '../../postgres/sql.js';
 import { heldRowsOf, holdRows } from '../../queue/ordered.js';
 import { base64Of, envelopeOf } from '../../queue/stored-messages.js';
 import type { Queue } from './queues.js';
@@ -47,8 +47,9 @@ export const storeCopies = async (
     // A microsecond for each row keeps their order. `service` is the publisher, whose status shows it when nobody reads the queue.
     if (jobs.length > 0)
       steps.push(`added as (
-        insert into eventing.jobs (consumer, due, event_id, type, subject, service, body, envelope)
-        select consumer, now() + place * interval '1 microsecond', id, type, subject, service, decode(body, 'base64'), envelope
+        insert into eventing.jobs (consumer, due, event_id, type, subject, service, body, envelope, source)
+        select consumer, now() + place * interval '1 microsecond', id, type, subject, service, decode(body, 'base64'), envelope,
+          ${sourceIfTracked('consumer', `'/' || service`)}
         from rows from (json_to_recordset(${parameter(JSON.stringify(jobs))}::text::json)
             as (consumers text[], id text, type text, subject text, service text, body text, envelope text))
           with ordinality job (consumers, id, type, subject, service, body, envelope, place), unnest(consumers) consumer
