@@ -76,6 +76,7 @@ const readJourney = async (flow: Flow, { databases, letterStores, inboxMs }: Sou
 
   const reachable = databases.filter(({ service }) => parts.has(service));
   const handled = (await Promise.all(reachable.map((each) => readHandled(each, events)))).flat();
+  const running = (await Promise.all(reachable.map((each) => readRunning(each, events)))).flat();
   const eventIds = events.map(({ id }) => id);
   const audit = (await Promise.all(reachable.map(async (each) => withErrors(each, await each.auditOf(eventIds))))).flat();
   const deliveryOf = (event: StoredEvent, service: string): Delivery => {
@@ -89,6 +90,8 @@ const readJourney = async (flow: Flow, { databases, letterStores, inboxMs }: Sou
     const part = parts.get(serviceOf(service));
     const letter = part?.deadLetters.find((each) => each.service === service && each.eventId === event.id);
     if (letter) return { ...none, status: 'dead', tries: letter.tries, deadLetterId: letter.id };
+    if (running.some(({ consumer, id }) => consumer === service && id === event.id))
+      return { ...none, status: 'waiting', running: true };
     if (!part?.hasAllLetters) return { ...none, status: 'unknown' };
     if (isDiscarded(event.id, service, audit)) return { ...none, status: 'discarded' };
     const isForgotten = !application.remembersAll(service) && Date.parse(event.time) < Date.now() - inboxMs;
@@ -156,6 +159,34 @@ export const readHandled = async (
            where (source, id) in (select * from unnest($1::text[], $2::text[])) and ${isOfService('$3')}`,
     values: [events.map(({ source }) => source), events.map(({ id }) => id), database.service],
   });
+
+/**
+ * The events that an instance has claimed from a queue in PostgreSQL. No index finds every job by its event, so it looks where claimed jobs are: among
+ * the oldest of each consumer, and among those that have their group's turn.
+ */
+const readRunning = async (
+  database: ServiceDatabase,
+  events: readonly Pick<StoredEvent, 'source' | 'id' | 'subject'>[],
+): Promise<readonly Pick<Handled, 'consumer' | 'id'>[]> => {
+  const columns = await database.columnsOf('eventing.jobs');
+  if (!columns.includes('turn')) return [];
+  return database.query({
+    text: `select consumer, event_id as id from eventing.consumers, lateral (
+             (select event_id, claimed_until from eventing.jobs where consumer = consumers.consumer and key is null order by due, id limit 1000)
+             union all
+             (select event_id, claimed_until from eventing.jobs where consumer = consumers.consumer and turn is not null limit 1000)
+             union all
+             select event_id, due from eventing.held_subjects join eventing.held_events on subject_id = id and position = head
+             where consumer = consumers.consumer and (source, subject) in (select * from unnest($3::text[], $4::text[])) and claim is not null) job
+           where service = $1 and event_id = any($2) and claimed_until > now()`,
+    values: [
+      database.service,
+      events.map(({ id }) => id),
+      events.map(({ source }) => source),
+      events.map(({ subject }) => subject),
+    ],
+  });
+};
 
 /** A service can store events of other services too. Keeps the copy of the service that published the event. */
 const uniqueEvents = (parts: ReadonlyMap<string, Part>): readonly StoredEvent[] => {

@@ -1,5 +1,5 @@
 import type { SystemProblem } from '@ordermill/contracts';
-import { countHeld, readRelayProblems } from '@ordermill/eventing/internal';
+import { countHeld, isRateLimited, readRelayProblems } from '@ordermill/eventing/internal';
 import { type ServiceDatabase, withoutTable } from './service-database.js';
 import { unknownService } from './unknown-service.js';
 
@@ -16,6 +16,7 @@ export const readProblems = async (
     ...(await problemsOfConsumers(database, namespace)),
     ...(hasBroker ? [] : await hiddenBroker(database)),
     ...(await pausedConsumers(database)),
+    ...(await lateTimers(database)),
     ...(await unroutedEvents(database)),
     ...(await unknownService(database)),
   ];
@@ -54,6 +55,24 @@ const pausedConsumers = async (database: ServiceDatabase): Promise<readonly Syst
     severity: 'warning',
     message: `Its events, timers and schedules are waiting, because it is paused until ${until ? `${until.toISOString().slice(0, 19).replace('T', ' ')} UTC` : 'it is resumed'}.`,
   }));
+
+/** As in `status()` of the service. A pause or a rate limit makes timers wait on purpose. */
+const lateTimers = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
+  const { service } = database;
+  const rows = await database.queryOptional<{ type: string; seconds: number }>({
+    text: `select type, extract(epoch from now() - due)::int as seconds from eventing.timers
+           where service = $1 and due < now() - interval '1 minute' and (claimed_until is null or claimed_until < now()) order by due limit 1`,
+    values: [service],
+  });
+  if (rows.length === 0 || (await database.pauses()).some(({ consumer }) => consumer === service)) return [];
+  if (await isRateLimited(database, service).catch(() => false)) return [];
+  return rows.map(({ type, seconds }) => ({
+    service,
+    code: 'timers_late',
+    severity: 'error',
+    message: `A timer of the type ${type} has been due for ${counted(seconds, 'second')}. Check that an instance is running and has a handler for it.`,
+  }));
+};
 
 /** Only a warning: a service may publish types that no other service needs. */
 const unroutedEvents = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {

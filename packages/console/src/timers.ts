@@ -8,21 +8,25 @@ export type Timer = Dated<TimerResponse, 'due'>;
 export type FiredTimer = Dated<FiredTimerResponse, 'firedAt'>;
 
 type Row<Item> = Omit<Item, 'consumer'> & { readonly consumer: string };
+type TimerRow = Row<Omit<Timer, 'cron'>> & { readonly cron: Timer['cron'] | null };
 
 // A Date has milliseconds, so pages are cut at milliseconds too.
 const due = `date_trunc('milliseconds', least(due, timestamptz '9999-12-31T23:59:59.999Z'))`;
-const columns = `key, service, consumer, type, subject, ${due} as due, rounds as failures, error`;
-export const hasFailed = '(rounds > 0 or not isfinite(due))';
+const columns = `key, service, consumer, type, subject, ${due} as due, rounds as failures, error, cron`;
+/** A timer whose type has no handler is retried without counting, so only its error tells. */
+export const hasFailed = '(rounds > 0 or error is not null or not isfinite(due))';
 /** Two services can have a timer with the same key. */
 export const timerName = ({ key, service }: Pick<Timer, 'key' | 'service'>): string => `${key} ${service}`;
 const nameColumn = `(key || ' ' || service) collate "C"`;
 
 const common = 'key, service, type, subject, due, rounds, error';
+const plainColumns = `service as consumer, ${common}, null::json as cron`;
+const namedColumns = `consumer, ${common}, case when strpos(envelope, '"repeat":{') > 0 then envelope::json #> '{envelope,repeat}' end as cron`;
 
 /** SQL: the timers of the service $1. */
 const timersIn = async (database: ServiceDatabase): Promise<string> => {
-  const named = `union all select consumer, ${common} from eventing.jobs where key is not null and service = $1`;
-  return `(select service as consumer, ${common} from eventing.timers where service = $1 ${(await database.hasJobs()) ? named : ''}) timer`;
+  const named = `union all select ${namedColumns} from eventing.jobs where key is not null and service = $1`;
+  return `(select ${plainColumns} from eventing.timers where service = $1 ${(await database.hasJobs()) ? named : ''}) timer`;
 };
 
 /**
@@ -32,10 +36,8 @@ const timersIn = async (database: ServiceDatabase): Promise<string> => {
 const firstTimersIn = async (database: ServiceDatabase, condition: string): Promise<string> => {
   const hasJobs = await database.hasJobs();
   const ofEachConsumer = (narrow: (query: string) => string): string => {
-    const plain = narrow(`select service as consumer, ${common} from eventing.timers where service = $1 and ${condition}`);
-    const named = narrow(
-      `select consumer, ${common} from eventing.jobs where key is not null and consumer = name and ${condition}`,
-    );
+    const plain = narrow(`select ${plainColumns} from eventing.timers where service = $1 and ${condition}`);
+    const named = narrow(`select ${namedColumns} from eventing.jobs where key is not null and consumer = name and ${condition}`);
     const allNamed = `select job.* from (${consumersWithTimers}) consumers (name), lateral (${named}) job where split_part(name, '.', 1) = $1`;
     return `((${plain}) ${hasJobs ? `union all ${allNamed}` : ''}) timer`;
   };
@@ -54,6 +56,8 @@ const withoutDefault = <Item extends { readonly service: string }>({
   ...(consumer !== timer.service && { consumer }),
 });
 
+const toTimer = ({ cron, ...row }: TimerRow): Timer => ({ ...withoutDefault(row), ...(cron && { cron }) });
+
 /** The next timers after a place, at most `limit`. `failing`: only those that failed. */
 export const readTimers = async (
   database: ServiceDatabase,
@@ -66,11 +70,11 @@ export const readTimers = async (
   const timers = failing
     ? `${await timersIn(database)} where ${hasFailed} and ${isAfter}`
     : await firstTimersIn(database, isAfter);
-  const rows = await database.query<Row<Timer>>({
+  const rows = await database.query<TimerRow>({
     text: `select ${columns} from ${timers} order by ${due}, ${nameColumn} limit $2`,
     values: [database.service, limit, ...(after ? [after.time, after.key] : [])],
   });
-  return rows.map(withoutDefault);
+  return rows.map(toTimer);
 };
 
 export const readTimersOf = (database: ServiceDatabase, subjects: readonly string[]): Promise<Timer[]> =>
@@ -80,11 +84,11 @@ export const findTimer = async (database: ServiceDatabase, key: string): Promise
   (await readWhere(database, 'key', [key]))[0];
 
 const readWhere = async (database: ServiceDatabase, column: 'subject' | 'key', values: readonly string[]): Promise<Timer[]> => {
-  const rows = await database.query<Row<Timer>>({
+  const rows = await database.query<TimerRow>({
     text: `select ${columns} from ${await timersIn(database)} where ${column} = any($2) order by ${due}, key collate "C" limit 100`,
     values: [database.service, values],
   });
-  return rows.map(withoutDefault);
+  return rows.map(toTimer);
 };
 
 export const readTimerTotals = async (database: ServiceDatabase): Promise<Dated<TimerTotals, 'nextDue'>> => {

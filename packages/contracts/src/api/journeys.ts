@@ -14,6 +14,10 @@ export const deliveryStatus = z.enum(['handled', 'waiting', 'dead', 'discarded',
 export const delivery = z.object({
   service,
   status: deliveryStatus,
+  running: z
+    .boolean()
+    .optional()
+    .meta({ description: 'True when it is `waiting`, but an instance has claimed it from a queue in PostgreSQL.' }),
   handledAt: timestamp.nullable(),
   latencyMs: z.int().nullable().meta({ description: 'Milliseconds from the event to its handling.' }),
   tries: z.int().nullable().meta({ description: 'Attempts, the successful one included. A redrive starts again at 1.' }),

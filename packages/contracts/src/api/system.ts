@@ -47,6 +47,10 @@ export const timerResponse = z.object({
   failures: z.int(),
   error: z.string().nullable(),
   consumer: textLike('shipping.labels').optional().meta({ description: 'SERVICE.NAME, for a timer of a named consumer.' }),
+  cron: z
+    .object({ pattern: textLike('0 8 * * 1'), timeZone: textLike('Europe/Berlin') })
+    .optional()
+    .meta({ description: 'Present when the timer repeats.' }),
   protected: z.boolean().optional().meta({ description: 'True when it cannot be cancelled, or run before its time.' }),
 });
 export const timerTotals = z.object({

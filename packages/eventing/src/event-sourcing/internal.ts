@@ -51,3 +51,4 @@ export type { SagaCount, SagaDetails, SagaFilter, StoredSaga } from '../sagas/st
 export { planReplay } from '../replays/replay.js';
 export { cancelReplay, findReplay, listReplays, type Replay, storeReplay } from '../replays/replay-rows.js';
 export { cancelJobIn, readJob } from '../jobs/results.js';
+export { isRateLimited } from '../postgres/rates.js';

@@ -71,7 +71,8 @@ const journeyLines = (journey: JourneyResponse, withData: boolean): readonly str
 };
 
 /** `payment 12 ms`, `payment 1,012 ms (2 tries)`, `payment dead letter (5 tries)`, `payment waiting` */
-const deliveryText = ({ service, status, latencyMs, tries }: DeliveryResponse): string => {
+const deliveryText = ({ service, status, running, latencyMs, tries }: DeliveryResponse): string => {
+  if (running) return `${service} running`;
   const outcome =
     status === 'handled' && latencyMs !== null ? `${numberText(latencyMs)} ms` : status === 'dead' ? 'dead letter' : status;
   return `${service} ${outcome}${tries !== null && tries > 1 ? ` (${tries} tries)` : ''}`;

@@ -56,8 +56,8 @@ const listTimers = async (session: Session, { service, failing, limit }: ListOpt
 export const timerTable = (timers: readonly TimerResponse[]): readonly string[] =>
   tableOf(
     ['DUE', 'CONSUMER', 'TYPE', 'KEY', 'FAILURES', 'ERROR'],
-    timers.map(({ due, service, consumer = service, type, key, failures, error }) => [
-      dueText(due),
+    timers.map(({ due, service, consumer = service, type, key, failures, error, cron }) => [
+      cron ? `${dueText(due)}, repeats ${cron.pattern} (${cron.timeZone})` : dueText(due),
       consumer,
       type,
       key,

@@ -211,7 +211,7 @@ const Deliveries = ({ event: { type, internal, deliveries } }: { readonly event:
     </Group>
   );
 
-const deliveryBadge = ({ service, status, latencyMs, tries }: DeliveryResponse): Badge => {
+const deliveryBadge = ({ service, status, running, latencyMs, tries }: DeliveryResponse): Badge => {
   const name = serviceTitle(service);
   const attempts = tries !== null && tries > 1 ? `, ${tries} attempts` : '';
   switch (status) {
@@ -223,7 +223,7 @@ const deliveryBadge = ({ service, status, latencyMs, tries }: DeliveryResponse):
     case 'dead':
       return { text: `${name}: dead letter${attempts}`, tone: 'bad' };
     case 'waiting':
-      return { text: `${name}: waiting`, tone: 'active' };
+      return { text: `${name}: ${running ? 'running' : 'waiting'}`, tone: 'active' };
     case 'discarded':
       return { text: `${name}: discarded`, tone: 'neutral' };
     case 'forgotten':

@@ -101,6 +101,7 @@ const fromApi = ({ service, code, severity, message, orderId }: SystemProblem, {
     subjects_held: { title: `The ${name} holds back events`, to: '/ops/consumers', act: 'Open held subjects' },
     consumer_paused: { title: `The ${name} is paused`, to: '/ops/consumers', act: 'Open consumers' },
     events_unrouted: { title: `Events of the ${name} reached no queue`, to: '/ops/activity', act: 'Open activity' },
+    timers_late: { title: `A timer of the ${name} is late`, to: '/ops/timers', act: 'Open timers' },
     service_unknown: { title: `The ${name} is not in its database` },
     refund_stopped: { title: 'A refund has stopped' },
     dispute_open: { title: 'A payment is disputed' },

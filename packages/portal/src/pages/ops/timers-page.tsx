@@ -98,7 +98,14 @@ const Timers = ({ timers, onChoose }: TimersProps) => (
               <Table.Td>
                 <Subject value={timer.subject} />
               </Table.Td>
-              <Table.Td>{isNeverDue(timer.due) ? 'Never' : <RelativeTime value={timer.due} />}</Table.Td>
+              <Table.Td>
+                {isNeverDue(timer.due) ? 'Never' : <RelativeTime value={timer.due} />}
+                {timer.cron && (
+                  <Text size="sm" c="dimmed">
+                    Repeats: {timer.cron.pattern} ({timer.cron.timeZone})
+                  </Text>
+                )}
+              </Table.Td>
               <Table.Td>
                 <StatusBadge badge={timerBadge(timer, Date.now())} />
               </Table.Td>
@@ -157,5 +164,6 @@ const graceMs = 5_000;
 const timerBadge = (timer: TimerResponse, now: number): Badge => {
   if (isNeverDue(timer.due)) return { text: 'Stopped', tone: 'bad' };
   if (timer.failures > 0) return { text: `Failed ${counted(timer.failures, 'time')}`, tone: 'bad' };
+  if (timer.error !== null) return { text: 'Failed', tone: 'bad' };
   return Date.parse(timer.due) < now - graceMs ? { text: 'Late', tone: 'waiting' } : { text: 'Waiting', tone: 'neutral' };
 };
