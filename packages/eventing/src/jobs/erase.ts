@@ -63,7 +63,7 @@ const targetsOf = (service: string): readonly (Target | 'ordered')[] => [
     scope: 'stream is null',
     hasSubjectIndex: true,
     hasExtensions: (extensions) => `metadata -> 'extensions' @> ${extensions}`,
-    release: `eventing.release_logged_event(service, metadata ->> 'source', id, type, ${publishedEvents(service, 0).condition})`,
+    release: `eventing.release_logged_event(service, metadata ->> 'source', id, type, subject, ${publishedEvents(service, 0).condition})`,
   },
   {
     table: 'timers',

@@ -57,6 +57,26 @@ describe('erase, while work continues,', () => {
       }, transport),
     );
 
+  it(
+    'lets a running saga receive the event that ends it',
+    withServices(async (services) => {
+      const shop = services.open();
+      const saga = shop
+        .saga('saga', { steps: ['waiting'] })
+        .start('thing.made', (_, begin) => begin('waiting'))
+        .on('waiting', 'thing.ended', (_, running) => running.done());
+      await shop.start();
+      await services.publish(shop, ['a']);
+      await shop.idle();
+      await shop.stop();
+      await services.publish(shop, ['a'], 'thing.ended');
+      await shop.erase({ subject: 'a' });
+      await shop.start();
+      await shop.idle();
+      expect(await saga.get('a')).to.include({ step: 'done' });
+    }),
+  );
+
   for (const next of ['an event', 'a timer'])
     it(
       `counts ${next} that a handler stores behind the sweep`,

@@ -20,9 +20,9 @@ begin
 end $$;
 
 -- Keeps a service's own consumers from handling an event of its log. Returns whether the row may be deleted. Once the event is published, the
--- consumers whose queue is in this database are left out, because their copies are deleted.
-create or replace function eventing.release_logged_event(of_service text, of_source text, of_id text, of_type text, is_published boolean)
-returns boolean
+-- consumers whose queue is in this database are left out, because their copies are deleted. A running saga may need the event to end.
+create or replace function eventing.release_logged_event(
+  of_service text, of_source text, of_id text, of_type text, of_subject text, is_published boolean) returns boolean
 language plpgsql as $$
 declare
   is_running boolean;
@@ -31,6 +31,8 @@ begin
   from eventing.consumers
   where service = of_service and exchange is null
     and not (is_published and exists (select from eventing.queues where consumer = consumers.consumer and not has_broker))
+    and not exists (
+      select from eventing.sagas where consumer = consumers.consumer and subject = of_subject and started_at is not null and ended_at is null)
     and eventing.matches_patterns(patterns, of_type);
   return is_published and is_running is not true;
 end $$;
