@@ -106,7 +106,15 @@ export class PgSession {
   /** Rejects unless COMMIT would commit, for a client that does not notice. A handler's own COMMIT has committed the record of its event too. */
   async checkCommittable(run: (statement: Statement) => Promise<unknown>): Promise<void> {
     this.checkNotRolledBack();
-    if (this.status !== 'I') await run({ text: lastStatement }).catch(this.throwFailure).catch(throwUncommitted);
+    if (await this.needsLastStatement()) await run({ text: lastStatement }).catch(this.throwFailure).catch(throwUncommitted);
+  }
+
+  /** Whether only a statement can tell if COMMIT would commit. It is known if every statement was answered and none has failed. */
+  async needsLastStatement(): Promise<boolean> {
+    // A statement that the handler has not awaited needs some microtasks to reach the connection.
+    await new Promise((resolve) => process.nextTick(resolve));
+    if (this.status === 'I') return false;
+    return this.status !== 'T' || !this.isAnswered || this.lost !== undefined;
   }
 
   /** For clients other than `pg`. Throws if COMMIT rolled back because a statement had failed just before it. */
@@ -125,13 +133,15 @@ export class PgSession {
     let failure: { readonly error: unknown } | undefined;
     try {
       this.expectAnswer(longestStatementMs);
-      return await transaction((tx) => {
+      const result = await transaction((tx) => {
         this.answered();
         return work(tx).catch((error: unknown) => {
           failure = { error };
           throw error;
         });
       });
+      this.checkCommitted();
+      return result;
     } catch (error) {
       const cause = failure ? failure.error : error;
       await this.recover(cause);

@@ -72,7 +72,7 @@ class Transaction {
       if (this.isRejected) throw endedByHandler();
       session.checkNotRolledBack();
       // A handler's own COMMIT has committed the record of its event too.
-      if (session.status !== 'I') await this.query(lastStatement).catch(throwUncommitted);
+      if (await session.needsLastStatement()) await this.query(lastStatement).catch(throwUncommitted);
       await this.end(() => runner.commitTransaction());
       session.checkCommitted();
       return result;

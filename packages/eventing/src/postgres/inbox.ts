@@ -3,7 +3,6 @@ import {
   DatabaseUnavailable,
   isLocked,
   lockTimeout,
-  nameOf,
   type Queryable,
   readCommitted,
   sqlStateOf,
@@ -43,15 +42,8 @@ export class TransactionInbox<Tx> {
     return this.transactions.run(attempt, async (steps) => {
       // Timers need READ COMMITTED, because renewing the claim changes the timer's row while its handler runs.
       if (events[0]?.source === timerSource) await steps.query(readCommitted);
-      const added = await steps
-        .query<Added>(
-          this.insert(
-            events.map((event) => recordOf(event, numberOf(event))),
-            attempt,
-            this.lastStepOf !== undefined,
-          ),
-        )
-        .catch(explainLock);
+      const records = events.map((event) => recordOf(event, numberOf(event)));
+      const added = await steps.query<Added>(this.insert(records, attempt, this.lastStepOf !== undefined)).catch(explainLock);
       if (!added[0]) return undefined;
       const fresh = added.length === events.length ? events : firstWithKeys(events, added);
       await work(fresh, steps);
@@ -124,10 +116,18 @@ export class TransactionInbox<Tx> {
   );
 
   private insert(records: readonly InboxRecord[], attempt?: Attempt, skipsCancelled = false): Statement {
-    const wanted = skipsCancelled ? 'eventing.without_cancelled_jobs($1::text, $3::text::json)' : '$3::text::json';
-    const text = `select added_source as source, added_id as id, current_setting('role') as role, pg_current_xact_id()::text as xid${limitsOf(attempt?.options.timeoutMs)}
-             from eventing.add_to_inbox($1::text, $2::text, ${wanted})`;
-    return { name: nameOf('add-to-inbox', text), text, values: [this.consumer, this.instanceId(), JSON.stringify(records)] };
+    const { consumer } = this;
+    const timeoutMs = attempt?.options.timeoutMs;
+    const limitMs = timeoutMs === undefined ? null : `${timeoutMs + 5_000}`;
+    const [first, second] = records;
+    if (first && !second) {
+      const { source, id, time, tries } = first;
+      const values = [limitMs, consumer, this.instanceId(), source, id, time, tries, `${skipsCancelled}`];
+      return { name: 'add-event-to-inbox', text: addEvent, values };
+    }
+    const values = [limitMs, consumer, this.instanceId(), JSON.stringify(records)];
+    if (skipsCancelled) return { name: 'add-jobs-to-inbox', text: addJobs, values };
+    return { name: 'add-to-inbox', text: addEvents, values };
   }
 }
 
@@ -137,21 +137,28 @@ const explainLock = (cause: unknown): never => {
 };
 
 /**
- * SQL: after `timeoutMs`, the library ends the transaction. Where it cannot, because the pool is full or the instance is cut off, PostgreSQL does so
- * a little later, and frees its locks. Limits that the service has set stay.
+ * SQL: the role and the id of the transaction, and its time limit in $1. After `timeoutMs`, the library ends the transaction. Where it cannot, because
+ * the pool is full or the instance is cut off, PostgreSQL does so a little later, and frees its locks. Limits that the service has set stay.
  */
-const limitsOf = (timeoutMs: number | undefined): string => {
-  if (timeoutMs === undefined) return '';
-  const limit = (name: string): string =>
-    `case when current_setting('${name}') = '0' then set_config('${name}', '${timeoutMs + 5_000}', true) end`;
-  return `, concat(${limit('statement_timeout')}, ${limit('idle_in_transaction_session_timeout')}) as limits`;
-};
+const transactionColumns = `current_setting('role') as role, pg_current_xact_id()::text as xid, concat(
+  case when $1::text is not null and current_setting('statement_timeout') = '0' then set_config('statement_timeout', $1::text, true) end,
+  case when $1::text is not null and current_setting('idle_in_transaction_session_timeout') = '0'
+    then set_config('idle_in_transaction_session_timeout', $1::text, true) end) as limits`;
+
+// Each of these statements returns a row for each record that it has added.
+const addEvent = `select ${transactionColumns}
+  where eventing.add_event_to_inbox($2::text, $3::text, $4::text, $5::text, $6::text::float8, $7::integer, $8::text::boolean)`;
+const addEvents = `select added_source as source, added_id as id, ${transactionColumns}
+  from eventing.add_to_inbox($2::text, $3::text, $4::text::json)`;
+const addJobs = `select added_source as source, added_id as id, ${transactionColumns}
+  from eventing.add_to_inbox($2::text, $3::text, eventing.without_cancelled_jobs($2::text, $4::text::json))`;
 
 /** Rejects unless the database accepts changes of the inbox from this process. Changes nothing. */
 export const probeInbox = (database: Queryable): Promise<unknown> =>
   database.query({ text: `insert into eventing.inbox (service, source, id) select '', '', '' where false` });
 
 type Key = Pick<CloudEvent, 'source' | 'id'>;
+/** The key is missing if the statement had only one record. */
 type Added = Key & { readonly role: string };
 
 interface InboxRecord extends Key {

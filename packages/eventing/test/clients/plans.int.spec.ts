@@ -68,7 +68,7 @@ describe('The plans that fromPg keeps', () => {
       const shop = services.open({ database: fromPg(pool), maxTransactions: 4 });
       const seen: { pid: number; name: string }[][] = [];
       shop.on('thing.made', async (event, tx) => {
-        const text = `select pg_backend_pid() as pid, name from pg_prepared_statements where statement ~ '^/[*].*add_to_inbox'`;
+        const text = `select pg_backend_pid() as pid, name from pg_prepared_statements where statement ~ '^/[*].*add_event_to_inbox'`;
         seen.push((await tx.query<{ pid: number; name: string }>(text)).rows);
         await writeEffect(event, tx);
       });

@@ -127,7 +127,7 @@ describe('A service that waits', () => {
   it('goes on when one database connection goes silent, and hands over the event of a handler that hangs in stop()', async function () {
     const statements = [
       'eventing.event_log',
-      'eventing.add_to_inbox',
+      'eventing.add_event_to_inbox',
       'begin\0',
       'commit\0',
       'eventing claims',
