@@ -88,9 +88,9 @@ export class PgPlans {
     const steps = [...before, ...(isCheckDue ? [readBackend] : []), statement];
     const shown = before.includes(beginStatement) ? beginStatement : statement;
     const used = new Map<Plan, string>();
-    let isWritten = false;
+    const progress = { isWritten: false };
     const write = (connection: Connection): void => {
-      isWritten = true;
+      progress.isWritten = true;
       for (const step of steps) {
         const name = this.parse(connection, step, used);
         connection.bind({ statement: name, values: (step.values ?? []).map((value) => value?.toString() ?? null) }, true);
@@ -105,14 +105,14 @@ export class PgPlans {
     } catch (error) {
       // The cause of an error may be a plan that is gone, although no command of this connection said so.
       for (const plan of used.keys()) plan.text = undefined;
-      if (isWritten) throw error;
+      if (progress.isWritten) throw error;
       this.isBypassed = true;
       // A wrapper that expects a text fails in this way, before it has sent anything.
       if (!(error instanceof TypeError)) throw error;
       results = [await client.query(shown.text, shown.values as unknown[])];
     }
     for (const [plan, text] of used) plan.text = text;
-    if (!isWritten) {
+    if (!progress.isWritten) {
       this.isBypassed = true;
       if (shown !== statement) results = [await client.query(statement.text, statement.values as unknown[])];
     } else if (isCheckDue) {

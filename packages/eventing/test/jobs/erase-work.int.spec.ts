@@ -28,7 +28,8 @@ describe('erase, while work continues,', () => {
           return end.opened;
         };
         const consumer = options && 'work';
-        if (options && 'transaction' in options)
+        const isDetached = options !== undefined && 'transaction' in options;
+        if (isDetached)
           shop
             .consumer('work', { ...settings, transaction: false })
             .on('thing.made', (event, { transaction }) => begin(event).then(() => transaction((tx) => writeEffect(event, tx))));
@@ -46,7 +47,7 @@ describe('erase, while work continues,', () => {
         await until(() => calls.length === 1);
         const { remaining } = await shop.erase(filter);
         // A handler without a transaction leaves no trace in the database, unless its queue is there.
-        if (transport === 'on PostgreSQL' || !(options && 'transaction' in options)) expect(remaining).to.be.above(0);
+        if (transport === 'on PostgreSQL' || !isDetached) expect(remaining).to.be.above(0);
         end.open();
         expect([await services.effects(2), calls]).to.deep.equal([
           ['ann0', 'bob'],
