@@ -47,9 +47,10 @@ import {
   jobKeyOf,
   type JobQuery,
   type JobStatus,
+  type JobStatusOf,
   notTracked,
 } from './jobs/results.js';
-import { waitForJob } from './jobs/waiting.js';
+import { readJob } from './jobs/waiting.js';
 import type { ServiceLog, Written } from './outbox/log.js';
 import { pauseConsumer, type PauseOptions, resumeConsumer } from './postgres/pauses.js';
 import { explainMissingSchema } from './postgres/schema.js';
@@ -242,17 +243,18 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
   /**
    * Reads the state and the result of a job of a consumer with `trackJobs`. Resolves with undefined until the job has reached the consumer's
    * queue, and after its record has expired. With `waitMs`, it waits up to that long for the job to end. It works without `start`.
-   * `Result` is the type of what the handler returns, and is not checked.
    *
    * @example
    * const job = await eventing.getJob({ consumer: 'convert', eventId: 'document-7', waitMs: 10_000 });
    * if (job?.state === 'done') console.log(job.result);
    */
-  // oxlint-disable-next-line typescript/no-explicit-any -- the caller says what it expects
-  async getJob<Result = any>(query: JobQuery): Promise<JobStatus<Result> | undefined> {
+  getJob(query: JobQuery): Promise<JobStatus | undefined>;
+  /** `Result` is the type of what the handler returns. It is not checked. */
+  getJob<Result>(query: JobQuery): Promise<JobStatusOf<Result> | undefined>;
+  async getJob(query: JobQuery): Promise<JobStatus | undefined> {
     const key = this.trackedJob(query, true);
     const onUnknown = (): Promise<void> => this.expectConsumer(withDeadlines(this.database), key);
-    return waitForJob(this.database, key, query.waitMs ?? 0, onUnknown).catch(explainMissingSchema);
+    return readJob(this.database, key, query.waitMs, onUnknown).catch(explainMissingSchema);
   }
 
   /**

@@ -15,7 +15,7 @@ export type {
   TimerToSchedule,
 } from './consumers/new-events.js';
 export type { EraseFilter, EraseResult } from './jobs/erase.js';
-export type { JobId, JobQuery, JobStatus } from './jobs/results.js';
+export type { JobId, JobQuery, JobStatus, JobStatusOf } from './jobs/results.js';
 export type { EventingStatus } from './runtime/status.js';
 export type {
   EventOf,

@@ -50,5 +50,6 @@ export { countSagas, listSagas, readSaga, requestSagaFailure } from '../sagas/st
 export type { SagaCount, SagaDetails, SagaFilter, StoredSaga } from '../sagas/stored-sagas.js';
 export { planReplay } from '../replays/replay.js';
 export { cancelReplay, findReplay, listReplays, type Replay, storeReplay } from '../replays/replay-rows.js';
-export { cancelJobIn, readJob } from '../jobs/results.js';
+export { cancelJobIn } from '../jobs/results.js';
+export { readJob } from '../jobs/waiting.js';
 export { isRateLimited } from '../postgres/rates.js';

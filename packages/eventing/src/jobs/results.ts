@@ -24,14 +24,20 @@ export interface JobQuery extends JobId {
 }
 
 /** What `getJob` resolves with. */
-// oxlint-disable-next-line typescript/no-explicit-any -- the caller says what it expects
-export interface JobStatus<Result = any> {
+export interface JobStatus {
   /** `running` means that an instance has claimed the job, and `failed` that it became a dead letter. */
   readonly state: 'waiting' | 'running' | 'done' | 'failed' | 'cancelled';
   /** The number of the last attempt that is known to have begun, or 0 before the first. It is 0 for a cancelled job too. */
   readonly attempt: number;
   /** The message of the last error. Null if there was none, and once the job is done. */
   readonly error: string | null;
+  /** What the handler returned, as JSON keeps it. Null unless the job is done. */
+  // oxlint-disable-next-line typescript/no-explicit-any -- the caller says what it expects
+  readonly result: any;
+}
+
+/** What `getJob<Result>` resolves with. */
+export interface JobStatusOf<Result> extends JobStatus {
   /** What the handler returned, as JSON keeps it. Null unless the job is done. */
   readonly result: Result | null;
 }
@@ -157,11 +163,6 @@ export const statusOf = ({ consumer }: JobKey, { isUntracked, ended, queued }: S
 
 export const hasEnded = (status: JobStatus | undefined): boolean =>
   status !== undefined && status.state !== 'waiting' && status.state !== 'running';
-
-export const readJob = async (database: Queryable, job: JobKey): Promise<JobStatus | undefined> => {
-  const [stored] = await readJobs(database, [{ ...job, needsQueue: true }]);
-  return stored && statusOf(job, stored);
-};
 
 /** SQL: tells `record_jobs` in tracked-jobs.sql that this transaction cancels the job. Jobs share these locks, so that there are never many. */
 const markAsCancelling = `pg_advisory_xact_lock_shared(1868000011, hashtext($1::text || ' ' || $3::text) & 1023) is not null`;

@@ -78,14 +78,18 @@ export class Tracker {
     const report = (error: unknown): void => {
       if (!stopping.aborted) onError(error, { part: 'consumer', consumer });
     };
-    for (await pausedFor(pollMs, stopping); !stopping.aborted; await pausedFor(pollMs, stopping)) {
-      await this.abortCancelled().catch(report);
-      await this.removeCancelled().catch(report);
-    }
+    for (await pausedFor(pollMs, stopping); !stopping.aborted; await pausedFor(pollMs, stopping))
+      await this.followCancellations().catch(report);
     while (this.running.size > 0) {
       await this.abortCancelled().catch(report);
       await this.idle.wait(pollMs);
     }
+  }
+
+  /** Applies the cancellations that are committed now. */
+  async followCancellations(): Promise<void> {
+    await this.abortCancelled();
+    await this.removeCancelled();
   }
 
   private async abortCancelled(): Promise<void> {

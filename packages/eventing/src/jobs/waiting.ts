@@ -15,11 +15,11 @@ const runningPauses = new Map<number, Promise<unknown>>();
  * Reads a job, and polls for up to `waitMs` until it has ended. Waiting holds no connection, and continues through an outage. `onUnknown` is called
  * once if the database does not know the consumer.
  */
-export const waitForJob = async (
+export const readJob = async (
   client: Queryable,
   job: JobKey,
-  waitMs: number,
-  onUnknown: () => Promise<void>,
+  waitMs = 0,
+  onUnknown?: () => Promise<void>,
 ): Promise<JobStatus | undefined> => {
   const read = readerOf(client);
   const endsAt = performance.now() + waitMs;
@@ -28,7 +28,7 @@ export const waitForJob = async (
     const isLast = performance.now() >= endsAt;
     try {
       const stored = await read({ ...job, needsQueue: isLast });
-      if (!isChecked && !stored.isConsumerKnown) await onUnknown();
+      if (!isChecked && !stored.isConsumerKnown) await onUnknown?.();
       isChecked = true;
       const status = statusOf(job, stored);
       if (isLast || hasEnded(status)) return status;

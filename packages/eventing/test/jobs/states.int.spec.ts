@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { matchesTopic } from '../../src/core/topics.js';
 import { DatabaseUnavailable } from '../../src/core/database-client.js';
 import { type DatabaseClient, PermanentError } from '../../src/index.js';
-import { readJob } from '../../src/jobs/results.js';
+import { readJob } from '../../src/jobs/waiting.js';
 import { countOf, gate, type Services, textOf } from '../support/services.js';
 import { until } from '../support/test-log.js';
 import { numbered, publish, type Shop, withServices } from './support.js';
