@@ -12,8 +12,11 @@ const anything = TypeFlags.Any | TypeFlags.Unknown;
 // A generic type can expand for ever.
 const deepest = 24;
 
-/** Members that may change, by the name of their class. `Timers` inherits these internals by accident, and they were never documented. */
-const exemptMembers: ReadonlyMap<string | undefined, readonly string[]> = new Map([['Timers', ['store', 'options.table']]]);
+/** Members that may change, by the name of their class. They expose the fragments of the queue's SQL by accident, and were never documented. */
+const exemptMembers: ReadonlyMap<string | undefined, readonly string[]> = new Map([
+  ['Timers', ['store', 'options.table', 'options.createStore', 'options.condition']],
+  ['Runtime', ['queueTables']],
+]);
 
 /**
  * Finds the changes of a type that break programs. Assignability cannot tell: it refuses additions (a method of a class, a case of a union), and
