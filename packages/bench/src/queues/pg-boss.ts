@@ -27,6 +27,7 @@ export const contender: Contender = {
     const isBulk = setup.handler === 'single' && setup.isSaturated;
     const options = {
       ...workers[isBulk ? 'batch' : setup.handler],
+      ...(setup.slots && !setup.fetchesAhead && { localConcurrency: 2, batchSize: setup.slots / 2 }),
       ...polling,
       ...(setup.feature === 'group' && { groupConcurrency: 1 }),
     };

@@ -42,15 +42,14 @@ export const fairness: Suite = (bench) =>
 export const jobs: Suite = (bench) =>
   withConsumers(async (ours, boss) => {
     const count = bench.size ?? 8_000;
-    const rate = (consumer: ConsumerProcess, options: Pick<Workload, 'feature' | 'client'>) => () => {
-      // pg-boss fetches many jobs at once, as we do, and its handlers wait for one of these connections.
-      const pool = consumer === boss && { connections: slots };
-      const workload: Workload = { handler: 'single', isSaturated: true, slots, ...pool, ...options };
+    const rate = (consumer: ConsumerProcess, options: Partial<Workload>) => () => {
+      const workload: Workload = { handler: 'single', isSaturated: true, slots, ...options };
       return withQueue(bench, consumer, workload, (queue) => measureRate(queue, count));
     };
     const contenders = {
       plain: rate(ours, {}),
       'pg-boss': rate(boss, {}),
+      'pg-boss, ahead': rate(boss, { fetchesAhead: true, connections: slots }),
       tracking: rate(ours, { feature: 'tracking' }),
       priority: rate(ours, { feature: 'priority' }),
       typeorm: rate(ours, { client: 'typeorm' }),
@@ -65,6 +64,7 @@ export const jobs: Suite = (bench) =>
     return [
       figure('jobs/s without options', results.plain['jobs/s'], 0),
       atLeast(1, '× pg-boss, without options', compared('plain', 'pg-boss')),
+      figure('× pg-boss that fetches 200 jobs ahead, without options', compared('plain', 'pg-boss, ahead'), 2),
       atLeast(0.8, '× pg-boss with `groupConcurrency`, with `group`', compared('group', 'pg-boss, group')),
       atLeast(0.7, '× pg-boss, with `trackJobs`', compared('tracking', 'pg-boss')),
       figure('× pg-boss, with `priorityBy`', compared('priority', 'pg-boss'), 2),
