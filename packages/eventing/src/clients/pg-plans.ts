@@ -101,7 +101,8 @@ export class PgPlans {
     };
     let results: readonly Result[];
     try {
-      results = [await this.submit(client, shown, write)].flat();
+      const answer = await this.submit(client, shown, write);
+      results = Array.isArray(answer) ? answer : [answer as Result];
     } catch (error) {
       // The cause of an error may be a plan that is gone, although no command of this connection said so.
       for (const plan of used.keys()) plan.text = undefined;

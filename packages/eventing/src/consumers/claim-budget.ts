@@ -38,12 +38,12 @@ export class ClaimBudget implements SharedBudget {
     return this.isStalled ? 0 : concurrency * batchSize + this.ahead;
   }
 
-  /** While handlers are fast, only a subject whose present handler is slow counts as busy. */
+  /** While handlers are fast, only a subject whose present handler is slow counts as busy. A batch can have many jobs of a subject. */
   readonly subjectLimits = (): SubjectLimits => {
     const { batchSize, slots } = this.options;
     const { ahead } = this;
     const since = ahead > 0 ? performance.now() - soonMs : Infinity;
-    return { busySubjects: slots()?.subjectsRunningSince(since) ?? [], maxPerSubject: batchSize + ahead };
+    return { busySubjects: slots()?.subjectsRunningSince(since) ?? [], maxPerSubject: batchSize > 1 ? Infinity : 1 + ahead };
   };
 
   /** Call it when a handler starts. */

@@ -146,7 +146,7 @@ export class LaneStore extends JobStore {
       max_jobs: limit,
       max_bytes: Math.floor(maxBytes),
       max_per_turn: group ? batchSize : limit,
-      max_per_subject: maxPerSubject,
+      max_per_subject: Math.min(maxPerSubject, limit),
       busy_subjects: busySubjects.map(storable),
       max_running: group?.concurrency,
       spacing_ms: group?.rateLimit && group.rateLimit.perMs / group.rateLimit.max,
@@ -172,7 +172,7 @@ export class LaneStore extends JobStore {
     return claimed;
   }
 
-  /** Reads the claimed jobs in the order of their ids. A timer that was replaced or cancelled since its claim is missing. */
+  /** Reads the claimed jobs in the order of their ids. A job that was changed or deleted during the claim is missing. */
   private async read(ids: readonly string[], claim: string): Promise<readonly LaneRow[]> {
     if (ids.length === 0) return [];
     const rows = await this.query<LaneRow>(

@@ -17,9 +17,14 @@ declare
   lane eventing.group_lanes;
   obstacle record;
   taken record;
+  -- The jobs of all turns are claimed by one update at the end, which is much cheaper than one for each.
+  claimed_rows tid[] := '{}';
   claimed_ids uuid[] := '{}';
+  claimed_turns uuid[] := '{}';
   reclaimed_ids uuid[] := '{}';
   claimed_subjects text[] := '{}';
+  claimed_events bigint[] := '{}';
+  turns_by_id jsonb;
   bytes bigint := 0;
   idle_visits integer := 0;
   has_yielded boolean := false;
@@ -43,13 +48,13 @@ begin
       cursors.reached[of_priority] := coalesce(lane.due, moment);
       exit when not found;
 
-      -- A lane that this claim has visited already is up to date.
+      -- A lane that this claim has visited already is up to date, and lists jobs whose rows are not claimed yet.
       if lane.written_at <= cursors.locked_at and lane.running <> '{}' then
         lane := eventing.refresh_lane(lane, moment);
       end if;
 
       if is_limited then
-        obstacle := eventing.find_obstacle(request, cursors.priorities, lane, moment);
+        obstacle := eventing.find_obstacle(request, cursors, lane, moment);
         if obstacle.until is not null then
           has_yielded := has_yielded or obstacle.is_timer;
           idle_visits := idle_visits + 1;
@@ -61,21 +66,30 @@ begin
       end if;
 
       taken := eventing.take_turn(request, lane, moment,
-        least(request.max_per_turn, request.max_jobs - cardinality(claimed_ids)), request.max_bytes - bytes, claimed_subjects);
+        least(request.max_per_turn, request.max_jobs - cardinality(claimed_ids)), request.max_bytes - bytes, claimed_ids, claimed_subjects, claimed_events);
       has_skipped := has_skipped or taken.skipped > 0;
       if taken.ids = '{}' then
         idle_visits := idle_visits + 1;
         continue;
       end if;
+      claimed_rows := claimed_rows || taken.row_ids;
       claimed_ids := claimed_ids || taken.ids;
+      claimed_turns := claimed_turns || array_fill(taken.ids[1], array[cardinality(taken.ids)]);
       reclaimed_ids := reclaimed_ids || taken.reclaimed_ids;
       claimed_subjects := claimed_subjects || taken.subjects;
+      claimed_events := claimed_events || taken.events;
       bytes := bytes + taken.bytes;
       if request.spacing_ms is not null then
         perform eventing.reserve_start(request, lane.group_key, taken.ids[1], moment);
       end if;
     end loop;
   end loop;
+
+  turns_by_id := jsonb_object(claimed_ids::text[], claimed_turns::text[]);
+  -- A row that was changed or locked meanwhile is not claimed, and its lane finds it again when the claim would have expired.
+  update eventing.jobs
+  set claim = request.claim, claimed_until = moment + request.lease_ms * interval '1 ms', turn = (turns_by_id ->> id::text)::uuid
+  where ctid = any (array(select ctid from eventing.jobs where ctid = any (claimed_rows) for update skip locked));
 
   update eventing.lane_cursors set reached = cursors.reached where consumer = cursors.consumer and version = cursors.version;
   return json_build_object('claimed', claimed_ids, 'reclaimed', reclaimed_ids, 'hasYielded', has_yielded, 'hasSkipped', has_skipped,
@@ -175,7 +189,7 @@ begin
 end $$;
 
 -- Until when the limits of its group keep a lane from taking a turn, or null if it may take one now.
-create or replace function eventing.find_obstacle(request eventing.lane_request, priorities smallint[], lane eventing.group_lanes,
+create or replace function eventing.find_obstacle(request eventing.lane_request, cursors eventing.lane_cursors, lane eventing.group_lanes,
   moment timestamptz, out until timestamptz, out is_timer boolean)
 language plpgsql as $$
 declare
@@ -186,13 +200,13 @@ declare
   urgent eventing.group_lanes;
 begin
   is_timer := false;
-  if cardinality(priorities) > 1 then
-    for other in select * from eventing.lanes_of_group(lane.consumer, lane.group_key, array_remove(priorities, lane.priority)) loop
-      if other.running <> '{}' then
+  if cardinality(cursors.priorities) > 1 then
+    for other in select * from eventing.lanes_of_group(lane.consumer, lane.group_key, array_remove(cursors.priorities, lane.priority)) loop
+      if other.written_at <= cursors.locked_at and other.running <> '{}' then
         other := eventing.refresh_lane(other, moment);
-        turns := turns || other.turns;
-        first_claim_ends := least(first_claim_ends, other.first_claim_ends);
       end if;
+      turns := turns || other.turns;
+      first_claim_ends := least(first_claim_ends, other.first_claim_ends);
       if other.priority = 10 then
         has_due_timer := other.due between moment - interval '3 s' and moment;
       elsif other.priority > lane.priority and (other.due <= moment or other.waits_for = 'limit') then
@@ -222,28 +236,33 @@ begin
   end if;
 end $$;
 
--- Claims the next jobs of a lane, and moves the lane to the back, or to the time at which it can continue. The id of the first job names the turn.
+-- Chooses the next jobs of a lane, and moves the lane to the back, or to the time at which it can continue. The id of the first job names the turn.
+-- `events` has a hash of the source and the event id of each job.
 create or replace function eventing.take_turn(request eventing.lane_request, lane eventing.group_lanes, moment timestamptz,
-  max_jobs integer, max_bytes bigint, claimed_subjects text[],
-  out ids uuid[], out reclaimed_ids uuid[], out subjects text[], out bytes bigint, out skipped integer)
+  max_jobs integer, max_bytes bigint, claimed_ids uuid[], claimed_subjects text[], claimed_events bigint[],
+  out row_ids tid[], out ids uuid[], out reclaimed_ids uuid[], out subjects text[], out events bigint[], out bytes bigint, out skipped integer)
 language plpgsql as $$
 declare
   is_check_due boolean := lane.checked_at not between moment - interval '59 s' and moment;
   -- Once per minute, the search looks back for a job that became due behind the lane's cursor.
   look_from timestamptz := case when is_check_due then lane.since - interval '2 minutes' else lane.since end;
   look_from_id uuid := lane.since_id;
-  lease_ends timestamptz := moment + request.lease_ms * interval '1 ms';
   job record;
+  names text[] := '{}';
   next_due timestamptz;
   can_start boolean;
 begin
+  row_ids := '{}';
   ids := '{}';
   reclaimed_ids := '{}';
   subjects := '{}';
+  events := '{}';
   bytes := 0;
   skipped := 0;
   for job in
-    select ctid, id, key, due, subject, source, event_id, turn, claimed_until, octet_length(body) as size from eventing.jobs
+    select ctid, id, coalesce(key, id::text) as name, due, subject, source, event_id, hashtextextended(concat(source, ' ', event_id), 0) as event,
+      turn, claimed_until, octet_length(body) as size
+    from eventing.jobs
     where consumer = lane.consumer and priority = lane.priority and group_key = lane.group_key and (due, id) >= (look_from, look_from_id)
     order by due, id
   loop
@@ -256,26 +275,31 @@ begin
       lane.since_id := job.id;
     end if;
 
-    -- An instance without these options may have claimed the job, or its worker has renewed a claim that had expired.
+    continue when job.id = any (claimed_ids);
+
     if job.claimed_until >= moment then
-      if coalesce(job.key, job.id::text) <> all (lane.running) then
-        lane.running := lane.running || coalesce(job.key, job.id::text);
+      -- An instance without these options may have claimed the job, or its worker has renewed a claim that had expired.
+      if job.name <> all (lane.running) then
+        lane.running := lane.running || job.name;
         lane.turns := array_remove(array_remove(lane.turns, job.turn) || job.turn, null);
         lane.first_claim_ends := least(lane.first_claim_ends, greatest(job.claimed_until, moment + interval '100 ms'));
       end if;
       continue;
     end if;
 
-    can_start := job.subject <> all (request.busy_subjects)
-      and cardinality(array_positions(claimed_subjects, job.subject)) + cardinality(array_positions(subjects, job.subject)) < request.max_per_subject;
-    if can_start and request.has_unique_ids then
-      can_start := not exists (
-        select from eventing.jobs where event_id = job.event_id and source is not null
-          and coalesce(consumer = lane.consumer and source = job.source and claimed_until >= moment, false));
+    can_start := job.subject <> all (request.busy_subjects);
+    if can_start and request.max_per_subject < request.max_jobs then
+      can_start := cardinality(array_positions(claimed_subjects, job.subject)) + cardinality(array_positions(subjects, job.subject))
+        < request.max_per_subject;
     end if;
-    if can_start then
-      update eventing.jobs set claim = request.claim, claimed_until = lease_ends, turn = coalesce(ids[1], job.id)
-      where ctid = (select ctid from eventing.jobs where ctid = job.ctid for update skip locked);
+    if can_start and request.has_unique_ids then
+      perform from eventing.jobs where event_id = job.event_id and source is not null
+        and coalesce(consumer = lane.consumer and source = job.source and claimed_until >= moment, false) limit 1;
+      can_start := not found and job.event <> all (claimed_events) and job.event <> all (events);
+    end if;
+    -- A user's transaction can lock a timer for a long time, and that must not hold up the other timers of its lane.
+    if can_start and request.is_timers then
+      perform from eventing.jobs where ctid = job.ctid for update skip locked;
       can_start := found;
     end if;
     if not can_start then
@@ -284,18 +308,21 @@ begin
       continue;
     end if;
 
+    row_ids := row_ids || job.ctid;
     ids := ids || job.id;
+    names := names || job.name;
     subjects := subjects || job.subject;
+    events := events || job.event;
     bytes := bytes + job.size;
-    lane.running := lane.running || coalesce(job.key, job.id::text);
     if job.claimed_until is not null then
       reclaimed_ids := reclaimed_ids || job.id;
     end if;
   end loop;
 
   if ids <> '{}' then
+    lane.running := lane.running || names;
     lane.turns := lane.turns || ids[1];
-    lane.first_claim_ends := least(lane.first_claim_ends, lease_ends);
+    lane.first_claim_ends := least(lane.first_claim_ends, moment + request.lease_ms * interval '1 ms');
   end if;
   -- Another worker can take the skipped jobs, so the lane waits only briefly.
   lane.waits_for := case when skipped > 0 then 'subject' end;
