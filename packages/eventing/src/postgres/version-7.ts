@@ -187,7 +187,7 @@ const timerRequests: readonly string[] = [
       metadata jsonb,
       body bytea,
       envelope text,
-      primary key (key, service, id)
+      primary key (key, service)
     )`,
   // By the time of the commit, a handler may have taken a role without rights in this schema.
   `create function eventing.on_timer_request() returns trigger language plpgsql security definer set search_path = pg_catalog, pg_temp as $$
@@ -196,7 +196,7 @@ const timerRequests: readonly string[] = [
       return null;
     end $$`,
   `create constraint trigger on_timer_request after insert on eventing.timer_requests deferrable initially deferred
-      for each row execute function eventing.on_timer_request()`,
+      for each row when (new.id <> '00000000-0000-0000-0000-000000000000') execute function eventing.on_timer_request()`,
   // The roles that can set timers today must still be able to.
   `do $$
     declare

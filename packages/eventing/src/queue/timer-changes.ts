@@ -121,7 +121,9 @@ export const fireTimers = async <Tx>(
 export const lockTimerKey = async <Tx>(database: DatabaseClient<Tx>, tx: Tx, service: string, key: string): Promise<void> => {
   await writeIn(database, tx, {
     name: 'lock-timer-key',
-    text: `select eventing.take_timer_key($1::text, $2::text, false, false)::integer as deleted where ${isOpen}`,
+    text: `select eventing.lock_timer_requests($1::text, $2::text)::text as locked,
+             eventing.take_timer_key($1::text, $2::text, false, false)::integer as deleted
+           where ${isOpen}`,
     values: [service, key],
   });
 };

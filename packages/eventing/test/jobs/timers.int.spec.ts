@@ -61,7 +61,7 @@ describe("A timer with ifExists: 'keep'", () => {
     );
 
     it(
-      `follows the order of the calls in one transaction, and the later commit, ${kind}`,
+      `follows the order of the calls in one transaction, ${kind}`,
       withServices(async (services) => {
         const shop = services.open();
         (consumer ? shop.consumer(consumer) : shop).on('due', writeEffect);
@@ -76,17 +76,36 @@ describe("A timer with ifExists: 'keep'", () => {
             await keep(tx, 'no');
             expect(await shop.cancel(tx, 'sync')).to.equal(true);
           },
-          async (tx) => {
-            await keep(tx, 'committed later');
-            await services.database.transaction((other) => shop.cancel(other, 'sync'));
-          },
         ];
         for (const work of transactions) {
           await services.database.transaction(work);
           await shop.advance(2 * hour);
         }
-        expect(await services.effects()).to.deep.equal(['kept', 'replaced', 'set first', 'committed later']);
+        expect(await services.effects()).to.deep.equal(['kept', 'replaced', 'set first']);
         expect(await countOf(services, 'timer_requests')).to.equal(0);
+      }),
+    );
+
+    it(
+      `takes its turn at the call, so that transactions which change keys in a fixed order do not deadlock, ${kind}`,
+      withServices(async (services) => {
+        const shop = services.open();
+        (consumer ? shop.consumer(consumer) : shop).on('due', writeEffect);
+        await shop.prepare();
+        const keep = (tx: pg.PoolClient) => shop.schedule(tx, timerOf('kept', hour));
+        const replace = (tx: pg.PoolClient) => shop.schedule(tx, { ...timerOf('replaced', hour), ifExists: 'replace' });
+        const cancel = (tx: pg.PoolClient) => shop.cancel(tx, 'sync');
+        for (const change of [keep, replace, cancel]) {
+          let later: Promise<unknown> | undefined;
+          await services.database.transaction(async (tx) => {
+            await keep(tx);
+            await shop.cancel(tx, 'other');
+            later = services.database.transaction((other) => change(other).then(() => shop.cancel(other, 'other')));
+            await untilOneWaits(services);
+          });
+          await later;
+        }
+        expect(await countOf(services, consumer ? 'jobs' : 'timers')).to.equal(0);
       }),
     );
   }

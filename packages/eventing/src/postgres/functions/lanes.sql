@@ -28,7 +28,7 @@ declare
   bytes bigint := 0;
   idle_visits integer := 0;
   has_yielded boolean := false;
-  has_skipped boolean := false;
+  skipping_lanes integer := 0;
   has_more boolean := false;
 begin
   perform eventing.record_starts(request, moment);
@@ -66,8 +66,11 @@ begin
       end if;
 
       taken := eventing.take_turn(request, lane, moment,
-        least(request.max_per_turn, request.max_jobs - cardinality(claimed_ids)), request.max_bytes - bytes, claimed_ids, claimed_subjects, claimed_events);
-      has_skipped := has_skipped or taken.skipped > 0;
+        least(request.max_per_turn, request.max_jobs - cardinality(claimed_ids)), request.max_bytes - bytes, claimed_ids, claimed_subjects, claimed_events,
+        skipping_lanes);
+      if taken.skipped > 0 then
+        skipping_lanes := skipping_lanes + 1;
+      end if;
       if taken.ids = '{}' then
         idle_visits := idle_visits + 1;
         continue;
@@ -92,7 +95,7 @@ begin
   where ctid = any (array(select ctid from eventing.jobs where ctid = any (claimed_rows) for update skip locked));
 
   update eventing.lane_cursors set reached = cursors.reached where consumer = cursors.consumer and version = cursors.version;
-  return json_build_object('claimed', claimed_ids, 'reclaimed', reclaimed_ids, 'hasYielded', has_yielded, 'hasSkipped', has_skipped,
+  return json_build_object('claimed', claimed_ids, 'reclaimed', reclaimed_ids, 'hasYielded', has_yielded, 'hasSkipped', skipping_lanes > 0,
     'nextMs', case when has_more then 0
       else ceil(extract(epoch from eventing.first_due_lanes(request.consumer, request.is_timers) - clock_timestamp()) * 1000) end);
 end $$;
@@ -215,6 +218,8 @@ begin
     end loop;
   end if;
 
+  -- A slow claim may have read that time a while ago, and a lane that is stored with a past time could lie behind the cursor forever.
+  first_claim_ends := greatest(first_claim_ends, moment + interval '100 ms');
   if request.spacing_ms is not null then
     until := eventing.find_next_start(request, lane.group_key, turns, first_claim_ends, moment);
   end if;
@@ -239,7 +244,7 @@ end $$;
 -- Chooses the next jobs of a lane, and moves the lane to the back, or to the time at which it can continue. The id of the first job names the turn.
 -- `events` has a hash of the source and the event id of each job.
 create or replace function eventing.take_turn(request eventing.lane_request, lane eventing.group_lanes, moment timestamptz,
-  max_jobs integer, max_bytes bigint, claimed_ids uuid[], claimed_subjects text[], claimed_events bigint[],
+  max_jobs integer, max_bytes bigint, claimed_ids uuid[], claimed_subjects text[], claimed_events bigint[], skipping_lanes integer,
   out row_ids tid[], out ids uuid[], out reclaimed_ids uuid[], out subjects text[], out events bigint[], out bytes bigint, out skipped integer)
 language plpgsql as $$
 declare
@@ -324,9 +329,8 @@ begin
     lane.turns := lane.turns || ids[1];
     lane.first_claim_ends := least(lane.first_claim_ends, moment + request.lease_ms * interval '1 ms');
   end if;
-  -- Another worker can take the skipped jobs, so the lane waits only briefly.
   lane.waits_for := case when skipped > 0 then 'subject' end;
-  lane.due := least(next_due, lane.first_claim_ends, case when skipped > 0 then moment + interval '250 ms' end);
+  lane.due := least(next_due, lane.first_claim_ends, case when skipped > 0 then eventing.next_visit(moment, skipping_lanes) end);
 
   -- An empty lane stays until its check, because a lane that came and went with each job would leave a growing number of dead rows to search.
   if is_check_due then
@@ -345,6 +349,13 @@ begin
   lane.due := coalesce(lane.due, lane.checked_at + interval '1 minute');
   perform eventing.store_lane(lane, moment);
 end $$;
+
+-- When a lane with skipped jobs is due again. Another worker can take these jobs, so it waits only briefly. But if many groups wait for one subject,
+-- their visits must not keep the claims busy. So lanes are due together, four times per second, and each waits longer than the one before it.
+create or replace function eventing.next_visit(moment timestamptz, skipping_lanes integer) returns timestamptz
+language sql stable as $$
+  select to_timestamp(ceil(extract(epoch from moment + interval '50 ms' + skipping_lanes * interval '10 ms') * 4) / 4)
+$$;
 
 -- For the poll: when the first lane is due, if that is within two seconds.
 create or replace function eventing.first_due_lanes(of_consumer text, is_timers boolean) returns timestamptz

@@ -39,10 +39,23 @@ begin
   return was_deleted;
 end $$;
 
+-- Waits for the other transactions that have changed a key, and makes later ones wait, without locking the key's timer. A request with
+-- `ifExists: 'keep'` does so by its own insert. So transactions take turns in the order of their calls, although such a request is applied last.
+create or replace function eventing.lock_timer_requests(of_service text, of_key text) returns void
+language plpgsql set enable_seqscan = off set jit = off as $$
+begin
+  insert into eventing.timer_requests (key, service, id, due, type, subject)
+  values (of_key, of_service, '00000000-0000-0000-0000-000000000000', '9999-12-31', '', '') on conflict do nothing;
+  if found then
+    delete from eventing.timer_requests where key = of_key and service = of_service;
+  end if;
+end $$;
+
 -- Deletes what this transaction has requested for a key with `ifExists: 'keep'`. Returns whether there was a request.
 create or replace function eventing.withdraw_timer_requests(of_service text, of_key text) returns boolean
 language plpgsql set enable_seqscan = off set jit = off as $$
 begin
+  perform eventing.lock_timer_requests(of_service, of_key);
   delete from eventing.timer_requests where key = of_key and service = of_service;
   return found;
 end $$;
@@ -84,7 +97,7 @@ begin
   end if;
 
   if keeps_existing then
-    insert into eventing.timer_requests select timer.*;
+    insert into eventing.timer_requests select timer.* on conflict do nothing;
     return;
   end if;
   perform eventing.withdraw_timer_requests(of_service, of_key);
