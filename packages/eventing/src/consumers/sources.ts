@@ -115,7 +115,7 @@ export const sourcesOf = (
         subjectLimits: budget.subjectLimits,
         decode,
         onReady: () => wake(options.table),
-        onYield: () => wake(namedTimersTable),
+        onYield: () => wake(isTimers ? eventsTable : namedTimersTable),
         onError,
       }));
   const added = extensions.flatMap(({ sources }) => sources);

@@ -84,6 +84,7 @@ const lanes: readonly string[] = [
       since timestamptz not null,
       since_id uuid not null default '00000000-0000-0000-0000-000000000000',
       checked_at timestamptz not null default now(),
+      last_turn_at timestamptz not null default '-infinity',
       running text[] not null default '{}',
       turns uuid[] not null default '{}',
       first_claim_ends timestamptz,

@@ -24,7 +24,7 @@ export interface LaneOptions extends Pick<LaneSorterOptions, 'loop' | 'isTimers'
   readonly subjectLimits: () => SubjectLimits;
   /** Called when a claim may now find jobs. */
   readonly onReady: () => void;
-  /** Called when a group's events have let its timers go first. */
+  /** Called when a group's events have let its timers go first, or the reverse. */
   readonly onYield: () => void;
 }
 

@@ -119,6 +119,25 @@ describe('The claims of a consumer with groups or priorities', () => {
     }),
   );
 
+  for (const [name, limit] of Object.entries({ concurrency: { concurrency: 1 }, rate: { rateLimit: { max: 1, perMs: 20 } } }))
+    it(
+      `let the timers and the events of a group take turns under its limit of ${name}`,
+      withServices(async (services) => {
+        const shop = open(services, { group: { by: 'tenant', ...limit } });
+        await shop.start();
+        await shop.pause('work');
+        await publish(services, shop, numbered('a', 8));
+        await services.database.transaction(async (tx) => {
+          const timer = { consumer: 'work', inMs: 0, type: 'thing.made', data: { text: 'timer' }, extensions: { tenant: 'a' } };
+          for (const key of numbered('t', 8)) await shop.schedule(tx, { ...timer, key, subject: key });
+        });
+        await until(async () => (await countOf(services, 'jobs where priority is not null')) === 16);
+        await shop.resume('work');
+        const firstHalf = (await services.effects(16)).slice(0, 8);
+        expect(firstHalf.filter((text) => text === 'timer').length).to.be.within(3, 5);
+      }),
+    );
+
   it(
     'never include two copies of an id at the same time',
     withServices(async (services) => {

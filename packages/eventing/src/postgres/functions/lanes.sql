@@ -56,7 +56,7 @@ begin
       if is_limited then
         obstacle := eventing.find_obstacle(request, cursors, lane, moment);
         if obstacle.until is not null then
-          has_yielded := has_yielded or obstacle.is_timer;
+          has_yielded := has_yielded or obstacle.is_rival;
           idle_visits := idle_visits + 1;
           lane.due := obstacle.until;
           lane.waits_for := 'limit';
@@ -142,7 +142,7 @@ language plpgsql as $$
 begin
   update eventing.group_lanes
   set written_at = moment, due = least(lane.due, moment + interval '1 minute'), waits_for = lane.waits_for,
-    since = lane.since, since_id = lane.since_id, checked_at = lane.checked_at,
+    since = lane.since, since_id = lane.since_id, checked_at = lane.checked_at, last_turn_at = lane.last_turn_at,
     running = lane.running, turns = lane.turns, first_claim_ends = lane.first_claim_ends
   where consumer = lane.consumer and group_key = lane.group_key and priority = lane.priority and written_at = lane.written_at;
 end $$;
@@ -191,18 +191,21 @@ begin
   end if;
 end $$;
 
--- Until when the limits of its group keep a lane from taking a turn, or null if it may take one now.
+-- Until when the limits of its group keep a lane from taking a turn, or null if it may take one now. `is_rival` means that a lane of the other
+-- kind goes first, timers or events, which another statement claims.
 create or replace function eventing.find_obstacle(request eventing.lane_request, cursors eventing.lane_cursors, lane eventing.group_lanes,
-  moment timestamptz, out until timestamptz, out is_timer boolean)
+  moment timestamptz, out until timestamptz, out is_rival boolean)
 language plpgsql as $$
 declare
   other eventing.group_lanes;
   turns uuid[] := lane.turns;
   first_claim_ends timestamptz := lane.first_claim_ends;
-  has_due_timer boolean := false;
+  own_last_turn timestamptz := lane.last_turn_at;
+  rival_last_turn timestamptz := '-infinity';
+  rival eventing.group_lanes;
   urgent eventing.group_lanes;
 begin
-  is_timer := false;
+  is_rival := false;
   if cardinality(cursors.priorities) > 1 then
     for other in select * from eventing.lanes_of_group(lane.consumer, lane.group_key, array_remove(cursors.priorities, lane.priority)) loop
       if other.written_at <= cursors.locked_at and other.running <> '{}' then
@@ -210,10 +213,17 @@ begin
       end if;
       turns := turns || other.turns;
       first_claim_ends := least(first_claim_ends, other.first_claim_ends);
-      if other.priority = 10 then
-        has_due_timer := other.due between moment - interval '3 s' and moment;
-      elsif other.priority > lane.priority and (other.due <= moment or other.waits_for = 'limit') then
-        urgent := other;
+      if (other.priority = 10) = (lane.priority = 10) then
+        own_last_turn := greatest(own_last_turn, other.last_turn_at);
+        if other.priority > lane.priority and (other.due <= moment or other.waits_for = 'limit') then
+          urgent := other;
+        end if;
+      else
+        rival_last_turn := greatest(rival_last_turn, other.last_turn_at);
+        -- A lane that has been due for longer has no worker with a free slot.
+        if other.due between moment - interval '3 s' and moment or (other.due > moment and other.waits_for = 'limit') then
+          rival := other;
+        end if;
       end if;
     end loop;
   end if;
@@ -230,13 +240,18 @@ begin
     return;
   end if;
 
-  -- The group has room, which goes to its timers and its more urgent jobs first. Another statement claims the timers.
+  -- The group has room, which goes to its more urgent jobs first. Timers and events take turns for the last of it, and timers begin.
+  if rival.due is not null and (request.spacing_ms is not null or cardinality(turns) = request.max_running - 1) then
+    is_rival := rival_last_turn < own_last_turn or (rival_last_turn = own_last_turn and rival.priority = 10);
+  end if;
+  if is_rival then
+    urgent := rival;
+  end if;
   if urgent.due > moment then
     urgent.due := moment;
     perform eventing.store_lane(urgent, moment);
   end if;
-  if has_due_timer or urgent.due is not null then
-    is_timer := has_due_timer;
+  if urgent.due is not null then
     until := moment + interval '50 ms';
   end if;
 end $$;
@@ -327,6 +342,7 @@ begin
   if ids <> '{}' then
     lane.running := lane.running || names;
     lane.turns := lane.turns || ids[1];
+    lane.last_turn_at := moment;
     lane.first_claim_ends := least(lane.first_claim_ends, moment + request.lease_ms * interval '1 ms');
   end if;
   lane.waits_for := case when skipped > 0 then 'subject' end;
