@@ -19,6 +19,8 @@ export class PgSession {
   private isLent = false;
   private isSpoiled = false;
   private hasCommitted = false;
+  /** Whether the present query has rolled back, perhaps only to a savepoint. */
+  private hasRollback = false;
   private isWaiting = false;
   private deadline: NodeJS.Timeout | undefined;
   private deadlineMs = 0;
@@ -31,11 +33,15 @@ export class PgSession {
     this.status = 'I';
     connection.prependListener('commandComplete', ({ text }: { readonly text: string }) => {
       if (text === 'COMMIT') this.hasCommitted = true;
+      if (text === 'ROLLBACK') this.hasRollback = true;
+      // One query can end a transaction and begin another, and its final status does not show that.
+      if (this.hasRollback && (text === 'BEGIN' || text === 'START TRANSACTION')) this.isRolledBack = true;
     });
     connection.prependListener('readyForQuery', ({ status }: { readonly status: string }) => {
       if (status === 'I' && this.status !== 'I' && !this.hasCommitted) this.isRolledBack = true;
       this.status = status;
       this.hasCommitted = false;
+      this.hasRollback = false;
     });
   }
 
