@@ -78,14 +78,15 @@ const replaceShipment = (command: Origin & WithShipment, order: Order): readonly
 
 /**
  * The `shipment` of an order is that of its first parcel. A client that knows nothing of parcels reports a delivery with the number of
- * whichever parcel arrived last, and that must not overwrite the first parcel's number. Without a number, the link identifies the parcel.
+ * whichever parcel arrived last, and that must not overwrite the first parcel's number. The client may also still have a number that was corrected
+ * since. Without a number, the link identifies the parcel.
  */
 const namesLaterParcel = ({ trackingNumber, trackingUrl }: Shipment, order: Order): boolean => {
-  const index = parcelsOf(order).findIndex(({ shipment }) => {
+  const named = [...parcelsOf(order), ...(order.formerTracking ?? [])].find(({ shipment }) => {
     if (trackingNumber !== null) return compactCode(shipment?.trackingNumber ?? '') === compactCode(trackingNumber);
     return trackingUrl !== null && shipment?.trackingUrl === trackingUrl;
   });
-  return index > 0;
+  return named !== undefined && named.number > 1;
 };
 
 const shipmentChanged = ({ at: time, actor }: Origin, shipment: Shipment, order: Order): OrderEvent => ({
@@ -193,13 +194,16 @@ const parcelDelivered = ({ at: time, actor }: Origin, { number, lines }: Parcel,
 
 export const afterParcelStep = (
   { type, time, data }: EventOf<'order.parcel-sent' | 'order.parcel-tracking-changed' | 'order.parcel-delivered'>,
-  { parcels }: Order,
+  { parcels, formerTracking = [] }: Order,
 ): Partial<Order> => {
   const { number, lines } = data;
   if (type === 'order.parcel-sent')
     return { parcels: [...(parcels ?? []), { number, lines, shipment: data.shipment ?? null, sentAt: time, deliveredAt: null }] };
   // An order that was sent as a whole stores no parcel. The `order.shipment-changed` or `order.delivered` beside this event changes it.
   if (!parcels) return {};
-  const change = type === 'order.parcel-delivered' ? { deliveredAt: time } : { shipment: data.shipment ?? null };
-  return { parcels: parcels.map((parcel) => (parcel.number === number ? { ...parcel, ...change } : parcel)) };
+  const changed = (change: Partial<Parcel>): readonly Parcel[] =>
+    parcels.map((parcel) => (parcel.number === number ? { ...parcel, ...change } : parcel));
+  if (type === 'order.parcel-delivered') return { parcels: changed({ deliveredAt: time }) };
+  const former = { number, shipment: parcels[number - 1]?.shipment ?? null };
+  return { parcels: changed({ shipment: data.shipment ?? null }), formerTracking: [...formerTracking, former] };
 };

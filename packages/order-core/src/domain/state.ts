@@ -53,6 +53,8 @@ export interface Order extends Readonly<OrderDetails>, Milestones {
   readonly lostDisputes?: readonly string[];
   /** Absent for an order that was sent as a whole. `parcelsOf` covers both cases. */
   readonly parcels?: readonly Parcel[];
+  /** The tracking data that parcels had before a correction. Only decisions have it; the view does not. */
+  readonly formerTracking?: readonly Pick<Parcel, 'number' | 'shipment'>[];
   readonly cancellations?: readonly Cancellation[];
   readonly returns?: readonly Return[];
   readonly createdAt: string;

@@ -190,6 +190,13 @@ describe('Parcels', () => {
       }
     });
 
+    it(`keep their numbers when \`${type}\` names a later parcel by the number that it had before a correction`, () => {
+      const order = inTwoParcels();
+      order.take({ type: 'change-tracking', number: 2, shipment: tracked('T9') });
+      order.take({ type, shipment: tracked('T2') });
+      expect(numbersOf(order)).to.deep.equal(['T1', 'T9']);
+    });
+
     it(`let \`${type}\` correct the first parcel, also if all parcels share their number`, () => {
       const order = inTwoParcels();
       order.take({ type, shipment: tracked('T3') });
