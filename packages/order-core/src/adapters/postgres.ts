@@ -22,7 +22,11 @@ import { recordedCategories, recordedStreamOf } from './recorded-streams.js';
 export class PostgresOrderRepository extends OrderRepository {
   private readonly streams: EventSourcedRepository<OrderState, OrderEvent, OrderRow>;
 
-  constructor(unitOfWork: PostgresUnitOfWork, delays: FulfilmentDelays, rules?: ShopRules) {
+  constructor(
+    private readonly unitOfWork: PostgresUnitOfWork,
+    delays: FulfilmentDelays,
+    rules?: ShopRules,
+  ) {
     super();
     this.streams = new EventSourcedRepository(unitOfWork, {
       ...orderStreams,
@@ -31,8 +35,14 @@ export class PostgresOrderRepository extends OrderRepository {
     });
   }
 
-  override async change(orderId: string, decide: (order: OrderState) => readonly OrderEvent[]): Promise<Order> {
-    return expectOrder(await this.streams.change(orderId, decide));
+  /** A finished order is never taken from the cache. An erasure rewrites its events without a new version, so the commit would not notice. */
+  override change(orderId: string, decide: (order: OrderState) => readonly OrderEvent[]): Promise<Order> {
+    return this.unitOfWork.run(async (transaction) => {
+      const stream = await this.unitOfWork.stream(transaction, `${orderStreams.category}-${orderId}`);
+      const isFinished = stream.events.some(({ type }) => type === 'order.delivered' || type === 'order.cancelled');
+      if (isFinished) await this.unitOfWork.refresh(stream);
+      return expectOrder(await this.streams.change(orderId, decide));
+    });
   }
 
   override async start(orderId: string, decide: (order: OrderState) => readonly OrderEvent[]): Promise<Order> {

@@ -53,10 +53,21 @@ export class PostgresPaymentRepository
   extends EventSourcedRepository<PaymentState, PaymentEvent, PaymentRow>
   implements PaymentRepository
 {
-  constructor(unitOfWork: PostgresUnitOfWork) {
-    super(unitOfWork, { ...paymentStreams, timers: timersAfter });
+  constructor(private readonly transactions: PostgresUnitOfWork) {
+    super(transactions, { ...paymentStreams, timers: timersAfter });
+  }
+
+  /** A decided payment is never taken from the cache. An erasure rewrites its events without a new version, so the commit would not notice. */
+  override change(orderId: string, decide: (payment: PaymentState) => readonly PaymentEvent[]): Promise<PaymentState> {
+    return this.transactions.run(async (transaction) => {
+      const stream = await this.transactions.stream(transaction, `${paymentStreams.category}-${orderId}`);
+      if (stream.events.some(({ type }) => decisions.has(type))) await this.transactions.refresh(stream);
+      return super.change(orderId, decide);
+    });
   }
 }
+
+const decisions: ReadonlySet<string> = new Set(['payment.confirmed', 'payment.declined', 'payment.voided']);
 
 export class PostgresCreditRepository extends EventSourcedRepository<Credit, CreditEvent, never> implements CreditRepository {
   constructor(unitOfWork: PostgresUnitOfWork) {
