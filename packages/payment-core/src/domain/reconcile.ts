@@ -49,7 +49,8 @@ class Reconciliation {
     // A loss still counts during its appeal.
     for (const dispute of disputes) if (dispute.status === 'lost' || this.lossOf(dispute)) this.countAsRefunded(dispute);
     this.reduceUnpaidRefunds(firstLosses.length > 0);
-    for (const dispute of firstLosses) this.stopWaitingRefunds(dispute);
+    for (const dispute of disputes)
+      if (dispute.status === 'lost') this.stopWaitingRefunds(dispute, firstLosses.includes(dispute));
     for (const refund of this.refunds()) if (this.waitsForDispute(refund)) this.resume(refund);
     if (!wasReversed && isReversed(this.payment)) {
       const reason = changed.some(({ status }) => status === 'lost') ? 'dispute_lost' : 'refunded_at_gateway';
@@ -152,18 +153,29 @@ class Reconciliation {
     const taken = this.minor(dispute) - this.returnedOf(dispute);
     const minor = Math.min(taken, this.minor(this.capture) - this.refundedBeside(dispute));
     const counted = this.lossOf(dispute);
-    if (counted) return this.resize(counted, Math.max(0, minor));
+    if (counted) return this.resizeLoss(counted, Math.max(0, minor));
     if (minor <= 0) return;
     this.addRefund(dispute.id, this.format(minor), 'dispute_lost');
     this.succeed(dispute.id);
   }
 
+  /** All of a surplus payment belongs to the customer, so a part of its loss that comes back is refunded. */
+  private resizeLoss(loss: Refund, minor: number): void {
+    this.resize(loss, minor);
+    if (!loss.surplus || minor >= this.minor(loss)) return;
+    const rest = this.minor(this.capture) - sumOf(this.refunds(), this.capture.currency).minor;
+    if (rest > 0) this.addRefund(`${loss.id}-won-${this.payment.version}`, this.format(rest), 'dispute_won');
+  }
+
   /**
    * The customer may have disputed the very thing that a waiting refund is for, so an admin decides whether it is still due. The refund goes on if all
-   * money is owed anyway, or if the gateway has returned enough to pay it.
+   * money is owed anyway, or if the gateway has returned enough to pay it. A refund also counts as waiting if we learn only after the loss that
+   * the gateway refused it because of the dispute.
    */
-  private stopWaitingRefunds(dispute: ReportedDispute): void {
-    const waiting = this.refunds().filter((refund) => this.isWaiting(refund) && !isOwed(this.payment, refund));
+  private stopWaitingRefunds(dispute: ReportedDispute, isFirstLoss: boolean): void {
+    const waiting = this.refunds()
+      .filter((refund) => this.isWaiting(refund) && !isOwed(this.payment, refund))
+      .filter((refund) => isFirstLoss || this.waitsForDispute(refund));
     const allRefunds = this.refundedBeside(dispute) + sumOf(waiting, this.capture.currency).minor;
     if (allRefunds <= this.returnedOf(dispute)) return;
     for (const refund of waiting) this.stop(refund, failures.chargedBack);

@@ -311,6 +311,24 @@ describe('The books of a merchant', () => {
       expect([await refundsOf(id), stripe.objects.balanceFor(id)]).to.deep.equal([['20.00 succeeded dispute_won'], 0]);
     });
 
+    it('over a surplus payment refunds each part that comes back after the loss', async () => {
+      const id = await service.place();
+      await service.checkout(id);
+      const session = stripe.sessions.of(id)[0]?.id ?? '';
+      await service.asAdmin(`/${id}/confirm`, { reference: 'cash' });
+      await service.settled(id);
+      stripe.sessions.pay(session);
+      await dispute(id, 'lost');
+      for (const returned of [500, 800]) {
+        stripe.objects.winPartOfDispute(stripe.objects.chargesFor(id)[0]?.id ?? '', returned);
+        await stripe.webhooks.deliver('doubled');
+        expect([await casesOf(id), stripe.objects.balanceFor(id)]).to.deep.equal([[], 0]);
+      }
+      await dispute(id, 'won');
+      expect(await refundsOf(id)).to.deep.equal(['5.00', '3.00', '12.00'].map((amount) => `${amount} succeeded dispute_won`));
+      expect(stripe.objects.balanceFor(id)).to.equal(0);
+    });
+
     for (const [amount, refunds] of [
       ['100.00', ['100.00 succeeded requested']],
       ['30.00', ['30.00 succeeded requested', '70.00 succeeded dispute_lost']],
@@ -374,6 +392,19 @@ describe('The books of a merchant', () => {
         }
       });
 
+    for (const rates of [
+      [0.08713, 0.08689],
+      [0.00251, 0.00249],
+    ] as const)
+      it(`leaves no case and no rest if the refunded part comes back in another currency, at the rate ${rates[1]}`, async () => {
+        const id = await refunded('30.00');
+        await dispute(id, 'needs_response');
+        stripe.objects.winPartOfDispute(stripe.objects.chargesFor(id)[0]?.id ?? '', 3_000, rates);
+        await stripe.webhooks.deliver();
+        expect([await casesOf(id), (await ledgerOf(id)).at(-1)]).to.deep.equal([[], 'chargeback_reversal 30.00']);
+        expect(await service.settled(id)).to.include({ status: 'refunded' });
+      });
+
     it('is a case for what Stripe did not return', async () => {
       const id = await refunded('30.00');
       await dispute(id, 'needs_response');
@@ -430,6 +461,17 @@ describe('The books of a merchant', () => {
         await dispute(id, 'won');
         expect(await casesOf(id)).to.deep.equal([`dispute won_after_loss ${refund}`]);
       });
+
+    it('stops a held refund that Stripe gives up only after the loss, instead of sending it again', async () => {
+      const id = await paid();
+      stripe.objects.lacksFunds = true;
+      await service.refundItems(id, 'return-received', 1, '30.00');
+      await service.settled(id).finally(() => (stripe.objects.lacksFunds = false));
+      await dispute(id, 'lost', 3_000);
+      stripe.objects.failRefunds(id, { status: 'failed', failure_reason: 'charge_for_pending_refund_disputed' });
+      await stripe.webhooks.deliver('doubled');
+      expect([await casesOf(id), stripe.objects.balanceFor(id)]).to.deep.equal([['refund charged_back 30.00'], 7_000]);
+    });
 
     it('lets an admin repeat the stopped refund, which completes a full refund', async () => {
       const id = await returnWaits('30.00', 7_000);
@@ -566,6 +608,17 @@ describe('The books of a merchant', () => {
       for (const reference of ['From Ada', 'from ada', 'Ada again']) await record(id, reference);
       expect(await ledgerOf(id)).to.deep.equal(['payment 95.00', 'payment 95.00']);
       expect(JSON.stringify(await entriesOf(id))).to.not.match(/(from|From) |Ada again/);
+    });
+
+    it('keeps no reference if the order was erased while the service had its payment in memory', async () => {
+      const id = await cancelled();
+      await service.database.query({
+        text: `update eventing.event_log set data = data || jsonb_build_object('userId', $2::text) where subject = $1`,
+        values: [id, `erased-${randomUUID()}`],
+      });
+      await record(id, 'From Ada');
+      const { body } = await read(`/ledger?${theseDays}&limit=500`);
+      expect(ledgerPage.parse(body).data.find(({ orderId }) => orderId === id)?.reference).to.match(/^erased /);
     });
 
     it('has the reference of its order in the ledger, even if that was cancelled first, until the order is erased', async () => {

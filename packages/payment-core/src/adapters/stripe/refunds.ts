@@ -30,7 +30,7 @@ export const readReport = async (stripe: Stripe, capture: Capture): Promise<Gate
   // In this order, a refund that failed because of a dispute never comes without that dispute.
   const refunds = await readRefunds(stripe, capture);
   const disputes = await allOf(stripe.disputes.list({ payment_intent: capture.reference, limit: 100 }));
-  return { refunds, disputes: disputes.map((dispute) => reportedDispute(dispute, capture)) };
+  return { refunds, disputes: disputes.map((dispute) => reportedDispute(dispute, capture, refunds)) };
 };
 
 /** Ignores the failures of earlier requests. */
@@ -98,7 +98,11 @@ const disputeCodes: ReadonlySet<string> = new Set([
 
 const failureCode = (code = 'refund_failed'): string => (disputeCodes.has(code) ? failures.disputed : code);
 
-const reportedDispute = (dispute: Stripe.Dispute, { amount, currency }: Capture): ReportedDispute => ({
+const reportedDispute = (
+  dispute: Stripe.Dispute,
+  { amount, currency }: Capture,
+  refunds: readonly ReportedRefund[],
+): ReportedDispute => ({
   id: dispute.id,
   amount: dispute.currency.toUpperCase() === currency ? fromStripeAmount(dispute.amount, currency) : amount,
   status: disputeStatus(dispute),
@@ -107,7 +111,7 @@ const reportedDispute = (dispute: Stripe.Dispute, { amount, currency }: Capture)
   withdrawn:
     disputeStatus(dispute) === 'open' ? balanceOf(dispute) < 0 : dispute.balance_transactions.some((each) => each.amount < 0),
   answered: dispute.status.endsWith('under_review'),
-  returned: disputeStatus(dispute) === 'won' ? null : returnedOf(dispute, { amount, currency }),
+  returned: disputeStatus(dispute) === 'won' ? null : returnedOf(dispute, { amount, currency }, refunds),
   // Stripe gives 0 if the bank takes no answer.
   dueBy: dispute.evidence_details.due_by ? new Date(dispute.evidence_details.due_by * 1_000).toISOString() : null,
 });
@@ -116,7 +120,11 @@ const reportedDispute = (dispute: Stripe.Dispute, { amount, currency }: Capture)
  * A partly won dispute has the status `lost`, and a balance transaction that reinstates a part.
  * https://support.stripe.com/questions/dispute-for-full-charge-amount-after-a-partial-refund-was-issued
  */
-const returnedOf = (dispute: Stripe.Dispute, charge: Pick<Capture, 'amount' | 'currency'>): string | null => {
+const returnedOf = (
+  dispute: Stripe.Dispute,
+  charge: Pick<Capture, 'amount' | 'currency'>,
+  refunds: readonly ReportedRefund[],
+): string | null => {
   const transactions = dispute.balance_transactions;
   if (!transactions.some(({ amount }) => amount > 0)) return null;
   // Balance transactions are in the currency of the merchant's account, each at the rate of its own day.
@@ -124,7 +132,15 @@ const returnedOf = (dispute: Stripe.Dispute, charge: Pick<Capture, 'amount' | 'c
   const share = Math.min(1, 1 - taken / dispute.amount);
   const isInChargedCurrency = dispute.currency.toUpperCase() === charge.currency;
   const disputed = isInChargedCurrency ? dispute.amount : (stripeAmount(charge.amount, charge.currency) ?? 0);
-  return share > 0 ? fromStripeAmount(Math.round(disputed * share), charge.currency) : null;
+  const converted = disputed * share;
+  // Stripe rounds each converted amount, so converting it back is not exact. A result within that error of nothing, of the refunded part or of the
+  // whole dispute is taken as that amount. Failed refunds count too, so that the result stays the same when the bank rejects a refund later.
+  const maxError = transactions.reduce((sum, { exchange_rate: rate }) => sum + (rate ? 0.5 / rate : 0), 0);
+  const totalOf = (some: readonly ReportedRefund[]): number =>
+    some.reduce((sum, { amount }) => sum + (stripeAmount(amount, charge.currency) ?? 0), 0);
+  const likely = [0, totalOf(refunds.filter(({ status }) => status !== 'failed')), totalOf(refunds), disputed];
+  const returned = likely.find((amount) => Math.abs(amount - converted) <= maxError) ?? Math.round(converted);
+  return returned > 0 ? fromStripeAmount(Math.min(returned, disputed), charge.currency) : null;
 };
 
 /** What Stripe has withdrawn and reinstated because of a dispute, in the currency of the merchant's account. */
