@@ -82,7 +82,11 @@ const replaceShipment = (command: Origin & WithShipment, order: Order): readonly
  * since. Without a number, the link identifies the parcel.
  */
 const namesLaterParcel = ({ trackingNumber, trackingUrl }: Shipment, order: Order): boolean => {
-  const named = [...parcelsOf(order), ...(order.formerTracking ?? [])].find(({ shipment }) => {
+  const parcels = parcelsOf(order);
+  const former = parcels.flatMap(({ number, formerTracking = [] }) =>
+    formerTracking.map(({ shipment }) => ({ number, shipment })),
+  );
+  const named = [...parcels, ...former].find(({ shipment }) => {
     if (trackingNumber !== null) return compactCode(shipment?.trackingNumber ?? '') === compactCode(trackingNumber);
     return trackingUrl !== null && shipment?.trackingUrl === trackingUrl;
   });
@@ -194,16 +198,17 @@ const parcelDelivered = ({ at: time, actor }: Origin, { number, lines }: Parcel,
 
 export const afterParcelStep = (
   { type, time, data }: EventOf<'order.parcel-sent' | 'order.parcel-tracking-changed' | 'order.parcel-delivered'>,
-  { parcels, formerTracking = [] }: Order,
+  { parcels }: Order,
 ): Partial<Order> => {
   const { number, lines } = data;
   if (type === 'order.parcel-sent')
     return { parcels: [...(parcels ?? []), { number, lines, shipment: data.shipment ?? null, sentAt: time, deliveredAt: null }] };
   // An order that was sent as a whole stores no parcel. The `order.shipment-changed` or `order.delivered` beside this event changes it.
   if (!parcels) return {};
-  const changed = (change: Partial<Parcel>): readonly Parcel[] =>
-    parcels.map((parcel) => (parcel.number === number ? { ...parcel, ...change } : parcel));
-  if (type === 'order.parcel-delivered') return { parcels: changed({ deliveredAt: time }) };
-  const former = { number, shipment: parcels[number - 1]?.shipment ?? null };
-  return { parcels: changed({ shipment: data.shipment ?? null }), formerTracking: [...formerTracking, former] };
+  const change = (parcel: Parcel): Parcel => {
+    if (type === 'order.parcel-delivered') return { ...parcel, deliveredAt: time };
+    const formerTracking = [...(parcel.formerTracking ?? []), { shipment: parcel.shipment }];
+    return { ...parcel, shipment: data.shipment ?? null, formerTracking };
+  };
+  return { parcels: parcels.map((parcel) => (parcel.number === number ? change(parcel) : parcel)) };
 };

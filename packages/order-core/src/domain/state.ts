@@ -53,8 +53,6 @@ export interface Order extends Readonly<OrderDetails>, Milestones {
   readonly lostDisputes?: readonly string[];
   /** Absent for an order that was sent as a whole. `parcelsOf` covers both cases. */
   readonly parcels?: readonly Parcel[];
-  /** The tracking data that parcels had before a correction. Only decisions have it; the view does not. */
-  readonly formerTracking?: readonly Pick<Parcel, 'number' | 'shipment'>[];
   readonly cancellations?: readonly Cancellation[];
   readonly returns?: readonly Return[];
   readonly createdAt: string;
@@ -80,6 +78,8 @@ export interface Parcel {
   readonly shipment: Shipment | null;
   readonly sentAt: string;
   readonly deliveredAt: string | null;
+  /** The tracking data that corrections have replaced. Each has the key `shipment`, by which an erasure finds it. */
+  readonly formerTracking?: readonly { readonly shipment: Shipment | null }[];
 }
 
 export type Cancellation = Readonly<CancellationResponse>;
