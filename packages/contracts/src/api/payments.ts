@@ -37,12 +37,9 @@ export const refund = z.object({
     .int()
     .exactOptional()
     .meta({ description: 'Which cancellation or return of the order the refund is for. `reason` says which of the two.' }),
-  requestedBy: userId
-    .nullable()
-    .exactOptional()
-    .meta({
-      description: 'Only for admins: who asked for the refund. Null if it followed from the order or the payment gateway.',
-    }),
+  requestedBy: userId.nullable().exactOptional().meta({
+    description: 'Only for admins: who asked for the refund. Null if it followed from the order or the payment gateway.',
+  }),
   waitsForDispute: z
     .boolean()
     .exactOptional()
