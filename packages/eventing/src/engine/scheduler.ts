@@ -209,13 +209,13 @@ export class Scheduler {
    */
   recallUnstarted(time: number): boolean {
     const { limiter } = this.options;
-    const isLate = (tasks: readonly DecodedTask[]): boolean => tasks.some(({ task }) => task.since < time);
-    const forTransaction = [...this.attempts].filter(([{ stopWaiting }, tasks]) => stopWaiting && isLate(tasks));
+    const hasWaited = (tasks: readonly DecodedTask[]): boolean => tasks.some(({ task }) => task.since < time);
+    const forTransaction = [...this.attempts].filter(([{ stopWaiting }, tasks]) => stopWaiting && hasWaited(tasks));
     for (const [attempt, tasks] of forTransaction.slice(1)) {
       for (const { task } of tasks) task.isRecalled = true;
       attempt.stopWaiting?.();
     }
-    const forPermit = limiter?.waiting.filter(isLate) ?? [];
+    const forPermit = limiter?.waiting.filter(hasWaited) ?? [];
     const recalled = new Set(forPermit.slice(1));
     limiter?.cancel((tasks) => recalled.has(tasks));
     return forTransaction.length + forPermit.length > 0;

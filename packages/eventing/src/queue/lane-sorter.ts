@@ -124,8 +124,6 @@ export class LaneSorter implements Source {
   private async sortAll(): Promise<number> {
     let hasSorted = false;
     while (!this.isDraining) {
-      this.isExpected = false;
-      this.cursor.rewind();
       const jobs = await this.findUnsorted();
       const last = jobs.pop();
       if (jobs.length > 0) {
@@ -147,6 +145,8 @@ export class LaneSorter implements Source {
 
   private findUnsorted(): Promise<UnsortedRow[]> {
     const { database, consumer, isTimers } = this.options;
+    this.isExpected = false;
+    this.cursor.rewind();
     return database.query<UnsortedRow>({
       name: 'find-unsorted',
       text: `select job_id::text as id, ${microsecondsOf('job_due')} as due, job_body as body, job_envelope as envelope,
@@ -187,7 +187,7 @@ export class LaneSorter implements Source {
     this.eventsWithoutGroup = groupBy in event ? undefined : this.eventsWithoutGroup + 1;
     if (this.eventsWithoutGroup !== eventsBeforeWarning) return;
     this.eventsWithoutGroup = undefined;
-    const names = Object.keys(extensionsOf(event) ?? {}).join(', ') || 'none';
+    const names = Object.keys(extensionsOf(event)).join(', ') || 'none';
     this.onError(
       new Error(
         `${consumer} groups its jobs by "${groupBy}", but none of its first ${eventsBeforeWarning} events has that extension, so they share the limits of one group. Check group.by. Extensions of the last event: ${names}.`,
