@@ -4,7 +4,7 @@ import { isOutage, type Queryable, withDeadlines } from '../core/database-client
 import { hasEnded, type JobKey, type JobRead, type JobStatus, readJobs, statusOf, type StoredJob } from './results.js';
 
 const pausesMs = [10, 10, 20, 20, 50, 50, 50, 100, 100, 100, 100];
-const longestPauseMs = 200;
+const maxPauseMs = 200;
 
 /** The calls that read through one database client share their statements. */
 const readers = new WeakMap<Queryable, (read: JobRead) => Promise<StoredJob>>();
@@ -35,7 +35,7 @@ export const readJob = async (
     } catch (error) {
       if (isLast || !isOutage(error)) throw error;
     }
-    const pauseMs = pausesMs[polls] ?? longestPauseMs;
+    const pauseMs = pausesMs[polls] ?? maxPauseMs;
     const remainingMs = endsAt - performance.now();
     if (remainingMs > pauseMs) await sharedPause(pauseMs);
     else await sleep(Math.max(0, Math.ceil(remainingMs)));
