@@ -131,7 +131,7 @@ describe('A service that waits', () => {
       'begin\0',
       'commit\0',
       'eventing claims',
-      'delete from eventing.timers',
+      'eventing.fire_default_timer',
       'into eventing.held',
     ];
     await Promise.all([stopsWhileHandlerHangs(this), ...statements.map((statement) => survivesSilenceAt(this, statement))]);
