@@ -40,7 +40,7 @@ export const dueAt = 'coalesce(retry_at, runs[1], next_run)';
 export const hasNameIn = (parameter: string): string => `name in (select json_array_elements_text(${parameter}::text::json))`;
 
 /** SQL: a live instance declares the schedule. */
-export const isDeclared = `exists (
+const isDeclared = `exists (
   select from eventing.instances where instances.schedules -> schedules.consumer @> to_jsonb(schedules.name) and ${isAlive})`;
 
 /**

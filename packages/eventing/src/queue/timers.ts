@@ -43,9 +43,6 @@ export const bodyOfTimer = ({ key, id, type, subject, due, data, metadata }: Tim
   return `${JSON.stringify(attributes).slice(0, -1)},"data":${data ?? JSON.stringify({ key })}}`;
 };
 
-/** SQL: the row of eventing.jobs is a timer with `cron`. */
-export const repeats = `(key is not null and strpos(envelope, '"repeat":{') > 0)`;
-
 /** The column `envelope` of a timer in eventing.jobs. */
 export const envelopeOfTimer = (type: string, repeat?: Envelope['repeat']): string =>
   envelopeOf({ envelope: { exchange: '', routingKey: type, properties: {}, kind: 'timer', ...(repeat && { repeat }) } });
