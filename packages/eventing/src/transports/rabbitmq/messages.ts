@@ -117,8 +117,8 @@ export const historyOf = ({ fields, properties }: ConsumeMessage, now: Date): Hi
     exchange: textOf(headers['x-ordermill-exchange'], fields.exchange),
     routingKey: textOf(headers['x-ordermill-routing-key'], fields.routingKey),
   };
-  // Only a dead letter has a reason. It was moved back with its headers, for example by a shovel, and starts over as after a redrive.
-  if (headers['x-ordermill-reason'] !== undefined)
+  // Only a dead letter has both headers. It was moved back with them, for example by a shovel, and starts over as after a redrive.
+  if (headers['x-ordermill-reason'] !== undefined && headers['x-ordermill-failed-at'] !== undefined)
     return {
       failedDeliveries: 0,
       earlierTries: countOf(headers['x-ordermill-tries']),
