@@ -15,7 +15,7 @@ const deepest = 24;
 /** Members that may change, by the name of their class. They expose the fragments of the queue's SQL by accident, and were never documented. */
 const exemptMembers: ReadonlyMap<string | undefined, readonly string[]> = new Map([
   ['Timers', ['store', 'options.table', 'options.createStore', 'options.condition']],
-  ['ServiceRuntime', ['queueTables']],
+  ['ServiceRuntime', ['queueTables', 'parts']],
 ]);
 
 /**
