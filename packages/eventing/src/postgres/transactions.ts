@@ -295,7 +295,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
     });
   }
 
-  /** Sends a statement between those of the handler. */
+  /** Sends a statement on the handler's connection, between the handler's own statements. */
   showLife(): void {
     if (this.phase !== 'handler' || !this.isOpen || this.isGivenUp) return;
     this.probing ??= this.findLoss().then(() => (this.probing = undefined));

@@ -17,7 +17,7 @@ const request = (services: Services, shop: Shop, type: string, text: string) =>
 describe('The state of a tracked job', () => {
   for (const transport of ['on PostgreSQL', 'on RabbitMQ'] as const)
     it(
-      `is that of the new run once a failed id was published again, ${transport}`,
+      `follows the new run once a failed id was published again, ${transport}`,
       withServices(async (services) => {
         const shop = services.open();
         shop.consumer('work', { trackJobs: true }).on('thing.*', (event) => {

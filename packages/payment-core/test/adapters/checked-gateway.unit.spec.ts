@@ -49,7 +49,7 @@ const invalid: readonly (readonly [name: string, methods: readonly Method[], ans
   ['an unknown currency', pages, paid({ currency: 'euro' }), 'capture.currency'],
   ['more returned than was disputed', ['report'], withDispute({ returned: '20.01' }), 'disputes.0.returned'],
   ['a numeric returned amount', ['report'], withDispute({ returned: 5 }), 'disputes.0.returned'],
-  ['an answer that is no flag', ['report'], withDispute({ answered: 'yes' }), 'disputes.0.answered'],
+  ['an answer that is not a boolean', ['report'], withDispute({ answered: 'yes' }), 'disputes.0.answered'],
   ['an empty pending reason', ['refund'], { status: 'pending', pendingReason: '' }, 'pendingReason'],
   ['a numeric page id', pages, { status: 'open', pageId: 7, url: '/pay' }, 'pageId'],
   ['a page without an address', pages, { status: 'open', pageId: 'page-1' }, 'url'],

@@ -49,7 +49,7 @@ describe('An order that an admin enters', () => {
       expect(readPrice({ kind: 'discount', price: typed }, 'EUR').value).to.equal('5.00');
     });
 
-  it('never drops the minus of a line that is no discount', () => {
+  it('never drops the minus of a line that is not a discount', () => {
     expect(readPrice({ kind: 'goods', price: '-5' }, 'EUR').problem).to.contain('choose the kind Discount');
     expect(readPrice({ kind: 'goods', price: '5,-' }, 'EUR').value).to.equal('5.00');
   });

@@ -15,7 +15,7 @@ const buildCustomer = (id: string, firstName: string, address: object): object =
   return { customer: { id, name, email: `${firstName.toLowerCase()}@example.org` }, shippingAddress: { name, ...address } };
 };
 
-/** Her id is that of the account `demo`, so that account shows the customer's side. */
+/** This customer has the id of the account `demo`, so that account shows the customer's side. */
 const ada = buildCustomer('demo', 'Ada', { line1: '1 Mill Lane', postalCode: 'LS1 1AA', city: 'Leeds', country: 'GB' });
 const ben = buildCustomer('storefront:2', 'Ben', { line1: 'Mühlenweg 2', postalCode: '04109', city: 'Leipzig', country: 'DE' });
 const cleo = buildCustomer('storefront:3', 'Cleo', {

@@ -23,7 +23,7 @@ export class UnknownPayments {
     private readonly database: Pick<Database, 'query'>,
   ) {}
 
-  /** `object` is that of the event that announces the money. Events come in any order, so the money may have gone back already. */
+  /** `object` comes from the event that announces the money. Events come in any order, so the money may have gone back already. */
   async add(orderId: string, object: unknown): Promise<void> {
     const paid = paidObject.safeParse(object).data;
     if (!paid) return;
