@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { skipWithoutRabbitmq } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type { Moment } from './breakpoints.js';
@@ -7,6 +8,7 @@ import { type MatrixSystem, startMatrixSystem } from './system.js';
 
 const amount = 207;
 const longestRecoveryMs = 120_000;
+const breakpointTimeoutMs = 120_000;
 
 const matrixOf = (store: Store): void => {
   let system: MatrixSystem;
@@ -48,10 +50,14 @@ const matrixOf = (store: Store): void => {
       if (step.retried) await failAgain();
       const injected = system.breakpoints.wait(breakpoints(store), (moment) => inject(fault, moment));
       const placing = standalone.place(order);
-      await injected;
-      if (fault === 'kill') await standalone.start();
+      const isInjected = await Promise.race([injected.then(() => true), sleep(breakpointTimeoutMs, false, { ref: false })]);
+      if (isInjected && fault === 'kill') await standalone.start();
       const placed = await placing;
       const found = await ordersWith(order.description);
+      if (!isInjected) {
+        accepted.push(...found);
+        expect.fail('The breakpoint was not reached. Check that the words in stores.ts still match the statements.');
+      }
       expect(found).to.have.length(placed !== undefined || committed ? 1 : 0);
       accepted.push(found[0] ?? (await standalone.place(order)) ?? 'refused after the fault');
       await expectNothingLost();

@@ -75,7 +75,7 @@ const library: Store = {
   namespace: 'acme',
   commit,
   // Statements on the client of a service have no names.
-  words: { checkpoint: 'update eventing.relays set last', claim: 'as reclaimed' },
+  words: { checkpoint: 'update eventing.relays set last', claim: 'eventing.claim_timers' },
   prepare: async ({ database, broker }) => {
     const server = new pg.Pool({ connectionString: database.url });
     for (const service of Object.keys(effects)) {
