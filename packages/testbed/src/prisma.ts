@@ -12,7 +12,14 @@ import { repository } from './releases/records.js';
 export const prismaProject = (source: string, models = ''): Readonly<Record<string, string>> => ({
   'package.json': JSON.stringify({
     type: 'module',
-    dependencies: { prisma: '7', '@prisma/client': '7', '@prisma/adapter-pg': '7', '@types/node': '20' },
+    dependencies: {
+      prisma: '7',
+      '@prisma/client': '7',
+      '@prisma/adapter-pg': '7',
+      pg: '8',
+      '@types/pg': '8',
+      '@types/node': '20',
+    },
   }),
   'prisma.config.ts': `export default { schema: 'schema.prisma' };`,
   'schema.prisma': `

@@ -17,10 +17,15 @@ export const programFor = async (release: string | undefined): Promise<string> =
 
 const prismaFiles = prismaProject(`
     import { PrismaPg } from '@prisma/adapter-pg';
+    import pg from 'pg';
     import { PrismaClient } from './generated/client.js';
 
-    export const connect = (connectionString: string, max: number) =>
-      new PrismaClient({ adapter: new PrismaPg({ connectionString, max }), transactionOptions: { timeout: 120_000 } });`);
+    export const connect = (connectionString: string, max: number) => {
+      // The listener that the guide asks for.
+      const pool = new pg.Pool({ connectionString, max }).on('connect', (client) => client.on('error', () => undefined));
+      const adapter = new PrismaPg(pool, { disposeExternalPool: true });
+      return new PrismaClient({ adapter, transactionOptions: { timeout: 120_000 } });
+    };`);
 
 /** Installs Prisma once, and returns the URL of a module with `connect`. */
 export const installPrisma = async (onInstall: () => void): Promise<string> => {

@@ -1,7 +1,16 @@
 import { sql } from 'drizzle-orm';
 import type { Pool } from 'pg';
 import { type DatabaseClient, isReadOnly, type Loan, type Statement, TransactionRequiredError } from '../core/database-client.js';
-import { ended, endSession, ignore, lastStatement, refuse, spoilsOpenConnection, throwUncommitted } from './failures.js';
+import {
+  ended,
+  endSession,
+  ignore,
+  lastStatement,
+  mayBeginTransaction,
+  refuse,
+  spoilsOpenConnection,
+  throwUncommitted,
+} from './failures.js';
 import { PgLoan } from './pg-loan.js';
 import { abandonConnection, listenForErrors, PgSession } from './pg-session.js';
 
@@ -196,6 +205,7 @@ const lend = <Tx extends Database<Tx>>(tx: Tx): Loan<Tx> => {
       loan.close();
       forget(lent);
     },
+    mayBeRestarted: () => loan.mayBeRestarted(),
   };
 };
 
@@ -205,8 +215,9 @@ interface PostgresJs {
   savepoint(work: (nested: PostgresJs) => Promise<unknown>): Promise<unknown>;
 }
 
-const lendPostgresJs = (client: object, own: Transaction | undefined): Loan<object> => {
+const lendPostgresJs = (client: object, own: Transaction | undefined): Required<Loan<object>> => {
   let isClosed = false;
+  let mayBeRestarted = false;
   const hasEnded = (): boolean => isClosed || own?.lost !== undefined;
   const guard = (scope: PostgresJs): PostgresJs => {
     const replaced: PostgresJs = {
@@ -214,6 +225,7 @@ const lendPostgresJs = (client: object, own: Transaction | undefined): Loan<obje
         // Drizzle calls this in an async function, which rejects then.
         if (isClosed) throw ended();
         if (own?.lost) throw own.lost;
+        mayBeRestarted ||= mayBeginTransaction(args[0]);
         return scope.unsafe(...args);
       },
       savepoint: (work) => {
@@ -236,7 +248,7 @@ const lendPostgresJs = (client: object, own: Transaction | undefined): Loan<obje
     };
     return new Proxy(scope, { get: (_, key): unknown => Reflect.get(Object.hasOwn(replaced, key) ? replaced : scope, key) });
   };
-  return { tx: guard(client as PostgresJs), close: () => void (isClosed = true) };
+  return { tx: guard(client as PostgresJs), close: () => void (isClosed = true), mayBeRestarted: () => mayBeRestarted };
 };
 
 const never = (): Promise<never> => new Promise(ignore);

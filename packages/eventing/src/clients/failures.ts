@@ -25,6 +25,9 @@ export const rolledBack = (): Error => new CommitRefused('The transaction was ro
  */
 export const lastStatement = 'savepoint eventing_commit';
 
+/** Whether SQL has one of the words that can begin a transaction. A false alarm only costs a statement. */
+export const mayBeginTransaction = (sql: unknown): boolean => /\b(begin|start|chain)\b/i.test(String(sql));
+
 /** Explains why `lastStatement` has failed. */
 export const throwUncommitted = (error: unknown): never => {
   const state = sqlStateOf(error);

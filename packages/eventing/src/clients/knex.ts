@@ -107,7 +107,7 @@ const lend = (tx: Knex.Transaction): Loan<Knex.Transaction> => {
     },
   };
   const get = (_: unknown, key: string | symbol): unknown => Reflect.get(Object.hasOwn(replaced, key) ? replaced : tx, key);
-  return { tx: new Proxy<Knex.Transaction>(tx, { get }), close };
+  return { tx: new Proxy<Knex.Transaction>(tx, { get }), close, mayBeRestarted: () => loan.mayBeRestarted() };
 };
 
 /** Knex writes `?` for a parameter and `\?` for a question mark. */

@@ -1,6 +1,6 @@
 import { CompiledQuery } from 'kysely';
 import { type DatabaseClient, isReadOnly, type Loan, type Statement, TransactionRequiredError } from '../core/database-client.js';
-import { ended, ignore, lastStatement, refuse, spoilsConnection, throwUncommitted } from './failures.js';
+import { ended, ignore, lastStatement, mayBeginTransaction, refuse, spoilsConnection, throwUncommitted } from './failures.js';
 
 interface Executor {
   readonly isTransaction: boolean;
@@ -101,6 +101,7 @@ const transact = async <Tx extends Executor, Result>(single: Database<Tx>, work:
 /** Returns a transaction with an executor of its own, which everything that is derived from it inherits. */
 const lend = <Tx extends Executor>(tx: Tx): Loan<Tx> => {
   let isClosed = false;
+  let mayBeRestarted = false;
   let endStream: (() => void) | undefined;
   const check = (): void => {
     if (isClosed) throw ended();
@@ -123,7 +124,11 @@ const lend = <Tx extends Executor>(tx: Tx): Loan<Tx> => {
         if (key === 'streamQuery') return (...args: unknown[]) => stream(connection.streamQuery(...args), free);
         const member: unknown = Reflect.get(connection, key);
         if (typeof member !== 'function') return member;
-        return (...args: unknown[]): unknown => (ending.has(tx) ? refuse() : member.apply(connection, args));
+        return (...args: unknown[]): unknown => {
+          if (ending.has(tx)) return refuse();
+          mayBeRestarted ||= mayBeginTransaction((args[0] as Partial<CompiledQuery> | undefined)?.sql);
+          return member.apply(connection, args);
+        };
       },
     });
 
@@ -146,6 +151,7 @@ const lend = <Tx extends Executor>(tx: Tx): Loan<Tx> => {
       isClosed = true;
       endStream?.();
     },
+    mayBeRestarted: () => mayBeRestarted,
   };
 };
 

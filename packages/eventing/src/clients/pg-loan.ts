@@ -51,6 +51,11 @@ export class PgLoan<Tx extends object = Client> implements Loan<Tx>, ProxyHandle
     this.submitted?.forEach(interrupt);
   }
 
+  /** A statement that the handler has not awaited may still roll back. */
+  mayBeRestarted(): boolean {
+    return this.session.hasRollback || !this.session.isAnswered;
+  }
+
   get(client: Client, key: string | symbol): unknown {
     return isReplaced(key) ? this[key] : Reflect.get(client, key);
   }

@@ -14,13 +14,14 @@ export class PgSession {
   lost: Error | undefined;
   /** Whether a transaction has ended without a commit since the last `lend`. */
   isRolledBack = false;
+  /** Whether a statement has rolled back since the last `lend`, perhaps only to a savepoint. */
+  hasRollback = false;
   /** The next statement of eventing is to be sent with BEGIN. */
   isBeginDue = false;
   private isLent = false;
   private isSpoiled = false;
   private hasCommitted = false;
-  /** Whether the present query has rolled back, perhaps only to a savepoint. */
-  private hasRollback = false;
+  private hasQueryRolledBack = false;
   private isWaiting = false;
   private deadline: NodeJS.Timeout | undefined;
   private deadlineMs = 0;
@@ -33,15 +34,18 @@ export class PgSession {
     this.status = 'I';
     connection.prependListener('commandComplete', ({ text }: { readonly text: string }) => {
       if (text === 'COMMIT') this.hasCommitted = true;
-      if (text === 'ROLLBACK') this.hasRollback = true;
-      // One query can end a transaction and begin another, and its final status does not show that.
-      if (this.hasRollback && (text === 'BEGIN' || text === 'START TRANSACTION')) this.isRolledBack = true;
+      if (text === 'ROLLBACK') {
+        this.hasRollback = true;
+        this.hasQueryRolledBack = true;
+      }
+      // One query can end a transaction and begin another, which the handler could then commit by itself.
+      if (this.hasQueryRolledBack && (text === 'BEGIN' || text === 'START TRANSACTION')) this.isRolledBack = true;
     });
     connection.prependListener('readyForQuery', ({ status }: { readonly status: string }) => {
       if (status === 'I' && this.status !== 'I' && !this.hasCommitted) this.isRolledBack = true;
       this.status = status;
       this.hasCommitted = false;
-      this.hasRollback = false;
+      this.hasQueryRolledBack = false;
     });
   }
 
@@ -62,7 +66,7 @@ export class PgSession {
   }
 
   /** `pg` reports an error at once. `status` is out of date until the rest of the answer has arrived. */
-  private get isAnswered(): boolean {
+  get isAnswered(): boolean {
     return (this.client as { readonly readyForQuery?: boolean }).readyForQuery === true;
   }
 
@@ -102,6 +106,7 @@ export class PgSession {
   lend(): void {
     this.isLent = true;
     this.isRolledBack = false;
+    this.hasRollback = false;
   }
 
   /** Throws if the transaction that a handler had is rolled back. COMMIT succeeds then, and does nothing. */
@@ -197,7 +202,12 @@ export const closeConnection = (client: unknown): void => {
   closing?.connection?.stream?.destroy();
 };
 
-/** A pool replaces an idle connection that is lost, and then emits the error. Without a listener, that would end the process. */
-export const listenForErrors = (pool: Partial<Pool>): void => {
-  if (pool.listeners?.('error').includes(ignore) === false) pool.on?.('error', ignore);
+/**
+ * An error event without a listener would end the process. A pool emits one after it has replaced an idle connection that was lost. A new
+ * connection emits one if the server ends it right after the login, which can be before the code that has asked the pool for it continues.
+ */
+export const listenForErrors = (pool: Partial<Pool> | undefined): void => {
+  if (pool?.listeners?.('error').includes(ignore) !== false) return;
+  pool.on?.('error', ignore);
+  pool.on?.('connect', (client) => client.on('error', ignore));
 };

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Loan } from '../core/database-client.js';
-import { ended, ignore, refuse } from './failures.js';
+import { ended, ignore, mayBeginTransaction, refuse } from './failures.js';
 import { beginIn, observeRequests, type PrismaRequest, type PrismaTransaction, transactionOf } from './prisma-internals.js';
 
 export interface Executor {
@@ -47,6 +47,7 @@ const savepoint = 'savepoint eventing_list';
 /** An operation of Prisma begins when it is first awaited. So this guards the operations that the client and its models return. */
 export const lendTransaction = <Tx extends Executor>(tx: Tx, onError: (error: unknown) => void): Loan<Tx> => {
   let isClosed = false;
+  let mayBeRestarted = false;
   /** Resolves when the last list has ended. Undefined while there is none. */
   let lastList: Promise<unknown> | undefined;
   const running = operations.get(tx) ?? new Set();
@@ -91,6 +92,7 @@ export const lendTransaction = <Tx extends Executor>(tx: Tx, onError: (error: un
   const guardMethod =
     (method: Method, self: unknown): Method =>
     (...args) => {
+      mayBeRestarted ||= mayBeginTransaction(rawSqlOf(args[0]));
       const result = calls.run({ transaction, isOperation: isInOperation(), onError }, () => method.apply(self, args));
       return isOperation(result) ? guardOperation(result) : result;
     };
@@ -162,7 +164,14 @@ export const lendTransaction = <Tx extends Executor>(tx: Tx, onError: (error: un
     return proxy;
   };
 
-  return { tx: guard(tx), close: () => void (isClosed = true) };
+  return { tx: guard(tx), close: () => void (isClosed = true), mayBeRestarted: () => mayBeRestarted };
+};
+
+/** Raw SQL is a string, the parts of a tagged template, or a `Prisma.sql`. */
+const rawSqlOf = (argument: unknown): unknown => {
+  if (typeof argument === 'string') return argument;
+  if (Array.isArray(argument)) return argument.filter((part) => typeof part === 'string');
+  return (argument as { readonly sql?: unknown } | null | undefined)?.sql;
 };
 
 const isOperation = (value: unknown): value is PromiseLike<unknown> =>

@@ -1,13 +1,16 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
+import type { Pool } from 'pg';
 import type { DataSource, EntityManager, QueryRunner } from 'typeorm';
 import { type DatabaseClient, type Loan, longestStatementMs, TransactionRequiredError } from '../core/database-client.js';
 import { endedByHandler, ignore, lastStatement, refuse, throwUncommitted } from './failures.js';
 import { PgLoan } from './pg-loan.js';
-import { abandonConnection, PgSession } from './pg-session.js';
+import { abandonConnection, listenForErrors, PgSession } from './pg-session.js';
 
 /** Adapts a TypeORM data source. As `tx`, pass the entity manager that the callback of `dataSource.transaction()` receives. */
 export const fromTypeOrm = (dataSource: DataSource): DatabaseClient<EntityManager> => {
   const withRunner = async <Result>(use: (runner: Runner, session: PgSession) => Promise<Result>): Promise<Result> => {
+    // The pool exists only once the data source is initialized.
+    listenForErrors((dataSource.driver as { readonly master?: Pool }).master);
     const runner = dataSource.createQueryRunner() as Runner;
     const release = runner.release.bind(runner);
     try {
@@ -126,6 +129,7 @@ class Transaction {
         // A statement that has begun needs some microtasks to reach the connection.
         process.nextTick(() => loan.close());
       },
+      mayBeRestarted: () => loan.mayBeRestarted(),
     };
   }
 

@@ -65,6 +65,8 @@ export interface Loan<Tx> {
   readonly tx: Tx;
   /** Revokes `tx`, so that every further use rejects and has no effect. A statement that is already running stays inside the transaction. */
   close(): void;
+  /** Whether the handler may have rolled back and begun another transaction. If so, the library asks PostgreSQL before it commits. */
+  mayBeRestarted?(): boolean;
 }
 
 /** Runs statements, each in a transaction of its own. */

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { endedByHandler } from '../clients/failures.js';
 import { withDeadline } from '../core/background.js';
 import {
   asOutage,
@@ -175,6 +176,12 @@ const ownMarks = new WeakMap<object, string>();
 
 const inFailedTransaction = '25P02';
 
+interface TransactionStatus {
+  readonly status: 'in progress' | 'committed' | 'aborted' | null;
+}
+
+const readStatus = (xid: string): Statement => ({ text: 'select pg_xact_status($1::text::xid8) as status', values: [xid] });
+
 /** The settings by which PostgreSQL ends a slow transaction, by the SQLSTATE that it sends then. */
 const limits: Readonly<Record<string, string>> = {
   '25P03': 'idle_in_transaction_session_timeout',
@@ -324,6 +331,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
     this.mark = ownMark ?? this.mark;
     try {
       const result = await work(this);
+      if (this.loan?.mayBeRestarted?.()) await this.expectNotRolledBack();
       if (this.xid !== '0') ownMarks.set(key, ownMark ?? newMark());
       if (this.phase === 'after') this.phase = 'commit';
       return result;
@@ -334,6 +342,13 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
       }
       throw error;
     }
+  }
+
+  /** After `rollback and chain`, COMMIT would succeed without the inbox record and the handler's earlier writes. */
+  private async expectNotRolledBack(): Promise<void> {
+    // If this statement fails, the transaction cannot commit either, and the client explains why.
+    const [row] = await this.client.queryIn<TransactionStatus>(this.tx, readStatus(this.xid)).catch(() => []);
+    if (row?.status === 'aborted') throw endedByHandler();
   }
 
   /** Probes the connection. It counts as alive even if the handler or the client has ended the transaction. */
@@ -348,9 +363,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   /** After a failover without a closed socket, a handler would wait for its statement until TCP gives up. */
   private async checkOnServer(): Promise<void> {
     const { attempt } = this;
-    const [row] = await this.database
-      .query<{ status: string | null }>({ text: 'select pg_xact_status($1::text::xid8) as status', values: [this.xid] })
-      .catch(() => []);
+    const [row] = await this.database.query<TransactionStatus>(readStatus(this.xid)).catch(() => []);
     if (this.phase !== 'handler' || this.isGivenUp || !this.reject) return;
     if (row?.status !== 'aborted') return void this.deadline?.refresh();
     this.handlerMs = performance.now() - (attempt.begunAt ?? 0);

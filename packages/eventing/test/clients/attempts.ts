@@ -137,6 +137,20 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     /a statement in it had failed/,
   ),
   "counts a handler's own ROLLBACK": counts((service, tx) => service.run(tx, 'rollback'), /has ended its transaction/),
+  'counts a ROLLBACK that begins another transaction': counts(async (service, tx) => {
+    await service.run(tx, 'savepoint own');
+    await service.run(tx, 'rollback and chain');
+    await service.insert(tx, 2);
+  }, /has ended its transaction/),
+  'does not count a ROLLBACK to a savepoint': async ({ eventing, service, retry, outcome, notes }) => {
+    eventing.consumer('c', { retry }).on('note.due', async (_, tx) => {
+      await service.insert(tx, 1);
+      await service.run(tx, 'savepoint chain');
+      await service.insert(tx, 2);
+      await service.run(tx, 'rollback to chain');
+    });
+    expect([await outcome(), await notes()]).to.deep.equal(['', [1]]);
+  },
   "counts a handler's lost connection to another system": counts(
     () => Promise.reject(Object.assign(new Error('Connection terminated'), { code: 'ECONNRESET' })),
     /Connection terminated/,
