@@ -1,7 +1,7 @@
-import { type OrderListQuery, orderNumberIn, orderStatus, paymentStatus, uuidParam } from '@ordermill/contracts';
+import { type OrderListQuery, orderStatus, paymentStatus } from '@ordermill/contracts';
 import type { Candidates } from '@ordermill/eventing/event-sourcing';
 import { hasFulfilment } from '../order-view.js';
-import { keysFor, unwrapped } from '../search.js';
+import { idsFor, keysFor } from '../search.js';
 
 /** Every order has this key, so a list without a search can read `order_keys` too. */
 export const keyOfAll = '';
@@ -172,10 +172,7 @@ interface SearchedId {
 
 /** Returns the ids that the typed text could be: a user's id, an order's short number, or an order's id. */
 const parseIds = (search: string): readonly SearchedId[] => {
-  const text = unwrapped(search);
-  const orderNumber = orderNumberIn(text);
-  const orderId = uuidParam.safeParse(text.replaceAll(/\p{Dash}/gu, '-')).data;
-
+  const { number: orderNumber, id: orderId } = idsFor(search);
   const ids: SearchedId[] = [{ column: 'user_id', value: search }];
   if (orderNumber !== undefined) ids.push({ column: 'right(id::text, 8)', value: orderNumber });
   if (orderId !== undefined) ids.push({ column: 'id', value: orderId });
