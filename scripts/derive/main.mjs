@@ -13,13 +13,17 @@ onInterrupt(130);
 const isCheck = process.argv.includes('--check');
 if (!isCheck && (await compile([join(root, 'packages/contracts')])) !== 0) fail('the build failed');
 const { serviceNames } = await import('../../packages/contracts/dist/src/index.js');
+const { packageManager } = /** @type {{ packageManager: string }} */ (
+  JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+);
+const installCommand = `npx -p ${packageManager.replace('yarn@', '@yarnpkg/cli-dist@')} yarn install`;
 
 for (const [path, derive] of Object.entries({ ...workspaceFiles(serviceNames), ...deploymentFiles(serviceNames) })) {
   const filepath = join(root, path);
   const present = existsSync(filepath) ? readFileSync(filepath, 'utf8') : '';
   const wanted = await formatText(filepath, derive(present));
   if (wanted === present) continue;
-  if (isCheck) fail(`${path} is outdated: run "npm run derive", and then "yarn install" to update yarn.lock`);
+  if (isCheck) fail(`${path} is outdated: run "npm run derive", and then "${installCommand}" to update yarn.lock`);
   writeFileSync(filepath, wanted);
   console.log(`ordermill: wrote ${path}`);
 }

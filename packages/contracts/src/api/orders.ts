@@ -439,7 +439,7 @@ export const orderOperations = {
     tag: 'Orders',
     summary: 'Mark a confirmed order as sent',
     description:
-      'Sends all goods that were not cancelled, without waiting for the dispatch delay. Sending again changes nothing, but a given shipment replaces that of the first parcel, unless it has the tracking number of a later parcel.',
+      'Sends all goods that were not cancelled, without waiting for the dispatch delay. Sending again changes nothing, but a shipment in the request replaces the shipment of the first parcel, unless the request has the tracking number of a later parcel.',
     ...fulfilmentStep,
     headers: ifMatch('Send'),
     responses: { 200: { description: 'The order, sent.', ...order } },
@@ -461,7 +461,7 @@ export const orderOperations = {
     tag: 'Orders',
     summary: 'Mark a sent order as delivered',
     description:
-      'Delivers all its parcels. Delivering again changes nothing. A given shipment replaces that of the first parcel, unless it has the tracking number of a later parcel.',
+      'Delivers all its parcels. Delivering again changes nothing. A shipment in the request replaces the shipment of the first parcel, unless the request has the tracking number of a later parcel.',
     ...fulfilmentStep,
     responses: { 200: { description: 'The order, delivered.', ...order } },
     problems: ['order_not_found', 'order_not_deliverable', 'partly_sent', 'order_erased'],

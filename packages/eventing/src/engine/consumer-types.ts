@@ -194,6 +194,12 @@ export interface EventConsumer<Tx, Events extends Schemas = undefined> {
   /**
    * Adds a handler that receives the waiting events as one batch, without duplicates and in one transaction. If it throws, the
    * batch is split so that the other events can succeed.
+   *
+   * @example
+   * eventing.consumer('views').onBatch('page.viewed', async (events, tx) => {
+   *   const pages = events.map((event) => event.subject);
+   *   await tx.query('insert into page_view (page) select unnest($1::text[])', [pages]);
+   * });
    */
   onBatch<Type extends string>(
     type: Type,
@@ -209,7 +215,16 @@ export interface EventConsumer<Tx, Events extends Schemas = undefined> {
 
 /** A consumer with `transaction: false`. */
 export interface EventConsumerWithoutTransaction<Tx, Events extends Schemas = undefined> {
-  /** Adds a handler that holds no database connection while it runs. Events that were already handled are skipped. */
+  /**
+   * Adds a handler that holds no database connection while it runs. Events that were already handled are skipped.
+   *
+   * @example
+   * eventing.consumer('printing', { transaction: false }).on('invoice.created', async (event, { transaction, signal }) => {
+   *   const response = await fetch(`http://printer/invoices/${event.subject}`, { method: 'PUT', signal });
+   *   if (!response.ok) throw new Error(`The printer answered with ${response.status}`);
+   *   await transaction((tx) => tx.query('update invoice set is_printed = true where id = $1', [event.subject]));
+   * });
+   */
   on<Type extends string>(
     type: Type,
     handler: (event: WithExtensions<EventToHandle<Events, Type>>, context: ContextWithoutTransaction<Tx> & JobContext) => unknown,

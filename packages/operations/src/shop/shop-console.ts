@@ -42,6 +42,7 @@ const userRoutes = (sources: Sources, expectWritable: () => void): AppMiddleware
     expectWritable,
   ).routes();
 
+/** A read-only console allows these routes, because the crash test changes only its own copy of the system. */
 const crashTestRoutes = (crashTest: NonNullable<OperationsOptions['crashTest']>): AppMiddleware =>
   mount(crashTestOperations, {
     startCrashTest: () => Promise.resolve(crashTest.start()),
