@@ -1,14 +1,9 @@
 import { maximumAmount } from '@ordermill/contracts';
 import { type Clock, invalidField } from '@ordermill/kernel';
-import type { EventMetadata, PaymentEvent } from '../domain/events.js';
-import { paymentNotFound, type StoredPayment } from '../domain/payment.js';
+import type { StoredPayment } from '../domain/payment.js';
 import { plainReference, recordSurplus, withdrawSurplus } from '../domain/surplus.js';
+import { type AdminRequest, changeAsAdmin } from './change-as-admin.js';
 import type { PaymentRepository, RefundIds } from './ports.js';
-
-interface AdminRequest {
-  readonly orderId: string;
-  readonly admin: string;
-}
 
 /** Records money that arrived outside the gateway and was not due, and corrects such an entry. It never calls the gateway. */
 export class RecordSurplus {
@@ -24,22 +19,14 @@ export class RecordSurplus {
     if (Number(amount) > Number(maximumAmount)) throw invalidField('amount', `must be at most ${maximumAmount}`);
     const refundId = this.ids.create(orderId, undefined);
     const anonymousReference = `erased ${this.ids.create(orderId, `surplus ${plainReference(reference)}`).slice(0, 8)}`;
-    return this.change(input, (payment, metadata) =>
+    return changeAsAdmin(this.payments, this.clock, input, (payment, metadata) =>
       recordSurplus(payment, { refundId, reference, anonymousReference, amount }, metadata),
     );
   }
 
   withdraw(input: AdminRequest & { readonly refundId: string }): Promise<StoredPayment> {
-    return this.change(input, (payment, metadata) => withdrawSurplus(payment, input.refundId, metadata));
-  }
-
-  private async change(
-    { orderId, admin }: AdminRequest,
-    decideOn: (payment: StoredPayment, metadata: EventMetadata) => readonly PaymentEvent[],
-  ): Promise<StoredPayment> {
-    const metadata = { time: this.clock.now().toISOString(), actor: admin };
-    const payment = await this.payments.change(orderId, (state) => (state ? decideOn(state, metadata) : []));
-    if (!payment) throw paymentNotFound();
-    return payment;
+    return changeAsAdmin(this.payments, this.clock, input, (payment, metadata) =>
+      withdrawSurplus(payment, input.refundId, metadata),
+    );
   }
 }

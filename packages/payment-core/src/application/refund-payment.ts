@@ -1,10 +1,10 @@
 import { isPseudonym, orderIdParam, type Refund, refundBody, text } from '@ordermill/contracts';
 import { type Clock, DomainError, formatMoney, invalidField, parseInput, parseMoney } from '@ordermill/kernel';
 import { decide } from '../domain/decide.js';
-import type { EventMetadata, PaymentEvent } from '../domain/events.js';
 import { conflict, isOfManualSurplus, type Payment, paymentNotFound, type StoredPayment } from '../domain/payment.js';
 import { confirmRefund, discardRefund, refundOf, retryRefund } from '../domain/refunds.js';
 import type { CarryOutRefunds } from './carry-out-refunds.js';
+import { changeAsAdmin } from './change-as-admin.js';
 import type { PaymentGateway, PaymentRepository, RefundIds, RefundNotes, UnitOfWork } from './ports.js';
 
 export interface RefundPaymentInput {
@@ -127,18 +127,26 @@ export class ResolveStoppedRefund {
 
   async retry(input: StoppedRefundInput): Promise<ChangedRefund> {
     const { refundId } = input;
-    return changed(await this.change(input, (payment, metadata) => retryRefund(payment, refundId, metadata)), refundId);
+    const stored = await changeAsAdmin(this.payments, this.clock, input, (payment, metadata) =>
+      retryRefund(payment, refundId, metadata),
+    );
+    return changed(stored, refundId);
   }
 
   /** `reference` identifies the money that was returned outside the gateway. */
   async confirm(input: StoppedRefundInput & { readonly reference: string }): Promise<ChangedRefund> {
     await this.askGateway(input);
-    return changed(await this.change(input, (payment, metadata) => confirmRefund(payment, input, metadata)), input.refundId);
+    const stored = await changeAsAdmin(this.payments, this.clock, input, (payment, metadata) =>
+      confirmRefund(payment, input, metadata),
+    );
+    return changed(stored, input.refundId);
   }
 
   async discard(input: StoppedRefundInput): Promise<StoredPayment> {
     await this.askGateway(input);
-    return this.change(input, (payment, metadata) => discardRefund(payment, input.refundId, metadata));
+    return changeAsAdmin(this.payments, this.clock, input, (payment, metadata) =>
+      discardRefund(payment, input.refundId, metadata),
+    );
   }
 
   /** Commits on its own, so that the news stay when the admin's request is refused. */
@@ -150,15 +158,5 @@ export class ResolveStoppedRefund {
       () => [],
       () => this.refunds.reconcile(orderId),
     );
-  }
-
-  private async change(
-    { orderId, admin }: StoppedRefundInput,
-    decideOn: (payment: StoredPayment, metadata: EventMetadata) => readonly PaymentEvent[],
-  ): Promise<StoredPayment> {
-    const metadata = { time: this.clock.now().toISOString(), actor: admin };
-    const payment = await this.payments.change(orderId, (state) => (state ? decideOn(state, metadata) : []));
-    if (!payment) throw paymentNotFound();
-    return payment;
   }
 }
