@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { endedByHandler } from '../clients/failures.js';
 import { withDeadline } from '../core/background.js';
 import {
   asOutage,
@@ -348,7 +347,8 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   private async expectNotRolledBack(): Promise<void> {
     // If this statement fails, the transaction cannot commit either, and the client explains why.
     const [row] = await this.client.queryIn<TransactionStatus>(this.tx, readStatus(this.xid)).catch(() => []);
-    if (row?.status === 'aborted') throw endedByHandler();
+    if (row?.status === 'aborted')
+      throw new CommitRefused('The handler has ended its transaction and begun another. Throw to roll it back.');
   }
 
   /** Probes the connection. It counts as alive even if the handler or the client has ended the transaction. */

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { TcpProxy, type Interceptor } from '../../src/testing/tcp-proxy.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
-import * as services from '../support/client-services.js';
+import { onDrizzle, onKnex, onKysely, onPg, onTypeOrm } from '../support/client-services.js';
 
 const readyForQuery = Buffer.from('Z\0\0\0\x05I');
 
@@ -14,7 +14,7 @@ const buildFatalError = (): Buffer => {
 };
 
 describe('A session that ends in the same packet as its login', () => {
-  for (const name of ['onPg', 'onTypeOrm', 'onKnex', 'onKysely', 'onDrizzle'] as const) {
+  for (const [name, connect] of Object.entries({ onPg, onTypeOrm, onKnex, onKysely, onDrizzle })) {
     it(`does not crash the process, with ${name}`, async () => {
       let endsNextLogin = false;
       const intercept = (): Interceptor => {
@@ -27,7 +27,7 @@ describe('A session that ends in the same packet as its login', () => {
       const url = new URL(testServerUrl());
       const proxy = await TcpProxy.listen(Number(url.port), intercept);
       url.port = `${proxy.port}`;
-      const service = await services[name](url.href);
+      const service = await connect(url.href);
       const readOne = () => service.database.query({ text: 'select 1 as one' });
       try {
         // The open transaction makes the pool log in again.
