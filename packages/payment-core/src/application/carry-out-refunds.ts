@@ -1,6 +1,6 @@
 import type { Clock } from '@ordermill/kernel';
 import { decide } from '../domain/decide.js';
-import { hasChargeback, type PaymentState } from '../domain/payment.js';
+import { hasChargeback, isForeign, type PaymentState } from '../domain/payment.js';
 import { notePendingReason } from '../domain/refunds.js';
 import type { GatewayRefund, PaymentGateway, PaymentRepository } from './ports.js';
 import { recordReports } from './record-reports.js';
@@ -50,9 +50,11 @@ export class CarryOutRefunds {
   }
 }
 
+/** The only source of requests to the gateway. It leaves out the refunds that Ordermill did not create. */
 const dueRefunds = (payment: PaymentState): readonly GatewayRefund[] => {
   if (!payment || hasChargeback(payment)) return [];
-  return payment.refunds.flatMap(({ id: refundId, amount, status, surplus }) => {
+  const own = payment.refunds.filter((refund) => !isForeign(refund));
+  return own.flatMap(({ id: refundId, amount, status, surplus }) => {
     const { reference, currency } = surplus ?? payment;
     const refusals = payment.refusals[refundId] ?? 0;
     return status === 'pending' && reference !== null

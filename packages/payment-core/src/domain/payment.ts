@@ -143,6 +143,8 @@ export const failures = {
   reduced: 'amount_reduced',
   /** A dispute was lost while the refund waited, and may have paid for the same thing. */
   chargedBack: 'charged_back',
+  /** A refund that was made at the gateway left its report before it was paid. Some gateways delete a refund that is cancelled. */
+  notReported: 'not_reported',
 } as const;
 
 /** Undefined until the service receives the order or its cancellation. */
@@ -151,6 +153,13 @@ export type PaymentState = StoredPayment | undefined;
 /** Whether a refund is for cancelled items or for a return. */
 export const isForItems = ({ reason }: Pick<Refund, 'reason'>): boolean =>
   reason === 'items_cancelled' || reason === 'items_returned';
+
+/**
+ * Whether a refund was made at the gateway, and is known only from its report. The gateway has no request of ours for it, so it would take
+ * any request as one for a further refund.
+ */
+export const isForeign = ({ reason }: Pick<Refund, 'reason'>): boolean =>
+  reason === 'refunded_at_gateway' || reason === 'dispute_lost';
 
 export const isDisputed = ({ disputes = [] }: Payment): boolean => disputes.some(({ status }) => status === 'open');
 

@@ -6,6 +6,7 @@ import {
   type Capture,
   failures,
   hasChargeback,
+  isForeign,
   isForItems,
   isOfManualSurplus,
   type StoredDispute,
@@ -141,6 +142,11 @@ class Reconciliation {
       for (const event of notePendingReason(this.payment, refundId, live.pendingReason, this.metadata)) this.add(event);
       return;
     }
+    if (isForeign(refund) && status === 'pending') {
+      // Nothing will pay it, because only our own refunds are sent.
+      this.stop(refund, this.answersTo(refund).at(-1)?.code ?? failures.notReported);
+      return;
+    }
     // A refund that an admin has repeated ignores its earlier failures.
     const failure = this.answersTo(refund).findLast(
       (answer) => status === 'succeeded' || refusalsBefore(answer, refundId) === this.refusalsOf(refund),
@@ -196,6 +202,7 @@ class Reconciliation {
 
   /** The rest of a partial refund waits for an admin: sending it would return the whole charge. */
   private resumeOrStop(refund: Refund, code: string): void {
+    if (isForeign(refund)) return;
     const { status, reason, surplus, failureReason } = refund;
     if (!isOwed(this.payment, refund)) {
       if (this.isWaiting(refund)) this.stop(refund, code);
@@ -210,12 +217,13 @@ class Reconciliation {
   /** A refusal can reach us after its dispute has ended, so each dispute allows one more request. */
   private waitsForDispute(refund: Refund): boolean {
     const mayRepeat = hasChargeback(this.payment) || this.refusalsOf(refund) <= this.report.disputes.length;
-    return refund.failureReason === failures.disputed && mayRepeat;
+    return refund.failureReason === failures.disputed && mayRepeat && !isForeign(refund);
   }
 
   /** Whether a refund has not reached the gateway, and would be sent without an admin. */
   private isWaiting(refund: Refund): boolean {
-    return (refund.status === 'pending' || refund.failureReason === failures.disputed) && !this.movesMoney(refund);
+    if (isForeign(refund) || this.movesMoney(refund)) return false;
+    return refund.status === 'pending' || refund.failureReason === failures.disputed;
   }
 
   /** The money of this charge that has left, or is leaving, in other ways than by this dispute. */

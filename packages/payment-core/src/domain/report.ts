@@ -1,6 +1,6 @@
 import type { Dispute, Refund } from '@ordermill/contracts';
 import { formatMoney, parseMoney } from '@ordermill/kernel';
-import type { StoredPayment } from './payment.js';
+import { isForeign, type StoredPayment } from './payment.js';
 import { goesThroughGateway } from './refunds.js';
 
 /** What the gateway knows about one charge. Amounts are in the currency of the charge. */
@@ -42,7 +42,7 @@ export const withAssumedRefunds = (payment: StoredPayment, report: GatewayReport
     .filter(
       (refund) =>
         refund.status === 'succeeded' &&
-        refund.reason !== 'dispute_lost' &&
+        !isForeign(refund) &&
         !refund.surplus &&
         goesThroughGateway(payment, refund),
     )

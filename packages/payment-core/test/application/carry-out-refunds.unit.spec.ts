@@ -6,6 +6,7 @@ import fc from 'fast-check';
 import sinon from 'sinon';
 import { CarryOutRefunds } from '../../src/application/carry-out-refunds.js';
 import { type GatewayRefund, gatewayUnavailable, type PaymentGateway, type RefundOutcome } from '../../src/application/ports.js';
+import { ResolveStoppedRefund } from '../../src/application/refund-payment.js';
 import { decide } from '../../src/domain/decide.js';
 import { evolve } from '../../src/domain/evolve.js';
 import { leftOf, type PaymentEvent, type PaymentState, type StoredPayment } from '../../src/domain/payment.js';
@@ -29,6 +30,7 @@ class TrustingGateway implements PaymentGateway {
   refunds: ReportedRefund[] = [];
   disputes: ReportedDispute[] = [];
   losesAnswers = false;
+  private created = 0;
 
   get returned(): number {
     return total([
@@ -56,16 +58,16 @@ class TrustingGateway implements PaymentGateway {
 
   async refund({ refundId, refusals, amount }: GatewayRefund): Promise<RefundOutcome> {
     expect(this.hasChargeback, 'chargeback').to.equal(false);
-    const isKnown = this.refunds.some(
-      ({ id, request }) => (request?.refundId ?? id) === refundId && (request?.refusals ?? 0) === refusals,
-    );
+    expect(refundId, "the gateway's own id").to.not.match(/^(re|du)_\d+$/);
+    const isKnown = this.refunds.some(({ request }) => request?.refundId === refundId && request.refusals === refusals);
     if (!isKnown) this.add(amount, { refundId, refusals });
     if (this.losesAnswers) throw noAnswer;
     return { status: 'pending' };
   }
 
   add(amount: string, request: ReportedRefund['request']): void {
-    this.refunds.push({ id: `re_${this.refunds.length}`, amount, status: 'pending', request, code: 'declined' });
+    this.refunds.push({ id: `re_${this.created}`, amount, status: 'pending', request, code: 'declined' });
+    this.created += 1;
   }
 }
 
@@ -113,8 +115,12 @@ const paidOrder = async (by: 'card' | 'transfer' = 'card') => {
         return state && amount <= leftOf(state).minor ? decide({ type: 'refund', request, actor: 'ann', at }, state) : [];
       }),
     cancel: () => payments.change('o1', (state) => decide({ type: 'cancel', charge, refundId: `r${types.length}`, at }, state)),
-    retry: () => payments.change('o1', (state) => state?.refunds.flatMap(({ id }) => retryRefund(state, id, stated)) ?? []),
+    retry: async () => {
+      for (const { id } of (await payments.read('o1'))?.refunds ?? [])
+        await payments.change('o1', (state) => (state ? retryRefund(state, id, stated) : []));
+    },
     dashboard: (amount: number) => fits(amount) && gateway.add(String(amount), null),
+    deleteInDashboard: () => (gateway.refunds = gateway.refunds.filter(({ request, status }) => request || status !== 'pending')),
     complete: () =>
       (gateway.refunds = gateway.refunds.map((each) => (each.status === 'pending' ? { ...each, status: 'succeeded' } : each))),
     reject: (amount: number) =>
@@ -136,7 +142,9 @@ const paidOrder = async (by: 'card' | 'transfer' = 'card') => {
     win: close('won'),
     lose: close('lost'),
   };
-  return { gateway, steps, types, payments, announced, closings };
+  const stopped = new ResolveStoppedRefund(payments, refunds, new SystemClock());
+  const repeat = (refundId: string) => stopped.retry({ orderId: 'o1', refundId, admin: 'ann' });
+  return { gateway, steps, types, payments, announced, closings, repeat };
 };
 
 describe('CarryOutRefunds', () => {
@@ -174,6 +182,86 @@ describe('CarryOutRefunds', () => {
     steps.dashboard(10);
     for (let timers = 0; timers < 2; timers += 1) await steps.timer();
     expect(gateway.refunds.map(({ amount }) => amount)).to.deep.equal(['10', '90']);
+  });
+
+  describe("with a refund of 10 in the gateway's dashboard", () => {
+    let order: Awaited<ReturnType<typeof paidOrder>>;
+    let sent: sinon.SinonSpy;
+    const afterTimers = async () => {
+      for (let timers = 0; timers < 3; timers += 1) await order.steps.timer();
+      const refunds = (await order.payments.read('o1'))?.refunds ?? [];
+      return refunds.map(({ amount, status, reason, failureReason }) => `${amount} ${status} ${failureReason ?? reason}`);
+    };
+
+    beforeEach(async () => {
+      order = await paidOrder();
+      sent = sinon.spy(order.gateway, 'refund');
+      order.steps.dashboard(10);
+      await order.steps.webhook();
+    });
+
+    it('only reads it while it is pending', async () => {
+      expect(await afterTimers()).to.deep.equal(['10 pending refunded_at_gateway']);
+      order.steps.complete();
+      expect(await afterTimers()).to.deep.equal(['10 succeeded refunded_at_gateway']);
+      expect(sent.callCount).to.equal(0);
+    });
+
+    it('stops it when it disappears, and follows it when it is listed again', async () => {
+      const listed = order.gateway.refunds;
+      order.steps.deleteInDashboard();
+      expect(await afterTimers()).to.deep.equal(['10 failed not_reported']);
+      order.gateway.refunds = listed;
+      expect(await afterTimers()).to.deep.equal(['10 pending refunded_at_gateway']);
+      expect(sent.callCount).to.equal(0);
+    });
+
+    it('keeps it when it disappears after it was paid, and counts the next one too', async () => {
+      order.steps.complete();
+      await order.steps.webhook();
+      order.gateway.refunds = [];
+      order.steps.dashboard(10);
+      expect(await afterTimers()).to.deep.equal(['10 succeeded refunded_at_gateway', '10 pending refunded_at_gateway']);
+      expect(sent.callCount).to.equal(0);
+    });
+
+    it('leaves it to an admin when a dispute has made it fail', async () => {
+      order.gateway.refunds = order.gateway.refunds.map((each) => ({ ...each, status: 'failed', code: 'charge_disputed' }));
+      order.steps.dispute(50);
+      await order.steps.webhook();
+      order.steps.win();
+      expect(await afterTimers()).to.deep.equal(['10 failed charge_disputed']);
+      expect(sent.callCount).to.equal(0);
+    });
+
+    it('stops it again if 0.4.0 has stored it as pending after its failure', async () => {
+      order.steps.reject(0);
+      await order.steps.webhook();
+      await order.payments.change('o1', () => [{ type: 'payment.refund-pending', ...stated, data: { refundId: 're_0' } }]);
+      expect(await afterTimers()).to.deep.equal(['10 failed declined']);
+      expect(sent.callCount).to.equal(0);
+    });
+
+    it('replaces it with one refund of its own when an admin repeats it twice', async () => {
+      order.steps.reject(0);
+      await order.steps.webhook();
+      const { refund } = await order.repeat('re_0');
+      expect((await order.repeat('re_0')).refund).to.deep.equal(refund);
+      expect(await afterTimers()).to.deep.equal(['10 pending refund_repeated']);
+      expect(sent.firstCall.firstArg).to.include({ refundId: refund.id, amount: '10' });
+      expect(order.gateway.returned).to.equal(10);
+    });
+
+    it('does not replace it if the gateway has paid it after all', async () => {
+      const listed = order.gateway.refunds;
+      order.steps.deleteInDashboard();
+      await order.steps.webhook();
+      order.gateway.refunds = listed;
+      order.steps.complete();
+      expect((await order.repeat('re_0')).refund).to.include({ id: 're_0', status: 'succeeded' });
+      expect(await afterTimers()).to.deep.equal(['10 succeeded refunded_at_gateway']);
+      expect(sent.callCount).to.equal(0);
+    });
   });
 
   it('agrees with the gateway, and returns the money of a cancelled order exactly once, whatever happened before', async () => {

@@ -165,6 +165,8 @@ const advice = (refund: Refund): string => {
     return 'The chargeback may have paid the customer for the same thing. If it has, discard this refund, and otherwise repeat it.';
   if (refund.failureReason === 'outcome_unknown')
     return 'The payment gateway may still pay this refund. Check there before you act.';
+  if (refund.failureReason === 'not_reported')
+    return 'This refund was made at the payment gateway, which no longer lists it. Check there whether it was cancelled.';
   return `The customer does not have this money. ${sentence(refund.failureReason ?? 'refund_failed')}.`;
 };
 
