@@ -36,6 +36,13 @@ interface Lane {
   readonly source: string | null;
 }
 
+/** One run through the unsorted jobs. */
+interface Pass {
+  readonly nextMs: Promise<number>;
+  /** Until when claims wait for it, by the clock of `performance.now()`. */
+  readonly waitUntil: number;
+}
+
 const timerPriority = 10;
 /** How long claims wait for a backlog to be sorted, so that its priorities hold from the first job on. */
 const maxWaitMs = 5_000;
@@ -52,7 +59,7 @@ export class LaneSorter implements Source {
   readonly hasRoom = true;
   readonly onError: (error: unknown) => void;
   private readonly cursor = new Cursor();
-  private pass: { readonly nextMs: Promise<number>; readonly waitUntil: number } | undefined;
+  private pass: Pass | undefined;
   private isExpected = true;
   private isDraining = false;
   /** Undefined once an event has had the grouping extension, or its absence has been reported. */
@@ -81,10 +88,10 @@ export class LaneSorter implements Source {
 
   /** Resolves when the jobs that are known to be new are sorted. The sorting of a large backlog continues beside the claims. */
   async catchUp(): Promise<void> {
-    if (!this.pass && !this.isExpected) return;
-    const { nextMs, waitUntil } = this.beginPass();
-    const waitMs = waitUntil - performance.now();
-    if (waitMs > 0) await withDeadline(nextMs, waitMs, () => 0);
+    // A running pass has searched before the expected jobs were announced, so they need a pass that begins after it.
+    const needsNewPass = this.isExpected;
+    if (this.pass) await waitFor(this.pass);
+    if (needsNewPass) await waitFor(this.beginPass());
   }
 
   firstDue(parameter: Parameter, isThorough: boolean): string {
@@ -111,7 +118,7 @@ export class LaneSorter implements Source {
     return Promise.resolve();
   }
 
-  private beginPass(): NonNullable<LaneSorter['pass']> {
+  private beginPass(): Pass {
     if (this.pass) return this.pass;
     const nextMs = this.sortAll().finally(() => (this.pass = undefined));
     // The callers report a failure, and the next poll finds the jobs again.
@@ -204,5 +211,10 @@ export class LaneSorter implements Source {
     }
   }
 }
+
+const waitFor = async ({ nextMs, waitUntil }: Pass): Promise<void> => {
+  const waitMs = waitUntil - performance.now();
+  if (waitMs > 0) await withDeadline(nextMs, waitMs, () => 0);
+};
 
 const ignore = (): void => undefined;

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { type ConsumerOptions, InvalidValue, PermanentError, RetryAfter } from '../../src/index.js';
 import { countOf, gate, type Services, textOf, transports, writeEffect } from '../support/services.js';
 import { until } from '../support/test-log.js';
-import { numbered, publish, type Shop, withServices } from './support.js';
+import { numbered, publish, type Shop, untilOneWaits, withServices } from './support.js';
 
 const byTenant = { by: 'tenant' };
 
@@ -18,8 +18,9 @@ const open = (services: Services, options: ConsumerOptions, before: (text: strin
 
 /** Lets the jobs of `add` gather in PostgreSQL before the consumer sees them. */
 const withBacklog = async (services: Services, shop: Shop, count: number, add: () => Promise<unknown>): Promise<void> => {
-  await shop.start();
+  // In this order, no claim from before the pause is still on its way.
   await shop.pause('work');
+  await shop.start();
   await add();
   await until(async () => (await countOf(services, 'jobs')) === count);
   await shop.resume('work');
@@ -42,6 +43,27 @@ describe('Groups and priorities', () => {
         expect(services.errors.all).to.deep.equal([]);
       }, transport),
     );
+
+  it(
+    'lets an urgent job go first that was stored while another was being sorted',
+    withServices(async (services) => {
+      const shop = open(services, { concurrency: 1, prefetch: 1, priorityBy: 'priority' });
+      const holder = await services.pool.connect();
+      try {
+        await withBacklog(services, shop, 2, async () => {
+          // The sorter needs this lock to open a lane.
+          await holder.query(`begin; select pg_advisory_xact_lock(1868000007, hashtext('shop.work'))`);
+          await publish(services, shop, ['a0']);
+          await untilOneWaits(services);
+          await publish(services, shop, ['b9'], { priority: 9 });
+        });
+        await holder.query('commit');
+      } finally {
+        holder.release(true);
+      }
+      expect(await services.effects(2)).to.deep.equal(['b9', 'a0']);
+    }),
+  );
 
   it(
     'limits the events and timers of a group across instances, and delays no other group',
