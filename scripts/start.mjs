@@ -16,7 +16,7 @@ if (process.env.npm_config_demo === 'true') process.argv.push('--demo');
 
 const options = process.argv.slice(2);
 if (options.some((option) => option !== '--demo')) {
-  const isHelp = options.includes('--help');
+  const isHelp = options.includes('--help') || options.includes('-h');
   console[isHelp ? 'log' : 'error'](usage);
   process.exit(isHelp ? 0 : 1);
 }

@@ -17,5 +17,10 @@ if (name === 'gateway') await runGateway();
 if (name === 'operations') await runConsole();
 
 const names = [...modules.keys(), 'gateway', 'operations'];
-console.error(`Pass the name of a service: ${names.join(', ')}`);
+const usage = `Pass the name of a service: ${names.join(', ')}`;
+if (name === '--help' || name === '-h') {
+  console.log(usage);
+  process.exit(0);
+}
+console.error(usage);
 process.exit(1);

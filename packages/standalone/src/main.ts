@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 import { runDemo } from './demo/demo.js';
-import { runStandalone } from './standalone.js';
+import { isAskedForHelp, runStandalone } from './standalone.js';
 
-if (process.argv.includes('--demo')) await runDemo();
+if (process.argv.includes('--demo') && !isAskedForHelp()) await runDemo();
 else await runStandalone();

@@ -46,6 +46,10 @@ export interface StandaloneOptions {
  */
 export const runStandalone = ({ services }: StandaloneOptions = {}): Promise<never> =>
   runProcess((stopping) => {
+    if (isAskedForHelp()) {
+      process.stdout.write(usage);
+      return Promise.resolve();
+    }
     const env = withDevelopmentTokens(cleanEnvironment(process.env));
     const chosen = chooseModules(env, services);
     if (process.argv.includes('--revert'))
@@ -53,6 +57,21 @@ export const runStandalone = ({ services }: StandaloneOptions = {}): Promise<nev
     if (process.argv.includes('--migrate')) return migrate(stopping, env, chosen);
     return runUntil(stopping, env, chosen);
   });
+
+const usage = `Runs all services, the gateway and the console in one process, until it gets SIGINT or SIGTERM.
+
+Usage: PROGRAM [--migrate]
+
+  --migrate    only bring the databases to the newest version
+  -h, --help   show this
+
+The program ordermill-standalone also takes --demo, which runs a shop with sample orders.
+
+Configure it with environment variables, such as PORT. Without DATABASE_URL, it starts a PostgreSQL of its own in DATA_DIR, and without
+AMQP_URL it needs no broker. The manual lists all variables in docs/reference/settings.md.
+`;
+
+export const isAskedForHelp = (): boolean => process.argv.includes('--help') || process.argv.includes('-h');
 
 const developmentTokens = 'thisisajwttoken=demo,thisisanadmintoken=admin:admin';
 

@@ -43,7 +43,12 @@ export const runProgram = (
 ): Promise<never> =>
   runProcess((stopping) => {
     const env = cleanEnvironment(process.env);
-    switch (process.argv.slice(2).join(' ')) {
+    const args = process.argv.slice(2);
+    if (args.includes('--help') || args.includes('-h')) {
+      process.stdout.write(usageOf(schema.name));
+      return Promise.resolve();
+    }
+    switch (args.join(' ')) {
       case '':
         return run(env, stopping);
       case '--migrate':
@@ -54,6 +59,18 @@ export const runProgram = (
         throw new ExplainedError('Pass no options to run the program, or one to change only its database: --migrate or --revert');
     }
   });
+
+const usageOf = (name: string): string => `Runs the service "${name}" as a process of its own, until it gets SIGINT or SIGTERM.
+
+Usage: PROGRAM [--migrate | --revert]
+
+  --migrate    only bring its database to the newest version
+  --revert     only undo its newest migration, which deletes the data that only this version has
+  -h, --help   show this
+
+Configure it with environment variables, such as DATABASE_URL, AMQP_URL, HOST and PORT. At its start, it names each one that is
+missing or invalid. The manual lists them in docs/reference/settings.md.
+`;
 
 const runUntil = async (
   stopping: AbortSignal,

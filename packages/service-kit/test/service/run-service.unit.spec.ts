@@ -8,7 +8,7 @@ const env = {
   AUTH_STATIC_TOKENS: 'token=demo',
 };
 
-describe('A runner', function () {
+describe('A runner @long', function () {
   this.timeout(60_000); // the tests start whole programs
   it('is live, not ready and answers 503 while it waits for its database, and ends with 0 when asked to, twice', async () => {
     const { child, exited, says, output } = startProgram('lonely-service.js', env);
@@ -40,6 +40,12 @@ describe('A runner', function () {
 
   it('does not revert the database when it is asked for help', async () => {
     const { exited, output } = startProgram('lonely-service.js', env, '--revert', '--help');
+    expect(await exited).to.equal(0);
+    expect(output()).to.match(/^Runs the service/);
+  });
+
+  it('does not revert the database when it gets an unknown option too', async () => {
+    const { exited, output } = startProgram('lonely-service.js', env, '--revert', '--dry-run');
     expect(await exited).to.equal(1);
     expect(output()).to.match(/^Pass no options/);
   });
