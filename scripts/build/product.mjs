@@ -1,6 +1,6 @@
 // @ts-check
-// The product is what `npm start` and the command `ordermill` run, and what the package `ordermill` carries. Its sources are compiled one by one,
-// without a check of types. It has a folder of its own, so that `tsc -b` and this build never take each other's output for theirs.
+// The product is what `npm start`, `start:services` and the command `ordermill` run, and what the package `ordermill` carries. Its sources are compiled
+// one by one, without a check of types. It has a folder of its own, so that `tsc -b` and this build never take each other's output for theirs.
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -16,8 +16,11 @@ import { filesIn, fingerprint } from './stamps.mjs';
 /** In a folder `node_modules`, so that the packages find each other by name. */
 export const productDirectory = join(root, 'dist/node_modules/@ordermill');
 
+/** @type {(name: string, module: string) => string} */
+export const productFile = (name, module) => join(productDirectory, name, `dist/src/${module}.js`);
+
 /** @type {(name: string, module: string) => Promise<unknown>} */
-export const importProduct = (name, module) => import(pathToFileURL(join(productDirectory, name, `dist/src/${module}.js`)).href);
+export const importProduct = (name, module) => import(pathToFileURL(productFile(name, module)).href);
 
 /**
  * The packages that build and run the product. The testbed has the command `exec`, which Yarn needs for the scripts of the root.
@@ -37,7 +40,8 @@ export const packagesToInstall = () => {
 export const compileProduct = async () => {
   /** @type {string[]} */
   const errors = [];
-  const names = productPackages();
+  // `start:services` takes its plan of processes from the testbed, which the package `ordermill` leaves out.
+  const names = [...productPackages(), 'testbed'];
   embedSql();
   removeOthers(productDirectory, (file) => names.includes(file.split('/')[0] ?? ''));
   for (const name of names) {

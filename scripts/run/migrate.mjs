@@ -1,33 +1,35 @@
-import { bootstrap } from '../build/bootstrap.mjs';
+import { bootstrapProduct } from '../build/bootstrap.mjs';
+import { importProduct, productFile } from '../build/product.mjs';
+import { fail } from '../shared/checkout.mjs';
 import { onInterrupt, run } from '../shared/processes.mjs';
 
-const usage = `Changes the databases of all services.
+const usage = `Changes the databases of all services, or only of the programs that you name, such as order-service.
 
-Usage: npm run db:migrate   to the newest version
-       npm run db:revert    undoes the newest migration of each service, and deletes the data that only this version has`;
+Usage: npm run db:migrate [-- NAME ...]   to the newest version
+       npm run db:revert [-- NAME ...]    undoes the newest migration of each service, and deletes the data that only this version has`;
 
-const [flag, ...others] = process.argv.slice(2);
-if (others.length > 0 || (flag !== '--migrate' && flag !== '--revert')) {
+const [flag, ...named] = process.argv.slice(2);
+if (named.some((name) => name.startsWith('-')) || (flag !== '--migrate' && flag !== '--revert')) {
   const isHelp = process.argv.includes('--help');
   console[isHelp ? 'log' : 'error'](usage);
   process.exit(isHelp ? 0 : 1);
 }
 
 onInterrupt(130);
-await bootstrap();
+await bootstrapProduct();
 const { environment, noteUnreadDotEnv } = await import('../shared/environment.mjs');
 noteUnreadDotEnv();
-const { mainOf } = await import('@ordermill/testbed');
-const { serviceNames } = await import('../../packages/contracts/dist/src/index.js');
+const { serviceNames } = await importProduct('contracts', 'index');
 const env = environment('defaults', 'local');
 
-for (const name of [
-  ...serviceNames.map((service) => `${service}-service`),
-  ...(env.WEBHOOK_URL?.trim() ? ['webhook'] : []),
-  'gateway',
-]) {
+const programs = [...serviceNames.map((service) => `${service}-service`), 'webhook', 'gateway'];
+const unknown = named.find((name) => !programs.includes(name));
+if (unknown !== undefined) fail(`there is no program "${unknown}" with a database. Names: ${programs.join(', ')}`);
+const inUse = programs.filter((name) => name !== 'webhook' || env.WEBHOOK_URL?.trim());
+
+for (const name of named.length > 0 ? named : inUse) {
   console.log(`ordermill: ${name} ${flag}`);
-  const outcome = await run(process.execPath, ['--enable-source-maps', mainOf(name), flag], { env });
+  const outcome = await run(process.execPath, ['--enable-source-maps', productFile(name, 'main'), flag], { env });
   if (outcome !== 0) {
     console.error(`ordermill: ${name} ${flag} failed (${outcome})`);
     process.exit(1);

@@ -1,7 +1,8 @@
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { bootstrap } from '../build/bootstrap.mjs';
+import { bootstrapProduct } from '../build/bootstrap.mjs';
+import { importProduct } from '../build/product.mjs';
 import { isInterrupted, onInterrupt, startGroup } from '../shared/processes.mjs';
 
 const DRAIN_MS = 10_000;
@@ -120,6 +121,7 @@ if (help) {
 }
 
 onInterrupt(0, { graceMs: DRAIN_MS });
-await bootstrap();
-const { isTaken, planProcesses, readinessUrl } = await import('@ordermill/testbed');
+await bootstrapProduct();
+const { planProcesses, readinessUrl } = await importProduct('testbed', 'plan');
+const { isTaken } = await importProduct('testbed', 'free-ports');
 await main();

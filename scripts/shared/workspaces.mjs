@@ -45,4 +45,7 @@ export const withDependencies = (names) => {
  * The packages inside the package `ordermill`.
  * @type {() => string[]}
  */
-export const productPackages = () => withDependencies(['standalone', 'cli']);
+export const productPackages = () => {
+  const runners = publishedPackages().filter((name) => name.endsWith('-service'));
+  return withDependencies(['standalone', 'cli', ...runners]);
+};

@@ -22,12 +22,26 @@ const claim = async (port: number): Promise<Socket | undefined> => {
   }
 };
 
+const reserve = async (port: number): Promise<boolean> => {
+  const claimed = await claim(port);
+  if (claimed && !(await isTaken({ host: '127.0.0.1', port }))) return true;
+  claimed?.close();
+  return false;
+};
+
 export const freePort = async (): Promise<number> => {
   for (;;) {
     const port = LOWEST + Math.floor(Math.random() * (HIGHEST - LOWEST));
-    const claimed = await claim(port);
-    if (claimed && !(await isTaken({ host: '127.0.0.1', port }))) return port;
-    claimed?.close();
+    if (await reserve(port)) return port;
+  }
+};
+
+/** Returns the first of `size` consecutive free ports, and reserves them all. */
+export const freePortRange = async (size: number): Promise<number> => {
+  for (;;) {
+    const first = await freePort();
+    const others = Array.from({ length: size - 1 }, (_, index) => reserve(first + 1 + index));
+    if (!(await Promise.all(others)).includes(false)) return first;
   }
 };
 

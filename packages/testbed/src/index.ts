@@ -2,7 +2,7 @@ export { fromCondaForge } from './programs/conda-forge.js';
 export { type DockerEngine, startDockerEngine } from './docker-engine.js';
 export { findProgram, programOrSkip, requireProgram } from './programs/provide.js';
 export { type FakeApi, useFakeApiFor } from './fake-api.js';
-export { freePort, freePorts, isTaken } from './free-ports.js';
+export { freePort, freePortRange, freePorts, isTaken } from './free-ports.js';
 export { checkKubernetesTools, type Kubernetes, startKubernetes, stopKubernetes } from './kubernetes.js';
 export { planProcesses, readinessUrl } from './plan.js';
 export { buildPrismaProject, prismaProject } from './prisma.js';

@@ -2,7 +2,15 @@ import { existsSync } from 'node:fs';
 import { appendFile, readFile, rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { freePort, ShellCommand, temporaryDirectory } from '../../src/index.js';
+import {
+  freePort,
+  freePortRange,
+  isTaken,
+  ShellCommand,
+  skipWithoutRabbitmq,
+  startServers,
+  temporaryDirectory,
+} from '../../src/index.js';
 import { commitFiles, deliverOrder, env, portalScript, shell } from '../support/newcomer.js';
 
 describe('A new clone', function () {
@@ -13,6 +21,7 @@ describe('A new clone', function () {
   let port: number;
 
   const run = (command: string) => shell(command, clone);
+  const toolsAndTests = ['node_modules/mocha', 'node_modules/playwright-core', 'packages/kernel/dist'];
   const has = (path: string) => existsSync(join(clone, path));
   const version = () => run('npm run --silent ordermill -- --version');
   const failureOf = (promise: Promise<unknown>) => promise.then(() => 'no failure', String);
@@ -42,8 +51,49 @@ describe('A new clone', function () {
     expect(printed).to.match(/^\d+\.\d+\.\d+/);
     const id = await deliverOrder(`http://localhost:${port}`);
     expect(await yarn(`ordermill --url http://localhost:${port} journey ${id}`)).to.contain('order.delivered');
-    expect(['node_modules/mocha', 'node_modules/playwright-core', 'packages/kernel/dist'].filter(has)).to.deep.equal([]);
+    expect(toolsAndTests.filter(has)).to.deep.equal([]);
     expect(await run('git status --porcelain')).to.equal('');
+  });
+
+  it('migrates and runs the services as processes, still without the development tools', async function () {
+    skipWithoutRabbitmq(this);
+    const home = await temporaryDirectory('ordermill-services-');
+    const servers = await startServers(home);
+    try {
+      const settings = `DATABASE_URL='${servers.database.url}' AMQP_URL='${servers.broker.url}' PORT=${port}`;
+      expect(await run(`${settings} npm run db:migrate`)).to.contain('voucher-service --migrate');
+      expect(await run(`${settings} npm run db:migrate --workspace packages/order-service`))
+        .to.contain('order-service --migrate')
+        .and.not.contain('voucher-service');
+      const command = `${settings} exec npm run start:services -- --first-port ${await freePortRange(5)}`;
+      system = new ShellCommand(command, { cwd: clone, env });
+      await system.printed('ordermill ready');
+      await deliverOrder(`http://localhost:${port}`);
+      expect(toolsAndTests.filter(has)).to.deep.equal([]);
+    } finally {
+      await system?.end('SIGTERM');
+      await servers.stop();
+      await rm(home, { recursive: true });
+    }
+  });
+
+  it('restarts after each edit with npm run dev, also after a syntax error, and keeps its orders', async () => {
+    const url = `http://localhost:${port}`;
+    const file = join(clone, 'packages/standalone/src/standalone.ts');
+    const text = await readFile(file, 'utf8');
+    system = new ShellCommand('exec npm run dev', { cwd: clone, env: { ...env, PORT: String(port) } });
+    await system.printed('ordermill ready');
+    const id = await deliverOrder(url);
+
+    await writeFile(file, `${text}const = ;\n`);
+    await system.printed('Save a file to start it again');
+    await writeFile(file, text.replace('`ready on', '`edited and ready on'));
+    await system.printed('ordermill edited and ready');
+    expect(await run(`npm run --silent ordermill -- --url ${url} journey ${id}`)).to.contain('order.delivered');
+
+    await system.end('SIGINT');
+    expect(await isTaken({ host: '127.0.0.1', port })).to.equal(false);
+    expect(toolsAndTests.filter(has)).to.deep.equal([]);
   });
 
   it('runs an edit with a type error, and then the earlier text in an older file', async () => {
@@ -84,6 +134,8 @@ describe('A new clone', function () {
     const text = await readFile(file, 'utf8');
     await writeFile(file, `${text}console.log('packed');\n`);
     expect(await pack()).to.contain('packed');
+    expect(await run('node scripts/pack.mjs kernel')).to.match(/^\.\/\.artifacts\/vendor\/ordermill-kernel-.*\.tgz$/);
+    expect(has('vendor')).to.equal(false);
 
     await writeFile(file, `${text}console.log('run' satisfies number);\n`);
     await utimes(file, 0, 0);

@@ -59,6 +59,12 @@ describe('Ordermill without a checkout', function () {
           .and.not.include('exec');
       });
 
+      it('leaves out the code for tests', async () => {
+        expect(await readdir(join(project, 'node_modules/ordermill/dist/node_modules/@ordermill')))
+          .to.include('standalone')
+          .and.not.include('testbed');
+      });
+
       it('serves the portal, delivers an order, and shows it to an operator', async () => {
         const url = `http://localhost:${port}`;
         await portalScript(url);

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePorts, isTaken, type Program, startProgram, stopPrograms } from '@ordermill/testbed';
+import { freePortRange, type Program, startProgram, stopPrograms } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { atEnd, cleanUp } from '../../support/clean-up.js';
 import { type Client, clientOf, eventually } from '../../support/client.js';
@@ -8,15 +8,6 @@ import { skipWithoutBroker, startServers, tokens } from '../../support/system.js
 import { declined, deliveredWithVoucher, expectDelivered, type History, readHistories } from '../../support/histories.js';
 
 const script = fileURLToPath(new URL('../../../../../../scripts/run/services.mjs', import.meta.url));
-
-/** Returns the first of `size` consecutive free ports. */
-const freeBlock = async (size: number): Promise<number> => {
-  for (;;) {
-    const [first = 0] = await freePorts(1);
-    const taken = Array.from({ length: size }, (_, index) => isTaken({ host: '127.0.0.1', port: first + index }));
-    if (!(await Promise.all(taken)).includes(true)) return first;
-  }
-};
 
 /** The possible histories of cancelled orders. */
 const undone = {
@@ -35,7 +26,7 @@ describe('start:services with two replicas of each', () => {
     const servers = await startServers();
     databaseUrl = servers.databaseUrl;
     atEnd(stopPrograms);
-    const port = await freeBlock(15);
+    const port = await freePortRange(15);
     // Four services with two replicas each, and the operations API.
     const ports = [0, 1, 2, 3, 4, 5, 11, 12, 13, 14].map((offset) => port + offset);
     urls = ports.map((each) => `http://127.0.0.1:${each}`);

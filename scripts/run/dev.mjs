@@ -1,0 +1,87 @@
+// @ts-check
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { filesIn } from '../build/stamps.mjs';
+import { root } from '../shared/checkout.mjs';
+import { isInterrupted, onInterrupt, startGroup } from '../shared/processes.mjs';
+import { publishedPackages } from '../shared/workspaces.mjs';
+
+const DRAIN_MS = 10_000;
+const POLL_MS = 500;
+
+const usage = `Runs the shop as npm start does, and rebuilds and restarts it when a source file or .env-cmdrc changes.
+
+Usage: npm run dev [-- --demo]
+
+  --demo   run a shop with sample orders
+
+The data stays between restarts. Types are not checked; npm run build does that.`;
+
+const watchedFolders = [...publishedPackages().map((name) => `packages/${name}/src`), 'packages/portal/public'];
+const watchedFiles = ['.env-cmdrc', 'packages/portal/index.html', 'packages/portal/vite.config.ts'];
+/** The build writes this file, so watching it would restart the shop twice. */
+const generated = 'packages/eventing/src/postgres/functions/embedded.ts';
+
+/**
+ * A text that changes whenever a watched file is saved, added or removed. Polling also works on mounted folders, and with editors that
+ * replace a file, where `fs.watch` misses changes.
+ * @type {() => string}
+ */
+const describeSources = () => {
+  const sources = watchedFolders.flatMap((folder) => filesIn(join(root, folder)).map((file) => join(folder, file)));
+  return [...sources, ...watchedFiles]
+    .filter((file) => file !== generated)
+    .map((file) => `${file} ${statSync(join(root, file), { throwIfNoEntry: false })?.ctimeMs}`)
+    .join('\n');
+};
+
+/**
+ * Resolves once the sources differ from `known` and have stopped changing, so that a Git checkout causes only one restart.
+ * @type {(known: string) => Promise<string>}
+ */
+const waitForChange = async (known) => {
+  let previous = known;
+  for (;;) {
+    await delay(POLL_MS);
+    const current = describeSources();
+    if (current !== known && current === previous) return current;
+    previous = current;
+  }
+};
+
+/**
+ * Starts the shop, and returns a function that stops it. If the build or the start fails, the next change starts it again.
+ * @type {(options: readonly string[]) => () => Promise<void>}
+ */
+const startShop = (options) => {
+  const group = startGroup(process.execPath, [join(root, 'scripts/start.mjs'), ...options]);
+  let isStopping = false;
+  const ended = group.exited.then((outcome) => {
+    if (!isStopping && !isInterrupted()) console.error(`ordermill: the shop ended (${outcome}). Save a file to start it again`);
+  });
+  return async () => {
+    isStopping = true;
+    if (group.child.exitCode === null) await group.end(DRAIN_MS);
+    await ended;
+  };
+};
+
+const options = process.argv.slice(2);
+if (options.some((option) => option !== '--demo')) {
+  if (options.includes('--help')) {
+    console.log(usage);
+    process.exit(0);
+  }
+  console.error(usage);
+  process.exit(1);
+}
+
+onInterrupt(0, { graceMs: DRAIN_MS });
+let sources = describeSources();
+while (!isInterrupted()) {
+  const stopShop = startShop(options);
+  sources = await waitForChange(sources);
+  console.log('ordermill: a file has changed; restarting');
+  await stopShop();
+}
