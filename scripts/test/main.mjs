@@ -10,8 +10,12 @@ import { findSpecs, isNamedBy, levels } from './selection.mjs';
 /** One worker more than CPUs, because specs spend much of their time waiting. */
 const workers = availableParallelism() + 1;
 
+/** The seconds that the slow tools take on two cores. They must start early, or they would run alone at the end. */
+const toolSeconds = { lint: 90, boundaries: 30, knip: 60 };
+
 const tool = (name, path, ...args) => ({
   name,
+  weight: toolSeconds[name] ?? 10,
   run: async (_worker, stdio) => {
     const outcome = await run(process.execPath, [join(root, path), ...args], { cwd: root, stdio });
     return { ok: outcome === 0, detail: outcome === 0 ? '' : `exit ${outcome}` };
@@ -19,7 +23,13 @@ const tool = (name, path, ...args) => ({
 });
 
 // Imported late, because it needs packages that bootstrap installs.
-const specs = (level) => async (selection) => (await import('./specs.mjs')).specJobs(level, selection);
+const specs = (level, options) => async (selection) => (await import('./specs.mjs')).specJobs(level, selection, options);
+
+const taggedLong = async (selection) => {
+  const jobs = [];
+  for (const level of ['unit', 'int', 'e2e']) jobs.push(...(await specs(level, { isTagged: true })(selection)));
+  return jobs;
+};
 
 const steps = {
   format: () => [tool('format', 'node_modules/oxfmt/bin/oxfmt', '--check')],
@@ -35,6 +45,8 @@ const steps = {
   int: specs('int'),
   e2e: specs('e2e'),
   long: specs('long'),
+  '@long': taggedLong,
+  release: specs('long', { isTagged: true }),
   versions: specs('versions'),
 };
 const usual = ['format', 'lint', 'boundaries', 'types', 'unit', 'int', 'e2e'];
@@ -45,7 +57,8 @@ const usage = `Checks and tests everything, or only the named steps:
 
 These steps run only when they are named:
 
-  long       the files *.long.spec.ts, and knip. npm run test:long does the same
+  long       the files *.long.spec.ts, the tests with @long in their title, and knip. npm run test:long does the same
+  release    the tests with @release in their title
   knip       unused files, exports and dependencies
   versions   the library's specs on other versions of PostgreSQL, RabbitMQ and Node, which micromamba downloads
 
@@ -133,10 +146,13 @@ const readArguments = () => {
   }
 };
 
-/** With files, --package or --grep, only specs run. `long` without them includes `knip`. */
+/** With files, --package or --grep, only specs run. `long` includes the tests tagged @long, and without those options `knip`. */
 const stepsFor = (named, isNarrowed) => {
   if (named.length === 0) return isNarrowed ? levels : usual;
-  return [...new Set(named.includes('long') && !isNarrowed ? [...named, 'knip'] : named)];
+  const names = new Set(named);
+  if (names.has('long')) names.add('@long');
+  if (names.has('long') && !isNarrowed) names.add('knip');
+  return [...names];
 };
 
 /** @type {(text: string) => { part: number, parts: number }} */
@@ -157,8 +173,9 @@ const main = async () => {
   const isNarrowed = paths.length > 0 || values.grep !== undefined || values.package !== undefined;
   // Steps choose their specs themselves.
   const found = findSpecs(paths, { packageName: values.package, withLong: named.length > 0 || !isNarrowed });
-  const selection = { specs: found, grep: values.grep, isNarrowed };
   const names = stepsFor(named, isNarrowed);
+  const namedSpecs = names.includes('versions') ? [] : found.filter((spec) => paths.some((path) => isNamedBy(path, spec)));
+  const selection = { specs: found, namedSpecs, grep: values.grep, isNarrowed };
   const { part, parts } = parseShard(values.shard);
   const [major, minor] = process.versions.node.split('.').map(Number);
   if (major === 21 || (major === 22 && minor < 13)) {
@@ -175,9 +192,8 @@ const main = async () => {
   const jobs = [];
   for (const name of names) jobs.push(...(await steps[name](selection)));
   // A spec that is named runs even if the steps leave out its level, as `test:long` does for quick specs.
-  const namedSpecs = names.includes('versions') ? [] : found.filter((spec) => paths.some((path) => isNamedBy(path, spec)));
   for (const level of levels.filter((each) => !names.includes(each)))
-    jobs.push(...(await steps[level]({ ...selection, specs: namedSpecs })));
+    jobs.push(...(await specs(level)({ ...selection, specs: namedSpecs })));
   // Slowest first, so that all workers end at about the same time.
   jobs.sort((a, b) => (b.weight ?? 0) - (a.weight ?? 0));
   const ownJobs = jobs.filter((_job, index) => index % parts === part - 1);

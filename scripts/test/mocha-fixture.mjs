@@ -8,7 +8,7 @@ import config from '../../.mocharc.cjs';
 import { bootstrap } from '../build/bootstrap.mjs';
 import { fail } from '../shared/checkout.mjs';
 import { environment } from '../shared/environment.mjs';
-import { compiledPathOf, levelOf } from './selection.mjs';
+import { compiledPathOf, hasTaggedTests, levelOf, sourceOf, tagOf } from './selection.mjs';
 
 const UNIT_TIMEOUT_MS = 20_000;
 
@@ -54,6 +54,7 @@ let stopPostgres;
  */
 export const mochaGlobalSetup = async function () {
   shortenTimeouts(this.suite);
+  checkTags(this.suite);
   if (!needsPostgres(this)) return;
   // Servers end on a normal exit. Unit specs go without these listeners, which keep Ctrl-C from ending an endless loop.
   process.once('SIGINT', () => process.exit(130));
@@ -66,6 +67,18 @@ export const mochaGlobalSetup = async function () {
 
 /** @type {() => Promise<void> | undefined} */
 export const mochaGlobalTeardown = () => stopPostgres?.();
+
+/**
+ * The slower step finds tagged tests by the text of their spec, so it would miss a tag that comes from another file.
+ * @type {(suite: Mocha.Suite) => void}
+ */
+const checkTags = (suite) => {
+  suite.eachTest((test) => {
+    const spec = sourceOf(test.file ?? '');
+    const tag = tagOf(levelOf(spec));
+    if (test.fullTitle().includes(tag) && !hasTaggedTests(spec)) fail(`"${test.title}" would never run. Write ${tag} in ${spec}`);
+  });
+};
 
 /** @type {(runnable: Mocha.Runnable) => boolean} */
 const isOfUnitSpec = ({ file = '' }) => levelOf(file) === 'unit';

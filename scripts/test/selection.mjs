@@ -1,5 +1,5 @@
 // @ts-check
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join, relative, resolve, sep } from 'node:path';
 import { fail, root } from '../shared/checkout.mjs';
 
@@ -42,7 +42,7 @@ export const findSpecs = (paths, { packageName = '', withLong }) => {
 export const isNamedBy = (path, spec) => candidatesFor(path).includes(spec) || spec.endsWith(sep + sourceOf(path));
 
 /** @type {(path: string) => string} */
-const sourceOf = (path) => path.replace(`dist${sep}test`, 'test').replace(/\.js$/, '.ts');
+export const sourceOf = (path) => path.replace(`dist${sep}test`, 'test').replace(/\.js$/, '.ts');
 
 /**
  * npm and Yarn run scripts in the folder of their manifest, and keep the user's directory in INIT_CWD.
@@ -62,6 +62,18 @@ const leaveOutLong = (specs) => {
 };
 
 export const levels = ['unit', 'int', 'e2e', 'long'];
+
+/**
+ * The tag that moves a test of this level to the next slower step, if its title or the title of one of its suites has it.
+ * @type {(level: string | undefined) => string}
+ */
+export const tagOf = (level) => (level === 'long' ? '@release' : '@long');
+
+/**
+ * Whether a spec has tests that a slower step runs.
+ * @type {(spec: string) => boolean}
+ */
+export const hasTaggedTests = (spec) => readFileSync(spec, 'utf8').includes(tagOf(levelOf(spec)));
 
 /**
  * The level that the name of a spec or of its compiled file gives, such as `long` for `orders.long.spec.ts`.

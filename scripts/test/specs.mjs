@@ -3,7 +3,7 @@ import { dirname, join, relative, sep } from 'node:path';
 import { canStartRabbitmq, startRabbitmq, startTestPostgres } from '@ordermill/testbed';
 import { root } from '../shared/checkout.mjs';
 import { run } from '../shared/processes.mjs';
-import { compiledPathOf, levelOf, titleOptions } from './selection.mjs';
+import { compiledPathOf, hasTaggedTests, levelOf, tagOf, titleOptions } from './selection.mjs';
 import { otherVersions, provideOtherVersions, runsOnOtherVersions } from './versions.mjs';
 
 const JOB_TIMEOUT_MS = 3_600_000;
@@ -55,12 +55,12 @@ const setupFor = async (level, worker, sharesBroker) => {
   return { node: other?.node ?? process.execPath, env };
 };
 
-const runSpecs = async ({ files, grep }, { node, env }, stdio) => {
+const runSpecs = async ({ files, filter }, { node, env }, stdio) => {
   const only = process.env.CI === 'true' ? ['--forbid-only'] : [];
   /** @type {{ passed: number, failed: number, skipped: number } | undefined} */
   let seen;
   let left = false;
-  const outcome = await run(node, [mocha, '--reporter', reporter, ...titleOptions(grep), ...only, ...files.map(compiledPathOf)], {
+  const outcome = await run(node, [mocha, '--reporter', reporter, ...filter, ...only, ...files.map(compiledPathOf)], {
     cwd: root,
     env,
     stdio: [...stdio, 'ipc'],
@@ -101,8 +101,23 @@ const slowJobs = new Map([
   ['long testbed/checkout', 400],
 ]);
 
-/** The jobs of a level. `weight` estimates their duration in seconds. */
-export const specJobs = (level, { specs, grep, isNarrowed }) => {
+/**
+ * Mocha's options that choose the tests of a job. Tags do not apply to specs that were named, to `--grep`, or on other versions.
+ * @type {(level: string, files: string[], selection: { grep?: string, namedSpecs: string[] }, isTagged: boolean) => string[]}
+ */
+const filterFor = (level, files, { grep, namedSpecs }, isTagged) => {
+  const isWhole = level === 'versions' || grep !== undefined || files.some((file) => namedSpecs.includes(file));
+  if (isWhole) return titleOptions(grep);
+  return isTagged ? ['--fgrep', tagOf(level)] : ['--fgrep', tagOf(level), '--invert'];
+};
+
+/**
+ * The jobs of a level. `weight` estimates their duration in seconds. With `isTagged`, they run only the tests that a tag has moved to the
+ * next slower step, and otherwise only the others.
+ */
+export const specJobs = (level, selection, { isTagged = false } = {}) => {
+  const { grep, isNarrowed, namedSpecs } = selection;
+  const specs = isTagged ? selection.specs.filter((spec) => hasTaggedTests(spec) && !namedSpecs.includes(spec)) : selection.specs;
   if (level === 'versions') console.log(`ordermill: the step "versions" runs on ${otherVersions}`);
   const groups = new Map();
   for (const file of specs.filter((spec) => (level === 'versions' ? runsOnOtherVersions(spec) : levelOf(spec) === level))) {
@@ -116,12 +131,16 @@ export const specJobs = (level, { specs, grep, isNarrowed }) => {
   // A narrowed run may need no broker, so its jobs start one on demand. Most jobs of the library do need one.
   const libraryJobs = [...groups.keys()].filter((name) => name.startsWith('eventing/'));
   const needsBroker = !isNarrowed || (grep === undefined && libraryJobs.length > 2);
-  return [...groups].map(([name, files]) => ({
-    name: name === level ? name : `${level} ${name}`,
-    weight: slowJobs.get(`${level} ${name}`) ?? (countBytes(files) * msPerByte[level]) / 1_000,
-    run: async (worker, stdio) => {
-      const setup = await setupFor(level, worker, needsBroker && mayShareBroker(level, name));
-      return runSpecs({ files, grep }, setup, stdio);
-    },
-  }));
+  return [...groups].map(([group, files]) => {
+    const untagged = group === level ? group : `${level} ${group}`;
+    const name = isTagged ? `${untagged} ${tagOf(level)}` : untagged;
+    return {
+      name,
+      weight: slowJobs.get(name) ?? (countBytes(files) * msPerByte[level]) / 1_000,
+      run: async (worker, stdio) => {
+        const setup = await setupFor(level, worker, needsBroker && mayShareBroker(level, group));
+        return runSpecs({ files, filter: filterFor(level, files, selection, isTagged) }, setup, stdio);
+      },
+    };
+  });
 };

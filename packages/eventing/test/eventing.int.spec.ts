@@ -40,7 +40,7 @@ const inTransaction = async <Result>(pool: pg.Pool, work: (tx: pg.PoolClient) =>
 };
 
 for (const transport of ['within a process', 'on RabbitMQ']) {
-  describe(`createEventing, ${transport}`, () => {
+  describe(`createEventing, ${transport}${transport === 'on RabbitMQ' ? ' @long' : ''}`, () => {
     let broker: string | undefined;
     let pool: pg.Pool;
     const opened: { stop(): Promise<void> }[] = [];

@@ -10,7 +10,7 @@ import {
 import { expect } from 'chai';
 import { runOrdermill } from './support.js';
 
-describe('The commands that reach RabbitMQ', () => {
+describe('The commands that reach RabbitMQ @long', () => {
   let node: PrivateRabbitmq | undefined;
   let url: string;
 

@@ -7,7 +7,7 @@ import pg from 'pg';
 import { operationsOptions, RabbitMqBroker } from '../src/index.js';
 import { openShopConsole, type ShopConsole } from './support.js';
 
-describe('The console on a database with version 2 of the schema', () => {
+describe('The console on a database with version 2 of the schema @long', () => {
   let ops: ShopConsole;
   let node: PrivateRabbitmq | undefined;
   let url: string;

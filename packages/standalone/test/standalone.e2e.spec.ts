@@ -52,7 +52,7 @@ describe('The standalone', () => {
     await command.printed(`ordermill ready on ${url}\nordermill stopping\n`);
   });
 
-  it('names PORT when it is in use, exits with 1 and leaves nothing behind', async () => {
+  it('names PORT when it is in use, exits with 1 and leaves nothing behind @long', async () => {
     const other = createServer().listen(0, '127.0.0.1');
     await once(other, 'listening');
     const { port } = other.address() as AddressInfo;
@@ -66,7 +66,7 @@ describe('The standalone', () => {
     expect(await readdir(dataDir)).to.not.include('elsewhere');
   });
 
-  it('names every bad variable before it starts anything', async () => {
+  it('names every bad variable before it starts anything @long', async () => {
     const bad = {
       DATA_DIR: join(dataDir, 'elsewhere'),
       PORT: 'x',

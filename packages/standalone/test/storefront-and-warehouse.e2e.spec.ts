@@ -22,7 +22,7 @@ const post = (client: Client, path: string, body: object = {}): Promise<Response
   client.call(path, { method: 'POST', body: JSON.stringify(body) });
 const cancel = (client: Client, id: string): Promise<Response> => client.call(`/api/orders/${id}`, { method: 'DELETE' });
 
-describe('A shop with a storefront and a warehouse', () => {
+describe('A shop with a storefront and a warehouse @long', () => {
   let url: string;
   let databaseUrl: string;
   let storefront: Client;

@@ -7,12 +7,12 @@ import { progressOn } from '../../src/report.js';
 describe('npm run chaos -- --library', () => {
   // The first has an outage that is long enough for a stall. The second has two deploys and a freeze among short faults. In the third, the publisher
   // changes first, and the consumers' old instances stop before the new ones start.
-  for (const [broker, seed] of [
-    ['rabbitmq', 1],
-    ['postgres', 53],
-    ['change', 16],
+  for (const [broker, seed, tag] of [
+    ['rabbitmq', 1, ' @release'],
+    ['postgres', 53, ''],
+    ['change', 16, ' @release'],
   ] as const)
-    it(`finds no broken promise with --broker ${broker} and seed ${seed}`, async function () {
+    it(`finds no broken promise with --broker ${broker} and seed ${seed}${tag}`, async function () {
       if (broker !== 'postgres') skipWithoutRabbitmq(this);
       this.timeout(900_000);
       const minutes = 1;

@@ -94,7 +94,9 @@ describe('The shop after an update', () => {
 
   for (const release of releasesWith(archiveName))
     for (const transport of ['in process', 'on RabbitMQ']) {
-      it(`finishes the events, timers, retries and dead letters of ${release} ${transport}, and takes its orders back`, async () => {
+      // The spec of the library opens what these releases have left in RabbitMQ.
+      const tag = transport === 'on RabbitMQ' && ['f4d1485', '7b4b303', 'dc502a1'].includes(release) ? ' @release' : '';
+      it(`finishes the events, timers, retries and dead letters of ${release} ${transport}, and takes its orders back${tag}`, async () => {
         const env = { DATABASE_URL: servers.databaseUrl, AMQP_URL: transport === 'in process' ? '' : servers.brokerUrl };
         const old = await startShop(unpackRelease(release), { ...env, DELIVERY_DELAY_MS: '3600000' });
         const delivered = await deliverOrders(old);

@@ -11,7 +11,7 @@ import { expect } from 'chai';
 import type { LetterSelection } from '../../src/dead-letters.js';
 import { administeredQueues } from '../support/administered-queues.js';
 
-describe('Dead letters in queues that an administrator created', () => {
+describe('Dead letters in queues that an administrator created @long', () => {
   const { node, open, create, read, accountWith, readUntilStopped } = administeredQueues();
   const everything: LetterSelection = { matches: () => true, limit: 10, beforehand: () => Promise.resolve() };
 

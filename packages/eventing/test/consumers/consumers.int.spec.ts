@@ -7,7 +7,7 @@ import { Arrivals, withChannel } from '../../src/testing/index.js';
 import { gate, Services, subjects, textOf, transports, writeEffect } from '../support/services.js';
 
 for (const transport of transports)
-  describe(`Consumers, ${transport}`, () => {
+  describe(`Consumers, ${transport}${transport === 'on RabbitMQ' ? '' : ' @long'}`, () => {
     let services: Services;
     beforeEach(async function () {
       services = await Services.create(this, transport);

@@ -10,7 +10,7 @@ import { until } from '../support/test-log.js';
 import { bySubject, checkOrderUnderFaults } from './order-under-faults.js';
 
 for (const transport of transports)
-  describe(`An ordered consumer, ${transport}`, () => {
+  describe(`An ordered consumer, ${transport}${transport === 'on PostgreSQL' ? '' : ' @long'}`, () => {
     let services: Services;
     beforeEach(async function () {
       services = await Services.create(this, transport);

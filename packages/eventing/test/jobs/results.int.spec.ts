@@ -22,7 +22,7 @@ describe('A tracked job', () => {
   const consumers: Record<string, ConsumerOptions> = { plain: {}, detached: { transaction: false }, ordered: { ordered: true } };
 
   for (const [consumer, options] of Object.entries(consumers))
-    describe(`of a consumer that is ${consumer}`, () => {
+    describe(`of a consumer that is ${consumer}${consumer === 'plain' ? '' : ' @long'}`, () => {
       let services: Services;
       let worker: Shop;
       /** Only publishes, and never starts. */

@@ -40,7 +40,7 @@ describe('Relay', () => {
     expect(events.map(({ sequence }) => Number(sequence))).to.deep.equal([1, 2, 3]);
   });
 
-  it('holds only some large events in memory', async () => {
+  it('holds only some large events in memory @long', async () => {
     const text = `insert into eventing.event_log (stream, version, id, type, schema_version, subject, time, data, metadata, internal)
       select 'account-' || n, 1, n, 'account.credited', 1, n, now(), jsonb_build_object('text', repeat('x', 700000)), '{"source": "/account"}', false
       from generate_series(1, 120) n`;
@@ -58,7 +58,7 @@ describe('Relay', () => {
     expect(bus.published).to.have.length(120);
   });
 
-  it('publishes an event that is larger than all that it holds otherwise, and those after it', async () => {
+  it('publishes an event that is larger than all that it holds otherwise, and those after it @long', async () => {
     const bus = new RecordingBus();
     relayTo(bus);
     for (const text of [`repeat('x', 40000000)`, `'small'`]) {

@@ -36,7 +36,7 @@ const signIn = async (started: Started, login?: string, returnTo?: string): Prom
   return (await started.browser.fetch(callback)).headers.get('location');
 };
 
-describe('Sign-in at an OpenID provider', () => {
+describe('Sign-in at an OpenID provider @long', () => {
   it('begins a session, and services get a token of the user', async () => {
     const started = await start();
     expect(await signIn(started)).to.equal('/orders?x=1');
@@ -163,7 +163,7 @@ describe('Sign-in at an OpenID provider', () => {
     });
 });
 
-describe('Expired token', () => {
+describe('Expired token @long', () => {
   it('is refreshed once for many requests at several gateways', async () => {
     const started = await start(2);
     await signIn(started);

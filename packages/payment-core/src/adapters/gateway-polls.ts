@@ -27,7 +27,8 @@ export const nextPageRead: NextRead = (payment, now) => {
 export const nextReportRead: NextRead = (payment, now) => {
   const disputes = (payment.disputes ?? []).filter(({ status }) => status === 'open');
   const refunds = payment.refunds.filter(
-    ({ status, failureReason }) => status === 'pending' || failureReason === failures.unknown || failureReason === failures.notReported,
+    ({ status, failureReason }) =>
+      status === 'pending' || failureReason === failures.unknown || failureReason === failures.notReported,
   );
   const pauses = [
     ...disputes.map(({ createdAt }) => pauseFor('dispute', createdAt, now)),

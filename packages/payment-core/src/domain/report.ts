@@ -40,11 +40,7 @@ export const withAssumedRefunds = (payment: StoredPayment, report: GatewayReport
   ...report,
   refunds: payment.refunds
     .filter(
-      (refund) =>
-        refund.status === 'succeeded' &&
-        !isForeign(refund) &&
-        !refund.surplus &&
-        goesThroughGateway(payment, refund),
+      (refund) => refund.status === 'succeeded' && !isForeign(refund) && !refund.surplus && goesThroughGateway(payment, refund),
     )
     .reduce((reported, refund) => withAnswerTo(refund, payment, reported), report.refunds),
 });

@@ -25,7 +25,7 @@ describe('An order in the portal', () => {
     await page.getByText('€5.00').first().waitFor();
   });
 
-  it('shows the exact total of its items while they are entered', async () => {
+  it('shows the exact total of its items while they are entered @long', async () => {
     const { page } = seen;
     await signIn(page);
     await page.getByRole('button', { name: 'New order' }).click();
@@ -43,7 +43,7 @@ describe('An order in the portal', () => {
     await page.getByRole('region', { name: 'Items' }).getByText('Saucer').waitFor();
   });
 
-  it('has the numbers and the currency that were typed, or is not placed', async () => {
+  it('has the numbers and the currency that were typed, or is not placed @long', async () => {
     const { page } = seen;
     await signIn(page);
     await page.getByRole('button', { name: 'New order' }).click();
@@ -80,7 +80,7 @@ describe('An order in the portal', () => {
     expect(await page.evaluate(() => navigator.clipboard.readText())).to.equal(code);
   });
 
-  it('is shown without its payment while the payment service is unavailable', async () => {
+  it('is shown without its payment while the payment service is unavailable @long', async () => {
     const { page, url } = seen;
     const { id } = await customerOf(url).place({ amount: '31.00', description: 'Patience', paymentMode: 'manual' });
     const detail = 'The payment service cannot be reached. Try again in a moment.';
@@ -95,7 +95,7 @@ describe('An order in the portal', () => {
     await payment.getByText('Waiting for a card payment.').waitFor();
   });
 
-  it('has errors next to its fields, from the page and from the server', async () => {
+  it('has errors next to its fields, from the page and from the server @long', async () => {
     const { page } = seen;
     await signIn(page);
     await page.getByRole('button', { name: 'New order' }).click();

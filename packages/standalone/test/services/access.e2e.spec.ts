@@ -88,7 +88,7 @@ const isHere = ({ path }: Operation): boolean => path !== '/api/ops/crash-test';
 const ofAccess = (access: Operation['access']) =>
   everyOperation.filter(([, operation]) => operation.access === access && isHere(operation));
 
-describe('Access', () => {
+describe('Access @long', () => {
   let system: TestSystem;
   let eve: Client;
   let belongings: Belongings;

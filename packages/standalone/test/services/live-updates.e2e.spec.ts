@@ -12,7 +12,7 @@ const isOver = (updates: readonly LiveUpdate[], ids: readonly string[], each: nu
     (count) => count >= ids.length * each,
   );
 
-describe('Live updates', () => {
+describe('Live updates @long', () => {
   let system: TestSystem;
 
   before(async function () {

@@ -20,7 +20,7 @@ const chart = `${root}docker/helm`;
 const production = ['--values', `${chart}/values-production.yaml`];
 const ownShop = ['--values', `${root}packages/testbed/test/helm/own-shop-values.yaml`];
 
-describe('the Helm chart', () => {
+describe('the Helm chart @long', () => {
   let helm: string;
 
   before(function () {

@@ -66,7 +66,7 @@ class RabbitMqHarness implements BusHarness {
   };
 }
 
-describe('on RabbitMQ', () => {
+describe('on RabbitMQ @long', () => {
   const harness = new RabbitMqHarness();
 
   before(async function () {
