@@ -16,8 +16,6 @@ export interface Workload {
   readonly feature?: 'group' | 'priority' | 'tracking';
   /** For `single`: how many messages are handled at the same time. Every contender then has a transaction for each. */
   readonly slots?: number;
-  /** For pg-boss with `slots`: it fetches 200 jobs at once, whose handlers wait for one of its connections. */
-  readonly fetchesAhead?: boolean;
   /** For Ordermill: its database client. Default `pg`. */
   readonly client?: 'typeorm';
 }

@@ -1,9 +1,28 @@
+import pLimit from 'p-limit';
 import type { PoolClient } from 'pg';
 import { type Job, PgBoss } from 'pg-boss';
-import { batchSize, concurrency, type Contender, handleOnce, type Message, poolSize, type Setup, write } from './contender.js';
+import {
+  batchSize,
+  concurrency,
+  type Contender,
+  handleOnce,
+  type Message,
+  poolSize,
+  type Setup,
+  waits,
+  write,
+} from './contender.js';
 
-// A worker waits for its whole batch, and each notification wakes all workers. So slow handlers get more workers with smaller batches.
-const workers = {
+/** The workers fetch more jobs than may run at once, as Ordermill does, so that no slot is idle while a worker waits for the rest of its batch. */
+const workersForRate = {
+  batch: { localConcurrency: 2, batchSize },
+  single: { localConcurrency: 2, batchSize },
+  io: { localConcurrency: 4, batchSize },
+  tail: { localConcurrency: 20, batchSize },
+};
+
+/** A worker waits for its whole batch, and each notification wakes all workers. So only slow handlers get more workers. */
+const workersForDelay = {
   batch: { localConcurrency: 2, batchSize },
   single: { localConcurrency: 1, batchSize: 10 },
   io: { localConcurrency: 4, batchSize: concurrency / 4 },
@@ -24,10 +43,10 @@ export const contender: Contender = {
     const boss = await start(setup, notify);
     await boss.createQueue(setup.name, { notify, policy: setup.ordered ? 'key_strict_fifo' : 'standard' });
     const polling = { burstWhenBatchFull: true, pollingIntervalSeconds: 0.5, notifyPollingIntervalSeconds: 0.5 };
-    const isBulk = setup.handler === 'single' && setup.isSaturated;
+    const workers = setup.isSaturated ? workersForRate : workersForDelay;
+    const limit = pLimit(setup.slots ?? (waits(setup) ? concurrency : Infinity));
     const options = {
-      ...workers[isBulk ? 'batch' : setup.handler],
-      ...(setup.slots && !setup.fetchesAhead && { localConcurrency: 2, batchSize: setup.slots / 2 }),
+      ...workers[setup.handler],
       ...polling,
       ...(setup.feature === 'group' && { groupConcurrency: 1 }),
     };
@@ -38,7 +57,7 @@ export const contender: Contender = {
       });
     else
       await boss.work<Message>(setup.name, options, async (jobs) => {
-        await Promise.all(messagesOf(jobs).map((message) => handleOnce(setup, pool, message)));
+        await Promise.all(messagesOf(jobs).map((message) => limit(handleOnce, setup, pool, message)));
       });
     return () => boss.stop();
   },

@@ -11,6 +11,7 @@ const catalog = { [type]: { type, source: '/shop', version: 1, data, upcasters: 
 const topology = { namespace: 'bench', services: { invoices: [type] }, retryDelays: [] };
 const queue = 'bench.invoices';
 const inFlight = 500;
+const messagesPerAck = 100;
 
 /** Takes waiting messages, checks their data and acknowledges them. */
 export const consume = async (bench: Bench): Promise<readonly Check[]> => {
@@ -51,12 +52,15 @@ export const consume = async (bench: Bench): Promise<readonly Check[]> => {
     'raw amqplib': () =>
       withChannel(url, (channel) =>
         measure(async (handled) => {
+          let received = 0;
           await channel.prefetch(inFlight);
           await channel.consume(queue, (message) => {
             if (!message) return;
             const event = JSON.parse(message.content.toString()) as { data: unknown };
             data.parse(event.data);
-            channel.ack(message);
+            received += 1;
+            // One acknowledgement covers many messages, as in Ordermill.
+            if (received % messagesPerAck === 0 || received === events.length) channel.ack(message, true);
             handled();
           });
         }),

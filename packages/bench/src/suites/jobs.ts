@@ -46,15 +46,19 @@ export const jobs: Suite = (bench) =>
       const workload: Workload = { handler: 'single', isSaturated: true, slots, ...options };
       return withQueue(bench, consumer, workload, (queue) => measureRate(queue, count));
     };
+    // Batches are so much faster that the start of the consumer would otherwise be most of the time.
+    const batchRate = (consumer: ConsumerProcess) => () =>
+      withQueue(bench, consumer, { handler: 'batch', isSaturated: true }, (queue) => measureRate(queue, 4 * count));
     const contenders = {
       plain: rate(ours, {}),
       'pg-boss': rate(boss, {}),
-      'pg-boss, ahead': rate(boss, { fetchesAhead: true, connections: slots }),
       tracking: rate(ours, { feature: 'tracking' }),
       priority: rate(ours, { feature: 'priority' }),
       typeorm: rate(ours, { client: 'typeorm' }),
       group: rate(ours, { feature: 'group' }),
       'pg-boss, group': rate(boss, { feature: 'group' }),
+      batches: batchRate(ours),
+      'pg-boss, batches': batchRate(boss),
     };
     // Until V8 has compiled the code.
     await compare({ ...bench, rounds: 1, print: () => undefined }, contenders);
@@ -64,11 +68,12 @@ export const jobs: Suite = (bench) =>
     return [
       figure('jobs/s without options', results.plain['jobs/s'], 0),
       atLeast(1, '× pg-boss, without options', compared('plain', 'pg-boss')),
-      figure('× pg-boss that fetches 200 jobs ahead, without options', compared('plain', 'pg-boss, ahead'), 2),
       atLeast(0.8, '× pg-boss with `groupConcurrency`, with `group`', compared('group', 'pg-boss, group')),
       atLeast(0.7, '× pg-boss, with `trackJobs`', compared('tracking', 'pg-boss')),
       figure('× pg-boss, with `priorityBy`', compared('priority', 'pg-boss'), 2),
       atLeast(0.85, '× the rate with `pg`, with TypeORM', compared('typeorm', 'plain')),
+      figure('× the rate without options, with `onBatch`', compared('batches', 'plain'), 2),
+      figure('× pg-boss with one transaction per batch, with `onBatch`', compared('batches', 'pg-boss, batches'), 2),
     ];
   });
 

@@ -11,7 +11,7 @@ const defaults = { count: 2_000, ms: 180_000 };
  * A size changes the time in proportion.
  */
 export const snapshot: Suite = (bench) =>
-  withLines(bench, { handler: 'batch' }, options, async ({ ordermill, pgBoss }) => {
+  withLines(bench, { handler: 'batch', isSaturated: true }, options, async ({ ordermill, pgBoss }) => {
     const count = bench.size ?? defaults.count;
     const contenders = {
       ordermill: async () => ({ 'messages/s': (await ordermill.send({ count })).rate }),
