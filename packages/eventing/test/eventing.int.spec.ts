@@ -422,7 +422,7 @@ for (const transport of ['within a process', 'on RabbitMQ']) {
   });
 }
 
-describe('createEventing with `migrate: false`', () => {
+describe('createEventing with `migrate: false` @long', () => {
   it('starts only after the command `migrate`', async () => {
     const pool = await openPool();
     const eventing = createEventing({ service: 'billing', database: fromPg(pool), migrate: false });

@@ -22,7 +22,7 @@ import Koa from 'koa';
 import pg from 'pg';
 import { eventually } from './support/client.js';
 
-describe("A team's code beside the order service", () => {
+describe("A team's code beside the order service @long", () => {
   const databases = new Map<string, string>();
   let orderPool: pg.Pool;
   let shop: EmbeddedServices;

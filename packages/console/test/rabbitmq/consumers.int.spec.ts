@@ -7,7 +7,7 @@ import { openConsole, type TestConsole } from '../support/console.js';
 import { privateRabbitmq } from '../support/rabbitmq.js';
 import { type Consumers, startConsumers } from '../support/consumers.js';
 
-describe('The console for a service named order in another namespace', () => {
+describe('The console for a service named order in another namespace @long', () => {
   let broker: string;
   let system: Consumers;
   let ops: TestConsole;

@@ -5,7 +5,7 @@ import type { DeadLetter, DeadLetters, LetterSelection } from '../../src/dead-le
 import { RabbitMqBroker } from '../../src/rabbitmq/broker.js';
 import { rabbitmqBuses } from '../support/rabbitmq-buses.js';
 
-describe('Dead letters on RabbitMQ', () => {
+describe('Dead letters on RabbitMQ @long', () => {
   const { open, running, names, connections } = rabbitmqBuses();
 
   const codeOf = (error: unknown): unknown => (error instanceof DomainError ? error.code : error);

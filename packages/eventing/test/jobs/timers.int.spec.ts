@@ -8,7 +8,7 @@ import { untilOneWaits, withServices } from './support.js';
 
 const hour = 3_600_000;
 
-describe("A timer with ifExists: 'keep'", () => {
+describe("A timer with ifExists: 'keep' @long", () => {
   for (const consumer of [undefined, 'named'])
     it(
       `stays while it waits, and runs after a running one, ${consumer ? 'with' : 'without'} a consumer`,
@@ -140,7 +140,7 @@ describe("A timer with ifExists: 'keep'", () => {
     );
 });
 
-describe('A timer with cron', () => {
+describe('A timer with cron @long', () => {
   const timer = {
     consumer: 'work',
     key: 'report',
@@ -299,7 +299,7 @@ describe('A timer with cron', () => {
   );
 });
 
-describe('A waiting timer', () => {
+describe('A waiting timer @long', () => {
   for (const consumer of [undefined, 'named'])
     it(
       `prevents the removal of its subscription, ${consumer ? 'with' : 'without'} a consumer`,

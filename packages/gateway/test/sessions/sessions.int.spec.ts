@@ -214,7 +214,7 @@ describe('Session', () => {
   });
 });
 
-describe('Request with a session cookie', () => {
+describe('Request with a session cookie @long', () => {
   const evil = 'https://evil.example';
   const attempts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'from another site': { 'sec-fetch-site': 'cross-site' },

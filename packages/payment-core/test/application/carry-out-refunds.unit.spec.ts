@@ -120,7 +120,8 @@ const paidOrder = async (by: 'card' | 'transfer' = 'card') => {
         await payments.change('o1', (state) => (state ? retryRefund(state, id, stated) : []));
     },
     dashboard: (amount: number) => fits(amount) && gateway.add(String(amount), null),
-    deleteInDashboard: () => (gateway.refunds = gateway.refunds.filter(({ request, status }) => request || status !== 'pending')),
+    deleteInDashboard: () =>
+      (gateway.refunds = gateway.refunds.filter(({ request, status }) => request !== null || status !== 'pending')),
     complete: () =>
       (gateway.refunds = gateway.refunds.map((each) => (each.status === 'pending' ? { ...each, status: 'succeeded' } : each))),
     reject: (amount: number) =>

@@ -68,7 +68,7 @@ describe('An order in the portal', () => {
     expect(await page.getByRole('region', { name: 'Items' }).innerText()).to.match(/2 × CHF\s1,234\.56/);
   });
 
-  it('earns a voucher with a code to copy', async () => {
+  it('earns a voucher with a code to copy @long', async () => {
     const { page, url } = seen;
     const { id } = await customerOf(url).place({ amount: '150.00', description: 'test earning' });
     const { code } = await customerOf(url).voucherOf(id);

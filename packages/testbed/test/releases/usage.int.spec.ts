@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import { recordsDirectory, releasesWith, repository } from '../../src/releases/records.js';
 import { usageOf } from '../../src/releases/usage.js';
 
-describe('This version', () => {
+describe('This version @long', () => {
   let usage: readonly string[];
   before(async () => {
     usage = await usageOf(repository);
