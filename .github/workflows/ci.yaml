@@ -42,7 +42,7 @@ jobs:
           path: .artifacts/tests
           include-hidden-files: true
 
-  # The first half of test:release. The cluster test has only been run with cgroup v1, which hosted runners do not have.
+  # test:release without the cluster. The cluster test has only been run with cgroup v1, which hosted runners do not have.
   versions:
     if: github.event_name != 'pull_request'
     runs-on: ubuntu-24.04
@@ -53,7 +53,7 @@ jobs:
         with:
           node-version: 20
       - uses: mamba-org/setup-micromamba@v2
-      - run: npm test -- versions
+      - run: npm test -- release versions
 
   publish:
     if: startsWith(github.ref, 'refs/tags/v')
