@@ -351,8 +351,7 @@ export const stoppedRefundOperations = {
     ...onRefund,
     path: '/api/payments/{orderId}/refunds/{refundId}/retry',
     summary: 'Repeat a stopped refund',
-    description:
-      'Sends a failed refund to the payment gateway again. If it was made at the gateway, a refund with a new id replaces it. Changes nothing for any other refund.',
+    description: 'Sends a failed refund to the payment gateway again. Changes nothing for any other refund.',
     problems: ['payment_not_found', 'refund_not_found', 'refund_manual'],
     examples: {
       stopped: { summary: 'A stopped refund', params: stopped, leadsTo: 200 },

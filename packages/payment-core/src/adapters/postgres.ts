@@ -132,6 +132,7 @@ export const internalEvents = defineInternalEvents('/payment', {
     refundId: z.string(),
     refusals: z.int().exactOptional(),
     pendingReason: z.string().nullable().exactOptional(),
+    requestId: z.string().nullable().exactOptional(),
   }),
   'payment.refund-resized': z.object({ refundId: z.string(), amount: z.string() }),
   'payment.refund-paid-elsewhere': z.object({ refundId: z.string(), reference: z.string() }),

@@ -1,6 +1,6 @@
 import type { Clock } from '@ordermill/kernel';
 import { decide } from '../domain/decide.js';
-import { hasChargeback, isForeign, type PaymentState } from '../domain/payment.js';
+import { hasChargeback, type PaymentState, requestIdOf } from '../domain/payment.js';
 import { notePendingReason } from '../domain/refunds.js';
 import type { GatewayRefund, PaymentGateway, PaymentRepository } from './ports.js';
 import { recordReports } from './record-reports.js';
@@ -20,11 +20,10 @@ export class CarryOutRefunds {
   async execute({ orderId }: { readonly orderId: string }): Promise<PaymentState> {
     const stored = dueRefunds(await this.payments.read(orderId));
     let payment = await this.reconcile(orderId);
-    for (const request of stored) {
-      const { refundId, refusals, amount } = request;
+    for (const { refundId, request } of stored) {
+      const { refusals } = request;
       // A refund that has just changed is not committed yet. Its change sets a timer, which sends it.
-      if (!dueRefunds(payment).some((due) => due.refundId === refundId && due.refusals === refusals && due.amount === amount))
-        continue;
+      if (!dueRefunds(payment).some((due) => isSameRequest(due.request, request))) continue;
       const outcome = await this.gateway.refund(request);
       const at = this.clock.now().toISOString();
       if (outcome.status === 'succeeded')
@@ -50,15 +49,24 @@ export class CarryOutRefunds {
   }
 }
 
-/** The only source of requests to the gateway. It leaves out the refunds that Ordermill did not create. */
-const dueRefunds = (payment: PaymentState): readonly GatewayRefund[] => {
+interface DueRefund {
+  /** The refund's id in the payment. Its request can have another one. */
+  readonly refundId: string;
+  readonly request: GatewayRefund;
+}
+
+/** The only source of refund requests. It leaves out the refunds that Ordermill has not asked for. */
+const dueRefunds = (payment: PaymentState): readonly DueRefund[] => {
   if (!payment || hasChargeback(payment)) return [];
-  const own = payment.refunds.filter((refund) => !isForeign(refund));
-  return own.flatMap(({ id: refundId, amount, status, surplus }) => {
+  return payment.refunds.flatMap((refund) => {
+    const { id, amount, status, surplus } = refund;
     const { reference, currency } = surplus ?? payment;
-    const refusals = payment.refusals[refundId] ?? 0;
-    return status === 'pending' && reference !== null
-      ? { orderId: payment.orderId, refundId, refusals, reference, amount, currency }
-      : [];
+    const requestId = requestIdOf(payment, refund);
+    if (status !== 'pending' || reference === null || requestId === undefined) return [];
+    const refusals = payment.refusals[id] ?? 0;
+    return { refundId: id, request: { orderId: payment.orderId, refundId: requestId, refusals, reference, amount, currency } };
   });
 };
+
+const isSameRequest = (one: GatewayRefund, other: GatewayRefund): boolean =>
+  one.refundId === other.refundId && one.refusals === other.refusals && one.amount === other.amount;

@@ -1,6 +1,7 @@
 import type { Clock } from '@ordermill/kernel';
 import { capturesOf, type PaymentState } from '../domain/payment.js';
 import { reconcile } from '../domain/reconcile.js';
+import { stopUnreportedRefunds } from '../domain/refunds.js';
 import type { PaymentGateway, PaymentRepository } from './ports.js';
 
 /**
@@ -14,7 +15,12 @@ export const recordReports = async (
   orderId: string,
 ): Promise<PaymentState> => {
   let payment = await payments.read(orderId);
-  if (!payment || !gateway.report) return payment;
+  if (!payment) return payment;
+  if (!gateway.report) {
+    const metadata = { time: clock.now().toISOString(), actor: 'payment' };
+    if (stopUnreportedRefunds(payment, metadata).length === 0) return payment;
+    return payments.change(orderId, (state) => (state ? stopUnreportedRefunds(state, metadata) : []));
+  }
   for (const capture of capturesOf(payment)) {
     const report = await gateway.report(capture);
     const metadata = { time: clock.now().toISOString(), actor: 'payment' };

@@ -1,8 +1,8 @@
 import { isPseudonym, orderIdParam, type Refund, refundBody, text } from '@ordermill/contracts';
 import { type Clock, DomainError, formatMoney, invalidField, parseInput, parseMoney } from '@ordermill/kernel';
 import { decide } from '../domain/decide.js';
-import { conflict, isForeign, isOfManualSurplus, type Payment, paymentNotFound, type StoredPayment } from '../domain/payment.js';
-import { confirmRefund, discardRefund, refundOf, refundOrReplacementOf, retryRefund } from '../domain/refunds.js';
+import { conflict, isOfManualSurplus, type Payment, paymentNotFound, type StoredPayment } from '../domain/payment.js';
+import { confirmRefund, discardRefund, refundOf, retryRefund } from '../domain/refunds.js';
 import type { CarryOutRefunds } from './carry-out-refunds.js';
 import { changeAsAdmin } from './change-as-admin.js';
 import type { PaymentGateway, PaymentRepository, RefundIds, RefundNotes, UnitOfWork } from './ports.js';
@@ -125,16 +125,12 @@ export class ResolveStoppedRefund {
     private readonly clock: Clock,
   ) {}
 
-  /** A refund that was made at the gateway is replaced by one of our own, which has another id. */
   async retry(input: StoppedRefundInput): Promise<ChangedRefund> {
-    const { orderId, refundId } = input;
-    // The timer that sends our own refund reads the gateway first. A replacement would be sent although the original has been paid.
-    const before = await this.payments.read(orderId);
-    if (before?.refunds.some((refund) => refund.id === refundId && isForeign(refund))) await this.askGateway(input);
+    const { refundId } = input;
     const stored = await changeAsAdmin(this.payments, this.clock, input, (payment, metadata) =>
       retryRefund(payment, refundId, metadata),
     );
-    return { payment: stored, refund: refundOrReplacementOf(stored, refundId) };
+    return changed(stored, refundId);
   }
 
   /** `reference` identifies the money that was returned outside the gateway. */

@@ -33,8 +33,11 @@ interface InternalData {
     manual?: true;
     number?: number;
   };
-  /** A refund goes on. `refusals` replaces the count that is part of its idempotency key. With `pendingReason`, the gateway has the refund already. */
-  'payment.refund-pending': { refundId: string; refusals?: number; pendingReason?: string | null };
+  /**
+   * A refund goes on. `refusals` replaces the count that is part of its idempotency key. With `pendingReason`, the gateway has the refund already.
+   * `requestId` lets us request a refund that was made at the gateway, and null ends that.
+   */
+  'payment.refund-pending': { refundId: string; refusals?: number; pendingReason?: string | null; requestId?: string | null };
   /** An amount of zero removes the refund: its money went back in another way, or an admin discarded it. */
   'payment.refund-resized': { refundId: string; amount: string };
   'payment.refund-paid-elsewhere': { refundId: string; reference: string };

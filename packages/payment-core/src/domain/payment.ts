@@ -53,6 +53,8 @@ export interface StoredPayment extends Payment, DisputeHistory {
   readonly receipt: string | null;
   /** The refunds that were requested and not paid in another way, by id, and how often the gateway refused each. */
   readonly refusals: Readonly<Record<string, number>>;
+  /** For each refund that was made at the gateway and that an admin has repeated, by its id: the id under which we request it. */
+  readonly requestIds?: Readonly<Record<string, string>>;
   /** Whether the amount is the rest after a voucher. */
   readonly isDiscounted?: boolean;
   /** Of the customer, for the gateway. */
@@ -154,12 +156,18 @@ export type PaymentState = StoredPayment | undefined;
 export const isForItems = ({ reason }: Pick<Refund, 'reason'>): boolean =>
   reason === 'items_cancelled' || reason === 'items_returned';
 
-/**
- * Whether a refund was made at the gateway, and is known only from its report. The gateway has no request of ours for it, so it would take
- * any request as one for a further refund.
- */
+/** Whether a refund was made at the gateway, and so has the gateway's id. */
 export const isForeign = ({ reason }: Pick<Refund, 'reason'>): boolean =>
   reason === 'refunded_at_gateway' || reason === 'dispute_lost';
+
+/**
+ * The id under which a refund is requested from the gateway. Undefined for a refund that Ordermill knows only from the gateway's report,
+ * because the gateway would take a request for it as a request for a further refund.
+ */
+export const requestIdOf = ({ requestIds = {} }: StoredPayment, refund: Refund): string | undefined => {
+  if (!isForeign(refund)) return refund.id;
+  return Object.hasOwn(requestIds, refund.id) ? requestIds[refund.id] : undefined;
+};
 
 export const isDisputed = ({ disputes = [] }: Payment): boolean => disputes.some(({ status }) => status === 'open');
 

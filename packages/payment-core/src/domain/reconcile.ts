@@ -9,12 +9,20 @@ import {
   isForeign,
   isForItems,
   isOfManualSurplus,
+  requestIdOf,
   type StoredDispute,
   type StoredPayment,
   sumOf,
 } from './payment.js';
 import { goesThroughGateway, isOwed, isReversed, notePendingReason, refunded, refundOf, reversed, stopped } from './refunds.js';
-import { type GatewayReport, refusalsBefore, type ReportedDispute, type ReportedRefund, withAssumedRefunds } from './report.js';
+import {
+  type GatewayReport,
+  refusalsBefore,
+  type ReportedDispute,
+  type ReportedRefund,
+  withAssumedRefunds,
+  withOwnNames,
+} from './report.js';
 
 /** The events that make a payment agree with the gateway. The same report again yields none. */
 export const reconcile = (
@@ -23,7 +31,8 @@ export const reconcile = (
   report: GatewayReport,
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
-  const complete = capture.reference === payment.reference ? withAssumedRefunds(payment, report) : report;
+  const named = withOwnNames(payment, report);
+  const complete = capture.reference === payment.reference ? withAssumedRefunds(payment, named) : named;
   return new Reconciliation(payment, capture, complete, metadata).run();
 };
 
@@ -135,6 +144,7 @@ class Reconciliation {
     const live = this.liveAnswerTo(refund);
     if (live) {
       this.resize(refund, this.minor(live));
+      if (live.id === refundId && status !== 'succeeded') this.withdrawRequest(refund);
       if (live.status === 'succeeded' && status !== 'succeeded') this.succeed(refundId);
       const refusals = refusalsBefore(live, refundId);
       if (live.status === 'pending' && status !== 'succeeded' && (status === 'failed' || refusals !== this.refusalsOf(refund)))
@@ -142,8 +152,8 @@ class Reconciliation {
       for (const event of notePendingReason(this.payment, refundId, live.pendingReason, this.metadata)) this.add(event);
       return;
     }
-    if (isForeign(refund) && status === 'pending') {
-      // Nothing will pay it, because only our own refunds are sent.
+    if (status === 'pending' && !this.isRequested(refund)) {
+      // Nothing will pay it, so an admin has to decide.
       this.stop(refund, this.answersTo(refund).at(-1)?.code ?? failures.notReported);
       return;
     }
@@ -152,6 +162,12 @@ class Reconciliation {
       (answer) => status === 'succeeded' || refusalsBefore(answer, refundId) === this.refusalsOf(refund),
     );
     if (failure && status !== 'failed') this.stop(refund, failure.code);
+  }
+
+  /** A refund that was made at the gateway is alive again, so an admin's request to repeat it must not be sent. */
+  private withdrawRequest(refund: Refund): void {
+    if (!isForeign(refund) || !this.isRequested(refund)) return;
+    this.add({ type: 'payment.refund-pending', ...this.metadata, data: { refundId: refund.id, requestId: null } });
   }
 
   /** A bank can dispute the whole charge after a partial refund, so a dispute counts only up to the money that remains. */
@@ -202,12 +218,12 @@ class Reconciliation {
 
   /** The rest of a partial refund waits for an admin: sending it would return the whole charge. */
   private resumeOrStop(refund: Refund, code: string): void {
-    if (isForeign(refund)) return;
     const { status, reason, surplus, failureReason } = refund;
     if (!isOwed(this.payment, refund)) {
       if (this.isWaiting(refund)) this.stop(refund, code);
       return;
     }
+    if (!this.isRequested(refund)) return;
     const wasRefused = status === 'failed' && failureReason !== failures.unknown && this.answersTo(refund).length === 0;
     if (wasRefused && (reason === 'order_cancelled' || surplus)) this.resume(refund);
     // The gateway may have refused the larger amount without our knowing. It would refuse that key again.
@@ -217,13 +233,17 @@ class Reconciliation {
   /** A refusal can reach us after its dispute has ended, so each dispute allows one more request. */
   private waitsForDispute(refund: Refund): boolean {
     const mayRepeat = hasChargeback(this.payment) || this.refusalsOf(refund) <= this.report.disputes.length;
-    return refund.failureReason === failures.disputed && mayRepeat && !isForeign(refund);
+    return refund.failureReason === failures.disputed && mayRepeat && this.isRequested(refund);
+  }
+
+  /** Whether Ordermill has asked for a refund. Any other refund is only followed. */
+  private isRequested(refund: Refund): boolean {
+    return requestIdOf(this.payment, refund) !== undefined;
   }
 
   /** Whether a refund has not reached the gateway, and would be sent without an admin. */
   private isWaiting(refund: Refund): boolean {
-    if (isForeign(refund) || this.movesMoney(refund)) return false;
-    return refund.status === 'pending' || refund.failureReason === failures.disputed;
+    return (refund.status === 'pending' || refund.failureReason === failures.disputed) && !this.movesMoney(refund);
   }
 
   /** The money of this charge that has left, or is leaving, in other ways than by this dispute. */

@@ -30,15 +30,17 @@ export const openRefund = (payment: StoredPayment, { time, data }: PaymentEventO
   let opened = countRefusals({ ...payment, refunds: [...payment.refunds, refund] }, id, 0);
   if (refund.reason === 'order_cancelled') opened = noteCancellation({ ...opened, owesAll: true });
   if (refund.surplus) return opened;
-  // A refund for pieces pays for those pieces, and a repeated refund for the one that it replaces. Neither pays what a dispute has left owed.
-  const hasOwnPurpose = isForItems(refund) || refund.reason === 'refund_repeated';
-  return payWhatIsOwed(opened, hasOwnPurpose ? 0 : inMinorUnits(payment, refund.amount));
+  // A refund for pieces pays for those pieces, and not for what was owed before.
+  return payWhatIsOwed(opened, isForItems(refund) ? 0 : inMinorUnits(payment, refund.amount));
 };
 
 export const resumeRefund = (payment: StoredPayment, { data }: PaymentEventOf<'payment.refund-pending'>): StoredPayment => {
-  const { refundId, refusals = payment.refusals[refundId] ?? 0, pendingReason } = data;
+  const { refundId, refusals = payment.refusals[refundId] ?? 0, pendingReason, requestId } = data;
   const state: RefundState = { status: 'pending', ...(pendingReason && { pendingReason }) };
-  return countRefusals(setState(payment, refundId, state), refundId, refusals);
+  const resumed = countRefusals(setState(payment, refundId, state), refundId, refusals);
+  if (requestId === undefined) return resumed;
+  const { [refundId]: _earlier, ...others } = payment.requestIds ?? {};
+  return { ...resumed, requestIds: requestId === null ? others : { ...others, [refundId]: requestId } };
 };
 
 /** The gateway refuses a refund, or its money comes back from the bank. The customer is still owed it. */

@@ -9,11 +9,11 @@ import {
   failures,
   isAllWaived,
   isDisputed,
-  isForeign,
   isForItems,
   isOfManualSurplus,
   isOnCredit,
   leftOf,
+  requestIdOf,
   type StoredPayment,
   sumOf,
 } from './payment.js';
@@ -155,7 +155,7 @@ export const notePendingReason = (
 
 /** Sends a stopped refund to the gateway again. Throws DomainError if the gateway never had the money. */
 export const retryRefund = (payment: StoredPayment, refundId: string, metadata: EventMetadata): readonly PaymentEvent[] => {
-  const refund = refundOrReplacementOf(payment, refundId);
+  const refund = refundOf(payment, refundId);
   const { id, status, reason, failureReason } = refund;
   if (status !== 'failed') return [];
   if (failureReason === manualRefund)
@@ -163,34 +163,17 @@ export const retryRefund = (payment: StoredPayment, refundId: string, metadata: 
       'refund_manual',
       'The payment gateway never had this money. Return it yourself, and record the refund as paid.',
     );
-  if (isForeign(refund)) return withReversal(payment, replaceRefund(payment, refund, metadata), reason, metadata);
-  return withReversal(payment, [{ type: 'payment.refund-pending', ...metadata, data: { refundId: id } }], reason, metadata);
+  // A refund that was made at the gateway becomes a request of our own, which needs an id that the gateway has never seen.
+  const needsRequestId = requestIdOf(payment, refund) === undefined;
+  const data = { refundId: id, ...(needsRequestId && { requestId: `${payment.orderId}-${payment.version}` }) };
+  return withReversal(payment, [{ type: 'payment.refund-pending', ...metadata, data }], reason, metadata);
 };
 
-/** A refund that was made at the gateway is never sent there, so a refund of our own takes its place. */
-const replaceRefund = (
-  { currency, version }: StoredPayment,
-  { id, amount, surplus }: Refund,
-  metadata: EventMetadata,
-): readonly PaymentEvent[] => {
-  const refundId = `${replacementPrefix(id)}${version}`;
-  return [
-    { type: 'payment.refund-resized', ...metadata, data: { refundId: id, amount: formatMoney({ minor: 0, currency }) } },
-    {
-      type: 'payment.refund-requested',
-      ...metadata,
-      data: { refundId, amount, reason: 'refund_repeated', ...(surplus && { surplus }) },
-    },
-  ];
-};
-
-const replacementPrefix = (refundId: string): string => `${refundId}-repeated-`;
-
-/** Like `refundOf`, but also finds the refund that has replaced this one, so that a second click on the same button does no harm. */
-export const refundOrReplacementOf = (payment: StoredPayment, refundId: string): Refund =>
-  payment.refunds.find(({ id }) => id === refundId) ??
-  payment.refunds.findLast(({ id }) => id.startsWith(replacementPrefix(refundId))) ??
-  refundOf(payment, refundId);
+/** For a gateway without reports: stops the pending refunds that only a report could end. */
+export const stopUnreportedRefunds = (payment: StoredPayment, metadata: EventMetadata): readonly PaymentEvent[] =>
+  payment.refunds
+    .filter((refund) => refund.status === 'pending' && requestIdOf(payment, refund) === undefined)
+    .map(({ id }) => stopped(payment, id, failures.notReported, metadata));
 
 /** Records that a stopped refund was paid outside the gateway. Throws DomainError if the gateway or a dispute may return the money too. */
 export const confirmRefund = (

@@ -1,6 +1,6 @@
 import type { Dispute, Refund } from '@ordermill/contracts';
 import { formatMoney, parseMoney } from '@ordermill/kernel';
-import { isForeign, type StoredPayment } from './payment.js';
+import { isForeign, requestIdOf, type StoredPayment } from './payment.js';
 import { goesThroughGateway } from './refunds.js';
 
 /** What the gateway knows about one charge. Amounts are in the currency of the charge. */
@@ -31,6 +31,21 @@ export interface ReportedDispute extends Omit<Dispute, 'createdAt' | 'answered' 
 /** How often our refund had been refused when the gateway made this one. */
 export const refusalsBefore = ({ request }: ReportedRefund, refundId: string): number =>
   request?.refundId === refundId ? request.refusals : 0;
+
+/** Names the reported refunds as the payment does, where that differs for a refund that was made at the gateway. */
+export const withOwnNames = (payment: StoredPayment, report: GatewayReport): GatewayReport => {
+  const foreign = payment.refunds.filter(isForeign);
+  const rename = (reported: ReportedRefund): ReportedRefund => {
+    const { id, request } = reported;
+    // An admin has paid it in another way. If the gateway pays it after all, that is a further refund.
+    if (foreign.some((refund) => refund.id === id && !goesThroughGateway(payment, refund)))
+      return { ...reported, id: `${id}-at-gateway` };
+    if (!request) return reported;
+    const repeated = foreign.find((refund) => requestIdOf(payment, refund) === request.refundId);
+    return repeated ? { ...reported, request: { ...request, refundId: repeated.id } } : reported;
+  };
+  return { ...report, refunds: report.refunds.map(rename) };
+};
 
 /**
  * The second 0.1.0 recorded a refund as succeeded when the gateway answered that the charge was refunded already. This moves its amount from the

@@ -4,6 +4,7 @@ import { DomainError } from '@ordermill/kernel';
 import { extendService, readEnvironment, type ServiceModule, wireService } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import sinon from 'sinon';
+import { PostgresBackOffice } from '../../src/adapters/back-office.js';
 import { PaymentGateway, paymentModule, SyncPayment, type SyncPaymentInput } from '../../src/index.js';
 import { MemoryGateway, MemoryProvider, PagesOnlyGateway } from '../support/memory-gateway.js';
 import { type PaymentService, startPaymentService } from '../support/payment-service.js';
@@ -138,6 +139,29 @@ describe('Payments through a gateway of your own', () => {
     const payment = await sync({ orderId, page });
     expect(payment?.refunds.map(({ amount, reason }) => [amount, reason])).to.deep.equal([['3.00', 'refunded_at_gateway']]);
     expect(payment?.disputes?.map(({ status }) => status)).to.deep.equal(['open']);
+  });
+
+  it('follows a pending dashboard refund without sending it, shows a case when it disappears, and repeats it once', async () => {
+    const { orderId, page } = await openPage();
+    provider.pay(page.pageId);
+    await sync({ orderId, page });
+    const refund = sinon.spy(gateway, 'refund');
+    const { reference } = lastCharge();
+    provider.refunds.push({ id: 'dashboard', reference, amount: '3.00', status: 'pending', request: null, code: '' });
+    await sync({ orderId });
+    expect((await service.settled(orderId)).refunds.map(({ status }) => status)).to.deep.equal(['pending']);
+
+    provider.refunds.pop();
+    await sync({ orderId });
+    const cases = await service.get(PostgresBackOffice).cases(100);
+    expect(cases.data.find((each) => each.orderId === orderId)).to.include({ kind: 'refund', reason: 'not_reported' });
+    expect(refund.callCount).to.equal(0);
+
+    await service.asAdmin(`/${orderId}/refunds/dashboard/retry`);
+    await service.settled(orderId);
+    const refunds = (await sync({ orderId }))?.refunds ?? [];
+    expect(refunds.map(({ id, status }) => `${id} ${status}`)).to.deep.equal(['dashboard succeeded']);
+    expect(refund.args.map(([{ refundId }]) => refundId.slice(0, orderId.length))).to.deep.equal([orderId]);
   });
 
   it('does not confirm a payment while its disputes cannot be read', async () => {

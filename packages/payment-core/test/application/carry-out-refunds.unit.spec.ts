@@ -243,25 +243,53 @@ describe('CarryOutRefunds', () => {
       expect(sent.callCount).to.equal(0);
     });
 
-    it('replaces it with one refund of its own when an admin repeats it twice', async () => {
-      order.steps.reject(0);
+    it('warns that a lost dispute may have paid for it', async () => {
+      order.gateway.refunds = order.gateway.refunds.map((each) => ({ ...each, status: 'failed', code: 'charge_disputed' }));
+      order.steps.dispute(10);
       await order.steps.webhook();
-      const { refund } = await order.repeat('re_0');
-      expect((await order.repeat('re_0')).refund).to.deep.equal(refund);
-      expect(await afterTimers()).to.deep.equal(['10 pending refund_repeated']);
-      expect(sent.firstCall.firstArg).to.include({ refundId: refund.id, amount: '10' });
-      expect(order.gateway.returned).to.equal(10);
+      order.steps.lose();
+      expect(await afterTimers()).to.deep.equal(['10 failed charged_back', '10 succeeded dispute_lost']);
     });
 
-    it('does not replace it if the gateway has paid it after all', async () => {
+    it('stops it if the gateway has no reports any more', async () => {
+      Object.assign(order.gateway, { report: undefined });
+      expect(await afterTimers()).to.deep.equal(['10 failed not_reported']);
+      expect(sent.callCount).to.equal(0);
+    });
+
+    for (const loss of ['reject', 'deleteInDashboard'] as const)
+      it(`requests it once, under an id of its order, when an admin repeats it twice after ${loss}`, async () => {
+        order.steps[loss](0);
+        await order.steps.webhook();
+        for (const id of ['RE_0', 're_0']) expect((await order.repeat(id)).refund).to.include({ id: 're_0', status: 'pending' });
+        expect(await afterTimers()).to.deep.equal(['10 pending refunded_at_gateway']);
+        expect(sent.firstCall.firstArg.refundId).to.match(/^o1-\d+$/);
+        order.steps.complete();
+        expect(await afterTimers()).to.deep.equal(['10 succeeded refunded_at_gateway']);
+        expect(order.gateway.returned).to.equal(10);
+      });
+
+    for (const status of ['pending', 'succeeded'] as const)
+      it(`does not send an admin's repeat if the gateway lists it again as ${status}`, async () => {
+        const listed = order.gateway.refunds;
+        order.steps.deleteInDashboard();
+        await order.steps.webhook();
+        await order.repeat('re_0');
+        order.gateway.refunds = listed.map((each) => ({ ...each, status }));
+        expect(await afterTimers()).to.deep.equal([`10 ${status} refunded_at_gateway`]);
+        expect(sent.callCount).to.equal(0);
+      });
+
+    it('counts it again if the gateway pays it after an admin has recorded it as paid', async () => {
       const listed = order.gateway.refunds;
       order.steps.deleteInDashboard();
       await order.steps.webhook();
+      await order.payments.change('o1', (state) =>
+        state ? confirmRefund(state, { refundId: 're_0', reference: 'bank' }, stated) : [],
+      );
       order.gateway.refunds = listed;
       order.steps.complete();
-      expect((await order.repeat('re_0')).refund).to.include({ id: 're_0', status: 'succeeded' });
-      expect(await afterTimers()).to.deep.equal(['10 succeeded refunded_at_gateway']);
-      expect(sent.callCount).to.equal(0);
+      expect(await afterTimers()).to.deep.equal(['10 succeeded refunded_at_gateway', '10 succeeded refunded_at_gateway']);
     });
   });
 
