@@ -88,10 +88,9 @@ export class LaneSorter implements Source {
 
   /** Resolves when the jobs that are known to be new are sorted. The sorting of a large backlog continues beside the claims. */
   async catchUp(): Promise<void> {
-    // A running pass has searched before the expected jobs were announced, so they need a pass that begins after it.
-    const needsNewPass = this.isExpected;
     if (this.pass) await waitFor(this.pass);
-    if (needsNewPass) await waitFor(this.beginPass());
+    // Jobs that were announced after the last search of that pass need another one.
+    if (this.isExpected) await waitFor(this.beginPass());
   }
 
   firstDue(parameter: Parameter, isThorough: boolean): string {
