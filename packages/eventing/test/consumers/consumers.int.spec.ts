@@ -5,6 +5,7 @@ import { PermanentError, type ReceivedMessage } from '../../src/index.js';
 import { republish } from '../../src/outbox/republish.js';
 import { Arrivals, withChannel } from '../../src/testing/index.js';
 import { gate, Services, subjects, textOf, transports, writeEffect } from '../support/services.js';
+import { until } from '../support/test-log.js';
 
 for (const transport of transports)
   describe(`Consumers, ${transport}${transport === 'on RabbitMQ' ? '' : ' @long'}`, () => {
@@ -38,6 +39,7 @@ for (const transport of transports)
       await eventing.start();
       await services.publish(eventing, ['a']);
       expect(await services.deadLetters('shop.mail', 1)).to.deep.equal(['a exhausted']);
+      await until(() => calls.includes('default'));
       await eventing.stop();
       expect(calls).to.have.members(['default', 1, 2, 3, 4, 5, 6]);
       const { rows } = await services.pool.query(

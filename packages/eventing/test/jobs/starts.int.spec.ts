@@ -67,8 +67,15 @@ describe('The claims of a consumer with groups or priorities', () => {
       await shop.start();
       await services.publish(shop, ['r'], 'report.wanted');
       await began.opened;
+      // All five are claimed only for a moment, which a poll could miss.
+      await services.pool.query(`
+        create table claimed (id uuid);
+        create function note_claim() returns trigger language plpgsql as $$
+          begin insert into public.claimed values (new.id); return null; end $$;
+        create trigger note_claim after update of claim on eventing.jobs for each row
+          when (new.claim is not null and new.consumer = 'shop.work') execute function note_claim()`);
       await publish(services, shop, numbered('a', 5));
-      await until(async () => (await countClaimed(services)) === 5);
+      await until(async () => (await services.pool.query('select distinct id from claimed')).rowCount === 5);
       await until(async () => (await countClaimed(services)) === 1);
       end.open();
       expect(await services.effects(5)).to.have.members(numbered('a', 5));

@@ -1,8 +1,9 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect } from 'chai';
 import type pg from 'pg';
 import { z } from 'zod';
 import { listNamedTimers } from '../../src/event-sourcing/internal.js';
-import { createEventing, type Eventing, InvalidValue } from '../../src/index.js';
+import { createEventing, type DatabaseClient, type Eventing, InvalidValue } from '../../src/index.js';
 import { gate, Services, subjects, textOf, writeEffect } from '../support/services.js';
 import { until } from '../support/test-log.js';
 import { hour, once, setTimers, timer, timerKeys, withHandler } from './mail-timers.js';
@@ -185,6 +186,14 @@ describe('A timer of a named consumer', () => {
     it('passes a backlog of events', async () => {
       const { open: go, opened } = gate();
       let calls = 0;
+      // The database shows a claim before its answer has reached the worker.
+      const answered = gate();
+      const query: DatabaseClient['query'] = async <Row extends object>(statement: Parameters<DatabaseClient['query']>[0]) => {
+        const rows = await services.database.query<Row>(statement);
+        if (statement.name?.startsWith('claim') && JSON.stringify(rows).includes('"key":"a"')) answered.open();
+        return rows;
+      };
+      shop = services.open({ database: { ...services.database, query } });
       shop.consumer('mail', { concurrency: 1, prefetch: 4 }).on('mail.due', async (event, tx) => {
         calls += 1;
         await opened;
@@ -194,7 +203,8 @@ describe('A timer of a named consumer', () => {
       await services.publish(shop, subjects(20), 'mail.due');
       await until(() => calls > 0);
       await set(timer('a1'));
-      await untilClaimed(1);
+      await answered.opened;
+      await nextTurn();
       go();
       expect((await services.effects(21)).indexOf('a1')).to.be.below(4);
     });

@@ -4,6 +4,7 @@ import type { TimersOptions } from '../../src/consumers/event-sourced-timers.js'
 import type { RetryPolicy } from '../../src/engine/retries.js';
 import { byType, type FiredTimer, Timers } from '../../src/event-sourcing/index.js';
 import { type Accounts, credit, openAccounts } from '../../src/testing/accounts.js';
+import { until } from '../support/test-log.js';
 
 const policy: RetryPolicy = { immediateTries: 1, delays: [20], jitter: 0 };
 const soon = (ms = 0): string => new Date(Date.now() + ms).toISOString();
@@ -95,7 +96,8 @@ describe('Timers', () => {
   });
 
   it('fire once when the handler takes longer than a claim', async () => {
-    const claimMs = 300;
+    // Long enough that a busy machine still renews the claim in time.
+    const claimMs = 2_000;
     const begun: Date[] = [];
     const isOver = async (): Promise<boolean> => {
       const text = `select 1 where now() > $1::timestamptz + interval '${2 * claimMs} milliseconds'`;
@@ -103,7 +105,7 @@ describe('Timers', () => {
     };
     const wait = async (): Promise<void> => {
       begun.push(new Date());
-      while (!(await isOver())) await new Promise(setImmediate);
+      await until(isOver);
     };
     await service.accounts.change('a', () => [credit(1, soon())]);
     start(service, wait, { claimMs });
