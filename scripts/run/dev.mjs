@@ -16,7 +16,8 @@ Usage: npm run dev [-- --demo]
 
   --demo   run a shop with sample orders
 
-The data stays between restarts. Types are not checked; npm run build does that.`;
+The data stays between restarts, so an edit of a migration or of the library's SQL functions takes effect only in new databases.
+Types are not checked; npm run build does that.`;
 
 const watchedFolders = [...publishedPackages().map((name) => `packages/${name}/src`), 'packages/portal/public'];
 const watchedFiles = ['.env-cmdrc', 'packages/portal/index.html', 'packages/portal/vite.config.ts'];
@@ -31,10 +32,17 @@ const generated = 'packages/eventing/src/postgres/functions/embedded.ts';
 const describeSources = () => {
   const sources = watchedFolders.flatMap((folder) => filesIn(join(root, folder)).map((file) => join(folder, file)));
   return [...sources, ...watchedFiles]
-    .filter((file) => file !== generated)
+    .filter((file) => file !== generated && !file.endsWith('~'))
     .map((file) => `${file} ${statSync(join(root, file), { throwIfNoEntry: false })?.ctimeMs}`)
     .join('\n');
 };
+
+/** @type {(sources: string) => string} */
+const sqlIn = (sources) =>
+  sources
+    .split('\n')
+    .filter((line) => line.includes('.sql '))
+    .join('\n');
 
 /**
  * Resolves once the sources differ from `known` and have stopped changing, so that a Git checkout causes only one restart.
@@ -73,7 +81,7 @@ if (options.some((option) => option !== '--demo')) {
     console.log(usage);
     process.exit(0);
   }
-  console.error(usage);
+  console.error(`ordermill: the only option is --demo\n\n${usage}`);
   process.exit(1);
 }
 
@@ -81,7 +89,12 @@ onInterrupt(0, { graceMs: DRAIN_MS });
 let sources = describeSources();
 while (!isInterrupted()) {
   const stopShop = startShop(options);
-  sources = await waitForChange(sources);
+  const changed = await waitForChange(sources);
   console.log('ordermill: a file has changed; restarting');
+  if (sqlIn(changed) !== sqlIn(sources))
+    console.error(
+      'ordermill: existing databases keep their SQL functions until the next schema version. Try the edit with a new DATA_DIR',
+    );
+  sources = changed;
   await stopShop();
 }

@@ -48,5 +48,5 @@ const hasFlagOfServer = args.some((arg) =>
   /^--(?:database|broker|port|read-only)(?:=|$)/.test(cli.code(arg).replace(/^-+/, '--')),
 );
 
-if (hasFlagOfServer || ['', '--help'].includes(args.join(' '))) await serve();
+if (hasFlagOfServer || ['', '--help', '-h'].includes(args.join(' '))) await serve();
 else process.exitCode = await runCommand(cli.processTerminal());

@@ -16,7 +16,7 @@ Usage: ${command} --database NAME=URL [--database NAME=URL ...] --broker URL [op
   --namespace NAME     the namespace of the services (default ordermill)
   --port N             the port on this machine (default 8080)
   --read-only          reject all changes
-  --help               show this
+  -h, --help           show this
 
 The console listens on this machine only and needs no sign-in: all users of this machine can use it.`;
 
@@ -32,7 +32,7 @@ export const readFlags = (args: readonly string[], usage: string) => {
         broker: { type: 'string' },
         port: { type: 'string', default: '8080' },
         'read-only': { type: 'boolean', default: false },
-        help: { type: 'boolean', default: false },
+        help: { type: 'boolean', short: 'h', default: false },
       },
     }).values;
   } catch (error) {

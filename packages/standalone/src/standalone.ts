@@ -1,4 +1,5 @@
 import type { RequestListener } from 'node:http';
+import { basename } from 'node:path';
 import { catalog } from '@ordermill/contracts';
 import { type Database, InProcessEventBus } from '@ordermill/eventing/event-sourcing';
 import { accessSettings, createAccessControl, createGateway, gatewaySchema, type RunningAccessControl } from '@ordermill/gateway';
@@ -60,15 +61,14 @@ export const runStandalone = ({ services }: StandaloneOptions = {}): Promise<nev
 
 const usage = `Runs all services, the gateway and the console in one process, until it gets SIGINT or SIGTERM.
 
-Usage: PROGRAM [--migrate]
+Usage: ${basename(process.argv[1] ?? 'ordermill-standalone')} [OPTION]
 
   --migrate    only bring the databases to the newest version
+  --demo       run a shop with sample orders; only in ordermill-standalone, not in a shop of your own
   -h, --help   show this
 
-The program ordermill-standalone also takes --demo, which runs a shop with sample orders.
-
 Configure it with environment variables, such as PORT. Without DATABASE_URL, it starts a PostgreSQL of its own in DATA_DIR, and without
-AMQP_URL it needs no broker. The manual lists all variables in docs/reference/settings.md.
+AMQP_URL it needs no broker. The page "Settings" of the manual lists all variables.
 `;
 
 export const isAskedForHelp = (): boolean => process.argv.includes('--help') || process.argv.includes('-h');

@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import type { Subscribers } from '@ordermill/eventing';
 import type { EventBus } from '@ordermill/eventing/event-sourcing';
 import {
@@ -62,14 +63,14 @@ export const runProgram = (
 
 const usageOf = (name: string): string => `Runs the service "${name}" as a process of its own, until it gets SIGINT or SIGTERM.
 
-Usage: PROGRAM [--migrate | --revert]
+Usage: ${basename(process.argv[1] ?? name)} [--migrate | --revert]
 
   --migrate    only bring its database to the newest version
   --revert     only undo its newest migration, which deletes the data that only this version has
   -h, --help   show this
 
 Configure it with environment variables, such as DATABASE_URL, AMQP_URL, HOST and PORT. At its start, it names each one that is
-missing or invalid. The manual lists them in docs/reference/settings.md.
+missing or invalid. The page "Settings" of the manual lists them all.
 `;
 
 const runUntil = async (

@@ -40,5 +40,8 @@ describe('A published program @long', () => {
 
   for (const file of programs) it(`prints its usage with --help, and exits with 0: ${file}`, () => expectUsage(file, '--help'));
 
+  for (const name of ['console', 'operations', 'gateway'])
+    it(`prints its usage with -h too: ${name}`, () => expectUsage(`packages/${name}/dist/src/main.js`, '-h'));
+
   it('prints its usage instead of starting the demo', () => expectUsage('packages/standalone/dist/src/main.js', '--demo', '-h'));
 });
