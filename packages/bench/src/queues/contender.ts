@@ -8,6 +8,8 @@ export interface Workload {
   readonly ordered?: boolean;
   /** The producers send as fast as they can, so the contenders use their settings for throughput. */
   readonly isSaturated?: boolean;
+  /** All messages are stored before the consumer starts. */
+  readonly hasBacklog?: boolean;
   /** The size of each pool. Default `poolSize`. */
   readonly connections?: number;
   /** For Ordermill: the messages are timers of its default consumer, or of a named one. */

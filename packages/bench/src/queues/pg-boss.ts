@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
 import type { PoolClient } from 'pg';
-import { type Job, PgBoss } from 'pg-boss';
+import { type Job, PgBoss, type WorkOptions } from 'pg-boss';
 import {
   batchSize,
   concurrency,
@@ -29,6 +29,18 @@ const workersForDelay = {
   tail: { localConcurrency: 20, batchSize: concurrency / 20 },
 };
 
+/** A stored backlog fills every batch, so it pays to fetch more. */
+const workersForBacklog = {
+  ...workersForRate,
+  batch: { localConcurrency: 4, batchSize },
+  single: { localConcurrency: 2, batchSize: 500 },
+};
+
+const chooseWorkers = ({ handler, hasBacklog, isSaturated }: Setup): Pick<WorkOptions, 'localConcurrency' | 'batchSize'> => {
+  if (hasBacklog) return workersForBacklog[handler];
+  return isSaturated ? workersForRate[handler] : workersForDelay[handler];
+};
+
 const start = ({ databaseUrl }: Setup, useListenNotify: boolean): Promise<PgBoss> =>
   new PgBoss({ connectionString: databaseUrl, max: poolSize, useListenNotify, supervise: false, schedule: false })
     .on('error', (error) => process.emitWarning(error.message))
@@ -43,10 +55,9 @@ export const contender: Contender = {
     const boss = await start(setup, notify);
     await boss.createQueue(setup.name, { notify, policy: setup.ordered ? 'key_strict_fifo' : 'standard' });
     const polling = { burstWhenBatchFull: true, pollingIntervalSeconds: 0.5, notifyPollingIntervalSeconds: 0.5 };
-    const workers = setup.isSaturated ? workersForRate : workersForDelay;
     const limit = pLimit(setup.slots ?? (waits(setup) ? concurrency : Infinity));
     const options = {
-      ...workers[setup.handler],
+      ...chooseWorkers(setup),
       ...polling,
       ...(setup.feature === 'group' && { groupConcurrency: 1 }),
     };

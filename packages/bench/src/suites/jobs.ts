@@ -43,12 +43,14 @@ export const jobs: Suite = (bench) =>
   withConsumers(async (ours, boss) => {
     const count = bench.size ?? 8_000;
     const rate = (consumer: ConsumerProcess, options: Partial<Workload>) => () => {
-      const workload: Workload = { handler: 'single', isSaturated: true, slots, ...options };
+      const workload: Workload = { handler: 'single', isSaturated: true, hasBacklog: true, slots, ...options };
       return withQueue(bench, consumer, workload, (queue) => measureRate(queue, count));
     };
     // Batches are so much faster that the start of the consumer would otherwise be most of the time.
     const batchRate = (consumer: ConsumerProcess) => () =>
-      withQueue(bench, consumer, { handler: 'batch', isSaturated: true }, (queue) => measureRate(queue, 4 * count));
+      withQueue(bench, consumer, { handler: 'batch', isSaturated: true, hasBacklog: true }, (queue) =>
+        measureRate(queue, 4 * count),
+      );
     const contenders = {
       plain: rate(ours, {}),
       'pg-boss': rate(boss, {}),

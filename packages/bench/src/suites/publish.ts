@@ -35,7 +35,8 @@ export const publish = async (bench: Bench): Promise<readonly Check[]> => {
         vhosts: {
           '/': {
             connection: { url },
-            publicationChannelPools: { confirmPool: { max: 50 } },
+            // rascal uses a channel until its event is confirmed, so it needs one for each event in flight.
+            publicationChannelPools: { confirmPool: { max: 500 } },
             exchanges: { [exchange]: { assert: false } },
             publications: { all: { exchange, confirm: true } },
           },
