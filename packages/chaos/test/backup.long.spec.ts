@@ -153,7 +153,7 @@ describe('A backup that is made while orders are placed', () => {
     await system.end('SIGTERM');
   };
 
-  it('is restored with a new broker: each order in it is paid and delivered once', async () => {
+  it('is restored with a new broker: each order in it is paid and delivered once @release', async () => {
     const newBroker = stopLater(await startRabbitmq(), (each) => each.kill());
     await restore('new', newBroker);
   });

@@ -132,7 +132,7 @@ describe('The shop after an update', () => {
       });
     }
 
-  it('reports a payment of a till that c1d40ef did not apply, until it is recorded', async () => {
+  it('reports a payment of a till that c1d40ef did not apply, until it is recorded @release', async () => {
     const env = { DATABASE_URL: servers.databaseUrl };
     const old = await startShop(unpackRelease('c1d40ef'), env);
     const [applied, stored] = [await old.place({ paymentMode: 'manual' }), await old.place({ paymentMode: 'manual' })];

@@ -34,7 +34,7 @@ describe('Ordermill without a checkout', function () {
   };
 
   for (const [name, sourceOf] of Object.entries(sources))
-    describe(`installed from ${name}`, () => {
+    describe(`installed from ${name}${name === 'git' ? ' @release' : ''}`, () => {
       let project: string;
       let port: number;
       let system: ShellCommand;
@@ -99,7 +99,7 @@ describe('Ordermill without a checkout', function () {
       });
     });
 
-  it('installs a library and those that it needs with the command of its README', async () => {
+  it('installs a library and those that it needs with the command of its README @release', async () => {
     const project = await newProject('library');
     const [command = ''] = /^npm install .*/m.exec(await readFile(join(root, 'packages/order-core/README.md'), 'utf8')) ?? [];
     // The spec of a new clone proves that this command builds what it packs.
