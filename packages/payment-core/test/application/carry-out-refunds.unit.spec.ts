@@ -263,7 +263,9 @@ describe('CarryOutRefunds', () => {
         await order.steps.webhook();
         for (const id of ['RE_0', 're_0']) expect((await order.repeat(id)).refund).to.include({ id: 're_0', status: 'pending' });
         expect(await afterTimers()).to.deep.equal(['10 pending refunded_at_gateway']);
-        expect(sent.firstCall.firstArg.refundId).to.match(/^o1-\d+$/);
+        expect(sent.firstCall.firstArg)
+          .to.have.property('refundId')
+          .that.matches(/^o1-\d+$/);
         order.steps.complete();
         expect(await afterTimers()).to.deep.equal(['10 succeeded refunded_at_gateway']);
         expect(order.gateway.returned).to.equal(10);
