@@ -38,12 +38,12 @@ describe('The example storefront and its guide', function () {
   });
   after(() => browser?.close());
 
-  for (const [mode, kills] of [
-    ['development', false],
-    ['development', true],
-    ['production', true],
+  for (const [mode, kills, tag] of [
+    ['development', false, ''],
+    ['development', true, ' @release'],
+    ['production', true, ''],
   ] as const)
-    it(`charges and refunds once in ${mode}${kills ? ', with a kill -9 at each step' : ''}`, async () => {
+    it(`charges and refunds once in ${mode}${kills ? ', with a kill -9 at each step' : ''}${tag}`, async () => {
       const merchant = await startMerchant(mode, ends);
       const page =
         (await browser?.newPage({ baseURL: merchant.storefrontUrl, ignoreHTTPSErrors: true })) ?? expect.fail('no browser');

@@ -94,7 +94,7 @@ describe('Webhooks of the standalone', () => {
 
   for (const [signal, exit, count, tag] of [
     ['SIGTERM', 0, 30, ''],
-    ['SIGKILL', 'SIGKILL', 1_500, ''],
+    ['SIGKILL', 'SIGKILL', 1_500, ' @release'],
   ] as const)
     it(`delivers ${count} orders while the receiver hangs, and posts their events after ${signal}${tag}`, async () => {
       storefront.answer(() => 'hang');
