@@ -14,4 +14,5 @@ export {
   subtractMoney,
 } from './money.js';
 export { Clock, IdGenerator, SystemClock } from './ports.js';
+export { UndefinedUserWarning, Warnings } from './warnings.js';
 export * from './deprecated.js';

@@ -1,6 +1,6 @@
 import { catalog } from '@ordermill/contracts';
 import { Database, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
-import { Clock } from '@ordermill/kernel';
+import { Clock, Warnings } from '@ordermill/kernel';
 import { defineService } from '@ordermill/service-kit';
 import { voucherRoutes } from './adapters/http.js';
 import { Vouchers1764000300000 } from './adapters/migrations/1764000300000-vouchers.js';
@@ -52,7 +52,7 @@ export const voucherModule = defineService({
     use(RedeemVoucher, VoucherRepository, RedemptionRepository, VoucherQueries, Clock);
     use(ReleaseVoucher, VoucherRepository, RedemptionRepository, VoucherQueries, Clock);
     use(PostgresVoucherUses, Database);
-    use(ReadVouchers, VoucherQueries);
+    use(ReadVouchers, VoucherQueries, Warnings);
   },
 
   adapters: (get) => ({

@@ -12,6 +12,7 @@ import {
   type Projection,
 } from '@ordermill/eventing/event-sourcing';
 import type { PrincipalState } from '@ordermill/http-kit';
+import { Warnings } from '@ordermill/kernel';
 import type { z } from 'zod';
 import type { Routers } from './routers.js';
 import { createContainer, type Resolve, type Wiring } from './wiring.js';
@@ -84,10 +85,12 @@ export const wireService = <Settings>(
   settings: Settings,
   unitOfWork: PostgresUnitOfWork,
   bus: EventBus,
+  warnings?: Warnings,
 ): Resolve =>
   createContainer(module.name, (wiring) => {
     wiring.value(Database, unitOfWork.database);
     wiring.value(PostgresUnitOfWork, unitOfWork);
     wiring.value(EventBus, bus);
+    if (warnings) wiring.value(Warnings, warnings);
     module.wire(wiring, settings);
   });

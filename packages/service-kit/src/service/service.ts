@@ -30,7 +30,7 @@ export const assembleService = async (module: ServiceModule, database: Database,
   const settings = readEnvironment(env, module.settings);
   const catalog = { ...module.catalog, ...module.configuredEvents?.(settings) };
   const unitOfWork = new PostgresUnitOfWork(database, catalog);
-  const get = wireService(module, settings, unitOfWork, bus);
+  const get = wireService(module, settings, unitOfWork, bus, log);
   const adapters = module.adapters(get);
   const warn = (text: string) => (err: unknown) => log.warn({ err }, text);
 

@@ -1,6 +1,6 @@
 import { newId } from '@ordermill/eventing/event-sourcing';
 import { ExplainedError } from '@ordermill/http-kit';
-import { Clock, IdGenerator, SystemClock } from '@ordermill/kernel';
+import { Clock, IdGenerator, SystemClock, Warnings } from '@ordermill/kernel';
 import { Container, type ServiceIdentifier } from 'inversify';
 
 /** Stands for an instance: its class, or the abstract class of a port. */
@@ -83,6 +83,7 @@ const collectBindings = (wire: (wiring: Wiring) => void): Bindings => {
   };
   wiring.value(Clock, new SystemClock());
   wiring.value(IdGenerator, { next: newId });
+  wiring.value(Warnings, console);
   wiring.value(ReplacedBindings, replaced);
   wire(wiring);
   return bindings;

@@ -22,7 +22,7 @@ export const voucherRoutes = (get: Resolve) => {
     },
     getVoucher: async ({ params, query, user, ctx }) => {
       const userId = hasRole(ctx, 'storefront') ? query.userId : user.userId;
-      const voucher = await readVouchers.find({ code: params.code, userId });
+      const voucher = await readVouchers.find({ code: params.code, ...(userId !== undefined && { userId }) });
       return (await toResponses([voucher]))[0];
     },
   });

@@ -1,12 +1,12 @@
 import { type Page, type VoucherListQuery, voucherCalls } from '@ordermill/contracts';
-import { DomainError, parseInput } from '@ordermill/kernel';
+import { DomainError, parseInput, UndefinedUserWarning, type Warnings } from '@ordermill/kernel';
 import type { Voucher } from '../domain/voucher.js';
 import type { VoucherQueries } from './ports.js';
 
 export interface ReadVoucherInput {
   /** In any letter case, with or without dashes. */
   readonly code: string;
-  /** With it, the voucher of another customer is not found. Without it, any voucher is. */
+  /** With it, the voucher of another customer is not found. Without it, any voucher is, and `undefined` also logs a warning. */
   readonly userId?: string | undefined;
 }
 
@@ -20,11 +20,19 @@ export type ListVouchersInput = Readonly<Partial<VoucherListQuery>> & { readonly
  * const { data } = await shop.get(voucherModule, ReadVouchers).list({ userId: 'ada', status: 'issued' });
  */
 export class ReadVouchers {
-  constructor(private readonly vouchers: VoucherQueries) {}
+  private readonly undefinedUser: UndefinedUserWarning;
+
+  constructor(
+    private readonly vouchers: VoucherQueries,
+    warnings?: Warnings,
+  ) {
+    this.undefinedUser = new UndefinedUserWarning('ReadVouchers', 'userId', warnings);
+  }
 
   /** Rejects with `voucher_not_found`. */
   async find(input: ReadVoucherInput): Promise<Voucher> {
     const { code, userId } = parseInput(voucherCalls.find, input);
+    this.undefinedUser.check(input);
     const voucher = await this.vouchers.findByCode(code);
     if (!voucher || (userId !== undefined && voucher.userId !== userId))
       throw new DomainError('not-found', 'voucher_not_found', 'There is no such voucher.');

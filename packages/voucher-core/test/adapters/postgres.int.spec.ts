@@ -41,8 +41,12 @@ describe('vouchers in PostgreSQL', () => {
   it('are read by the use case with the defaults and the validation of the routes', async () => {
     await vouchersWith(() => 'AAAA-AAAA-AAAA').issue(first, order);
     await vouchersWith(() => 'BBBB-BBBB-BBBB').issue(second, order);
-    const read = new ReadVouchers(queries);
+    const warnings: string[] = [];
+    const read = new ReadVouchers(queries, { warn: (message) => warnings.push(message) });
     expect(await read.find({ code: 'aaaa aaaaaaaa' })).to.include({ orderId: first });
+    expect(warnings).to.deep.equal([]);
+    expect(await read.find({ code: 'aaaa aaaaaaaa', userId: undefined })).to.include({ orderId: first });
+    expect(warnings.join()).to.include('ReadVouchers was called with userId: undefined');
     expect((await read.list({ userId: 'ada' })).data).to.have.length(2);
     expect((await read.list({ userId: 'ada', limit: 1 })).data).to.have.length(1);
 

@@ -1,0 +1,28 @@
+/** Takes a warning for the developers of a shop. Each of the shop's services binds its log. */
+export abstract class Warnings {
+  abstract warn(message: string): void;
+}
+
+/**
+ * Some use cases have full access if their input names no user. A field that is present but undefined counts the same, because programs rely
+ * on that. But it is also what `ctx.state.user?.id` gives for a visitor who is not signed in, so the first such call is logged.
+ */
+export class UndefinedUserWarning {
+  private hasWarned = false;
+
+  constructor(
+    private readonly useCase: string,
+    private readonly field: string,
+    private readonly warnings: Warnings = console,
+  ) {}
+
+  check(input: object): void {
+    const { useCase, field } = this;
+    if (this.hasWarned || !(field in input) || Reflect.get(input, field) !== undefined) return;
+    this.hasWarned = true;
+    this.warnings.warn(
+      `${useCase} was called with ${field}: undefined, which gives access to the data of every customer. ` +
+        `Refuse a request without a user before the call, or leave ${field} out if you mean full access.`,
+    );
+  }
+}
