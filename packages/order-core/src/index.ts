@@ -18,4 +18,5 @@ export { OrderQueries, OrderRepository, PaymentSummaries } from './application/p
 export { type ListOrdersInput, type ReadOrderInput, ReadOrders } from './application/read-orders.js';
 export type { NumberedRequest, OrderRequest } from './application/requests.js';
 export { decide, evolve, type Order, type OrderCommand, type OrderEvent, type OrderState } from './domain/order.js';
+export { Approvers, ShopRules } from './domain/rules.js';
 export { orderModule } from './order.module.js';

@@ -1,6 +1,6 @@
 import { catalog } from '@ordermill/contracts';
 import { Database, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
-import { Clock, IdGenerator } from '@ordermill/kernel';
+import { Clock, IdGenerator, Warnings } from '@ordermill/kernel';
 import { approvalSettings, defineService, millisecondsSetting, shopSettings, together } from '@ordermill/service-kit';
 import { z } from 'zod';
 import { approvalCatalog, approvalSubscriptions, PostgresApprovalAnswers } from './adapters/approvals.js';
@@ -19,6 +19,7 @@ import { orderStreams } from './adapters/order-view.js';
 import { noteEvents, PostgresNotes } from './adapters/postgres-notes.js';
 import { PostgresPaymentSummaries } from './adapters/postgres-payments.js';
 import { PostgresOrderQueries, PostgresOrderRepository, PostgresTimeline } from './adapters/postgres.js';
+import { checkSafeguards } from './adapters/safeguards.js';
 import { orderSubscriptions, orderTimers } from './adapters/subscriptions.js';
 import { AdvanceOrder } from './application/advance-order.js';
 import { CancelOrder } from './application/cancel-order.js';
@@ -65,7 +66,15 @@ export const orderModule = defineService<OrderSettings>({
     value(FulfilmentDelays, { dispatch: settings.DISPATCH_DELAY_MS, delivery: settings.DELIVERY_DELAY_MS });
     value(ShopRules, { placement: settings.ORDER_PLACEMENT ?? 'customer', fulfilment: settings.FULFILMENT ?? 'timer' });
     value(Approvers, { names: settings.ORDER_APPROVALS ?? [] });
-    provide(OrderRepository, PostgresOrderRepository, PostgresUnitOfWork, FulfilmentDelays, ShopRules);
+    provide(
+      OrderRepository,
+      PostgresOrderRepository,
+      PostgresUnitOfWork,
+      FulfilmentDelays,
+      ShopRules,
+      Approvers,
+      PaymentSummaries,
+    );
     provide(OrderQueries, PostgresOrderQueries, Database, OrderKeys);
     provide(PaymentSummaries, PostgresPaymentSummaries, Database);
     provide(Notes, PostgresNotes, PostgresUnitOfWork);
@@ -76,15 +85,18 @@ export const orderModule = defineService<OrderSettings>({
     use(PlaceOrder, OrderRepository, IdGenerator, Clock, Approvers);
     use(AdvanceOrder, OrderRepository, Clock, PaymentSummaries, ShopRules);
     use(ManageOrder, OrderRepository, Notes, Clock, PaymentSummaries);
-    use(CancelOrder, OrderRepository, Clock, ShopRules, PaymentSummaries);
+    use(CancelOrder, OrderRepository, Clock, ShopRules, PaymentSummaries, Warnings);
     use(FulfilOrder, AdvanceOrder);
-    use(ReadOrders, OrderQueries, PostgresTimeline, Notes, PaymentSummaries);
+    use(ReadOrders, OrderQueries, PostgresTimeline, Notes, PaymentSummaries, Warnings);
   },
 
-  adapters: (get) => ({
-    router: orderRoutes(get),
-    handlers: { ...orderSubscriptions(get), ...approvalSubscriptions(get) },
-    timers: orderTimers(get),
-    background: together(get(LiveUpdates), get(OrderKeys)),
-  }),
+  adapters: (get) => {
+    checkSafeguards(get);
+    return {
+      router: orderRoutes(get),
+      handlers: { ...orderSubscriptions(get), ...approvalSubscriptions(get) },
+      timers: orderTimers(get),
+      background: together(get(LiveUpdates), get(OrderKeys)),
+    };
+  },
 });

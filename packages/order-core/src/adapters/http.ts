@@ -59,12 +59,12 @@ export const orderRoutes = (get: Resolve) => {
       return withETag(ctx, order, undefined, seesNotes(ctx) ? false : null);
     },
 
-    listOrders: async ({ query, user, ctx }) => {
-      const asksForOthers = query.all === true || (query.userId ?? query.number ?? query.search) !== undefined;
+    listOrders: async ({ query: { userId, ...query }, user, ctx }) => {
+      const asksForOthers = query.all === true || (userId ?? query.number ?? query.search) !== undefined;
       if (asksForOthers) requireAnyRole(ctx, ...keyRoles);
       // The storefront and the warehouse have no orders of their own.
-      const owner = asksForOthers || hasRole(ctx, 'storefront', 'warehouse') ? query.userId : user.userId;
-      const { data, nextCursor } = await readOrders.list({ ...query, userId: owner });
+      const owner = asksForOthers || hasRole(ctx, 'storefront', 'warehouse') ? userId : user.userId;
+      const { data, nextCursor } = await readOrders.list(owner === undefined ? query : { ...query, userId: owner });
       await pace.takeTurn(owner ?? user.userId, 'list', data);
       const [summaries, noted] = await Promise.all([payments.of(data), notedAmong(ctx, data)]);
       return { data: data.map((order) => toResponse(order, summaries.get(order.id), noted?.has(order.id))), nextCursor };
@@ -172,10 +172,8 @@ const conditional = (request: RouteRequest): OrderRequest => ({
 const seesNotes = (ctx: Context): boolean =>
   isAdmin(ctx) || (hasRole(ctx, 'warehouse') && !ctx.state.principal.userId.startsWith(userIdPrefixes.key));
 
-const requestedOrder = ({ params, user, ctx }: RouteRequest): ReadOrderInput => ({
-  orderId: params.id,
-  userId: hasRole(ctx, ...keyRoles) ? undefined : user.userId,
-});
+const requestedOrder = ({ params, user, ctx }: RouteRequest): ReadOrderInput =>
+  hasRole(ctx, ...keyRoles) ? { orderId: params.id } : { orderId: params.id, userId: user.userId };
 
 /** An erasure changes an order but not its version. With the same tag, clients would keep their copy of the personal data. */
 const withETag = (ctx: Context, order: Order, payment: PaymentSummary | undefined, hasNote: boolean | null): OrderResponse => {

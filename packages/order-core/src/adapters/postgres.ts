@@ -1,4 +1,12 @@
-import { catalog, type HistoryEntry, longestHistory, type OrderListQuery, type Page, toHistoryEntry } from '@ordermill/contracts';
+import {
+  catalog,
+  type HistoryEntry,
+  longestHistory,
+  orderIdParam,
+  type OrderListQuery,
+  type Page,
+  toHistoryEntry,
+} from '@ordermill/contracts';
 import {
   type CloudEvent,
   type Database,
@@ -8,9 +16,10 @@ import {
   readPage,
   type TimerChange,
 } from '@ordermill/eventing/event-sourcing';
-import { OrderQueries, OrderRepository, Timeline } from '../application/ports.js';
+import { OrderQueries, OrderRepository, type PaymentSummaries, type Safeguards, Timeline } from '../application/ports.js';
+import { withApprovals } from '../domain/approvals.js';
 import { type Order, type OrderEvent, orderNotFound, type OrderState } from '../domain/order.js';
-import type { FulfilmentDelays, ShopRules } from '../domain/rules.js';
+import type { Approvers, FulfilmentDelays, ShopRules } from '../domain/rules.js';
 import { PostgresApprovalAnswers } from './approvals.js';
 import { candidatesOf, needsKeys } from './keys/candidates.js';
 import type { OrderKeys } from './keys/order-keys.js';
@@ -19,15 +28,21 @@ import { candidatesWithOpenReturn } from './open-returns.js';
 import { fromRow, hasFulfilment, type OrderRow, orderStreams, orderView } from './order-view.js';
 import { recordedCategories, recordedStreamOf } from './recorded-streams.js';
 
+type Decision = (order: OrderState) => readonly OrderEvent[];
+
 export class PostgresOrderRepository extends OrderRepository {
+  override readonly safeguards: Safeguards;
   private readonly streams: EventSourcedRepository<OrderState, OrderEvent, OrderRow>;
 
   constructor(
     private readonly unitOfWork: PostgresUnitOfWork,
     delays: FulfilmentDelays,
     rules?: ShopRules,
+    approvers?: Approvers,
+    payments?: PaymentSummaries,
   ) {
     super();
+    this.safeguards = { approvers, rules, payments };
     this.streams = new EventSourcedRepository(unitOfWork, {
       ...orderStreams,
       timers: (event, orderId) =>
@@ -36,17 +51,24 @@ export class PostgresOrderRepository extends OrderRepository {
   }
 
   /** A finished order is never taken from the cache. An erasure rewrites its events without a new version, so the commit would not notice. */
-  override change(orderId: string, decide: (order: OrderState) => readonly OrderEvent[]): Promise<Order> {
+  override change(orderId: string, decide: Decision): Promise<Order> {
     return this.unitOfWork.run(async (transaction) => {
       const stream = await this.unitOfWork.stream(transaction, `${orderStreams.category}-${orderId}`);
       const isFinished = stream.events.some(({ type }) => type === 'order.delivered' || type === 'order.cancelled');
       if (isFinished) await this.unitOfWork.refresh(stream);
-      return expectOrder(await this.streams.change(orderId, decide));
+      return expectOrder(await this.streams.change(orderId, this.requireApprovals(decide)));
     });
   }
 
-  override async start(orderId: string, decide: (order: OrderState) => readonly OrderEvent[]): Promise<Order> {
-    return expectOrder(await this.streams.start(orderId, decide));
+  override async start(orderId: string, decide: Decision): Promise<Order> {
+    if (!orderIdParam.safeParse(orderId).success)
+      throw new TypeError(`The id of a new order must be a UUID, but is "${orderId}". Check the IdGenerator that is bound`);
+    return expectOrder(await this.streams.start(orderId, this.requireApprovals(decide)));
+  }
+
+  private requireApprovals(decide: Decision): Decision {
+    const approvers = this.safeguards.approvers?.names ?? [];
+    return approvers.length === 0 ? decide : (order) => withApprovals(decide(order), approvers);
   }
 }
 

@@ -1,5 +1,5 @@
 import { orderCalls } from '@ordermill/contracts';
-import { type Clock, DomainError, parseInput } from '@ordermill/kernel';
+import { type Clock, DomainError, parseInput, UndefinedUserWarning, type Warnings } from '@ordermill/kernel';
 import { type Cause, wasRestCancelled } from '../domain/cancellation.js';
 import { decide, expectVersion, type Order, type OrderEvent, orderNotFound } from '../domain/order.js';
 import { isPartlySent, unsentGoodsOf } from '../domain/pieces.js';
@@ -13,7 +13,7 @@ export interface CancelOrderInput {
   readonly reason?: string;
   /** More about the reason, in words. It is published, and the customer can read it. */
   readonly detail?: string;
-  /** The user who cancels the order: its owner or an admin. Absent when the shop itself cancels it. */
+  /** The user who cancels the order: its owner or an admin. Leave the field out when the shop itself cancels it. */
   readonly requestedBy?: string;
   readonly isAdmin?: boolean;
   /** The storefront acts as the owner of any order. */
@@ -30,12 +30,22 @@ export interface CancelOrderInput {
  * await shop.get(orderModule, CancelOrder).execute({ orderId, requestedBy: 'support', isAdmin: true });
  */
 export class CancelOrder {
+  private readonly undefinedUser: UndefinedUserWarning;
+
   constructor(
     private readonly orders: OrderRepository,
     private readonly clock: Clock,
-    private readonly rules?: ShopRules,
-    private readonly payments?: PaymentSummaries,
-  ) {}
+    private readonly rules: ShopRules | undefined = orders.safeguards?.rules,
+    private readonly payments: PaymentSummaries | undefined = orders.safeguards?.payments,
+    warnings?: Warnings,
+  ) {
+    this.undefinedUser = new UndefinedUserWarning('CancelOrder', 'requestedBy', warnings);
+  }
+
+  /** Whether this instance knows who may cancel a sent order, and how much of a partly sent order is left to refund. */
+  static keepsSafeguards({ rules, payments }: CancelOrder): boolean {
+    return rules !== undefined && payments !== undefined;
+  }
 
   /**
    * With `requestedBy`, it behaves as the route does, and refuses a partly sent order. Without it, it cancels and refunds the pieces of such an
@@ -43,6 +53,7 @@ export class CancelOrder {
    */
   async execute(input: CancelOrderInput): Promise<Order> {
     const { orderId, reason, detail, requestedBy, isAdmin, isStorefront, ifVersions } = parseInput(orderCalls.cancel, input);
+    this.undefinedUser.check(input);
     if (requestedBy === undefined)
       return this.cancelForShop(orderId, { reason: reason ?? 'cancelled_by_admin', detail }, ifVersions);
     const at = this.clock.now().toISOString();

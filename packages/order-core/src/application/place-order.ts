@@ -60,6 +60,11 @@ export class PlaceOrder {
     private readonly approvers?: Approvers,
   ) {}
 
+  /** Whether the orders that this instance places wait for `ORDER_APPROVALS`. */
+  static keepsSafeguards({ approvers, orders }: PlaceOrder): boolean {
+    return (approvers ?? orders.safeguards?.approvers) !== undefined;
+  }
+
   async execute(input: PlaceOrderInput): Promise<Order> {
     const valid = parseInput(orderCalls.place, input);
     const { userId, currency, description, paymentMode, voucherCode, shippingAddress, reference, metadata } = valid;
@@ -79,7 +84,7 @@ export class PlaceOrder {
     };
     const at = this.clock.now().toISOString();
     const approvers = this.approvers?.names;
-    return this.orders.start(valid.orderId ?? this.ids.next(), (order) => {
+    return this.orders.start(valid.orderId ?? this.ids.next().toLowerCase(), (order) => {
       if (order && (order.userId !== placement.userId || order.amount !== price.amount || order.currency !== currency))
         throw invalidField('orderId', 'is the id of an order with another customer or amount');
       return decide({ type: 'place', placement, approvers, actor: userId, at }, order);

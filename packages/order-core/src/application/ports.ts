@@ -1,15 +1,27 @@
 import type { HistoryEntry, OrderListQuery, OrderNote, Page } from '@ordermill/contracts';
 import type { Order, OrderEvent, OrderState } from '../domain/order.js';
 import type { PaymentSummary } from '../domain/payment.js';
+import type { Approvers, ShopRules } from '../domain/rules.js';
 
 /** Stores the events of a decision together with the view and the timers, atomically. */
 export abstract class OrderRepository {
+  /**
+   * A repository that has these adds the approvals to every new order itself, and `CancelOrder` takes from here what its constructor was not
+   * given. So a subclass of a use case cannot turn a setting off by leaving out an optional argument.
+   */
+  declare readonly safeguards?: Safeguards | undefined;
   /** `decide` is pure: it runs again after a conflict with another change of the order. */
   abstract change(orderId: string, decide: (order: OrderState) => readonly OrderEvent[]): Promise<Order>;
   /** As `change`, for a new order: an adapter need not read it first. */
   start(orderId: string, decide: (order: OrderState) => readonly OrderEvent[]): Promise<Order> {
     return this.change(orderId, decide);
   }
+}
+
+export interface Safeguards {
+  readonly approvers?: Approvers | undefined;
+  readonly rules?: ShopRules | undefined;
+  readonly payments?: PaymentSummaries | undefined;
 }
 
 export abstract class OrderQueries {

@@ -8,14 +8,14 @@ import {
   type Page,
   withNotes,
 } from '@ordermill/contracts';
-import { causalOrder, parseInput } from '@ordermill/kernel';
+import { causalOrder, parseInput, UndefinedUserWarning, type Warnings } from '@ordermill/kernel';
 import { type Order, orderNotFound } from '../domain/order.js';
 import type { Notes, OrderQueries, PaymentSummaries, Timeline } from './ports.js';
 import { toResponse } from './response.js';
 
 export interface ReadOrderInput {
   readonly orderId: string;
-  /** With it, the order of another customer is not found. Without it, any order is. */
+  /** With it, the order of another customer is not found. Without it, any order is, and `undefined` also logs a warning. */
   readonly userId?: string | undefined;
 }
 
@@ -29,16 +29,22 @@ export type ListOrdersInput = Readonly<Partial<Omit<OrderListQuery, 'all'>>>;
  * const order = await shop.get(orderModule, ReadOrders).find({ orderId, userId: 'ada' });
  */
 export class ReadOrders {
+  private readonly undefinedUser: UndefinedUserWarning;
+
   constructor(
     private readonly orders: OrderQueries,
     private readonly timeline: Timeline,
     private readonly notes: Notes,
     private readonly payments: PaymentSummaries,
-  ) {}
+    warnings?: Warnings,
+  ) {
+    this.undefinedUser = new UndefinedUserWarning('ReadOrders', 'userId', warnings);
+  }
 
   /** Rejects with `order_not_found`. */
   async find(input: ReadOrderInput): Promise<Order> {
     const { orderId, userId } = parseInput(orderCalls.read, input);
+    this.undefinedUser.check(input);
     const order = await this.orders.find(orderId);
     if (!order || (userId !== undefined && order.userId !== userId)) throw orderNotFound();
     return order;
@@ -52,6 +58,7 @@ export class ReadOrders {
   /** One page, by default of the 20 newest orders. */
   async list(input: ListOrdersInput = {}): Promise<Page<Order>> {
     const query = parseInput(orderListQuery, asQueryTexts(input));
+    this.undefinedUser.check(input);
     return this.orders.list(query.userId, query);
   }
 
@@ -75,6 +82,9 @@ const asQueryTexts = (input: ListOrdersInput): object =>
 export async function* allPagesOf(orders: OrderQueries, query: OrderExportQuery): AsyncGenerator<readonly Order[]> {
   for (let cursor: string | null | undefined; cursor !== null;) {
     const page: Page<Order> = await orders.list(query.userId, { ...query, limit: 250, cursor });
+    // A replaced OrderQueries that does not advance would make an export that never ends.
+    if (page.nextCursor !== null && (typeof page.nextCursor !== 'string' || page.nextCursor === cursor))
+      throw new TypeError('OrderQueries.list() must resolve with a new nextCursor, or with null on the last page');
     yield page.data;
     cursor = page.nextCursor;
   }

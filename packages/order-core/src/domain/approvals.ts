@@ -5,7 +5,19 @@ import type { Order, OrderEvent, Origin } from './state.js';
 // A new order gets one hold for each service that must approve it. An answer counts only while the hold of its service is open. So a
 // second answer changes nothing, and neither does one that arrives after the order was cancelled or an admin skipped the approval.
 
-export const awaitApproval = (
+/** Adds the holds that the events of a new order lack. Other events stay as they are. */
+export const withApprovals = (events: readonly OrderEvent[], approvers: readonly string[]): readonly OrderEvent[] => {
+  const [created, ...rest] = events;
+  if (created?.type !== 'order.created') return events;
+  const isAwaited = (approver: string): boolean =>
+    rest.some((event) => event.type === 'order.held' && event.data.disputeId === approvalHoldPrefix + approver);
+  const holds = approvers
+    .filter((approver) => !isAwaited(approver))
+    .map((approver) => awaitApproval(created.time, approver, created.data));
+  return [created, ...holds, ...rest];
+};
+
+const awaitApproval = (
   at: string,
   approver: string,
   { userId, amount, currency }: Pick<Order, 'userId' | 'amount' | 'currency'>,

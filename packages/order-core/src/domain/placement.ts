@@ -1,6 +1,6 @@
 import type { EventOf, OrderDetails, ShippingAddress } from '@ordermill/contracts';
 import { DomainError, formatMoney, parseMoney, subtractMoney } from '@ordermill/kernel';
-import { awaitApproval } from './approvals.js';
+import { withApprovals } from './approvals.js';
 import { basicsOf, type Order, type OrderEvent, type OrderState, type Origin } from './state.js';
 
 // An order from its placement until it is paid.
@@ -23,8 +23,7 @@ export const place = (
   order: OrderState,
 ): readonly OrderEvent[] => {
   if (order) return [];
-  const holds = approvers.map((approver) => awaitApproval(time, approver, placement));
-  return [{ type: 'order.created', time, actor, data: { ...placement, items: [...items] } }, ...holds];
+  return withApprovals([{ type: 'order.created', time, actor, data: { ...placement, items: [...items] } }], approvers);
 };
 
 export interface Discount {

@@ -1,0 +1,129 @@
+import { InProcessEventBus, newId } from '@ordermill/eventing/event-sourcing';
+import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/eventing/testing';
+import { Clock, IdGenerator } from '@ordermill/kernel';
+import { type Resolve, wireService, type Wiring } from '@ordermill/service-kit';
+import { expect } from 'chai';
+import { AdvanceOrder } from '../../src/application/advance-order.js';
+import { allPagesOf } from '../../src/application/read-orders.js';
+import { pendingApprovalsOf } from '../../src/domain/holds.js';
+import {
+  Approvers,
+  CancelOrder,
+  decide,
+  orderModule,
+  type OrderQueries,
+  OrderRepository,
+  PaymentSummaries,
+  PlaceOrder,
+  ReadOrders,
+  ShopRules,
+} from '../../src/index.js';
+
+class OwnPlaceOrder extends PlaceOrder {}
+class OwnCancelOrder extends CancelOrder {}
+
+const money = { userId: 'ada', amount: '20.00', currency: 'EUR' };
+const failure = (work: Promise<unknown>): Promise<unknown> => work.catch((error: unknown) => error);
+
+describe('The order service with classes of a team', () => {
+  let server: Awaited<ReturnType<typeof openTestDatabase>>;
+  let warnings: string[];
+  before(async () => {
+    server = await openTestDatabase(orderModule);
+  });
+  after(() => server.database.close());
+
+  const start = (replace: (wiring: Wiring) => void = () => {}, more: object = {}): Resolve => {
+    const settings = orderModule.settings.parse({ ORDER_APPROVALS: 'inventory,fraud', FULFILMENT: 'manual', ...more });
+    const wire = (wiring: Wiring): void => {
+      orderModule.wire(wiring, settings);
+      replace(wiring);
+    };
+    warnings = [];
+    const log = { warn: (message: string) => warnings.push(message) };
+    const get = wireService({ wire }, settings, server.unitOfWork, new InProcessEventBus(new InMemoryDeadLetterStore()), log);
+    orderModule.adapters(get);
+    return get;
+  };
+
+  it('holds a new order once for each approver, however it is placed', async () => {
+    const get = start(({ provide }) => provide(PlaceOrder, OwnPlaceOrder, OrderRepository, IdGenerator, Clock));
+    const bySubclass = await get(PlaceOrder).execute(money);
+    const placement = { ...money, description: '', items: [], paymentMode: 'auto', voucherCode: null, discount: '0.00' } as const;
+    const byDecision = await get(OrderRepository).change(newId(), (order) =>
+      decide({ type: 'place', placement, actor: 'ada', at: new Date().toISOString() }, order),
+    );
+    for (const order of [bySubclass, byDecision, await start()(PlaceOrder).execute(money)]) {
+      expect(pendingApprovalsOf(order)).to.have.members(['inventory', 'fraud']);
+      expect(order.version).to.equal(3);
+    }
+  });
+
+  it('does not let a customer cancel a sent order through a subclass without the rules', async () => {
+    const get = start(({ provide }) => provide(CancelOrder, OwnCancelOrder, OrderRepository, Clock), {
+      ORDER_APPROVALS: undefined,
+    });
+    const { id: orderId } = await get(PlaceOrder).execute(money);
+    await get(AdvanceOrder).confirm(orderId, money);
+    await get(AdvanceOrder).send(orderId, 'depot');
+    expect(await failure(get(CancelOrder).execute({ orderId, requestedBy: 'ada' }))).to.include({
+      code: 'order_not_cancellable',
+    });
+  });
+
+  it('does not start if another repository cannot supply what a subclass leaves out, and says what to pass', () => {
+    const change = () => Promise.reject(new Error('This repository is not used.'));
+    const withOwnRepository = (replace: (wiring: Wiring) => void) => () =>
+      start((wiring) => {
+        wiring.value(OrderRepository, { change, start: change });
+        replace(wiring);
+      });
+    expect(withOwnRepository(({ provide }) => provide(PlaceOrder, OwnPlaceOrder, OrderRepository, IdGenerator, Clock))).to.throw(
+      /ignore ORDER_APPROVALS. Pass Approvers/,
+    );
+    expect(withOwnRepository(({ provide }) => provide(CancelOrder, OwnCancelOrder, OrderRepository, Clock))).to.throw(
+      /ignore FULFILMENT=manual.*Pass ShopRules and PaymentSummaries/,
+    );
+    expect(
+      withOwnRepository(({ provide }) => {
+        provide(PlaceOrder, OwnPlaceOrder, OrderRepository, IdGenerator, Clock, Approvers);
+        provide(CancelOrder, OwnCancelOrder, OrderRepository, Clock, ShopRules, PaymentSummaries);
+      }),
+    ).not.to.throw();
+  });
+
+  it('stores a generated id in lower case, as the routes look for it, and refuses one that is no UUID', async () => {
+    const id = newId();
+    const get = start(({ value }) => value(IdGenerator, { next: () => id.toUpperCase() }));
+    await get(PlaceOrder).execute(money);
+    expect(await get(CancelOrder).execute({ orderId: id })).to.include({ id, status: 'cancelled' });
+
+    const numbering = start(({ value }) => value(IdGenerator, { next: () => 'ORDER-1' }));
+    expect(String(await failure(numbering(PlaceOrder).execute(money)))).to.match(/must be a UUID.*IdGenerator/);
+  });
+
+  it('ends an export whose queries do not advance', async () => {
+    for (const nextCursor of [undefined, 'same']) {
+      const queries = { list: () => Promise.resolve({ data: [], nextCursor }) } as unknown as OrderQueries;
+      const pages = allPagesOf(queries, {});
+      expect(String(await failure(pages.next().then(() => pages.next())))).to.include('OrderQueries.list() must resolve');
+    }
+  });
+
+  it('gives an undefined user full access, with one warning for each use case', async () => {
+    const get = start();
+    const { id: orderId } = await get(PlaceOrder).execute(money);
+    await get(ReadOrders).find({ orderId });
+    await get(ReadOrders).list({ userId: 'ada' });
+    expect(warnings).to.deep.equal([]);
+
+    expect((await get(ReadOrders).list({ userId: undefined })).data).not.to.be.empty;
+    expect(await get(ReadOrders).find({ orderId, userId: undefined })).to.include({ id: orderId });
+    const visitor: object = { requestedBy: undefined };
+    expect(await get(CancelOrder).execute({ orderId, ...visitor })).to.include({ status: 'cancelled' });
+    expect(warnings.map((warning) => warning.split(',')[0])).to.deep.equal([
+      'ReadOrders was called with userId: undefined',
+      'CancelOrder was called with requestedBy: undefined',
+    ]);
+  });
+});
