@@ -7,7 +7,14 @@ import Router from '@koa/router';
 import { parseMoney } from '@ordermill/kernel';
 import Koa from 'koa';
 import { z } from 'zod';
-import { paywellPayment, type PaywellPayment, type PaywellRefund, signWebhook } from './paywell-api.js';
+import {
+  type PaywellActivity,
+  paywellPayment,
+  type PaywellPayment,
+  paywellRefund,
+  type PaywellRefund,
+  signWebhook,
+} from './paywell-api.js';
 import { webhookPath } from './paywell-webhook.js';
 
 export interface FakePaywellOptions {
@@ -31,6 +38,8 @@ export interface FakePayment extends PaywellPayment {
   readonly expiresAt: string;
   /** The amounts that have gone back. */
   readonly refunds: string[];
+  /** A test opens a chargeback by adding it here. */
+  readonly activity: PaywellActivity;
 }
 
 const apiKey = 'fake-paywell-key';
@@ -39,7 +48,7 @@ const webhookSecret = 'fake-paywell-secret';
 /** A person pays by opening a payment's `url` and pressing the button. A test sends `POST url`. */
 export const startFakePaywell = async ({ shopUrl, port = 0 }: FakePaywellOptions = {}): Promise<FakePaywell> => {
   const payments = new Map<string, FakePayment>();
-  const app = new Koa().use(apiRoutes(payments).routes()).use(pageRoutes(payments, shopUrl).routes());
+  const app = new Koa().use(answerRefusals).use(apiRoutes(payments).routes()).use(pageRoutes(payments, shopUrl).routes());
   const server = app.listen(port, '127.0.0.1');
   await once(server, 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -60,11 +69,30 @@ export const startFakePaywell = async ({ shopUrl, port = 0 }: FakePaywellOptions
   };
 };
 
+class Refusal extends Error {
+  constructor(
+    readonly status: 404 | 422,
+    code: string,
+  ) {
+    super(code);
+  }
+}
+
+const answerRefusals: Koa.Middleware = async (ctx, next) => {
+  try {
+    await next();
+  } catch (error) {
+    if (!(error instanceof Refusal)) throw error;
+    ctx.status = error.status;
+    ctx.body = { paywellError: error.message };
+  }
+};
+
 const newPayment = paywellPayment
   .pick({ amount: true, currency: true, metadata: true })
   .extend({ returnUrl: z.url(), expiresAt: z.iso.datetime() });
 
-const newRefund = z.object({ amount: z.string() });
+const newRefund = paywellRefund.pick({ amount: true, metadata: true });
 
 const apiRoutes = (payments: Map<string, FakePayment>): Router => {
   const answers = new Map<string, object>();
@@ -78,9 +106,18 @@ const apiRoutes = (payments: Map<string, FakePayment>): Router => {
     .use((ctx, next) => (ctx.get('Authorization') === `Bearer ${apiKey}` ? next() : ctx.throw(401)))
     .post('/', async (ctx) => {
       const request = newPayment.parse(await json(ctx.req));
+      if (parseMoney(request.amount, request.currency).minor < 10) throw new Refusal(422, 'amount_too_small');
       answerOnce(ctx, () => {
         const id = `pw_${randomUUID()}`;
-        const payment: FakePayment = { ...request, id, status: 'open', url: `http://${ctx.host}/pay/${id}`, refunds: [] };
+        const url = `http://${ctx.host}/pay/${id}`;
+        const payment: FakePayment = {
+          ...request,
+          id,
+          status: 'open',
+          url,
+          refunds: [],
+          activity: { refunds: [], disputes: [] },
+        };
         payments.set(id, payment);
         return payment;
       });
@@ -88,14 +125,17 @@ const apiRoutes = (payments: Map<string, FakePayment>): Router => {
     .get('/:id', (ctx) => {
       ctx.body = findPayment(payments, ctx);
     })
+    .get('/:id/activity', (ctx) => {
+      ctx.body = findPayment(payments, ctx).activity;
+    })
     .post('/:id/expire', (ctx) => {
       const payment = findPayment(payments, ctx);
       if (payment.status === 'open') payment.status = 'expired';
       ctx.body = payment;
     })
     .post('/:id/refunds', async (ctx) => {
-      const { amount } = newRefund.parse(await json(ctx.req));
-      answerOnce(ctx, () => refund(findPayment(payments, ctx), amount));
+      const request = newRefund.parse(await json(ctx.req));
+      answerOnce(ctx, () => refund(findPayment(payments, ctx), request));
     });
 };
 
@@ -115,18 +155,22 @@ const pageRoutes = (payments: Map<string, FakePayment>, shopUrl: string | undefi
     });
 
 const findPayment = (payments: Map<string, FakePayment>, ctx: Koa.Context): FakePayment => {
-  const payment = payments.get(ctx.params.id) ?? ctx.throw(404);
+  const payment = payments.get(ctx.params.id);
+  if (!payment) throw new Refusal(404, 'unknown_payment');
   if (payment.status === 'open' && Date.parse(payment.expiresAt) <= Date.now()) payment.status = 'expired';
   return payment;
 };
 
-const refund = (payment: FakePayment, amount: string): PaywellRefund => {
+const refund = (payment: FakePayment, { amount, metadata }: z.infer<typeof newRefund>): PaywellRefund => {
+  const id = `re_${randomUUID()}`;
   const toMinor = (value: string): number => parseMoney(value, payment.currency).minor;
   const total = [...payment.refunds, amount].reduce((sum, each) => sum + toMinor(each), 0);
   if (payment.status !== 'paid' || total > toMinor(payment.amount))
-    return { status: 'refused', amount, reason: 'amount_too_large' };
+    return { id, status: 'refused', amount, reason: 'amount_too_large', metadata };
+  const paid: PaywellRefund = { id, status: 'refunded', amount, metadata };
   payment.refunds.push(amount);
-  return { status: 'refunded', amount };
+  payment.activity.refunds.push(paid);
+  return paid;
 };
 
 const sendWebhook = async (payment: FakePayment, shopUrl: string): Promise<void> => {

@@ -3,7 +3,7 @@ import Router from '@koa/router';
 import type { SyncPayment } from '@ordermill/payment-core';
 import { HttpProblem, type PrincipalState, readBytes } from '@ordermill/service-kit';
 import { z } from 'zod';
-import { paywellPayment, signWebhook } from './paywell-api.js';
+import { signWebhook } from './paywell-api.js';
 
 export abstract class PaywellWebhookSettings {
   abstract readonly secret: string;
@@ -12,9 +12,9 @@ export abstract class PaywellWebhookSettings {
 /** The gateway forwards every path below /api/payments to the payment service. */
 export const webhookPath = '/api/payments/paywell/webhook';
 
-const announcedPayment = z.object({ id: z.string(), metadata: z.unknown().optional() });
+const announcedPayment = z.object({ id: z.string(), metadata: z.object({ orderId: z.guid(), checkoutId: z.guid() }) });
 
-/** Paywell sends a payment here when it has changed. SyncPayment reads the state again, so a late or repeated request does no harm. */
+/** Paywell sends a payment here when it is paid, refunded or disputed. SyncPayment reads the state again, so a late or repeated request does no harm. */
 export const paywellWebhook = (
   syncPayment: Pick<SyncPayment, 'execute'>,
   { secret }: PaywellWebhookSettings,
@@ -25,16 +25,17 @@ export const paywellWebhook = (
     if (!isSigned(body, ctx.get('Paywell-Signature'), secret))
       throw new HttpProblem(400, 'invalid_signature', 'The signature does not match the body.');
 
-    const { id: pageId, metadata } = announcedPayment.parse(JSON.parse(body.toString()));
-    const ourIds = paywellPayment.shape.metadata.safeParse(metadata).data;
-    if (!ourIds) {
+    const announced: unknown = JSON.parse(body.toString());
+    const ours = announcedPayment.safeParse(announced).data;
+    if (!ours) {
       // Another program may use the same Paywell account. After an error, Paywell would send this request again and again.
-      ctx.state.log.warn({ pageId }, 'Paywell has a payment that this shop did not create');
+      ctx.state.log.warn({ pageId: Object(announced).id }, 'Paywell has announced something that this shop did not create');
       ctx.status = 204;
       return;
     }
 
-    const { orderId, checkoutId } = ourIds;
+    const pageId = ours.id;
+    const { orderId, checkoutId } = ours.metadata;
     const payment = await syncPayment.execute({ orderId, page: { checkoutId, pageId } });
     if (!payment) ctx.state.log.error({ orderId, pageId }, 'Paywell has a payment for an order that this shop does not know');
     ctx.status = 204;

@@ -5,13 +5,15 @@ import { type PaywellPayment, signWebhook } from '../../src/payments/paywell-api
 import { paywellWebhook, webhookPath } from '../../src/payments/paywell-webhook.js';
 
 const secret = 'a secret';
+const orderId = '01a1fcaa-8b52-7417-a60b-52b7150fb667';
+const checkoutId = '01a1fcaa-8b52-7417-a60b-52b7150fb668';
 const payment: PaywellPayment = {
   id: 'pw_1',
   status: 'paid',
   url: 'https://paywell.example/pay/pw_1',
   amount: '20.00',
   currency: 'EUR',
-  metadata: { orderId: 'order-1', checkoutId: 'checkout-1' },
+  metadata: { orderId, checkoutId },
 };
 const body = JSON.stringify(payment);
 
@@ -42,8 +44,8 @@ describe('The webhook of Paywell', () => {
   it('syncs the page that a signed request names', async () => {
     expect(await send(signWebhook(body, secret))).to.equal(204);
     sinon.assert.calledOnceWithExactly(execute, {
-      orderId: 'order-1',
-      page: { checkoutId: 'checkout-1', pageId: 'pw_1' },
+      orderId,
+      page: { checkoutId, pageId: 'pw_1' },
     });
   });
 
@@ -51,7 +53,7 @@ describe('The webhook of Paywell', () => {
     const warn = sinon.stub(log, 'warn');
     // Each request logs through a child of this logger.
     sinon.stub(log, 'child').returnsThis();
-    for (const metadata of [undefined, null, {}, { orderId: 7 }]) {
+    for (const metadata of [undefined, null, {}, { orderId: 7 }, { orderId, checkoutId: 'cart-7' }]) {
       warn.resetHistory();
       const foreign = JSON.stringify({ ...payment, metadata });
       expect(await send(signWebhook(foreign, secret), foreign)).to.equal(204);
