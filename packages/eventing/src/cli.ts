@@ -16,6 +16,8 @@ import {
 import { followReplay, hasInstance, planReplay, type ReplayOptions } from './replays/replay.js';
 import { cancelReplay, listReplays, type Replay, type ReplayPlan, storeReplay } from './replays/replay-rows.js';
 import { listConsumers } from './runtime/subscriptions.js';
+import { createKnownQueues } from './transports/rabbitmq/known-queues.js';
+import { parseBrokerUrls } from './transports/rabbitmq/urls.js';
 
 const help = `Manages the schema "eventing" of a service that uses @ordermill/eventing.
 
@@ -25,6 +27,7 @@ Commands
   migrate        brings the schema to the newest version
   status         prints the version of the schema; exits with 1 when it is behind or damaged
   sql            prints the SQL of the schema, for a migration tool of your own
+  create-queues  creates the queues of this database's consumers on the RabbitMQ at AMQP_URL, so that they miss no event after a restore
   republish      publishes events again, after a restore or when they reached no queue; consumers skip those that they have handled
   republish --to CONSUMER --type TYPE
                  a replay: sends events of these types to one consumer only, and shows the progress
@@ -129,6 +132,20 @@ const discard = async (database: DatabaseClient, only: string | undefined, id: s
     if (isDiscarded) return print(`${service}: the event ${id} will not be published.`);
   }
   throw new Error(`No refused event has the id "${id}". To list them, run: npx @ordermill/eventing refused`);
+};
+
+/** Resolves with the exit code. */
+const createQueues = async (database: DatabaseClient): Promise<number> => {
+  const broker = process.env['AMQP_URL'];
+  if (!broker) throw new Error('No broker: set AMQP_URL');
+  // The nodes of a cluster share their queues.
+  const [url = broker] = parseBrokerUrls(broker);
+  const faults: unknown[] = [];
+  const queues = await createKnownQueues(database, url, (error) => faults.push(error));
+  for (const fault of faults) process.stderr.write(`${messageOf(fault)}\n`);
+  if (faults.length > 0) return 1;
+  print(queues.length > 0 ? `These queues are ready: ${queues.join(', ')}.` : 'No consumer of this database has used RabbitMQ.');
+  return 0;
 };
 
 interface EraseArguments {
@@ -263,6 +280,8 @@ const run = async (): Promise<number> => {
       if (Number(from) < newest) print(`${statementsAfter(Number(from)).join(';\n\n')};`);
       return 0;
     }
+    case 'create-queues':
+      return withDatabase(url, createQueues);
     case 'republish': {
       const since = parseSince(values.since);
       if (values.to !== undefined || values.type) {

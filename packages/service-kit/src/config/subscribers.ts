@@ -1,3 +1,4 @@
+import { approvalEventsOf, archiveService } from '@ordermill/contracts';
 import type { Subscribers } from '@ordermill/eventing';
 import { type Environment, readEnvironment } from '@ordermill/http-kit';
 import { z } from 'zod';
@@ -22,4 +23,20 @@ export const subscribersOf = (env: Environment): Subscribers => {
   return Object.fromEntries(
     all.map(({ service, consumer, pattern }) => [`${service}.${consumer}`, { patterns: [pattern], ordered: true }]),
   );
+};
+
+/**
+ * Adds the queues of the shop that take the events of an added service: the archive's, and for the answers of an approving service the order
+ * service's. The added service declares them before it publishes, because it may be the first to start on an empty broker.
+ */
+export const withShopQueues = (service: string, env: Environment, subscribers: Subscribers = {}): Subscribers => {
+  const patternsByQueue = new Map<string, readonly string[]>([[archiveService, ['#']]]);
+  const answers = Object.values(approvalEventsOf(service)).map(({ type }) => type);
+  if (readEnvironment(env, approvalSettings).ORDER_APPROVALS.includes(service)) patternsByQueue.set('order', answers);
+  const all = { ...subscribers };
+  for (const [name, patterns] of patternsByQueue) {
+    const listed = all[name] ?? [];
+    all[name] = 'patterns' in listed ? { ...listed, patterns: [...listed.patterns, ...patterns] } : [...listed, ...patterns];
+  }
+  return all;
 };

@@ -1,6 +1,7 @@
 import { type Database, InProcessEventBus } from '@ordermill/eventing/event-sourcing';
 import { checkEnvironment, ExplainedError } from '@ordermill/http-kit';
 import { retentionSettings } from '../config/settings.js';
+import { withShopQueues } from '../config/subscribers.js';
 import { isTypeOrmService, type TypeOrmService } from '../typeorm/definition.js';
 import { assembleTypeOrmService, type TypeOrmServiceOptions } from '../typeorm/service.js';
 import { type DatabaseSchema, openDatabase } from './database.js';
@@ -21,7 +22,10 @@ export const createService = async <Settings>(
 
 /** Like `createService`, for a process that has no bus of the shop. */
 export const createTypeOrmService = (module: TypeOrmService, options: TypeOrmServiceOptions): Promise<Service> =>
-  withDatabase(module, options, (database) => assembleTypeOrmService(module, database, options));
+  withDatabase(module, options, (database) => {
+    const subscribers = withShopQueues(module.name, options.env, options.subscribers);
+    return assembleTypeOrmService(module, database, { ...options, subscribers });
+  });
 
 /** Closes the database if the service cannot be assembled, so that a mistake in the wiring does not keep the process alive. */
 const withDatabase = async (

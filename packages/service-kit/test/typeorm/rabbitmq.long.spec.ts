@@ -1,7 +1,12 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { defineEvent } from '@ordermill/contracts';
 import { Database } from '@ordermill/eventing/event-sourcing';
-import { Arrivals, createEmptyDatabase, untilWaiting } from '@ordermill/eventing/testing';
-import { type PrivateRabbitmq, skipWithoutRabbitmq, startRabbitmq } from '@ordermill/testbed';
+import { Arrivals, createEmptyDatabase, untilWaiting, withChannel } from '@ordermill/eventing/testing';
+import { type PrivateRabbitmq, repository, skipWithoutRabbitmq, startRabbitmq } from '@ordermill/testbed';
 import { expect } from 'chai';
+import { z } from 'zod';
 import { defineTypeOrmService, extendService, TypeOrmUnitOfWork } from '../../src/index.js';
 import { bareService, startHost, stopHosts, until } from '../support/host.js';
 import { appendOrderEvent, basics } from '../support/orders.js';
@@ -91,6 +96,60 @@ describe('Extended and added services on RabbitMQ', () => {
     await untilWaiting(options().broker, 'ordermill.payment', 1);
     await startHost([payment], options());
     await heard.until((all) => all.includes(subject));
+  });
+
+  const deleteQueues = (...names: readonly string[]) =>
+    withChannel(options().broker, async (channel) => {
+      for (const name of names) await channel.deleteQueue(`ordermill.${name}`);
+    });
+
+  it('keeps the answer of an approving service for an order service that has not started yet', async () => {
+    await deleteQueues('order');
+    const credit = defineTypeOrmService({
+      name: 'credit',
+      adapters: (_get, eventing) => void eventing.consumer('orders', { ordered: true }).on('order.created', () => undefined),
+    });
+    const unitOfWork = (await startHost([credit], options({ ORDER_APPROVALS: 'credit' }))).get(credit, TypeOrmUnitOfWork);
+    await unitOfWork.run(() => unitOfWork.publish({ type: 'credit.order-approved', subject: 'one', data: {} }));
+    await untilWaiting(options().broker, 'ordermill.order', 1);
+    await deleteQueues('order');
+  });
+
+  it('loses no event in either direction on an empty broker, after create-queues', async () => {
+    const heard = new Arrivals<string>();
+    const mailed = defineEvent('mail.sent', z.object({}), { description: 'A mail went out.' });
+    const extended = extendService(order, {
+      catalog: { 'mail.sent': mailed },
+      adapters: () => ({ handlers: { 'mail.sent': ({ type }) => Promise.resolve(heard.add(type)) } }),
+    });
+    const mail = defineTypeOrmService({
+      name: 'mail',
+      adapters: (_get, eventing) =>
+        void eventing.consumer('send', { ordered: true }).on('order.delivered', ({ type }) => heard.add(type)),
+    });
+    const { services } = await startHost([extended, mail], options());
+    await stopHosts();
+    const createQueues = (DATABASE_URL = '') => {
+      const command = [join(repository, 'packages/eventing/dist/src/cli.js'), 'create-queues'];
+      return promisify(execFile)(process.execPath, command, { env: { DATABASE_URL, AMQP_URL: options().broker } });
+    };
+    await deleteQueues('order');
+    await createQueues(services[0]?.database);
+
+    // Each publishes while the other is down.
+    const startOnly = (name: string) =>
+      startHost([], { ...options(), services: services.filter(({ module }) => module.name === name) });
+    const unitOfWork = (await startOnly('mail')).get(mail, TypeOrmUnitOfWork);
+    await unitOfWork.run(() => unitOfWork.publish({ type: 'mail.sent', subject: crypto.randomUUID(), data: {} }));
+    await untilWaiting(options().broker, 'ordermill.order', 1);
+    await stopHosts();
+    await deleteQueues('mail.send');
+    await createQueues(services[1]?.database);
+    await appendOrderEvent((await startOnly('order')).get(order, Database), 'order.delivered');
+    await untilWaiting(options().broker, 'ordermill.mail.send', 1);
+    await startOnly('mail');
+    await heard.until((all) => all.length === 2);
+    expect(heard.all).to.have.members(['mail.sent', 'order.delivered']);
   });
 });
 
