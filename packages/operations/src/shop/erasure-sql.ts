@@ -43,16 +43,31 @@ const eraseLog = `update eventing.event_log set data = ${sql.erased('data', 'typ
 const eraseMessage = `envelope = ${sql.erased('envelope')},
   body = case when body like '%"specversion"%' then convert_to(${sql.erased(`convert_from(body, 'UTF8')`, 'type')}, 'UTF8') else body end`;
 
-/** By the table that must exist. An error can quote its event. */
+/** SQL: an assignment that replaces free text, such as an error, which can quote its event. */
+const eraseText = (column: string): string => `${column} = case when ${column} is not null then 'erased' end`;
+
+/** By the table that must exist. Dead letters and refused events are missing, because they block the erasure. */
 const eraseWaiting: Readonly<Record<string, readonly string[]>> = {
   'eventing.held_events': [
     `update eventing.held_events set ${eraseMessage} where subject_id in (select id from eventing.held_subjects where subject = any($3))`,
     `update eventing.held_subjects set error = 'erased' where subject = any($3) and error is not null`,
   ],
   'eventing.letter_errors': ['delete from eventing.letter_errors where subject = any($3)'],
-  'eventing.jobs': [
-    `update eventing.jobs set ${eraseMessage}, error = case when error is not null then 'erased' end where subject = any($3)`,
+  'eventing.jobs': [`update eventing.jobs set ${eraseMessage}, ${eraseText('error')} where subject = any($3)`],
+  'eventing.job_results': [
+    `update eventing.job_results set result = ${sql.erased('result')}, extensions = ${sql.erased('extensions')}::jsonb, ${eraseText('error')}
+     where subject = any($3)`,
   ],
+  'eventing.timers': [
+    `update eventing.timers set data = ${sql.erased('data', 'type')}::jsonb, metadata = ${sql.erased('metadata')}::jsonb, ${eraseText('error')}
+     where subject = any($3)`,
+  ],
+  'eventing.sagas': [
+    `update eventing.sagas set state = ${sql.erased('state')}::jsonb, undo = ${sql.erased('undo')}::jsonb,
+       metadata = ${sql.erased('metadata')}::jsonb, ${eraseText('reason')}
+     where subject = any($3)`,
+  ],
+  'eventing.saga_events': [`update eventing.saga_events set body = ${sql.erased('body', 'type')} where subject = any($3)`],
 };
 
 /** The streams about these orders. An instance of 0.1.0 (schema version 3) removes newer categories from the stored list when it starts. */
