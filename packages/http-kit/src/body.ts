@@ -13,9 +13,15 @@ const methodsWithBody = new Set(['POST', 'PUT', 'PATCH']);
 /** Reads the JSON object in the body of a request into `ctx.request.body`, which is `{}` without a body. */
 export const readBody: Middleware<RequestState> = async (ctx, next) => {
   if (!hasBody(ctx.req)) ctx.request.body = {};
-  else if (methodsWithBody.has(ctx.method)) ctx.request.body = await readObject(ctx);
+  else if (methodsWithBody.has(ctx.method) && !parsedRequests.has(ctx.req)) {
+    ctx.request.body = await readObject(ctx);
+    parsedRequests.add(ctx.req);
+  }
   await next();
 };
+
+/** A request passes `readBody` again if the route of an extension hands it on to the service's own route. */
+const parsedRequests = new WeakSet<IncomingMessage>();
 
 // "binary" keeps one character for each byte. Decoding as UTF-8 here would hide invalid bytes from readJson.
 const parser = bodyParser({

@@ -5,6 +5,7 @@ import { DomainError, invalidField } from '@ordermill/kernel';
 import { v5 } from 'uuid';
 import { principalOf, type PrincipalState } from './authentication.js';
 import { problemOf } from './errors.js';
+import { ResponseDraft } from './stored-responses.js';
 
 type Context = RouterContext<PrincipalState>;
 
@@ -23,18 +24,18 @@ export const idempotent =
   async (ctx, next) => {
     const key = keyOf(ctx);
     if (key === undefined) return void (await next());
-    const run = async (): Promise<void> => void (await routes(ctx, () => Promise.resolve()));
+    const draft = new ResponseDraft(ctx);
     const request = { id: idOf(ctx, key), fingerprint: fingerprintOf(ctx, key, secret) };
-    const outcome = await responses.once(
-      request,
-      () => responseOf(ctx, run),
-      () => formerFingerprintOf(ctx, key),
-    );
-    if (outcome.type === 'reused') throw keyReused();
-    const { status, headers, body } = outcome.response;
-    ctx.status = status;
-    ctx.body = body;
-    ctx.set({ ...headers, ...(outcome.type === 'replayed' ? { 'Idempotent-Replayed': 'true' } : {}) });
+    const run = (): Promise<StoredResponse> => responseOf(ctx, draft, routes);
+    try {
+      const outcome = await responses.once(request, run, () => formerFingerprintOf(ctx, key), isFinal);
+      if (outcome.type === 'reused') throw keyReused();
+      draft.write(outcome.response);
+      if (outcome.type === 'replayed') ctx.set('Idempotent-Replayed', 'true');
+    } catch (error) {
+      if (!(error instanceof PassedOn)) throw error;
+      await next();
+    }
   };
 
 const namespace = '6d1f3f0e-5d0e-4b6e-9a53-5c8a4f6f0d11';
@@ -79,22 +80,41 @@ const withSortedMembers = (value: unknown): unknown => {
     .map(([name, member]) => [name, withSortedMembers(member)]);
 };
 
-const storedHeaders = ['Content-Type', 'ETag', 'Location'];
 // After any other error the same request may succeed later, so it runs again.
 const storedErrors: ReadonlySet<number> = new Set([402, 409, 422]);
 
-const responseOf = async (ctx: Context, run: () => Promise<void>): Promise<StoredResponse> => {
+const isFinal = ({ status }: StoredResponse): boolean => status < 400 || storedErrors.has(status);
+
+/** A route has called `next` instead of answering. Its transaction is rolled back, and the route that answers stores the response. */
+class PassedOn extends Error {}
+
+const responseOf = async (
+  ctx: Context,
+  draft: ResponseDraft,
+  routes: RouterMiddleware<PrincipalState>,
+): Promise<StoredResponse> => {
+  const route = { hasCalledNext: false };
+  const next = (): Promise<void> => {
+    route.hasCalledNext = true;
+    return Promise.resolve();
+  };
+  draft.reset();
   try {
-    await run();
+    await draft.guard(async () => void (await routes(ctx, next)));
   } catch (error) {
     const { status, headers, body } = problemOf(error);
     if (!storedErrors.has(status)) throw error;
-    for (const name of storedHeaders) ctx.remove(name); // of an attempt that was rolled back
-    return { status, headers, body: JSON.stringify(body) };
+    ctx.status = status;
+    ctx.body = body;
+    ctx.set(headers);
   }
-  const present = storedHeaders.filter((name) => ctx.res.hasHeader(name));
-  const headers = Object.fromEntries(present.map((name) => [name, ctx.response.get(name)]));
-  return { status: ctx.status, headers, body: JSON.stringify(ctx.body) };
+  try {
+    if (route.hasCalledNext && draft.isBlank) throw new PassedOn();
+    return await draft.read();
+  } finally {
+    // The commit may still fail, and its error must not have the headers of this response.
+    draft.reset();
+  }
 };
 
 const keyReused = (): DomainError =>

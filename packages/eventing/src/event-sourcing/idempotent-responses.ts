@@ -14,12 +14,14 @@ export class IdempotentResponses {
    * Runs `work`, and stores its response in the same transaction as its changes. A repeated request gets the stored response. If
    * several identical requests arrive at once, only one takes effect and all get its response. `work` may run more than once, so
    * all its effects must go through the unit of work. If it throws, nothing is stored. `formerFingerprint` returns the fingerprint
-   * that an earlier version stored for this request.
+   * that an earlier version stored for this request. A response for which `isFinal` is false is stored only if `work` has changed
+   * something, because a repetition would change it again.
    */
   once(
     request: RepeatableRequest,
     work: () => Promise<StoredResponse>,
     formerFingerprint?: () => string,
+    isFinal: (response: StoredResponse) => boolean = () => true,
   ): Promise<IdempotentResult> {
     return this.unitOfWork.run(async (transaction) => {
       const stored = await this.find(request.id);
@@ -27,7 +29,7 @@ export class IdempotentResponses {
         return { type: 'reused' };
       if (stored) return { type: 'replayed', response: stored };
       const response = await work();
-      transaction.responses.push({ ...request, ...response });
+      if (isFinal(response) || !transaction.isEmpty) transaction.responses.push({ ...request, ...response });
       return { type: 'new', response };
     });
   }

@@ -52,11 +52,12 @@ export const startHost = async (
     await shop.stop();
   };
   running.push(stop);
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const request = async (path: string, init: RequestInit = {}) => {
-    const response = await fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`, init);
+    const response = await fetch(url + path, init);
     return { status: response.status, text: await response.text() };
   };
-  return { get: shop.get, request, services };
+  return { get: shop.get, url, request, services };
 };
 
 export const stopHosts = async () => {
