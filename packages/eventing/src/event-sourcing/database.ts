@@ -3,6 +3,7 @@ import { DataSource, type EntitySchema, type FindOptionsWhere } from 'typeorm';
 import { isReadOnly, settingsForKeptPlans, type Statement } from '../core/database-client.js';
 import { migrateSchema, readSchemaVersion, type Execute, schemaVersions } from '../postgres/schema.js';
 import { longestQuery, translateError, unreachable } from './database-errors.js';
+import { type MigrationWaitOptions, withMigrationLock } from './migration-lock.js';
 import {
   claimDatabase,
   type Migration,
@@ -54,9 +55,6 @@ const parsers = new Map<number, (text: string) => unknown>([
 const types: pg.CustomTypesConfig = {
   getTypeParser: (type, format): unknown => parsers.get(type) ?? pg.types.getTypeParser(type, format),
 };
-
-// Any constant: all replicas of a service must use the same.
-const migrationLock = 1_868_000_001;
 
 /** The PostgreSQL database of one service: TypeORM for views, plain SQL on the same pool for the rest. */
 export class Database {
@@ -130,21 +128,23 @@ export class Database {
   }
 
   /** Brings the schema to the newest version. Replicas that start together wait for each other. */
-  async migrate(): Promise<void> {
-    await this.locked(async (client) => {
-      await client.query('begin');
-      const run: Execute = async <Row extends object>({ text }: Statement) => (await client.query<Row>(text)).rows;
-      await upgradeFromOneService(run, this.service);
-      await migrateSchema(run);
-      await claimDatabase(run, this.service);
-      await client.query('commit');
+  async migrate(options: MigrationWaitOptions = {}): Promise<void> {
+    await this.locked(options, async () => {
+      await this.withClient(async (client) => {
+        await client.query('begin');
+        const run: Execute = async <Row extends object>({ text }: Statement) => (await client.query<Row>(text)).rows;
+        await upgradeFromOneService(run, this.service);
+        await migrateSchema(run);
+        await claimDatabase(run, this.service);
+        await client.query('commit');
+      });
       await this.dataSource.runMigrations();
     });
   }
 
   /** Undoes the newest migration. */
-  async revert(): Promise<void> {
-    await this.locked(() => this.dataSource.undoLastMigration());
+  async revert(options: MigrationWaitOptions = {}): Promise<void> {
+    await this.locked(options, () => this.dataSource.undoLastMigration());
   }
 
   async hasPendingMigrations(): Promise<boolean> {
@@ -156,15 +156,18 @@ export class Database {
     return this.dataSource.destroy();
   }
 
-  private async locked(work: (client: pg.PoolClient) => Promise<unknown>): Promise<void> {
+  private locked(options: MigrationWaitOptions, work: () => Promise<unknown>): Promise<void> {
+    return this.withClient((client) => withMigrationLock(this.pool, client, options, work));
+  }
+
+  /** Closes the connection after an error, which ends its transaction. */
+  private async withClient(work: (client: pg.PoolClient) => Promise<unknown>): Promise<void> {
     const client = await this.pool.connect().catch((error: unknown) => {
       throw translateError(error);
     });
     client.on('error', ignore);
     try {
-      await client.query('select pg_advisory_lock($1)', [migrationLock]);
       await work(client);
-      await client.query('select pg_advisory_unlock($1)', [migrationLock]);
       client.off('error', ignore);
       client.release();
     } catch (error) {

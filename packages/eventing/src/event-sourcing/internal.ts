@@ -53,3 +53,4 @@ export { cancelReplay, findReplay, listReplays, type Replay, storeReplay } from 
 export { cancelJobIn } from '../jobs/results.js';
 export { readJob } from '../jobs/waiting.js';
 export { isRateLimited } from '../postgres/rates.js';
+export { DatabaseOfOtherService } from './migrations.js';

@@ -154,6 +154,13 @@ export const upgradeFromOneService = async (run: Execute, service: string): Prom
     await run({ text });
 };
 
+/** The names are in single quotes. */
+export class DatabaseOfOtherService extends Error {
+  constructor(service: string, owner: string) {
+    super(`The service ${service} needs a database of its own, and this one belongs to the service ${owner}`);
+  }
+}
+
 /**
  * Makes the event-sourced service the default owner of new rows; a database can have one such service. Services that use `createEventing` name
  * themselves in each row, so they can share the database.
@@ -165,8 +172,7 @@ export const claimDatabase = async (run: Execute, service: string): Promise<void
   });
   const name = literalOf(service);
   if (column?.owner === `${name}::text`) return;
-  if (column)
-    throw new Error(`The service ${name} needs a database without another event-sourced service: this one has ${column.owner}`);
+  if (column) throw new DatabaseOfOtherService(name, column.owner.replace(/::text$/, ''));
   for (const table of ['event_log', 'inbox', 'timers', 'tries'])
     await run({ text: `alter table eventing.${table} alter column service set default ${name}` });
 };

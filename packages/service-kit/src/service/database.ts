@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Database, type Migration, type Projection } from '@ordermill/eventing/event-sourcing';
-import { DatabaseUnavailable, pauseBefore } from '@ordermill/eventing/internal';
+import { DatabaseOfOtherService, DatabaseUnavailable, pauseBefore } from '@ordermill/eventing/internal';
 import { createLogger, type Environment, ExplainedError, readEnvironment } from '@ordermill/http-kit';
 import { DomainError } from '@ordermill/kernel';
 import type { Logger } from 'pino';
@@ -31,7 +31,7 @@ export interface OpenDatabaseOptions {
 export const openDatabase = async (schema: DatabaseSchema, options: OpenDatabaseOptions): Promise<Database> => {
   const database = await connectDatabase(schema, options);
   try {
-    await retryWhileUnavailable(() => database.migrate(), options);
+    await retryWhileUnavailable(() => migrate(database, schema, options), options);
     return database;
   } catch (error) {
     await database.close();
@@ -50,10 +50,29 @@ export const changeSchema = async (
   const log = createLogger(LOG_LEVEL, { service: schema.name });
   const database = await connectDatabase(schema, { databaseUrl: DATABASE_URL, log, stopping });
   try {
-    await database[change]();
+    if (change === 'migrate') await migrate(database, schema, { log, stopping });
+    else await database.revert(waitOptions(schema, { log, stopping }));
     log.info(change === 'migrate' ? 'all migrations are applied' : 'the newest migration is undone');
   } finally {
     await database.close();
+  }
+};
+
+type Waiting = Pick<OpenDatabaseOptions, 'log' | 'stopping'>;
+
+const waitOptions = ({ name }: DatabaseSchema, { log, stopping }: Waiting): Parameters<Database['migrate']>[0] => ({
+  onWait: () => log.warn(`waiting for the migration lock, because another process is migrating the database of ${name}`),
+  signal: stopping,
+});
+
+const migrate = async (database: Database, schema: DatabaseSchema, options: Waiting): Promise<void> => {
+  try {
+    await database.migrate(waitOptions(schema, options));
+  } catch (error) {
+    if (!(error instanceof DatabaseOfOtherService)) throw error;
+    const advice =
+      'If you have renamed that service, these steps keep its data: docs/guides/extending/add-your-own-service.md#rename-a-service';
+    throw new ExplainedError(schema.ordinary ? `${error.message}. ${advice}` : error.message, { cause: error });
   }
 };
 

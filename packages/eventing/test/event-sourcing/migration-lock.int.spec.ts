@@ -1,0 +1,101 @@
+import { programOrSkip } from '@ordermill/testbed';
+import { expect } from 'chai';
+import pg from 'pg';
+import type { QueryRunner } from 'typeorm';
+import { Database } from '../../src/event-sourcing/index.js';
+import { Arrivals, createEmptyDatabase } from '../../src/testing/index.js';
+import { startPgbouncer } from '../support/pgbouncer.js';
+import { until } from '../support/test-log.js';
+
+describe('The migration lock', () => {
+  let steps: Arrivals<string>;
+  const closing: (() => Promise<unknown>)[] = [];
+  beforeEach(() => {
+    steps = new Arrivals<string>();
+  });
+  afterEach(async () => {
+    for (const close of closing.splice(0).toReversed()) await close();
+  });
+
+  const untilStep = (step: string) => steps.until((all) => all.includes(step));
+
+  class IndexStock1770000000000 {
+    readonly transaction = false;
+    down = () => Promise.resolve();
+
+    async up(runner: QueryRunner): Promise<void> {
+      await runner.query('create table stock (sku text)');
+      steps.add('migrating');
+      await untilStep('waiting');
+      await runner.query('create index concurrently stock_by_sku on stock (sku)');
+    }
+  }
+
+  const openReplica = async (url: string): Promise<Database> => {
+    const name = new URL(url).pathname.slice(1);
+    const database = await Database.open({
+      url,
+      name,
+      service: 'stock',
+      entities: [],
+      migrations: [IndexStock1770000000000],
+      tuneSessions: false,
+    });
+    closing.push(() => database.close());
+    return database;
+  };
+
+  /** Asks for the lock as an instance of 0.4.0 does. */
+  const connectEarlierRelease = async (url: string) => {
+    const client = new pg.Client(url).on('error', () => undefined);
+    await client.connect();
+    closing.push(() => client.end());
+    return { lock: () => client.query('select pg_advisory_lock($1)', [1_868_000_001]) };
+  };
+
+  const migrateTogether = async (url: string): Promise<void> => {
+    const [first, second] = [await openReplica(url), await openReplica(url)];
+    const migrating = first.migrate();
+    await untilStep('migrating');
+    await Promise.all([migrating, second.migrate({ onWait: () => steps.add('waiting') })]);
+    expect(steps.all).to.deep.equal(['migrating', 'waiting']);
+    expect(await second.hasPendingMigrations()).to.equal(false);
+  };
+
+  it('lets a replica wait while another creates an index concurrently', async () => migrateTogether(await createEmptyDatabase()));
+
+  it('does so behind PgBouncer in transaction mode @long', async function () {
+    programOrSkip(this, 'pgbouncer');
+    // Database.open looks for a database with the name of the pooler's entry.
+    const direct = new pg.Client(await createEmptyDatabase());
+    await direct.connect();
+    await direct.query('create database transaction');
+    closing.push(() => direct.end());
+    closing.push(() => direct.query('drop database transaction with (force)'));
+    const pooler = await startPgbouncer(await createEmptyDatabase());
+    closing.push(pooler.stop);
+    await migrateTogether(pooler.urlOf('transaction'));
+  });
+
+  it('waits for an instance of 0.4.0, and stops waiting when asked to', async () => {
+    const url = await createEmptyDatabase();
+    const [earlier, replica, stop] = [await connectEarlierRelease(url), await openReplica(url), new AbortController()];
+    await earlier.lock();
+    const outcome = await replica.migrate({ onWait: () => stop.abort(), signal: stop.signal }).catch((error: unknown) => error);
+    expect(outcome).to.have.property('name', 'AbortError');
+    expect(await replica.hasPendingMigrations()).to.equal(true);
+  });
+
+  it('excludes an instance of 0.4.0, and makes it try again if its wait holds up an index', async () => {
+    const url = await createEmptyDatabase();
+    const [earlier, replica] = [await connectEarlierRelease(url), await openReplica(url)];
+    const migrating = replica.migrate();
+    await untilStep('migrating');
+    const waiting = earlier.lock().catch((error: unknown) => error);
+    const text = `select from pg_stat_activity where datname = current_database() and wait_event = 'advisory'`;
+    await until(async () => (await replica.query({ text })).length > 0);
+    steps.add('waiting');
+    await migrating;
+    expect(await waiting).to.have.property('code', '57P01');
+  });
+});
