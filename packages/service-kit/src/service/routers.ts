@@ -1,5 +1,6 @@
 import type Router from '@koa/router';
-import { ExplainedError, type PrincipalState } from '@ordermill/http-kit';
+import { ExplainedError, type Logger, type PrincipalState } from '@ordermill/http-kit';
+import { reservedRoutes } from './reserved-routes.js';
 
 /** The HTTP routes of a service or an extension, with complete paths such as `/api/inventory/stock/:sku`. */
 export interface Routers {
@@ -14,7 +15,10 @@ interface Route {
   readonly path: string;
 }
 
-/** Throws if a route is not below `servicePath`, where the gateway forwards requests, or if it would hide another route. */
+/**
+ * Throws if a route is not below `servicePath`, where the gateway forwards requests, or if it would hide a reserved route or a route of another
+ * extension. `existing` has the service's own routes first, and then those of its earlier extensions.
+ */
 export const checkRoutes = (service: string, servicePath: string, added: Routers, existing: readonly Routers[] = []): void => {
   for (const [name, router] of Object.entries({ router: added.router, openRouter: added.openRouter })) {
     if (router !== undefined && !Array.isArray(router.stack))
@@ -24,7 +28,8 @@ export const checkRoutes = (service: string, servicePath: string, added: Routers
         `${service}: create routers that have a prefix and call use() with { sensitive: true }. Otherwise a path in capitals skips their middleware`,
       );
   }
-  const taken = new Set(existing.flatMap(listRoutes).map(keyOf));
+  const [own = {}, ...extensions] = existing;
+  const taken = new Set([...listRoutes(own).filter(isReserved), ...extensions.flatMap(listRoutes)].map(keyOf));
   for (const router of [added.openRouter, added.router]) {
     const routes = listRoutes({ router });
     for (const route of routes) {
@@ -39,6 +44,24 @@ export const checkRoutes = (service: string, servicePath: string, added: Routers
     for (const route of routes) taken.add(keyOf(route));
   }
 };
+
+/** Warns about each route that Ordermill has added since 0.4.0 and that no request reaches, because a route of an extension is matched first. */
+export const warnAboutHiddenRoutes = (own: Routers & { readonly addedRouters?: readonly Routers[] }, log: Logger): void => {
+  const added = (own.addedRouters ?? []).flatMap(({ router, openRouter }) => [router, openRouter]);
+  for (const route of listRoutes(own)) {
+    const { method, path } = route;
+    if (isReserved(route) || !added.some((router) => router?.match(path, method).route)) continue;
+    log.warn(
+      `an extension answers ${method} ${path} in place of Ordermill's own route. The portal and other clients may expect Ordermill's response, so move the extension's route to another path`,
+    );
+  }
+};
+
+const isReserved = (route: Route): boolean =>
+  reservedRoutes.some((reserved) => {
+    const [method = '', path = ''] = reserved.split(' ');
+    return keyOf({ method, path }) === keyOf(route);
+  });
 
 /** @koa/router matches routes in any letter case by default, but the prefix of middleware only as it is written. */
 const canSkipMiddleware = ({ stack }: Router<PrincipalState>): boolean => {
