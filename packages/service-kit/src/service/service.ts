@@ -14,6 +14,7 @@ import { Rebuilder } from '../views/rebuilder.js';
 import { topologyOf } from './bus.js';
 import { retryWhileUnavailable } from './database.js';
 import { type ServiceAdapters, type ServiceModule, wireService } from './module.js';
+import { warnAboutHiddenRoutes } from './routers.js';
 import { authenticationOf, checkReadiness, createListener, type Service, type ServiceOptions } from './service-parts.js';
 import { dayMs, idempotencySettings, retentionSettings } from '../config/settings.js';
 
@@ -32,6 +33,7 @@ export const assembleService = async (module: ServiceModule, database: Database,
   const unitOfWork = new PostgresUnitOfWork(database, catalog);
   const get = wireService(module, settings, unitOfWork, bus, log);
   const adapters = module.adapters(get);
+  warnAboutHiddenRoutes(adapters, log);
   const warn = (text: string) => (err: unknown) => log.warn({ err }, text);
 
   const runtime = new Runtime(runtimeOptions({ name, catalog }, adapters, unitOfWork, INBOX_RETENTION_DAYS * dayMs, options));
