@@ -1,6 +1,5 @@
 export { SimulatedGateway, SimulatedGatewaySettings } from './adapters/simulated/gateway.js';
 export { ConfirmPayment, type ConfirmPaymentInput } from './application/pay-by-card.js';
-export { StartCheckout, type StartCheckoutInput } from './application/pay-on-page.js';
 export {
   CreditRepository,
   type GatewayCharge,
@@ -13,8 +12,10 @@ export {
   PaymentRepository,
   type RefundOutcome,
 } from './application/ports.js';
+export { type PaymentProvider, PaymentProviders } from './application/providers.js';
 export { type PaymentFilter, ReadPayments, type RequestedPayment } from './application/read-payments.js';
 export { RefundPayment, type RefundPaymentInput, type RefundPaymentResult } from './application/refund-payment.js';
+export { StartCheckout, type StartCheckoutInput } from './application/start-checkout.js';
 export { SyncPayment, type SyncPaymentInput } from './application/sync-payment.js';
 export { Card, type CardDetails, type CardInput, type CardSummary } from './domain/card.js';
 export type { PageState } from './domain/checkout.js';

@@ -3,7 +3,6 @@ import { Database, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/
 import { Clock, IdGenerator } from '@ordermill/kernel';
 import { defineService } from '@ordermill/service-kit';
 import { PostgresBackOffice } from './adapters/back-office.js';
-import { CheckedGateway } from './adapters/checked-gateway.js';
 import { GatewayPolls } from './adapters/gateway-polls.js';
 import { gatewayAdapters, wireGateway } from './adapters/gateways.js';
 import { PaymentHttpSettings, paymentRoutes } from './adapters/http.js';
@@ -20,6 +19,8 @@ import {
   PostgresPaymentQueries,
   PostgresPaymentRepository,
 } from './adapters/postgres.js';
+import { ProviderList } from './adapters/provider-list.js';
+import { ProviderRouter } from './adapters/provider-router.js';
 import { HashedRefundIds } from './adapters/refund-ids.js';
 import { paymentSettings } from './adapters/settings.js';
 import { paymentSubscriptions, paymentTimers } from './adapters/subscriptions.js';
@@ -27,13 +28,14 @@ import { CarryOutRefunds } from './application/carry-out-refunds.js';
 import { CloseCase } from './application/close-case.js';
 import { EndPayment } from './application/end-payment.js';
 import { ConfirmPayment, PayByCard, ResolveAttempt } from './application/pay-by-card.js';
-import { PayOnPage, StartCheckout } from './application/pay-on-page.js';
-import { CreditRepository, PaymentGateway, PaymentQueries, PaymentRepository, RefundIds } from './application/ports.js';
+import { PayOnPage } from './application/pay-on-page.js';
+import { CreditRepository, PaymentQueries, PaymentRepository, RefundIds } from './application/ports.js';
 import { ReadPayments } from './application/read-payments.js';
 import { RecordSurplus } from './application/record-surplus.js';
 import { RefundItems } from './application/refund-items.js';
 import { RefundPayment, ResolveStoppedRefund } from './application/refund-payment.js';
 import { FreeCredit, PaymentSettings, RequestPayment } from './application/request-payment.js';
+import { StartCheckout } from './application/start-checkout.js';
 import { SyncPayment } from './application/sync-payment.js';
 
 export const paymentModule = defineService({
@@ -56,24 +58,23 @@ export const paymentModule = defineService({
     value(PaymentSettings, payment);
     value(PaymentHttpSettings, http ?? { cardEntry: 'direct', publicUrl: undefined, trustsHost: !stripe });
     wireGateway(wiring, settings);
-    use(CheckedGateway, PaymentGateway);
     provide(PaymentRepository, PostgresPaymentRepository, PostgresUnitOfWork);
     provide(CreditRepository, PostgresCreditRepository, PostgresUnitOfWork);
     provide(PaymentQueries, PostgresPaymentQueries, Database);
     provide(RefundIds, HashedRefundIds, IdGenerator);
-    use(PostgresBackOffice, PostgresUnitOfWork);
+    use(PostgresBackOffice, PostgresUnitOfWork, ProviderList);
     use(RequestPayment, PaymentRepository, CreditRepository, Clock, PaymentSettings);
     use(FreeCredit, CreditRepository, Clock);
-    use(PayByCard, PaymentRepository, CheckedGateway, Clock);
-    use(PayOnPage, PaymentRepository, CheckedGateway, IdGenerator, Clock);
+    use(PayByCard, PaymentRepository, ProviderRouter, Clock);
+    use(PayOnPage, PaymentRepository, ProviderRouter, ProviderList, IdGenerator, Clock);
     use(StartCheckout, PayOnPage, PaymentHttpSettings);
     use(ConfirmPayment, PaymentRepository, CreditRepository, PayOnPage, Clock);
-    use(ResolveAttempt, PaymentRepository, CheckedGateway, Clock);
-    use(RefundPayment, PaymentRepository, CheckedGateway, PostgresBackOffice, RefundIds, Clock, PostgresUnitOfWork);
-    use(RefundItems, PaymentRepository, CheckedGateway, IdGenerator, Clock);
+    use(ResolveAttempt, PaymentRepository, ProviderRouter, Clock);
+    use(RefundPayment, PaymentRepository, ProviderRouter, PostgresBackOffice, RefundIds, Clock, PostgresUnitOfWork);
+    use(RefundItems, PaymentRepository, ProviderRouter, IdGenerator, Clock);
     use(RecordSurplus, PaymentRepository, RefundIds, Clock);
-    use(CloseCase, PaymentRepository, Clock);
-    use(CarryOutRefunds, PaymentRepository, CheckedGateway, Clock);
+    use(CloseCase, PaymentRepository, ProviderRouter, Clock);
+    use(CarryOutRefunds, PaymentRepository, ProviderRouter, Clock);
     use(ResolveStoppedRefund, PaymentRepository, CarryOutRefunds, Clock);
     use(SyncPayment, PaymentRepository, ResolveAttempt, PayOnPage, CarryOutRefunds, PostgresUnitOfWork);
     use(GatewayPolls, PostgresUnitOfWork, Clock);
@@ -86,6 +87,6 @@ export const paymentModule = defineService({
     router: paymentRoutes(get),
     handlers: paymentSubscriptions(get),
     timers: paymentTimers(get),
-    slowTimers: ['payment.attempt-due', 'payment.checkout-due', 'payment.refund-due'],
+    slowTimers: ['payment.attempt-due', 'payment.checkout-due', 'payment.left-page-due', 'payment.refund-due'],
   }),
 });

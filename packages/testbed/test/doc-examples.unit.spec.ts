@@ -15,7 +15,7 @@ const scope = `
   import { fromPg } from '@ordermill/eventing/pg';
   import { Clock, IdGenerator } from '@ordermill/kernel';
   import { CancelOrder, FulfilOrder, ManageOrder, orderModule, PlaceOrder, ReadOrders } from '@ordermill/order-core';
-  import { PaymentGateway, paymentModule, RefundPayment, SyncPayment } from '@ordermill/payment-core';
+  import { PaymentGateway, paymentModule, PaymentProviders, RefundPayment, SyncPayment } from '@ordermill/payment-core';
   import type { GatewayCheckout, GatewayRefund, PageState, PaymentPages, RefundOutcome } from '@ordermill/payment-core';
   import { gatewaySuite } from '@ordermill/payment-core/testing';
   import { defineTypeOrmService, extendService, runService, startServices, TypeOrmUnitOfWork } from '@ordermill/service-kit';

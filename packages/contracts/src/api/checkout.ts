@@ -19,15 +19,34 @@ export const checkoutBody = z.strictObject({
       description:
         'Where the customer goes afterwards, paid or not; by default the order in the portal. Only the storefront may name an address outside `PUBLIC_URL`.',
     }),
+  provider: z.string('must be the name of a payment provider').max(100).optional().meta({
+    description:
+      'One of the offered payment providers. A page at another provider is closed first. By default, an open page is kept, and a new page uses the first provider.',
+  }),
 });
 
 export const checkoutResponse = z.object({ url: textLike('https://pay.example.com/checkout/a1'), expiresAt: timestamp });
 
+export const paymentProviderList = z.object({ data: z.array(z.object({ name: textLike('stripe'), label: textLike('Card') })) });
+
 export type CheckoutResponse = z.infer<typeof checkoutResponse>;
+export type PaymentProviderList = z.infer<typeof paymentProviderList>;
 
 const { openOrder, deliveredOrder, unknownOrder } = exampleIds;
 
 export const checkoutOperations = {
+  listPaymentProviders: defineOperation({
+    method: 'get',
+    path: '/api/payments/providers',
+    tag: 'Payments',
+    summary: 'List the payment providers that customers can choose',
+    description:
+      'The default comes first. Show each `label` to the customer, and send the chosen `name` as `provider` to `checkout`.',
+    access: 'user',
+    responses: { 200: { description: 'The offered providers.', body: paymentProviderList } },
+    examples: { offered: { summary: 'The offered providers', leadsTo: 200 } },
+  }),
+
   startCheckout: defineOperation({
     method: 'post',
     path: '/api/payments/{orderId}/checkout',

@@ -49,6 +49,10 @@ export const ledgerEntry = z.object({
     .nullable()
     .exactOptional()
     .meta({ description: 'The `reference` of the order. Null for erased orders, and for those placed before 0.4.0.' }),
+  provider: textLike('stripe')
+    .nullable()
+    .exactOptional()
+    .meta({ description: 'The payment provider at which the money moved. Null if it moved in another way.' }),
 });
 export const ledgerPage = pageOf(ledgerEntry);
 
@@ -181,20 +185,28 @@ export const paymentReportOperations = {
     method: 'post',
     path: '/api/payments/{orderId}/disputes/{disputeId}/close-case',
     tag: 'Payments',
-    summary: 'Close the case that a dispute has left',
+    summary: 'Close the case of a dispute',
     description:
-      'For the cases `paid_twice` and `won_after_loss`. Moves no money, and changes nothing at the payment gateway. Repeating it changes nothing.',
+      'For the cases `paid_twice` and `won_after_loss`. With `outcome`, it ends an open dispute that its payment provider no longer reports. Moves no money, and changes nothing at the payment gateway. Repeating it changes nothing.',
     access: 'admin',
     params: z.object({
       orderId: orderIdParam,
       disputeId: z.string().trim().max(255).meta({ description: 'The id of the dispute, which is also the id of its case.' }),
     }),
+    body: z.strictObject({
+      outcome: z
+        .enum(['won', 'lost'], 'must be won or lost')
+        .optional()
+        .meta({ description: 'How the open dispute has ended. It is booked as if the provider had reported it.' }),
+    }),
+    bodyOptional: true,
     responses: { 200: { description: 'The payment.', body: paymentResponse } },
-    problems: ['payment_not_found', 'dispute_not_found', 'payment_disputed'],
+    problems: ['payment_not_found', 'dispute_not_found', 'payment_disputed', 'dispute_ended', 'gateway_unavailable'],
     examples: {
       unknown: {
         summary: 'An unknown dispute',
         params: { orderId: exampleIds.openOrder, disputeId: 'du_0' },
+        body: {},
         leadsTo: 'dispute_not_found',
       },
     },

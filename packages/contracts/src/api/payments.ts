@@ -19,6 +19,11 @@ export const paymentAttempt = z.object({
 /** The `failureReason` of a refund of money that was received outside the payment gateway. An admin returns it, and records it as paid. */
 export const manualRefund = 'manual_refund';
 
+const provider = textLike('stripe')
+  .nullable()
+  .exactOptional()
+  .meta({ description: 'The payment provider that took the money. Null if none did, as for a bank transfer.' });
+
 export const refund = z.object({
   id: textLike('01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e'),
   amount: decimal,
@@ -51,6 +56,7 @@ export const refund = z.object({
     .nullable()
     .exactOptional()
     .meta({ description: 'The charge that is returned, if it never paid the order: a second payment, or a wrong amount.' }),
+  provider,
   createdAt: timestamp,
 });
 
@@ -69,6 +75,7 @@ export const dispute = z.object({
     .nullable()
     .exactOptional()
     .meta({ description: 'The part of `amount` that the merchant got back, if a lost dispute was partly won.' }),
+  provider,
   createdAt: timestamp,
 });
 
@@ -93,6 +100,7 @@ export const paymentResponse = z.object({
     .nullable()
     .exactOptional()
     .meta({ description: 'Only for admins: the id of the payment at the payment gateway.' }),
+  provider,
   createdAt: timestamp,
   updatedAt: timestamp,
 });
@@ -273,7 +281,7 @@ export const paymentOperations = {
     tag: 'Payments',
     summary: 'Record money received elsewhere',
     description:
-      'For manual orders that were paid, for example, by bank transfer or in cash, and for orders on credit whose invoice was paid. Repeating the reference changes nothing. You return such money yourself: your own refund counts at once, and a cancellation or a return opens a refund that you record as paid. Money for a cancelled order needs `late`. Record any other money that is not due as a surplus.',
+      'For manual orders that were paid, for example, by bank transfer or in cash, and for orders on credit whose invoice was paid. Repeating the reference changes nothing, but with another amount it is refused. You return such money yourself: your own refund counts at once, and a cancellation or a return opens a refund that you record as paid. Money for a cancelled order needs `late`. Record any other money that is not due as a surplus.',
     access: 'admin',
     params,
     body: confirmBody,

@@ -96,6 +96,7 @@ export const problems = {
   payment_in_progress: { status: 409, means: 'Another attempt to pay the order is in progress.' },
   payment_not_captured: { status: 409, means: 'The payment was not captured, so there is nothing to refund.' },
   payment_disputed: { status: 409, means: 'The payment has an open dispute.' },
+  dispute_ended: { status: 409, means: 'The dispute has ended with another outcome.' },
   reference_used: { status: 409, means: 'The order has other money with this reference.' },
   refund_owed: { status: 409, means: 'The refund belongs to a cancellation, a full refund or a surplus payment.' },
   refund_manual: { status: 409, means: 'The payment gateway never had this money. Return it yourself, and record it as paid.' },

@@ -25,6 +25,10 @@ const email = textLike('ada@example.org')
   .exactOptional()
   .meta({ description: 'The email address of the customer, for the payment gateway.' });
 
+const provider = textLike('stripe')
+  .exactOptional()
+  .meta({ description: 'The payment provider that took the money. Only in shops that have a list of providers.' });
+
 const refundId = textLike('01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e');
 const number = z
   .int()
@@ -34,6 +38,7 @@ const number = z
 const dispute = payment.extend({
   disputeId: textLike('du_1MtJUT2eZvKYlo2C'),
   surplus,
+  provider,
   returned: decimal
     .exactOptional()
     .meta({ description: 'The part of `amount` that the merchant got back, if a lost dispute was partly won.' }),
@@ -59,6 +64,7 @@ export const paymentEvents = {
       attemptId: z.string().nullable().default(null),
       reference: z.string().nullable().default(null),
       waived,
+      provider,
     }),
     {
       description: 'The money was received, or a payment policy approved the order.',
@@ -74,7 +80,7 @@ export const paymentEvents = {
   /** For each `refundId`, the `payment.refunded` or `payment.refund-failed` with the highest `sequence` counts. */
   'payment.refunded': defineEvent(
     'payment.refunded',
-    payment.extend({ refundId, reason: textLike('order_cancelled'), surplus, number }),
+    payment.extend({ refundId, reason: textLike('order_cancelled'), surplus, number, provider }),
     {
       description: 'Money was returned to the customer: all of it or a part.',
       consumers: ['order', 'payment'],
@@ -92,6 +98,7 @@ export const paymentEvents = {
       reason: textLike('order_cancelled').exactOptional(),
       surplus,
       number,
+      provider,
       discarded: z.boolean().exactOptional().meta({
         description: 'True if an admin has discarded the stopped refund for a cancellation or return, so it will not be paid.',
       }),

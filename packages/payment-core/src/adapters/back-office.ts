@@ -2,6 +2,7 @@ import type { LedgerEntry, LedgerQuery, Page, PaymentCaseList, PaymentTotal, Pay
 import type { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import type { Table } from '@ordermill/service-kit';
 import { type RefundNote, RefundNotes } from '../application/ports.js';
+import type { ProviderNames } from '../application/providers.js';
 import { ledgerTable, readLedger } from './books/ledger.js';
 import { readTotals } from './books/totals.js';
 import { gatewayIdSql, readOpenCases } from './operations.js';
@@ -19,7 +20,10 @@ export interface AdminDetails {
  * refund's event.
  */
 export class PostgresBackOffice extends RefundNotes {
-  constructor(private readonly unitOfWork: PostgresUnitOfWork) {
+  constructor(
+    private readonly unitOfWork: PostgresUnitOfWork,
+    private readonly providers: ProviderNames,
+  ) {
     super();
   }
 
@@ -53,11 +57,11 @@ export class PostgresBackOffice extends RefundNotes {
   }
 
   ledger(query: LedgerQuery): Promise<Page<LedgerEntry>> {
-    return readLedger(this.unitOfWork.database, query);
+    return readLedger(this.unitOfWork.database, this.providers, query);
   }
 
   ledgerTable(period: PaymentTotalsQuery): Table<LedgerEntry> {
-    return ledgerTable(this.unitOfWork.database, period);
+    return ledgerTable(this.unitOfWork.database, this.providers, period);
   }
 
   async cases(limit: number): Promise<PaymentCaseList> {

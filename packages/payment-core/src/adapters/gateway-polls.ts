@@ -4,7 +4,7 @@ import { payableForMs } from '../domain/checkout.js';
 import { failures, hasChargeback, type PaymentState, type StoredPayment } from '../domain/payment.js';
 
 /** When to ask the gateway again; undefined if nothing is in progress. */
-type NextRead = (payment: StoredPayment, now: Date) => Date | undefined;
+export type NextRead = (payment: StoredPayment, now: Date) => Date | undefined;
 
 /** Most changes come soon after the start, so a pause is a quarter of the age of what is read, within these limits. Gateways ration reads. */
 const pauseMs = {
@@ -24,12 +24,17 @@ export const nextPageRead: NextRead = (payment, now) => {
   return new Date(now.getTime() + pause);
 };
 
+export const nextLeftPageRead: NextRead = ({ leftPages = [] }, now) => {
+  const newest = leftPages.at(-1);
+  return newest && new Date(now.getTime() + pauseFor('page', newest.startedAt, now));
+};
+
+/** A refund that has stopped for one of these reasons may still be paid. */
+const openFailures: ReadonlySet<unknown> = new Set([failures.unknown, failures.notReported, failures.providerGone]);
+
 export const nextReportRead: NextRead = (payment, now) => {
   const disputes = (payment.disputes ?? []).filter(({ status }) => status === 'open');
-  const refunds = payment.refunds.filter(
-    ({ status, failureReason }) =>
-      status === 'pending' || failureReason === failures.unknown || failureReason === failures.notReported,
-  );
+  const refunds = payment.refunds.filter(({ status, failureReason }) => status === 'pending' || openFailures.has(failureReason));
   const pauses = [
     ...disputes.map(({ createdAt }) => pauseFor('dispute', createdAt, now)),
     // During a chargeback, refunds wait for its end.
@@ -37,6 +42,8 @@ export const nextReportRead: NextRead = (payment, now) => {
   ];
   return pauses.length > 0 ? new Date(now.getTime() + Math.min(...pauses)) : undefined;
 };
+
+export const pollKey = (type: string, orderId: string): string => `${type}-${orderId}`;
 
 /** Repeats the timers that read the gateway's state, because webhooks can be lost. A reading without news adds no event to the log. */
 export class GatewayPolls {
@@ -50,7 +57,7 @@ export class GatewayPolls {
     const due = payment && nextRead(payment, this.clock.now());
     if (!due) return;
     // Two keys take turns: this transaction deletes the fired timer, and the timers of a payment must not multiply.
-    const first = `${type}-${subject}`;
+    const first = pollKey(type, subject);
     const key = data.key === first ? `${first}-again` : first;
     await this.unitOfWork.run(async (transaction) => {
       const stream = await this.unitOfWork.stream(transaction, `payment-${subject}`);

@@ -11,7 +11,11 @@ import {
 import { Stripe } from 'stripe';
 import type { z } from 'zod';
 import { PaymentGateway } from '../application/ports.js';
+import { PaymentProviders } from '../application/providers.js';
+import { findCardEntryProblem, findMissingMethod, MissingGateway } from './gateway-checks.js';
 import { PaymentHttpSettings } from './http.js';
+import { ProviderList, ProviderSettings } from './provider-list.js';
+import { ProviderRouter } from './provider-router.js';
 import type { paymentSettings } from './settings.js';
 import { SimulatedGateway, SimulatedGatewaySettings } from './simulated/gateway.js';
 import { simulatedPageRoutes } from './simulated/page-routes.js';
@@ -33,9 +37,14 @@ abstract class GatewayChoice {
 
 /** Binds the gateway that the settings choose. Like a team's own provider, each has a class, and may have routes and background work. */
 export const wireGateway = (
-  { provide, value }: Wiring,
-  { gateway, simulation, stripe }: z.output<typeof paymentSettings>,
+  { use, provide, value }: Wiring,
+  { gateway, providers, simulation, stripe }: z.output<typeof paymentSettings>,
 ): void => {
+  const main = stripe ? 'stripe' : (gateway ?? 'simulated');
+  value(ProviderSettings, { main, offered: providers?.offered, timeoutMs: providers?.timeoutMs });
+  value(PaymentProviders, { list: [] });
+  use(ProviderList, PaymentGateway, PaymentProviders, ProviderSettings);
+  use(ProviderRouter, ProviderList);
   if (stripe) {
     value(Stripe, stripeClient(stripe));
     value(StripeWebhookSettings, { secret: stripe.webhookSecret });
@@ -59,7 +68,7 @@ export const gatewayAdapters = (get: Resolve): GatewayAdapters => {
   const isIntercepted =
     choice.setting !== 'custom' && !(gateway instanceof choice.type) && !get(ReplacedBindings).has(PaymentGateway);
   if (isIntercepted) return choice.setting === 'stripe' ? { openRouter: stripeWebhook(get) } : {};
-  const problem = findProblem(gateway, choice, get(PaymentHttpSettings));
+  const problem = findProblem(get);
   if (problem !== undefined) throw new ConfigurationError([problem]);
   return choice.adapters(get);
 };
@@ -81,40 +90,20 @@ const simulatedAdapters = (get: Resolve): GatewayAdapters => ({ openRouter: simu
 
 const customAdapters = (get: Resolve): GatewayAdapters => ({ background: forgetKeyRefusals(get(Database)) });
 
-/** Stands in until an extension binds its gateway. */
-class MissingGateway extends PaymentGateway {
-  override refund(): never {
-    throw new TypeError('No PaymentGateway is bound');
-  }
-}
-
-const findProblem = (
-  gateway: PaymentGateway,
-  { setting, type }: GatewayChoice,
-  { cardEntry }: PaymentHttpSettings,
-): string | undefined => {
+const findProblem = (get: Resolve): string | undefined => {
+  const { setting, type } = get(GatewayChoice);
+  const gateway = get(PaymentGateway);
+  const { cardEntry } = get(PaymentHttpSettings);
+  const { main, offered } = get(ProviderSettings);
+  const providers = get(ProviderList);
   const isReplaced = !(gateway instanceof type);
-  if (setting === 'custom' && !isReplaced)
+  if (setting === 'custom' && !isReplaced && !providers.hasFurtherProviders)
     return 'PAYMENT_GATEWAY is custom, but no PaymentGateway is bound. Bind yours in the wire() of extendService(paymentModule, …), and run the module that it returns.';
+  const offersMain = offered?.includes(main) ?? providers.isBound(main);
+  if (cardEntry === 'direct' && !offersMain)
+    return `CARD_ENTRY must be hosted, because card numbers go to the main provider, ${main}, which customers are not offered.`;
   if (!isReplaced) return undefined;
   if (setting === 'stripe')
-    return 'PAYMENT_GATEWAY is stripe, but your own PaymentGateway is bound. Set PAYMENT_GATEWAY=custom, or remove the binding.';
-  return findMissingMethod(gateway, cardEntry);
-};
-
-const findMissingMethod = (gateway: PaymentGateway, cardEntry: PaymentHttpSettings['cardEntry']): string | undefined => {
-  const missing = (['charge', 'resolve', 'refund', 'supportsAmount'] as const).filter(
-    (name) => typeof gateway[name] !== 'function',
-  );
-  if (missing.length > 0)
-    return `Your PaymentGateway lacks ${missing.join(', ')}. Write it as a class that extends PaymentGateway and implements refund().`;
-  const chargesCards = gateway.charge !== PaymentGateway.prototype.charge;
-  if (chargesCards && gateway.resolve === PaymentGateway.prototype.resolve)
-    return 'Your PaymentGateway implements charge() but not resolve(). Implement resolve(), or a charge whose answer is lost would count as declined.';
-  if (!chargesCards && !gateway.pages)
-    return 'Your PaymentGateway cannot take payments. Implement pages, or charge() and resolve().';
-  if (cardEntry === 'direct' && !chargesCards)
-    return 'CARD_ENTRY must be hosted, because your PaymentGateway has payment pages but does not implement charge().';
-  if (cardEntry === 'hosted' && !gateway.pages) return 'CARD_ENTRY must be direct, because your PaymentGateway has no pages.';
-  return undefined;
+    return 'PAYMENT_GATEWAY is stripe, but your own PaymentGateway is bound. Set PAYMENT_GATEWAY=custom, or list your gateway in PaymentProviders to have both.';
+  return findMissingMethod('Your PaymentGateway', gateway) ?? findCardEntryProblem(gateway, cardEntry);
 };

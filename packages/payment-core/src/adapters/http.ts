@@ -1,6 +1,5 @@
 import {
   checkoutOperations,
-  type Dispute,
   paymentOperations,
   paymentReportOperations,
   type PaymentResponse,
@@ -9,7 +8,7 @@ import {
   stoppedRefundOperations,
   surplusOperations,
 } from '@ordermill/contracts';
-import { DomainError, formatMoney, invalidField } from '@ordermill/kernel';
+import { DomainError, invalidField } from '@ordermill/kernel';
 import { hasRole, mount, idempotentId, requireAnyRole, type Resolve, sendTable } from '@ordermill/service-kit';
 import { CloseCase } from '../application/close-case.js';
 import { ConfirmPayment, PayByCard } from '../application/pay-by-card.js';
@@ -18,8 +17,10 @@ import { ReadPayments } from '../application/read-payments.js';
 import { RecordSurplus } from '../application/record-surplus.js';
 import { type ChangedRefund, RefundPayment, ResolveStoppedRefund } from '../application/refund-payment.js';
 import { Card } from '../domain/card.js';
-import { hasChargeback, type Payment } from '../domain/payment.js';
-import { type AdminDetails, PostgresBackOffice } from './back-office.js';
+import type { Payment } from '../domain/payment.js';
+import { PostgresBackOffice } from './back-office.js';
+import { ProviderList } from './provider-list.js';
+import { PaymentResponses } from './responses.js';
 
 export abstract class PaymentHttpSettings {
   abstract readonly cardEntry: ShopSettings['cardEntry'];
@@ -48,10 +49,12 @@ export const paymentRoutes = (get: Resolve) => {
   const recordSurplus = get(RecordSurplus);
   const closeCase = get(CloseCase);
   const backOffice = get(PostgresBackOffice);
+  const providers = get(ProviderList);
+  const responses = new PaymentResponses(providers);
   const paymentForAdmin = async (payment: Payment): Promise<PaymentResponse> =>
-    toResponse(payment, (await backOffice.detailsOf([payment.orderId])).get(payment.orderId));
+    responses.payment(payment, (await backOffice.detailsOf([payment.orderId])).get(payment.orderId));
   const refundForAdmin = async ({ payment, refund }: ChangedRefund): Promise<Refund> =>
-    toRefund(refund, payment, (await backOffice.detailsOf([payment.orderId])).get(payment.orderId));
+    responses.refund(refund, payment, (await backOffice.detailsOf([payment.orderId])).get(payment.orderId));
   return mount(operations, {
     getPaymentTotals: async ({ query }) => ({ data: await backOffice.totals(query) }),
 
@@ -61,20 +64,23 @@ export const paymentRoutes = (get: Resolve) => {
 
     listPaymentCases: ({ query }) => backOffice.cases(query.limit),
 
-    closePaymentCase: async ({ params, user }) => paymentForAdmin(await closeCase.execute({ ...params, admin: user.userId })),
+    closePaymentCase: async ({ params, body, user }) =>
+      paymentForAdmin(await closeCase.execute({ ...params, ...body, admin: user.userId })),
 
     listPayments: async ({ query, user, ctx }) => {
       const { userId = user.userId, ...filter } = query;
       if (userId !== user.userId) requireAnyRole(ctx, 'storefront', 'admin');
       const { data, nextCursor } = await readPayments.list(userId, filter);
       const details = hasRole(ctx, 'admin') ? await backOffice.detailsOf(data.map(({ orderId }) => orderId)) : undefined;
-      return { data: data.map((payment) => toResponse(payment, details?.get(payment.orderId))), nextCursor };
+      return { data: data.map((payment) => responses.payment(payment, details?.get(payment.orderId))), nextCursor };
     },
 
     getPayment: async ({ params: { orderId }, user: { userId }, ctx }) => {
       const payment = await readPayments.find({ orderId, userId, readsAll: hasRole(ctx, 'storefront', 'admin') });
-      return hasRole(ctx, 'admin') ? paymentForAdmin(payment) : toResponse(payment);
+      return hasRole(ctx, 'admin') ? paymentForAdmin(payment) : responses.payment(payment);
     },
+
+    listPaymentProviders: () => Promise.resolve({ data: providers.offered }),
 
     startCheckout: async ({ params: { orderId }, body, user: { userId }, ctx }) => {
       const { publicUrl, trustsHost } = settings;
@@ -85,7 +91,7 @@ export const paymentRoutes = (get: Resolve) => {
       const { returnUrl = `${origin}/orders/${orderId}` } = body;
       if (!isStorefront && new URL(returnUrl).origin !== origin)
         throw new DomainError('forbidden', 'forbidden', `Only the storefront may name a returnUrl outside ${origin}.`);
-      const { url, expiresAt } = await payOnPage.start({ orderId, userId, isStorefront, returnUrl });
+      const { url, expiresAt } = await payOnPage.start({ orderId, userId, isStorefront, returnUrl, provider: body.provider });
       // The simulated gateway names only a path.
       return { url: new URL(url, origin).href, expiresAt };
     },
@@ -96,7 +102,7 @@ export const paymentRoutes = (get: Resolve) => {
         throw new DomainError('forbidden', 'card_entry_hosted', message);
       }
       const card = new Card(body.creditCardDetails);
-      return toResponse(await payByCard.execute({ orderId, userId, card, attemptId: idempotentId(ctx) }));
+      return responses.payment(await payByCard.execute({ orderId, userId, card, attemptId: idempotentId(ctx) }));
     },
 
     confirmPayment: async ({ params: { orderId }, body: { reference, amount, late }, user }) =>
@@ -105,7 +111,7 @@ export const paymentRoutes = (get: Resolve) => {
     refundPayment: async ({ params: { orderId }, body: { amount, note }, user: { userId } }) => {
       const { payment, refund } = await refundPayment.execute({ orderId, amount, note, requestedBy: userId });
       const notes = note ? [{ refundId: refund.id, note, notedBy: userId }] : [];
-      return toRefund(refund, payment, { notes, requestedBy: { [refund.id]: userId } });
+      return responses.refund(refund, payment, { notes, requestedBy: { [refund.id]: userId } });
     },
 
     recordSurplus: async ({ params, body, user }) =>
@@ -121,41 +127,4 @@ export const paymentRoutes = (get: Resolve) => {
     confirmRefund: async ({ params, body, user }) =>
       refundForAdmin(await resolveStoppedRefund.confirm({ ...params, ...body, admin: user.userId })),
   });
-};
-
-const toRefund = (
-  { failureReason = null, pendingReason = null, surplus = null, ...refund }: Refund,
-  payment: Payment,
-  forAdmin?: Pick<AdminDetails, 'notes' | 'requestedBy'>,
-): Refund => {
-  const waitsForDispute = refund.status === 'pending' && hasChargeback(payment);
-  const forEveryone = { ...refund, failureReason, surplus, waitsForDispute };
-  if (!forAdmin) return forEveryone;
-  const { note = null, notedBy = null } = forAdmin.notes.find(({ refundId }) => refundId === refund.id) ?? {};
-  return { ...forEveryone, pendingReason, requestedBy: forAdmin.requestedBy[refund.id] ?? null, note, notedBy };
-};
-
-const toDispute = (dispute: Dispute): Dispute => {
-  const { id, amount, status, reason, refundable = false, dueBy = null, answered = false, returned = null, createdAt } = dispute;
-  return { id, amount, status, reason, refundable, dueBy, answered: answered && status === 'open', returned, createdAt };
-};
-
-/** Copies only these properties, because a stored payment has more. */
-const toResponse = (payment: Payment, forAdmin?: AdminDetails): PaymentResponse => {
-  const { orderId, amount, currency, status, reason, policy, attempts, refunds, createdAt, updatedAt } = payment;
-  return {
-    orderId,
-    amount,
-    currency,
-    status,
-    reason,
-    policy,
-    attempts: [...attempts],
-    refunds: refunds.map((refund) => toRefund(refund, payment, forAdmin)),
-    disputes: (payment.disputes ?? []).map(toDispute),
-    waived: payment.waived ?? formatMoney({ minor: 0, currency }),
-    ...(forAdmin && { gatewayId: forAdmin.gatewayId }),
-    createdAt,
-    updatedAt,
-  };
 };

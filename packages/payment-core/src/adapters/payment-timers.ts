@@ -1,8 +1,12 @@
 import type { TimerChange } from '@ordermill/eventing/event-sourcing';
-import type { PaymentEvent, PaymentState } from '../domain/payment.js';
-import { nextPageRead } from './gateway-polls.js';
+import { isForeign, type PaymentEvent, type PaymentState } from '../domain/payment.js';
+import { refundsToSend } from '../domain/refunds.js';
+import { nextLeftPageRead, nextPageRead, type NextRead, nextReportRead, pollKey } from './gateway-polls.js';
 
 const openAttemptMs = 15_000;
+
+/** A payment with more events than this probably has a gateway whose report differs each time. */
+const maxEventsForPromptReads = 100;
 
 /** Timers expire unpaid payments, resolve attempts without an outcome, follow payment pages, and send refunds. */
 export const timersAfter = (event: PaymentEvent, orderId: string, payment: PaymentState): readonly TimerChange[] => {
@@ -11,6 +15,16 @@ export const timersAfter = (event: PaymentEvent, orderId: string, payment: Payme
   const refundDue = (key: string, due: Date): TimerChange => ({ set: { key, type: 'payment.refund-due', subject, due } });
   // The key contains the time, because this transaction may delete the timer that fires now.
   const readNow = (): TimerChange => refundDue(`refund-${orderId}-${event.time}`, new Date(event.time));
+  const poll = (type: string, nextRead: NextRead): readonly TimerChange[] => {
+    const due = payment && nextRead(payment, new Date(event.time));
+    return due ? [{ set: { key: pollKey(type, orderId), type, subject, due } }] : [];
+  };
+  // If every change in a report caused the next read at once, a report that keeps changing would be read without a pause.
+  const afterChange = (): readonly TimerChange[] => {
+    const hasRefundToSend = payment !== undefined && refundsToSend(payment).length > 0;
+    const isRestless = event.actor === 'payment' && (payment?.version ?? 0) > maxEventsForPromptReads;
+    return hasRefundToSend && !isRestless ? [readNow()] : poll('payment.refund-due', nextReportRead);
+  };
   const expiryDue = (due: string): TimerChange => ({
     set: { key: expiry, type: 'payment.expiry-due', subject, due: new Date(due) },
   });
@@ -34,7 +48,7 @@ export const timersAfter = (event: PaymentEvent, orderId: string, payment: Payme
     case 'payment.checkout-requested':
       return checkoutDue(`checkout-${event.data.checkoutId}`);
     case 'payment.checkout-closed':
-      return expiryAgain();
+      return [...expiryAgain(), ...(event.data.reason === 'left' ? poll('payment.left-page-due', nextLeftPageRead) : [])];
     case 'payment.confirmed': {
       const { attemptId } = event.data;
       return [
@@ -45,14 +59,15 @@ export const timersAfter = (event: PaymentEvent, orderId: string, payment: Payme
     case 'payment.voided':
       return [{ cancel: expiry }, ...checkoutDue(`close-${orderId}`)];
     case 'payment.refund-requested':
+      if (isForeign(event.data)) return poll('payment.refund-due', nextReportRead);
       return event.data.manual ? [] : [refundDue(`refund-${event.data.refundId}`, new Date(event.time))];
     case 'payment.refund-pending':
       // A refund that the gateway holds needs no further request, and is polled already.
-      return event.data.pendingReason === undefined ? [readNow()] : [];
+      return event.data.pendingReason === undefined ? afterChange() : [];
     case 'payment.refund-resized':
     case 'payment.disputed':
     case 'payment.dispute-closed':
-      return [readNow()];
+      return afterChange();
     case 'payment.case-closed':
     case 'payment.checkout-opened':
     case 'payment.declined':

@@ -15,7 +15,7 @@ import { z } from 'zod';
 import { type CreditRepository, PaymentQueries, type PaymentRepository } from '../application/ports.js';
 import { type Credit, type CreditEvent, evolveCredit } from '../domain/credit.js';
 import { evolve } from '../domain/evolve.js';
-import type { Payment, PaymentEvent, PaymentState } from '../domain/payment.js';
+import { onlyProvider, type Payment, type PaymentEvent, type PaymentState } from '../domain/payment.js';
 import { timersAfter } from './payment-timers.js';
 
 type PaymentRow = ViewRow<Payment>;
@@ -82,7 +82,7 @@ export class PostgresPaymentQueries extends PaymentQueries {
 
   override async find(orderId: string): Promise<Payment | undefined> {
     const row = await this.database.findRow(paymentView, { orderId });
-    return row ? { ...row, ...viewTimes(row) } : undefined;
+    return row ? parseRow(row) : undefined;
   }
 
   override async list(userId: string, { status, ...query }: PaymentListQuery): Promise<Page<Payment>> {
@@ -91,20 +91,40 @@ export class PostgresPaymentQueries extends PaymentQueries {
       ['status =', status],
     ] as const;
     const { rows, nextCursor } = await readPage(this.database, paymentView, 'orderId', where, query);
-    return { data: rows.map((row) => ({ ...row, ...viewTimes(row) })), nextCursor };
+    return { data: rows.map(parseRow), nextCursor };
   }
 }
+
+/** The view has no column for the provider, because the attempt that paid the order names it. */
+const parseRow = (row: PaymentRow): Payment => ({
+  ...row,
+  ...viewTimes(row),
+  ...onlyProvider(row.attempts.find(({ provider }) => provider !== undefined) ?? {}),
+});
 
 const debt = z.object({ orderId: z.string(), amount: z.string(), currency: z.string() });
 const credit = debt.extend({ carriedOver: z.array(debt.extend({ refundIds: z.array(z.string()) })).exactOptional() });
 
 const label = z.object({ orderNumber: z.string(), email: z.string().exactOptional() }).exactOptional();
 
+const provider = z.string().exactOptional();
+
 /** Events that stay in the log of this service. */
 export const internalEvents = defineInternalEvents('/payment', {
-  'payment.attempted': z.object({ attemptId: z.string(), card: z.object({ brand: z.string(), lastFour: z.string() }), label }),
+  'payment.attempted': z.object({
+    attemptId: z.string(),
+    card: z.object({ brand: z.string(), lastFour: z.string() }),
+    label,
+    provider,
+  }),
   'payment.attempt-failed': z.object({ attemptId: z.string(), code: z.string() }),
-  'payment.checkout-requested': z.object({ checkoutId: z.string(), returnUrl: z.string(), expiresAt: z.string(), label }),
+  'payment.checkout-requested': z.object({
+    checkoutId: z.string(),
+    returnUrl: z.string(),
+    expiresAt: z.string(),
+    label,
+    provider,
+  }),
   'payment.checkout-opened': z.object({ pageId: z.string(), url: z.string() }),
   'payment.checkout-closed': z.object({ checkoutId: z.string(), reason: z.string() }),
   'payment.surplus-received': z.object({
@@ -113,6 +133,7 @@ export const internalEvents = defineInternalEvents('/payment', {
     amount: z.string(),
     currency: z.string(),
     manual: z.literal(true).exactOptional(),
+    provider,
   }),
   'payment.surplus-withdrawn': z.object({
     refundId: z.string(),
@@ -127,6 +148,7 @@ export const internalEvents = defineInternalEvents('/payment', {
     surplus: z.object({ reference: z.string(), currency: z.string() }).exactOptional(),
     manual: z.literal(true).exactOptional(),
     number: z.int().exactOptional(),
+    provider,
   }),
   'payment.refund-pending': z.object({
     refundId: z.string(),

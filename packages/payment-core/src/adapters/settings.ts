@@ -3,7 +3,9 @@ import { currencyDecimals } from '@ordermill/kernel';
 import { millisecondsSetting, shopSettings } from '@ordermill/service-kit';
 import { z } from 'zod';
 import { policies } from '../domain/policy.js';
+import { defaultTimeoutMs } from './checked-gateway.js';
 import type { PaymentHttpSettings } from './http.js';
+import type { ProviderSettings } from './provider-list.js';
 
 const developmentPolicies = ['description', 'parity', 'random', 'always'] as const;
 const productionPolicies = ['card', 'credit-limit'] as const;
@@ -36,6 +38,18 @@ export const paymentSettings = z
       .refine((code) => currencyDecimals.has(code), 'must be an active ISO 4217 code')
       .default('EUR'),
     PAYMENT_GATEWAY: z.enum(gateways, `must be one of ${gateways.join(', ')}`).default('simulated'),
+    PAYMENT_PROVIDERS: z
+      .string()
+      .transform((names) => names.split(',').map((name) => name.trim()))
+      .refine(
+        (names) => !names.includes('') && new Set(names).size === names.length,
+        'must name each provider once, with commas between the names, such as paywell,stripe',
+      )
+      .optional(),
+    PAYMENT_GATEWAY_TIMEOUT_MS: millisecondsSetting(defaultTimeoutMs).refine(
+      (ms) => ms >= 1 && ms <= 600_000,
+      'must be from 1 to 600000',
+    ),
     GATEWAY_DELAY_MS: millisecondsSetting(0),
     GATEWAY_FAILURE_RATE: z
       .string()
@@ -76,7 +90,12 @@ export const paymentSettings = z
   .transform(({ NODE_ENV, PAYMENT_POLICY = NODE_ENV === 'production' ? 'card' : 'description', ...env }) => {
     const credit = { amount: env.CREDIT_LIMIT, currency: env.CREDIT_CURRENCY };
     // Programs that pass their own settings to `wire` may leave these out.
-    const optional: { readonly http?: PaymentHttpSettings; readonly gateway?: (typeof gateways)[number] | undefined } = {
+    const optional: {
+      readonly http?: PaymentHttpSettings;
+      readonly gateway?: (typeof gateways)[number] | undefined;
+      readonly providers?: Omit<ProviderSettings, 'main'>;
+    } = {
+      providers: { offered: env.PAYMENT_PROVIDERS, timeoutMs: env.PAYMENT_GATEWAY_TIMEOUT_MS },
       gateway: env.PAYMENT_GATEWAY,
       http: { cardEntry: env.CARD_ENTRY, publicUrl: env.PUBLIC_URL, trustsHost: NODE_ENV !== 'production' },
     };

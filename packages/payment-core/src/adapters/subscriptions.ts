@@ -7,7 +7,7 @@ import { PayOnPage } from '../application/pay-on-page.js';
 import { RefundItems } from '../application/refund-items.js';
 import { FreeCredit, RequestPayment } from '../application/request-payment.js';
 import { PostgresBackOffice } from './back-office.js';
-import { GatewayPolls, nextPageRead, nextReportRead } from './gateway-polls.js';
+import { GatewayPolls, nextLeftPageRead, nextPageRead, nextReportRead } from './gateway-polls.js';
 import { attemptOf } from './payment-timers.js';
 
 export const paymentSubscriptions = (get: Resolve): Subscriptions<'payment'> => {
@@ -47,6 +47,8 @@ export const paymentTimers = (get: Resolve): Handlers => {
     'payment.refund-due': async (timer: FiredTimer) =>
       polls.repeat(timer, await carryOutRefunds.execute({ orderId: timer.subject }), nextReportRead),
     'payment.checkout-due': async (timer: FiredTimer) => polls.repeat(timer, await payOnPage.follow(timer.subject), nextPageRead),
+    'payment.left-page-due': async (timer: FiredTimer) =>
+      polls.repeat(timer, await payOnPage.followLeft(timer.subject), nextLeftPageRead),
     'payment.expiry-due': ({ subject }) => endPayment.expire(subject),
   };
 };

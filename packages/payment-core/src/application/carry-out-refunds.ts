@@ -1,9 +1,14 @@
 import type { Clock } from '@ordermill/kernel';
 import { decide } from '../domain/decide.js';
-import { hasChargeback, type PaymentState, requestIdOf } from '../domain/payment.js';
-import { notePendingReason } from '../domain/refunds.js';
-import type { GatewayRefund, PaymentGateway, PaymentRepository } from './ports.js';
-import { recordReports } from './record-reports.js';
+import { type AtProvider, chargeOf, failures, isSameCharge, type PaymentState, requestIdOf } from '../domain/payment.js';
+import { notePendingReason, refundsToSend } from '../domain/refunds.js';
+import type { GatewayReport } from '../domain/report.js';
+import type { GatewayRefund, PaymentRepository } from './ports.js';
+import type { RoutedGateway } from './providers.js';
+import { type RecordedReports, recordReports } from './record-reports.js';
+
+/** How long a refund may be missing from the reports of a provider that calls it pending. A list can lag behind. */
+const maxUnlistedMs = 86_400_000;
 
 /**
  * Keeps the refunds and disputes of a payment in step with the gateway. Run each method in one unit of work. It then starts again if the payment
@@ -12,39 +17,55 @@ import { recordReports } from './record-reports.js';
 export class CarryOutRefunds {
   constructor(
     private readonly payments: PaymentRepository,
-    private readonly gateway: PaymentGateway,
+    private readonly gateway: RoutedGateway,
     private readonly clock: Clock,
   ) {}
 
   /** Reads the gateway's state, then sends the refunds that are still due. Safe to repeat, because each has an idempotency key. */
   async execute({ orderId }: { readonly orderId: string }): Promise<PaymentState> {
     const stored = dueRefunds(await this.payments.read(orderId));
-    let payment = await this.reconcile(orderId);
-    for (const { refundId, request } of stored) {
-      const { refusals } = request;
-      // A refund that has just changed is not committed yet. Its change sets a timer, which sends it.
-      if (!dueRefunds(payment).some((due) => isSameRequest(due.request, request))) continue;
-      const outcome = await this.gateway.refund(request);
-      const at = this.clock.now().toISOString();
-      if (outcome.status === 'succeeded')
-        payment = await this.payments.change(orderId, (state) => decide({ type: 'refund-succeeded', refundId, at }, state));
-      if (outcome.status === 'pending') {
-        const metadata = { time: at, actor: 'payment' };
-        payment = await this.payments.change(orderId, (state) =>
-          state ? notePendingReason(state, refundId, outcome.pendingReason, metadata) : [],
-        );
-      }
-      if (outcome.status === 'failed') {
-        const { code } = outcome;
-        await this.payments.change(orderId, (state) => decide({ type: 'refund-failed', refundId, refusals, code, at }, state));
-        // The cause may be a refund or dispute that came after the first reading.
-        payment = await this.reconcile(orderId);
-      }
-    }
-    return payment;
+    let known = await this.read(orderId);
+    // A refund that has just changed is not committed yet. Its change sets a timer, which sends it.
+    for (const due of stored) if (needsRequest(known, due)) known = await this.send(due, known);
+    return known.payment;
   }
 
-  reconcile(orderId: string): Promise<PaymentState> {
+  async reconcile(orderId: string): Promise<PaymentState> {
+    return (await this.read(orderId)).payment;
+  }
+
+  private async send(due: DueRefund, known: RecordedReports): Promise<RecordedReports> {
+    const { refundId, request } = due;
+    const { orderId } = request;
+    const outcome = await this.gateway.refund(request);
+    const now = this.clock.now();
+    const at = now.toISOString();
+    if (outcome.status === 'failed') {
+      await this.stop(due, outcome.code);
+      // The cause may be a refund or dispute that came after the first reading.
+      return this.read(orderId);
+    }
+    const payment = await this.payments.change(orderId, (state) => {
+      if (outcome.status === 'succeeded') return decide({ type: 'refund-succeeded', refundId, at }, state);
+      return state ? notePendingReason(state, refundId, outcome.pendingReason, { time: at, actor: 'payment' }) : [];
+    });
+    const isOld = now.getTime() - Date.parse(due.createdAt) > maxUnlistedMs;
+    if (outcome.status === 'pending' && isOld && findReport(known, due)) return this.stopIfUnlisted(due);
+    return { ...known, payment };
+  }
+
+  /** A provider that has deleted a refund may repeat its first answer for as long as it knows the key, so the refund would never end. */
+  private async stopIfUnlisted(due: DueRefund): Promise<RecordedReports> {
+    const known = await this.read(due.request.orderId);
+    return needsRequest(known, due) ? { ...known, payment: await this.stop(due, failures.notReported) } : known;
+  }
+
+  private stop({ refundId, request: { orderId, refusals } }: DueRefund, code: string): Promise<PaymentState> {
+    const at = this.clock.now().toISOString();
+    return this.payments.change(orderId, (state) => decide({ type: 'refund-failed', refundId, refusals, code, at }, state));
+  }
+
+  private read(orderId: string): Promise<RecordedReports> {
     return recordReports(this.payments, this.gateway, this.clock, orderId);
   }
 }
@@ -52,21 +73,35 @@ export class CarryOutRefunds {
 interface DueRefund {
   /** The refund's id in the payment. Its request can have another one. */
   readonly refundId: string;
-  readonly request: GatewayRefund;
+  readonly createdAt: string;
+  readonly request: GatewayRefund & AtProvider;
 }
 
 /** The only source of refund requests. It leaves out the refunds that Ordermill has not asked for. */
 const dueRefunds = (payment: PaymentState): readonly DueRefund[] => {
-  if (!payment || hasChargeback(payment)) return [];
-  return payment.refunds.flatMap((refund) => {
-    const { id, amount, status, surplus } = refund;
-    const { reference, currency } = surplus ?? payment;
+  if (!payment) return [];
+  return refundsToSend(payment).flatMap((refund) => {
+    const { id, amount, createdAt } = refund;
+    const { reference, ...charge } = chargeOf(payment, refund);
     const requestId = requestIdOf(payment, refund);
-    if (status !== 'pending' || reference === null || requestId === undefined) return [];
+    if (reference === null || requestId === undefined) return [];
     const refusals = payment.refusals[id] ?? 0;
-    return { refundId: id, request: { orderId: payment.orderId, refundId: requestId, refusals, reference, amount, currency } };
+    const request = { orderId: payment.orderId, refundId: requestId, refusals, reference, amount, ...charge };
+    return { refundId: id, createdAt, request };
   });
 };
 
-const isSameRequest = (one: GatewayRefund, other: GatewayRefund): boolean =>
-  one.refundId === other.refundId && one.refusals === other.refusals && one.amount === other.amount;
+/** A refund that its provider lists is only followed, because the provider may have forgotten its idempotency key. */
+const needsRequest = (known: RecordedReports, due: DueRefund): boolean => {
+  const { refundId, refusals, amount } = due.request;
+  const isOurs = (request: Pick<GatewayRefund, 'refundId' | 'refusals'> | null): boolean =>
+    request?.refundId === refundId && request.refusals === refusals;
+  const isUnchanged = dueRefunds(known.payment).some(({ request }) => isOurs(request) && request.amount === amount);
+  // A refund that was first reported without our request is recorded by its own id, and no longer answers for ours.
+  const isRecorded = (id: string): boolean => known.payment?.refunds.some((refund) => refund.id === id) ?? false;
+  const isListed = findReport(known, due)?.refunds.some(({ id, request }) => isOurs(request) && !isRecorded(id)) ?? false;
+  return isUnchanged && !isListed;
+};
+
+const findReport = ({ reports }: RecordedReports, { request }: DueRefund): GatewayReport | undefined =>
+  reports.find(({ capture }) => isSameCharge(capture, request))?.report;

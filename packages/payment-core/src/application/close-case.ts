@@ -1,25 +1,43 @@
 import type { Clock } from '@ordermill/kernel';
-import { closeCase } from '../domain/cases.js';
-import { paymentNotFound, type StoredPayment } from '../domain/payment.js';
+import { closeCase, type DisputeEnd, endUnreportedDispute } from '../domain/cases.js';
+import type { StoredPayment } from '../domain/payment.js';
+import type { ChargeReport } from '../domain/report.js';
+import { type AdminRequest, changeAsAdmin } from './change-as-admin.js';
 import type { PaymentRepository } from './ports.js';
+import type { RoutedGateway } from './providers.js';
+import { recordReports } from './record-reports.js';
 
-export interface CloseCaseInput {
-  readonly orderId: string;
+export interface CloseCaseInput extends AdminRequest {
   readonly disputeId: string;
-  readonly admin: string;
+  /** Ends an open dispute that its provider no longer reports. */
+  readonly outcome?: DisputeEnd['outcome'] | undefined;
 }
 
-/** Records that an admin has dealt with what a dispute has left. Moves no money. */
+/** Records that an admin has dealt with what a dispute has left, or has learnt how it ended. Moves no money. */
 export class CloseCase {
   constructor(
     private readonly payments: PaymentRepository,
+    private readonly gateway: RoutedGateway,
     private readonly clock: Clock,
   ) {}
 
-  async execute({ orderId, disputeId, admin }: CloseCaseInput): Promise<StoredPayment> {
-    const metadata = { time: this.clock.now().toISOString(), actor: admin };
-    const payment = await this.payments.change(orderId, (state) => (state ? closeCase(state, disputeId, metadata) : []));
-    if (!payment) throw paymentNotFound();
-    return payment;
+  async execute(input: CloseCaseInput): Promise<StoredPayment> {
+    const { orderId, disputeId, outcome } = input;
+    if (outcome === undefined)
+      return changeAsAdmin(this.payments, this.clock, input, (payment, metadata) => closeCase(payment, disputeId, metadata));
+    const reports = await this.askGateway(orderId);
+    return changeAsAdmin(this.payments, this.clock, input, (payment, metadata) =>
+      endUnreportedDispute(payment, { disputeId, outcome }, reports, metadata),
+    );
+  }
+
+  /** Commits on its own, so that the news stay when the admin's request is refused. */
+  private async askGateway(orderId: string): Promise<readonly ChargeReport[]> {
+    let reports: readonly ChargeReport[] = [];
+    const read = async (): Promise<void> => {
+      reports = (await recordReports(this.payments, this.gateway, this.clock, orderId)).reports;
+    };
+    await this.payments.commit(orderId, () => [], read);
+    return reports;
   }
 }

@@ -3,11 +3,21 @@ import { type Clock, DomainError, formatMoney, parseInput } from '@ordermill/ker
 import { decideCredit } from '../domain/credit.js';
 import { canTryAgain, type Receipt } from '../domain/attempts.js';
 import { decide } from '../domain/decide.js';
-import { leftOf, openAttempt, type Payment, paymentNotFound, type PaymentState, type StoredPayment } from '../domain/payment.js';
+import {
+  type AtProvider,
+  leftOf,
+  onlyProvider,
+  openAttempt,
+  type Payment,
+  paymentNotFound,
+  type PaymentState,
+  type StoredPayment,
+} from '../domain/payment.js';
 import type { Card } from '../domain/card.js';
 import { commitWhenPayable } from './commit-when-payable.js';
 import type { PayOnPage } from './pay-on-page.js';
-import { amountTooSmall, type CreditRepository, type PaymentGateway, type PaymentRepository } from './ports.js';
+import { amountTooSmall, type CreditRepository, type GatewayCharge, type PaymentRepository } from './ports.js';
+import type { RoutedGateway } from './providers.js';
 import { recordReports } from './record-reports.js';
 
 export interface PayByCardInput {
@@ -25,7 +35,7 @@ export interface PayByCardInput {
 export class PayByCard {
   constructor(
     private readonly payments: PaymentRepository,
-    private readonly gateway: PaymentGateway,
+    private readonly gateway: RoutedGateway,
     private readonly clock: Clock,
   ) {}
 
@@ -33,15 +43,13 @@ export class PayByCard {
   async execute({ orderId, userId, card, attemptId }: PayByCardInput): Promise<Payment> {
     const started = await commitWhenPayable(this.payments, this.clock, orderId, (payment, at) => {
       if (payment.userId !== userId) throw paymentNotFound();
-      return decide({ type: 'attempt', attemptId, card: card.summary, actor: userId, at }, payment);
+      return decide({ type: 'attempt', attemptId, card: card.summary, actor: userId, at, ...this.gateway.forCards }, payment);
     });
     const attempt = started.attempts.find(({ id }) => id === attemptId);
     // Gateways forget idempotency keys, so a repeated request gets the recorded outcome.
     if (attempt?.status === 'succeeded') return started;
     if (attempt?.status === 'declined') throw declined(attempt.reason ?? 'card_declined', started);
-    const { amount, currency, updatedAt, attemptLabel: label } = started;
-    const startedAt = attempt?.createdAt ?? updatedAt;
-    const outcome = await this.gateway.charge({ attemptId, orderId, amount, currency, startedAt, label }, card);
+    const outcome = await this.gateway.charge(describeCharge(started, attemptId, attempt?.createdAt ?? started.updatedAt), card);
     const at = this.clock.now().toISOString();
     const payment = await this.payments.change(orderId, (state) => decide({ type: 'settle', attemptId, outcome, at }, state));
     if (!payment) throw paymentNotFound();
@@ -59,7 +67,7 @@ export interface ResolveAttemptInput {
 export class ResolveAttempt {
   constructor(
     private readonly payments: PaymentRepository,
-    private readonly gateway: PaymentGateway,
+    private readonly gateway: RoutedGateway,
     private readonly clock: Clock,
   ) {}
 
@@ -67,13 +75,18 @@ export class ResolveAttempt {
     const payment = await this.payments.read(orderId);
     const attempt = payment && openAttempt(payment);
     if (!payment || attempt?.id !== attemptId) return payment;
-    const { amount, currency, attemptLabel: label } = payment;
-    const outcome = await this.gateway.resolve({ attemptId, orderId, amount, currency, startedAt: attempt.createdAt, label });
+    const outcome = await this.gateway.resolve(describeCharge(payment, attemptId, attempt.createdAt));
     const at = this.clock.now().toISOString();
     await this.payments.change(orderId, (state) => decide({ type: 'settle', attemptId, outcome, at }, state));
-    return recordReports(this.payments, this.gateway, this.clock, orderId);
+    return (await recordReports(this.payments, this.gateway, this.clock, orderId)).payment;
   }
 }
+
+/** The request for the newest attempt, which must be the same whenever it is repeated. */
+const describeCharge = (payment: StoredPayment, attemptId: string, startedAt: string): GatewayCharge & AtProvider => {
+  const { orderId, amount, currency, attemptLabel: label, attemptProvider: provider } = payment;
+  return { attemptId, orderId, amount, currency, startedAt, label, ...onlyProvider({ provider }) };
+};
 
 /** A gateway has more reasons than the API has codes. */
 const declined = (reason: string, payment: StoredPayment): DomainError => {

@@ -61,7 +61,8 @@ export interface UnitOfWork {
 }
 
 /**
- * Moves money. All methods are idempotent, across processes too. They reject with `gatewayUnavailable()` if the outcome is unknown.
+ * Moves money. All methods are idempotent, across processes too. They reject with `gatewayUnavailable()` if the outcome is unknown, which
+ * is also assumed after `PAYMENT_GATEWAY_TIMEOUT_MS` without an answer.
  * A provider with payment pages implements only `pages` and `refund`. Bind your class with `extendService`, and set `PAYMENT_GATEWAY=custom`.
  *
  * @example
@@ -110,7 +111,7 @@ export interface PaymentPages {
   close(pageId: string): Promise<PageState>;
 }
 
-export type GatewayCheckout = Omit<Checkout, 'page'> & Pick<GatewayCharge, 'orderId' | 'amount' | 'currency'>;
+export type GatewayCheckout = Omit<Checkout, 'page' | 'provider'> & Pick<GatewayCharge, 'orderId' | 'amount' | 'currency'>;
 
 export interface GatewayCharge {
   /** The idempotency key. */

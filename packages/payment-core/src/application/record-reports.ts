@@ -2,7 +2,15 @@ import type { Clock } from '@ordermill/kernel';
 import { capturesOf, type PaymentState } from '../domain/payment.js';
 import { reconcile } from '../domain/reconcile.js';
 import { stopUnreportedRefunds } from '../domain/refunds.js';
-import type { PaymentGateway, PaymentRepository } from './ports.js';
+import type { ChargeReport } from '../domain/report.js';
+import type { PaymentRepository } from './ports.js';
+import type { RoutedGateway } from './providers.js';
+
+export interface RecordedReports {
+  readonly payment: PaymentState;
+  /** One for each charge whose provider gives reports. */
+  readonly reports: readonly ChargeReport[];
+}
 
 /**
  * Records the refunds and disputes that the gateway has. Moves no money. A charge that is found later may have some already: call this in the
@@ -10,21 +18,20 @@ import type { PaymentGateway, PaymentRepository } from './ports.js';
  */
 export const recordReports = async (
   payments: PaymentRepository,
-  gateway: PaymentGateway,
+  gateway: RoutedGateway,
   clock: Clock,
   orderId: string,
-): Promise<PaymentState> => {
+): Promise<RecordedReports> => {
   let payment = await payments.read(orderId);
-  if (!payment) return payment;
-  if (!gateway.report) {
+  const reports: ChargeReport[] = [];
+  for (const capture of payment ? capturesOf(payment) : []) {
+    const report = await gateway.report?.(capture);
     const metadata = { time: clock.now().toISOString(), actor: 'payment' };
-    if (stopUnreportedRefunds(payment, metadata).length === 0) return payment;
-    return payments.change(orderId, (state) => (state ? stopUnreportedRefunds(state, metadata) : []));
+    if (report) reports.push({ capture, report });
+    payment = await payments.change(orderId, (state) => {
+      if (!state) return [];
+      return report ? reconcile(state, capture, report, metadata) : stopUnreportedRefunds(state, capture, metadata);
+    });
   }
-  for (const capture of capturesOf(payment)) {
-    const report = await gateway.report(capture);
-    const metadata = { time: clock.now().toISOString(), actor: 'payment' };
-    payment = await payments.change(orderId, (state) => (state ? reconcile(state, capture, report, metadata) : []));
-  }
-  return payment;
+  return { payment, reports };
 };

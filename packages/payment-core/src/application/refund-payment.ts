@@ -1,11 +1,19 @@
 import { isPseudonym, orderIdParam, type Refund, refundBody, text } from '@ordermill/contracts';
 import { type Clock, DomainError, formatMoney, invalidField, parseInput, parseMoney } from '@ordermill/kernel';
 import { decide } from '../domain/decide.js';
-import { conflict, isOfManualSurplus, type Payment, paymentNotFound, type StoredPayment } from '../domain/payment.js';
+import {
+  conflict,
+  isOfManualSurplus,
+  onlyProvider,
+  type Payment,
+  paymentNotFound,
+  type StoredPayment,
+} from '../domain/payment.js';
 import { confirmRefund, discardRefund, refundOf, retryRefund } from '../domain/refunds.js';
 import type { CarryOutRefunds } from './carry-out-refunds.js';
 import { changeAsAdmin } from './change-as-admin.js';
-import type { PaymentGateway, PaymentRepository, RefundIds, RefundNotes, UnitOfWork } from './ports.js';
+import type { PaymentRepository, RefundIds, RefundNotes, UnitOfWork } from './ports.js';
+import type { RoutedGateway } from './providers.js';
 
 export interface RefundPaymentInput {
   readonly orderId: string;
@@ -46,7 +54,7 @@ const refundInput = refundBody.extend({
 export class RefundPayment {
   constructor(
     private readonly payments: PaymentRepository,
-    private readonly gateway: PaymentGateway,
+    private readonly gateway: RoutedGateway,
     private readonly notes: RefundNotes,
     private readonly ids: RefundIds,
     private readonly clock: Clock,
@@ -74,7 +82,7 @@ export class RefundPayment {
       if (
         request.amount !== undefined &&
         reference !== null &&
-        !this.gateway.supportsAmount({ amount: request.amount, currency })
+        !this.gateway.supportsAmount({ amount: request.amount, currency, ...onlyProvider(state) })
       )
         throw invalidField('amount', `must be an amount that the payment gateway can refund in ${currency}, with fewer decimals`);
       return decide({ type: 'refund', request, actor: requestedBy, at }, state);

@@ -3,12 +3,14 @@ import { invalidField } from '@ordermill/kernel';
 import type { Payment } from '../domain/payment.js';
 import type { CarryOutRefunds } from './carry-out-refunds.js';
 import type { ResolveAttempt } from './pay-by-card.js';
-import type { PayOnPage } from './pay-on-page.js';
+import type { NamedPage, PayOnPage } from './pay-on-page.js';
 import type { PaymentRepository, UnitOfWork } from './ports.js';
 
 /** Take these ids from the provider's verified data, never from a request alone: the money on `page` is credited to `orderId`. */
 export interface SyncPaymentInput {
   readonly orderId: string;
+  /** The name of the provider that has called the webhook, by default the main one. A `page` of another provider is refused. */
+  readonly provider?: string | undefined;
   /** The page to read, by default the order's current page. Naming it also finds money that arrived after the page was closed. */
   readonly page?: { readonly checkoutId: string; readonly pageId: string } | undefined;
   /** A direct card charge that has ended at the provider. Without it, a charge whose answer was lost is resolved after 15 seconds. */
@@ -42,13 +44,12 @@ export class SyncPayment {
     return this.unitOfWork.run(async () => {
       if (!(await this.payments.read(orderId))) return undefined;
       if (input.attemptId !== undefined) await this.resolveAttempt.execute({ orderId, attemptId: input.attemptId });
-      await this.payOnPage.follow(orderId, input.page && checkPage(input.page));
+      if (input.page) await this.payOnPage.followNamed(orderId, checkPage(input.page), input.provider);
+      else await this.payOnPage.follow(orderId, input.provider);
       return this.refunds.reconcile(orderId);
     });
   }
 }
-
-type NamedPage = NonNullable<SyncPaymentInput['page']>;
 
 /** The checkout's id may become the id of a refund, so it must be as unique as our own ids are. */
 const checkPage = ({ checkoutId, pageId }: NamedPage): NamedPage => {

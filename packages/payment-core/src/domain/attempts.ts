@@ -3,18 +3,21 @@ import { formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
 import type { CardSummary } from './card.js';
 import type { EventMetadata, PaymentEvent } from './events.js';
 import {
-  type Capture,
+  type AtProvider,
   capturesOf,
   conflict,
+  inMinorUnits,
   isFree,
   isOnCredit,
   labelOf,
   leftOf,
+  onlyProvider,
   openAttempt,
+  type StoredCapture,
   type StoredPayment,
 } from './payment.js';
 import { refundRest } from './refunds.js';
-import { expectNoSurplus, plainReference } from './surplus.js';
+import { expectNoSurplus, plainReference, referenceUsed } from './surplus.js';
 
 /** The gateway's final answer to an attempt. */
 export type ChargeOutcome =
@@ -34,19 +37,20 @@ export const canTryAgain = ({ status, attempts }: StoredPayment): boolean =>
  */
 export const startAttempt = (
   payment: StoredPayment,
-  { attemptId, card }: { readonly attemptId: string; readonly card: CardSummary },
+  { attemptId, card, provider }: AtProvider & { readonly attemptId: string; readonly card: CardSummary },
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
   if (payment.attempts.some(({ id }) => id === attemptId)) return [];
   expectPayable(payment);
   if (payment.attempts.length >= maxAttempts)
     throw conflict('payment_not_payable', `${maxAttempts} cards were declined. Place a new order to try others.`);
-  return [{ type: 'payment.attempted', ...metadata, data: { attemptId, card, label: labelOf(payment) } }];
+  const data = { attemptId, card, label: labelOf(payment), ...onlyProvider({ provider }) };
+  return [{ type: 'payment.attempted', ...metadata, data }];
 };
 
 /** Money that was received outside the gateway. */
 export interface Receipt {
-  /** Identifies the money where it was received, such as a bank transfer. Repeating a reference changes nothing. */
+  /** Identifies the money where it was received, such as a bank transfer. Repeating a reference changes nothing, but is refused with another amount. */
   readonly reference: string;
   /** How much has arrived, by default all that is due. It can be less for an invoice whose order has lost items, and the rest is then waived. */
   readonly amount?: string | number | undefined;
@@ -67,7 +71,11 @@ export const receiveMoney = (
   // The step cannot go without a reference, and an erased order takes none.
   const receipt = isPseudonym(userId) && late ? 'erased' : reference;
   const isKnown = payment.receipt !== null && [receipt, reference].map(plainReference).includes(plainReference(payment.receipt));
-  if (isKnown) return [];
+  if (isKnown) {
+    const { receiptAmount = amount } = payment;
+    if (arrived === undefined || parseMoney(arrived, currency).minor === inMinorUnits(payment, receiptAmount)) return [];
+    throw referenceUsed({ amount: receiptAmount, currency });
+  }
   expectNoSurplus(payment, reference);
   const decision = { policy: 'elsewhere', reason: `received elsewhere: ${receipt}`, seed: null };
   const data = { userId, amount, currency, decision, attemptId: null, reference: receipt };
@@ -136,8 +144,10 @@ export const settleAttempt = (
 ): readonly PaymentEvent[] => {
   if (openAttempt(payment)?.id !== attemptId) return [];
   const { amount, currency } = payment;
-  if (outcome.status === 'captured')
-    return recordCapture(payment, attemptId, { reference: outcome.reference, amount, currency }, metadata);
+  if (outcome.status === 'captured') {
+    const capture = { reference: outcome.reference, amount, currency, ...onlyProvider({ provider: payment.attemptProvider }) };
+    return recordCapture(payment, attemptId, capture, metadata);
+  }
   const { code } = outcome;
   return isWaivable(payment, code)
     ? [waived(payment, attemptId, metadata)]
@@ -151,31 +161,37 @@ export const settleAttempt = (
 export const recordCapture = (
   payment: StoredPayment,
   attemptId: string,
-  capture: Capture,
+  capture: StoredCapture,
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
   const { reference, amount, currency } = capture;
-  if (capturesOf(payment).some((known) => known.reference === reference)) return [];
+  const provider = onlyProvider(capture);
+  if (capturesOf(payment).some((known) => mayBeSameCharge(known, capture))) return [];
   const wasDecided = payment.policy !== null;
   const isAmountDue =
     currency === payment.currency && parseMoney(amount, currency).minor === parseMoney(payment.amount, currency).minor;
   if (wasDecided || !isAmountDue) {
     const reason = wasDecided ? 'paid_elsewhere' : 'wrong_amount';
     return [
-      { type: 'payment.surplus-received', ...metadata, data: { attemptId, reference, amount, currency } },
+      { type: 'payment.surplus-received', ...metadata, data: { attemptId, reference, amount, currency, ...provider } },
       {
         type: 'payment.refund-requested',
         ...metadata,
-        data: { refundId: attemptId, amount, reason, surplus: { reference, currency } },
+        data: { refundId: attemptId, amount, reason, surplus: { reference, currency }, ...provider },
       },
     ];
   }
   const decision = { policy: 'card', reason: 'the card was charged', seed: null };
-  const data = { userId: payment.userId, amount, currency, decision, attemptId, reference };
+  const data = { userId: payment.userId, amount, currency, decision, attemptId, reference, ...provider };
   const confirmed: PaymentEvent = { type: 'payment.confirmed', ...metadata, data };
   if (payment.status === 'pending') return [confirmed];
   return [confirmed, ...refundRest({ ...payment, reference }, { refundId: attemptId, reason: 'order_cancelled' }, metadata)];
 };
+
+/** A charge that was stored without a provider may belong to any of them. */
+const mayBeSameCharge = (one: StoredCapture, other: StoredCapture): boolean =>
+  one.reference === other.reference &&
+  (one.provider === undefined || other.provider === undefined || one.provider === other.provider);
 
 /** Only a rest after a voucher: otherwise every small order would be free. `code` is the gateway's refusal. */
 export const isWaivable = ({ status, isDiscounted = false }: StoredPayment, code: string): boolean =>

@@ -1,13 +1,67 @@
 import { DomainError } from '@ordermill/kernel';
 import type { EventMetadata, PaymentEvent } from './events.js';
-import { conflict, type StoredPayment } from './payment.js';
+import { capturesOf, conflict, isSameCharge, type StoredCapture, type StoredDispute, type StoredPayment } from './payment.js';
+import { reconcile } from './reconcile.js';
+import { type ChargeReport, withUniqueIds } from './report.js';
 
 /** Closes the case that a dispute has left after its end. Throws DomainError if there is no such dispute, or if it is still open. */
 export const closeCase = (payment: StoredPayment, disputeId: string, metadata: EventMetadata): readonly PaymentEvent[] => {
-  const dispute = payment.disputes?.find(({ id }) => id === disputeId);
-  if (!dispute) throw new DomainError('not-found', 'dispute_not_found', 'The payment has no dispute with this id.');
+  const dispute = getDispute(payment, disputeId);
   if (dispute.status === 'open')
-    throw conflict('payment_disputed', 'The dispute is still open. Answer it at the payment gateway, and wait for its end.');
+    throw conflict(
+      'payment_disputed',
+      'The dispute is still open. Answer it at the payment gateway, and wait for its end. If the gateway no longer reports it, send its outcome.',
+    );
   const mayBeCase = dispute.owed !== undefined || (dispute.status === 'lost' && dispute.caseClosedAs !== 'lost');
   return mayBeCase ? [{ type: 'payment.case-closed', ...metadata, data: { disputeId } }] : [];
+};
+
+export interface DisputeEnd {
+  readonly disputeId: string;
+  readonly outcome: 'won' | 'lost';
+}
+
+/**
+ * Books the outcome that an admin has entered for an open dispute, as if its provider had reported it. Throws DomainError if one of the current
+ * `reports` lists the dispute, because the provider would overrule the admin, or if the dispute has ended otherwise.
+ */
+export const endUnreportedDispute = (
+  payment: StoredPayment,
+  { disputeId, outcome }: DisputeEnd,
+  reports: readonly ChargeReport[],
+  { time, actor }: EventMetadata,
+): readonly PaymentEvent[] => {
+  const dispute = getDispute(payment, disputeId);
+  if (dispute.status === outcome) return [];
+  if (dispute.status !== 'open') throw conflict('dispute_ended', `The dispute has ended already, and was ${dispute.status}.`);
+  const isListed = ({ capture, report }: ChargeReport): boolean =>
+    withUniqueIds(payment, capture, report).disputes.some(({ id }) => id === disputeId);
+  if (reports.some(isListed))
+    throw conflict(
+      'payment_disputed',
+      'The payment gateway still reports this dispute as open. Answer it there, and wait for its end.',
+    );
+
+  const capture = findDisputedCharge(payment, dispute);
+  const { refunds = [], disputes = [] } = reports.find((each) => isSameCharge(each.capture, capture))?.report ?? {};
+  const { amount, reason, returnedWhileOpen: returned } = dispute;
+  const ended = { id: disputeId, amount, reason, status: outcome, returned };
+  // The admin decides only the outcome. A refund that shrinks because of it is not one that the admin has discarded.
+  const events = reconcile(payment, capture, { refunds, disputes: [...disputes, ended] }, { time, actor: 'payment' });
+  return events.map((event) => (event.type === 'payment.dispute-closed' ? { ...event, actor } : event));
+};
+
+const getDispute = (payment: StoredPayment, disputeId: string): StoredDispute => {
+  const dispute = payment.disputes?.find(({ id }) => id === disputeId);
+  if (!dispute) throw new DomainError('not-found', 'dispute_not_found', 'The payment has no dispute with this id.');
+  return dispute;
+};
+
+/** A dispute over a surplus does not name its charge, so the surplus with the same amount is preferred, as in the ledger. */
+const findDisputedCharge = (payment: StoredPayment, { id, provider, amount }: StoredDispute): StoredCapture => {
+  const isOverSurplus = payment.surplusDisputes?.includes(id) ?? false;
+  const charges = isOverSurplus ? (payment.surpluses ?? []).filter((each) => each.provider === provider) : capturesOf(payment);
+  const capture = (isOverSurplus ? charges.find((each) => Number(each.amount) === Number(amount)) : undefined) ?? charges[0];
+  if (!capture) throw new TypeError(`The dispute ${id} has no charge`);
+  return capture;
 };

@@ -1,6 +1,6 @@
 import { expectPayable, isWaivable, maxAttempts, recordCapture, waived } from './attempts.js';
 import type { EventMetadata, PaymentEvent } from './events.js';
-import { type Capture, type Checkout, conflict, labelOf, type StoredPayment } from './payment.js';
+import { type AtProvider, type Capture, type Checkout, conflict, labelOf, onlyProvider, type StoredPayment } from './payment.js';
 
 /** What the gateway says about a payment page. */
 export type PageState =
@@ -18,7 +18,7 @@ const lifetimeMs = { shortest: 35 * 60_000, longest: (24 * 60 - 5) * 60_000 };
 /** Requests a payment page, unless the payment has one. Throws DomainError if the order cannot be paid now. */
 export const startCheckout = (
   payment: StoredPayment,
-  request: Pick<Checkout, 'checkoutId' | 'returnUrl'>,
+  request: Pick<Checkout, 'checkoutId' | 'returnUrl' | 'provider'>,
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
   expectPayable(payment);
@@ -26,7 +26,7 @@ export const startCheckout = (
   const now = Date.parse(metadata.time);
   const leftMs = payableForMs(payment, now);
   if (leftMs === 0) throw conflict('payment_not_payable', 'The time to pay this order has passed.');
-  if ((payment.checkouts ?? 0) >= maxAttempts)
+  if (Object.keys(payment.checkouts ?? {}).length >= maxAttempts)
     throw conflict('payment_not_payable', `${maxAttempts} payment pages were tried. Place a new order.`);
   const end = now + Math.min(Math.max(leftMs, lifetimeMs.shortest), lifetimeMs.longest);
   const expiresAt = new Date(end - (end % 1_000)).toISOString();
@@ -39,25 +39,36 @@ export const payableForMs = ({ status, expiresAt }: StoredPayment, now: number):
   return expiresAt === null ? Infinity : Math.max(0, Date.parse(expiresAt) - now);
 };
 
+/** As `PageState`, or the customer leaves a page that could not be closed. */
+export type PageChange = PageState | { readonly status: 'left' };
+
 /** Records the state of a payment page, once. Money counts even if its page is not the current one. */
 export const recordPage = (
   payment: StoredPayment,
-  checkoutId: string,
-  state: PageState,
+  { checkoutId, provider }: AtProvider & { readonly checkoutId: string },
+  state: PageChange,
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
-  const checkout = payment.checkout?.checkoutId === checkoutId ? payment.checkout : undefined;
+  const leftPage = payment.leftPages?.find((each) => each.checkoutId === checkoutId);
+  const checkout = payment.checkout?.checkoutId === checkoutId ? payment.checkout : leftPage;
   const isOpening = checkout?.page === null;
   const closed = (reason: string): readonly PaymentEvent[] =>
     checkout ? [{ type: 'payment.checkout-closed', ...metadata, data: { checkoutId, reason } }] : [];
   switch (state.status) {
     case 'open':
       return isOpening ? [{ type: 'payment.checkout-opened', ...metadata, data: { pageId: state.pageId, url: state.url } }] : [];
-    case 'processing':
+    case 'processing': {
+      const now = Date.parse(metadata.time);
+      const isOver = leftPage ? Date.parse(leftPage.expiresAt) <= now : payableForMs(payment, now) === 0;
       // The money may never come. If it comes later, an event of the gateway announces it, and it goes back.
-      return payableForMs(payment, Date.parse(metadata.time)) === 0 ? closed('unpaid') : [];
-    case 'paid':
-      return [...closed('paid'), ...recordCapture(payment, checkoutId, state.capture, metadata)];
+      return isOver ? closed('unpaid') : [];
+    }
+    case 'left':
+      return leftPage ? [] : closed('left');
+    case 'paid': {
+      const capture = { ...state.capture, ...onlyProvider({ provider }) };
+      return [...closed('paid'), ...recordCapture(payment, checkoutId, capture, metadata)];
+    }
     case 'expired':
       return closed('expired');
     case 'refused':

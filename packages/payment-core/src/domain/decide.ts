@@ -2,7 +2,16 @@ import type { PaymentMode } from '@ordermill/contracts';
 import { type ChargeOutcome, type Receipt, receiveMoney, settleAttempt, startAttempt } from './attempts.js';
 import type { CardSummary } from './card.js';
 import type { EventMetadata, PaymentEvent } from './events.js';
-import { type Charge, isAllWaived, isFree, isOnCredit, openAttempt, paymentNotFound, type PaymentState } from './payment.js';
+import {
+  type AtProvider,
+  type Charge,
+  isAllWaived,
+  isFree,
+  isOnCredit,
+  openAttempt,
+  paymentNotFound,
+  type PaymentState,
+} from './payment.js';
 import {
   type Cancellation,
   refundCancelled,
@@ -18,7 +27,7 @@ export type { ChargeOutcome };
 
 export type PaymentCommand = { readonly at: string } & (
   | { readonly type: 'request'; readonly charge: Charge; readonly terms: PaymentTerms }
-  | { readonly type: 'attempt'; readonly attemptId: string; readonly card: CardSummary; readonly actor: string }
+  | ({ readonly type: 'attempt'; readonly attemptId: string; readonly card: CardSummary; readonly actor: string } & AtProvider)
   | ({ readonly type: 'receive'; readonly actor: string } & Receipt)
   | { readonly type: 'settle'; readonly attemptId: string; readonly outcome: ChargeOutcome }
   | ({ readonly type: 'cancel'; readonly charge: Charge } & Cancellation)

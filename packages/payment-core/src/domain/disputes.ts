@@ -15,7 +15,7 @@
 import type { Refund } from '@ordermill/contracts';
 import { formatMoney } from '@ordermill/kernel';
 import type { PaymentEventOf } from './events.js';
-import { inMinorUnits, leftOf, type StoredDispute, type StoredPayment } from './payment.js';
+import { inMinorUnits, leftOf, onlyProvider, type StoredDispute, type StoredPayment } from './payment.js';
 
 /** A dispute opens, its terms change, or a lost one is appealed. */
 export const openDispute = (payment: StoredPayment, { time, data }: PaymentEventOf<'payment.disputed'>): StoredPayment => {
@@ -28,9 +28,10 @@ export const openDispute = (payment: StoredPayment, { time, data }: PaymentEvent
     answered: _answered,
     returnedWhileOpen: _returned,
     ...dispute
-  }: StoredDispute = { ...known, id, status: 'open', ...terms, createdAt };
+  }: StoredDispute = { ...known, id, status: 'open', ...terms, ...onlyProvider(data), createdAt };
   const progress = { ...(answered && { answered }), ...(returned !== undefined && { returnedWhileOpen: returned }) };
-  return { ...payment, disputes: [...others, { ...dispute, ...progress }] };
+  const opened = { ...payment, disputes: [...others, { ...dispute, ...progress }] };
+  return data.surplus && !known ? { ...opened, surplusDisputes: [...(payment.surplusDisputes ?? []), id] } : opened;
 };
 
 /** The bank keeps the money, except for what it has `returned`. The events before this one have put the loss among the refunds. */

@@ -14,17 +14,31 @@ export interface OrderLabel {
 /** The data of the events that stay in the log of the payment service. */
 interface InternalData {
   /** Stored before the gateway is called. */
-  'payment.attempted': { attemptId: string; card: CardSummary; label?: OrderLabel };
+  'payment.attempted': { attemptId: string; card: CardSummary; label?: OrderLabel; provider?: string };
   'payment.attempt-failed': { attemptId: string; code: string };
   /** Stored before the gateway is called. */
-  'payment.checkout-requested': { checkoutId: string; returnUrl: string; expiresAt: string; label?: OrderLabel };
+  'payment.checkout-requested': {
+    checkoutId: string;
+    returnUrl: string;
+    expiresAt: string;
+    label?: OrderLabel;
+    provider?: string;
+  };
   'payment.checkout-opened': { pageId: string; url: string };
+  /** With the reason `left`, the page may still be paid, and a second event follows when it has ended. */
   'payment.checkout-closed': { checkoutId: string; reason: string };
   /** Money arrived that does not pay the order. `attemptId` is also the id of its refund. `manual`: an admin recorded it, and the gateway does not know it. */
-  'payment.surplus-received': { attemptId: string; reference: string; amount: string; currency: string; manual?: true };
+  'payment.surplus-received': {
+    attemptId: string;
+    reference: string;
+    amount: string;
+    currency: string;
+    manual?: true;
+    provider?: string;
+  };
   /** The surplus that an admin recorded with this refund never arrived. */
   'payment.surplus-withdrawn': { refundId: string; reference: string; amount: string; currency: string };
-  /** `manual`: the gateway never had the money, so the refund waits for an admin. */
+  /** `manual`: the gateway never had the money, so the refund waits for an admin. `provider` is that of the surplus. */
   'payment.refund-requested': {
     refundId: string;
     amount: string;
@@ -32,6 +46,7 @@ interface InternalData {
     surplus?: NonNullable<Refund['surplus']>;
     manual?: true;
     number?: number;
+    provider?: string;
   };
   /**
    * A refund goes on. `refusals` replaces the count that is part of its idempotency key. With `pendingReason`, the gateway has the refund already.

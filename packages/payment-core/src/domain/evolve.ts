@@ -1,8 +1,9 @@
 // Builds a payment from its events. Each event is one named step: those of refunds are in `refund-steps.ts`, and those of disputes in `disputes.ts`.
 import type { PaymentAttempt } from '@ordermill/contracts';
+import { formatMoney } from '@ordermill/kernel';
 import { endCase, loseDispute, openDispute, winDispute } from './disputes.js';
 import type { PaymentEvent, PaymentEventOf } from './events.js';
-import type { PaymentState, StoredPayment } from './payment.js';
+import { leftOf, onlyProvider, type PaymentState, type StoredPayment } from './payment.js';
 import { claimRefund, leaveGateway, openRefund, payRefund, resizeRefund, resumeRefund, stopRefund } from './refund-steps.js';
 
 /** `id` is the id of the order. */
@@ -52,12 +53,12 @@ const apply = (payment: StoredPayment, event: PaymentEvent): StoredPayment => {
       return {
         ...payment,
         checkout: { ...event.data, startedAt: event.time, page: null },
-        checkouts: (payment.checkouts ?? 0) + 1,
+        checkouts: { ...payment.checkouts, [event.data.checkoutId]: onlyProvider(event.data) },
       };
     case 'payment.checkout-opened':
       return payment.checkout ? { ...payment, checkout: { ...payment.checkout, page: event.data } } : payment;
     case 'payment.checkout-closed':
-      return { ...payment, checkout: null };
+      return closeCheckout(payment, event);
     case 'payment.attempted':
       return addAttempt(payment, event);
     case 'payment.attempt-failed':
@@ -99,6 +100,14 @@ const apply = (payment: StoredPayment, event: PaymentEvent): StoredPayment => {
   }
 };
 
+const closeCheckout = (payment: StoredPayment, { data }: PaymentEventOf<'payment.checkout-closed'>): StoredPayment => {
+  const { checkout, leftPages = [] } = payment;
+  if (checkout?.checkoutId !== data.checkoutId)
+    return { ...payment, leftPages: leftPages.filter(({ checkoutId }) => checkoutId !== data.checkoutId) };
+  if (data.reason !== 'left' || !checkout.page) return { ...payment, checkout: null };
+  return { ...payment, checkout: null, leftPages: [...leftPages, { ...checkout, page: checkout.page }] };
+};
+
 const addAttempt = (payment: StoredPayment, { time, data }: PaymentEventOf<'payment.attempted'>): StoredPayment => {
   const attempt: PaymentAttempt = {
     id: data.attemptId,
@@ -108,7 +117,7 @@ const addAttempt = (payment: StoredPayment, { time, data }: PaymentEventOf<'paym
     card: data.card,
     createdAt: time,
   };
-  return { ...payment, attempts: [...payment.attempts, attempt], attemptLabel: data.label };
+  return { ...payment, attempts: [...payment.attempts, attempt], attemptLabel: data.label, attemptProvider: data.provider };
 };
 
 const declineAttempt = (payment: StoredPayment, { data }: PaymentEventOf<'payment.attempt-failed'>): StoredPayment => ({
@@ -122,10 +131,22 @@ const receivePayment = (payment: StoredPayment, event: PaymentEventOf<'payment.c
   const { decision, attemptId, reference, waived } = event.data;
   const { policy, reason } = decision;
   const confirmed: StoredPayment = { ...payment, status: 'confirmed', policy, reason, ...(waived !== undefined && { waived }) };
-  if (attemptId === null) return { ...confirmed, receipt: reference, attempts: addDecidedAttempt(payment, event) };
+  if (attemptId === null)
+    return {
+      ...confirmed,
+      receipt: reference,
+      ...(reference !== null && { receiptAmount: formatMoney(leftOf(confirmed)) }),
+      attempts: addDecidedAttempt(payment, event),
+    };
   const isCardAttempt = payment.attempts.some(({ id }) => id === attemptId);
   const attempts = isCardAttempt ? settleAttempt(payment, attemptId, 'succeeded', reason) : addDecidedAttempt(payment, event);
-  return { ...confirmed, reference, attempts };
+  const provider = onlyProvider(event.data);
+  return {
+    ...confirmed,
+    reference,
+    ...provider,
+    attempts: attempts.map((attempt) => (attempt.id === attemptId ? { ...attempt, ...provider } : attempt)),
+  };
 };
 
 /** Money arrives that does not pay the order. */

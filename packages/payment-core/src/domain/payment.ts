@@ -27,12 +27,23 @@ export const chargeFor = ({ userId, amount, currency, discount }: Charge & { rea
 
 export const isFree = ({ amount, currency }: Charge): boolean => parseMoney(amount, currency).minor === 0;
 
-export interface Payment extends Charge {
+/** A page, a charge or something that belongs to a charge. */
+export interface AtProvider {
+  /** The name of its payment provider. It is absent if the shop had no list of providers at the time. */
+  readonly provider?: string;
+}
+
+/** The provider as a property to spread, so that an event without a provider has no such key. */
+export const onlyProvider = ({ provider }: { readonly provider?: string | null | undefined }): AtProvider =>
+  typeof provider === 'string' ? { provider } : {};
+
+export interface Payment extends Charge, AtProvider {
   readonly orderId: string;
   readonly status: PaymentStatus;
   readonly reason: string | null;
   readonly policy: string | null;
-  readonly attempts: readonly PaymentAttempt[];
+  /** Only the attempt that paid the order has a provider. */
+  readonly attempts: readonly (PaymentAttempt & AtProvider)[];
   readonly refunds: readonly Refund[];
   readonly disputes?: readonly StoredDispute[];
   /** The part of the amount that was too small to charge, or that was taken off an invoice. */
@@ -51,6 +62,8 @@ export interface StoredPayment extends Payment, DisputeHistory {
   readonly reference: string | null;
   /** The reference that an admin gave for money received outside the gateway. The gateway does not know it. */
   readonly receipt: string | null;
+  /** How much arrived with that reference. */
+  readonly receiptAmount?: string;
   /** The refunds that were requested and not paid in another way, by id, and how often the gateway refused each. */
   readonly refusals: Readonly<Record<string, number>>;
   /** For each refund that was made at the gateway and that an admin has repeated, by its id: the id under which we request it. */
@@ -61,14 +74,20 @@ export interface StoredPayment extends Payment, DisputeHistory {
   readonly email?: string;
   /** What the gateway was told with the newest attempt. */
   readonly attemptLabel?: OrderLabel | undefined;
+  /** The provider to which the newest attempt went. */
+  readonly attemptProvider?: string | undefined;
   /** Whether all money must go back: the order was cancelled, or a full refund was announced. */
   readonly owesAll?: boolean;
   /** The payment page that may be open. */
   readonly checkout?: Checkout | null;
-  /** How many payment pages were requested. */
-  readonly checkouts?: number;
+  /** Every payment page that was requested, by the id of its checkout. */
+  readonly checkouts?: Readonly<Record<string, AtProvider>>;
+  /** The pages that the customer has left for another provider, and that may still be paid. */
+  readonly leftPages?: readonly OpenedCheckout[];
   /** Money at the gateway that did not pay the order: a second payment, or a wrong amount. */
-  readonly surpluses?: readonly Capture[];
+  readonly surpluses?: readonly StoredCapture[];
+  /** The ids of the disputes over such money. */
+  readonly surplusDisputes?: readonly string[];
   /** The refunds of surpluses that an admin recorded, by id. The gateway knows nothing of that money. */
   readonly manualSurpluses?: Readonly<Record<string, 'recorded' | 'withdrawn'>>;
   /** The cancellations and returns that have asked for their refund. */
@@ -110,8 +129,10 @@ export interface Capture {
   readonly currency: string;
 }
 
+export type StoredCapture = Capture & AtProvider;
+
 /** A payment page at the gateway. It is stored before the gateway is called, so that a repeated call is identical. */
-export interface Checkout {
+export interface Checkout extends AtProvider {
   readonly checkoutId: string;
   readonly returnUrl: string;
   readonly startedAt: string;
@@ -120,6 +141,8 @@ export interface Checkout {
   /** Null until the gateway has answered. */
   readonly page: { readonly pageId: string; readonly url: string } | null;
 }
+
+export type OpenedCheckout = Checkout & { readonly page: NonNullable<Checkout['page']> };
 
 export const paymentNotFound = (): DomainError =>
   new DomainError('not-found', 'payment_not_found', 'There is no payment for this order.');
@@ -145,8 +168,10 @@ export const failures = {
   reduced: 'amount_reduced',
   /** A dispute was lost while the refund waited, and may have paid for the same thing. */
   chargedBack: 'charged_back',
-  /** A refund that was made at the gateway left its report before it was paid. Some gateways delete a refund that is cancelled. */
+  /** A refund left the gateway's report before it was paid. Some gateways delete a refund that is cancelled. */
   notReported: 'not_reported',
+  /** The shop no longer has the provider that took the money. */
+  providerGone: 'provider_gone',
 } as const;
 
 /** Undefined until the service receives the order or its cancellation. */
@@ -176,8 +201,25 @@ export const hasChargeback = ({ disputes = [] }: Payment): boolean =>
   disputes.some(({ status, refundable }) => status === 'open' && !refundable);
 
 /** All money that the gateway has received for the order. */
-export const capturesOf = ({ reference, amount, currency, surpluses = [] }: StoredPayment): readonly Capture[] =>
-  reference === null ? surpluses : [{ reference, amount, currency }, ...surpluses];
+export const capturesOf = (payment: StoredPayment): readonly StoredCapture[] => {
+  const { reference, amount, currency, surpluses = [] } = payment;
+  return reference === null ? surpluses : [{ reference, amount, currency, ...onlyProvider(payment) }, ...surpluses];
+};
+
+type ChargeId = AtProvider & { readonly reference: string | null };
+
+/** Two providers may give the same reference to their charges. */
+export const isSameCharge = (one: ChargeId, other: ChargeId): boolean =>
+  one.reference === other.reference && one.provider === other.provider;
+
+/** The charge whose money a refund returns. */
+export const chargeOf = (payment: StoredPayment, refund: Refund): ChargeId & { readonly currency: string } =>
+  refund.surplus
+    ? { ...refund.surplus, ...onlyProvider(refund) }
+    : { reference: payment.reference, currency: payment.currency, ...onlyProvider(payment) };
+
+export const refundsOfCharge = (payment: StoredPayment, capture: StoredCapture): readonly Refund[] =>
+  payment.refunds.filter((refund) => !isOfManualSurplus(payment, refund.id) && isSameCharge(chargeOf(payment, refund), capture));
 
 /** Whether an order was confirmed before it was paid. */
 export const isOnCredit = ({ status, policy }: StoredPayment): boolean => status === 'confirmed' && policy === 'credit-limit';

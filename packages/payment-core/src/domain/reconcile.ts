@@ -3,13 +3,15 @@ import { formatMoney, parseMoney } from '@ordermill/kernel';
 import type { EventMetadata, PaymentEvent } from './events.js';
 import { after } from './evolve.js';
 import {
-  type Capture,
   failures,
   hasChargeback,
   isForeign,
   isForItems,
-  isOfManualSurplus,
+  isSameCharge,
+  onlyProvider,
+  refundsOfCharge,
   requestIdOf,
+  type StoredCapture,
   type StoredDispute,
   type StoredPayment,
   sumOf,
@@ -22,17 +24,18 @@ import {
   type ReportedRefund,
   withAssumedRefunds,
   withOwnNames,
+  withUniqueIds,
 } from './report.js';
 
 /** The events that make a payment agree with the gateway. The same report again yields none. */
 export const reconcile = (
   payment: StoredPayment,
-  capture: Capture,
+  capture: StoredCapture,
   report: GatewayReport,
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
-  const named = withOwnNames(payment, report);
-  const complete = capture.reference === payment.reference ? withAssumedRefunds(payment, named) : named;
+  const named = withOwnNames(payment, withUniqueIds(payment, capture, report));
+  const complete = isSameCharge(capture, payment) ? withAssumedRefunds(payment, named) : named;
   return new Reconciliation(payment, capture, complete, metadata).run();
 };
 
@@ -42,7 +45,7 @@ class Reconciliation {
 
   constructor(
     private payment: StoredPayment,
-    private readonly capture: Capture,
+    private readonly capture: StoredCapture,
     private readonly report: GatewayReport,
     private readonly metadata: EventMetadata,
   ) {}
@@ -261,7 +264,10 @@ class Reconciliation {
   /** Whether the money of a refund has left, or is leaving. */
   private movesMoney(refund: Refund): boolean {
     return (
-      refund.reason === 'dispute_lost' || !goesThroughGateway(this.payment, refund) || this.liveAnswerTo(refund) !== undefined
+      refund.status === 'succeeded' ||
+      refund.reason === 'dispute_lost' ||
+      !goesThroughGateway(this.payment, refund) ||
+      this.liveAnswerTo(refund) !== undefined
     );
   }
 
@@ -280,14 +286,17 @@ class Reconciliation {
 
   /** The refunds of this charge. */
   private refunds(): readonly Refund[] {
-    const { refunds, reference } = this.payment;
-    const atGateway = refunds.filter(({ id }) => !isOfManualSurplus(this.payment, id));
-    return atGateway.filter(({ surplus }) => (surplus?.reference ?? reference) === this.capture.reference);
+    return refundsOfCharge(this.payment, this.capture);
+  }
+
+  private isSurplus(): boolean {
+    return !isSameCharge(this.capture, this.payment);
   }
 
   private addRefund(refundId: string, amount: string, reason: string): void {
     const { reference, currency } = this.capture;
-    const data = { refundId, amount, reason, ...(reference !== this.payment.reference && { surplus: { reference, currency } }) };
+    const ofSurplus = { surplus: { reference, currency }, ...onlyProvider(this.capture) };
+    const data = { refundId, amount, reason, ...(this.isSurplus() && ofSurplus) };
     this.add({ type: 'payment.refund-requested', ...this.metadata, data });
   }
 
@@ -330,13 +339,13 @@ class Reconciliation {
   }
 
   private dataOf({ id: disputeId, amount }: ReportedDispute): Omit<EventData<'payment.dispute-closed'>, 'outcome' | 'reversed'> {
-    const { reference, currency } = this.capture;
     return {
       userId: this.payment.userId,
       amount,
-      currency,
+      currency: this.capture.currency,
       disputeId,
-      ...(reference !== this.payment.reference && { surplus: true }),
+      ...(this.isSurplus() && { surplus: true }),
+      ...onlyProvider(this.capture),
     };
   }
 

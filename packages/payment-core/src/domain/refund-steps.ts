@@ -47,6 +47,8 @@ export const resumeRefund = (payment: StoredPayment, { data }: PaymentEventOf<'p
 export const stopRefund = (payment: StoredPayment, { data }: PaymentEventOf<'payment.refund-failed'>): StoredPayment => {
   const { refundId, code } = data;
   const stopped = updateStatus(setState(payment, refundId, { status: 'failed', failureReason: code }));
+  // No provider has refused it. If the provider comes back, it may have the refund already, so a repeat needs the same idempotency key.
+  if (code === failures.providerGone) return stopped;
   return countRefusals(stopped, refundId, (payment.refusals[refundId] ?? 0) + 1);
 };
 

@@ -5,15 +5,20 @@ import type { EventMetadata, PaymentEvent, PaymentEventOf } from './events.js';
 import { after } from './evolve.js';
 import {
   type Charge,
+  chargeOf,
   conflict,
   failures,
+  hasChargeback,
   isAllWaived,
   isDisputed,
   isForItems,
   isOfManualSurplus,
   isOnCredit,
   leftOf,
+  onlyProvider,
+  refundsOfCharge,
   requestIdOf,
+  type StoredCapture,
   type StoredPayment,
   sumOf,
 } from './payment.js';
@@ -169,9 +174,19 @@ export const retryRefund = (payment: StoredPayment, refundId: string, metadata: 
   return withReversal(payment, [{ type: 'payment.refund-pending', ...metadata, data }], reason, metadata);
 };
 
-/** For a gateway without reports: stops the pending refunds that only a report could end. */
-export const stopUnreportedRefunds = (payment: StoredPayment, metadata: EventMetadata): readonly PaymentEvent[] =>
-  payment.refunds
+/** The pending refunds that Ordermill has asked for, unless a chargeback makes them wait. Only these are ever sent to the gateway. */
+export const refundsToSend = (payment: StoredPayment): readonly Refund[] =>
+  hasChargeback(payment)
+    ? []
+    : payment.refunds.filter((refund) => refund.status === 'pending' && requestIdOf(payment, refund) !== undefined);
+
+/** For a charge without reports: stops the pending refunds that only a report could end. */
+export const stopUnreportedRefunds = (
+  payment: StoredPayment,
+  capture: StoredCapture,
+  metadata: EventMetadata,
+): readonly PaymentEvent[] =>
+  refundsOfCharge(payment, capture)
     .filter((refund) => refund.status === 'pending' && requestIdOf(payment, refund) === undefined)
     .map(({ id }) => stopped(payment, id, failures.notReported, metadata));
 
@@ -271,7 +286,7 @@ export const unfinishedRefund = ({ refunds }: StoredPayment, refundId: string): 
 
 export const goesThroughGateway = ({ refusals }: StoredPayment, { id }: Refund): boolean => Object.hasOwn(refusals, id);
 
-export const refunded = (payment: Charge, refund: Refund, metadata: EventMetadata): PaymentEvent => ({
+export const refunded = (payment: StoredPayment, refund: Refund, metadata: EventMetadata): PaymentEvent => ({
   type: 'payment.refunded',
   ...metadata,
   data: describeRefund(payment, refund),
@@ -288,18 +303,20 @@ export const stopped = (
   data: { ...describeRefund(payment, refundOf(payment, refundId)), code },
 });
 
-const describeRefund = (
-  { userId, currency }: Charge,
-  { id, amount, reason, surplus, number }: Refund,
-): EventData<'payment.refunded'> => ({
-  userId,
-  currency,
-  refundId: id,
-  amount,
-  reason,
-  ...(surplus && { surplus: true, currency: surplus.currency }),
-  ...(number !== undefined && { number }),
-});
+const describeRefund = (payment: StoredPayment, refund: Refund): EventData<'payment.refunded'> => {
+  const { id, amount, reason, surplus, number } = refund;
+  const charge = chargeOf(payment, refund);
+  return {
+    userId: payment.userId,
+    currency: charge.currency,
+    refundId: id,
+    amount,
+    reason,
+    ...(surplus && { surplus: true }),
+    ...(number !== undefined && { number }),
+    ...onlyProvider(charge),
+  };
+};
 
 export const reversed = ({ userId, amount, currency }: Charge, reason: string, metadata: EventMetadata): PaymentEvent => ({
   type: 'payment.reversed',

@@ -1,6 +1,6 @@
 import type { Dispute, Refund } from '@ordermill/contracts';
 import { formatMoney, parseMoney } from '@ordermill/kernel';
-import { isForeign, requestIdOf, type StoredPayment } from './payment.js';
+import { chargeOf, isForeign, requestIdOf, type StoredCapture, type StoredPayment } from './payment.js';
 import { goesThroughGateway } from './refunds.js';
 
 /** What the gateway knows about one charge. Amounts are in the currency of the charge. */
@@ -8,6 +8,11 @@ export interface GatewayReport {
   /** Oldest first. */
   readonly refunds: readonly ReportedRefund[];
   readonly disputes: readonly ReportedDispute[];
+}
+
+export interface ChargeReport {
+  readonly capture: StoredCapture;
+  readonly report: GatewayReport;
 }
 
 export interface ReportedRefund extends Pick<Refund, 'id' | 'amount' | 'status'> {
@@ -19,7 +24,7 @@ export interface ReportedRefund extends Pick<Refund, 'id' | 'amount' | 'status'>
   readonly pendingReason?: string | null | undefined;
 }
 
-export interface ReportedDispute extends Omit<Dispute, 'createdAt' | 'answered' | 'returned'> {
+export interface ReportedDispute extends Omit<Dispute, 'createdAt' | 'answered' | 'returned' | 'provider'> {
   /** True while the bank reviews the merchant's answer. */
   readonly answered?: boolean | undefined;
   /** The part of `amount` that the merchant got back although the dispute is not won, as when it is partly won. */
@@ -31,6 +36,20 @@ export interface ReportedDispute extends Omit<Dispute, 'createdAt' | 'answered' 
 /** How often our refund had been refused when the gateway made this one. */
 export const refusalsBefore = ({ request }: ReportedRefund, refundId: string): number =>
   request?.refundId === refundId ? request.refusals : 0;
+
+/** One order can have charges at two providers, whose ids may be equal. The id that comes second gets the name of its provider in front. */
+export const withUniqueIds = (payment: StoredPayment, { provider }: StoredCapture, report: GatewayReport): GatewayReport => {
+  const known = [
+    ...payment.refunds.map((refund) => ({ id: refund.id, provider: chargeOf(payment, refund).provider })),
+    ...(payment.disputes ?? []),
+  ];
+  const rename = <Item extends { readonly id: string }>(item: Item): Item => {
+    const prefixed = `${provider ?? 'earlier'}:${item.id}`;
+    const isTaken = known.some((each) => each.id === prefixed || (each.id === item.id && each.provider !== provider));
+    return isTaken ? { ...item, id: prefixed } : item;
+  };
+  return { refunds: report.refunds.map(rename), disputes: report.disputes.map(rename) };
+};
 
 /** Names the reported refunds as the payment does, where that differs for a refund that was made at the gateway. */
 export const withOwnNames = (payment: StoredPayment, report: GatewayReport): GatewayReport => {

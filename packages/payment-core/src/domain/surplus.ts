@@ -2,7 +2,7 @@
 import { isPseudonym } from '@ordermill/contracts';
 import { DomainError, formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
 import type { EventMetadata, PaymentEvent } from './events.js';
-import { type Capture, capturesOf, conflict, isOfManualSurplus, receivedOf, type StoredPayment } from './payment.js';
+import { type Capture, capturesOf, conflict, isOfManualSurplus, type StoredPayment } from './payment.js';
 import { expectStopped, refundOf } from './refunds.js';
 
 export interface Surplus {
@@ -21,11 +21,7 @@ export const recordSurplus = (payment: StoredPayment, surplus: Surplus, metadata
   const amount = formatMoney(parseMoney(surplus.amount, currency));
   const known = findMoney(allMoneyOf(payment), surplus.reference) ?? findMoney(manualSurplusesOf(payment), anonymousReference);
   if (known?.amount === amount && known.currency === currency) return [];
-  if (known)
-    throw conflict(
-      'reference_used',
-      `This reference is recorded already, with ${known.amount} ${known.currency}. Give further money a reference of its own.`,
-    );
+  if (known) throw referenceUsed(known);
   const reference = isPseudonym(payment.userId) ? anonymousReference : surplus.reference;
   return [
     { type: 'payment.surplus-received', ...metadata, data: { attemptId: refundId, reference, amount, currency, manual: true } },
@@ -36,6 +32,12 @@ export const recordSurplus = (payment: StoredPayment, surplus: Surplus, metadata
     },
   ];
 };
+
+export const referenceUsed = ({ amount, currency }: Pick<Capture, 'amount' | 'currency'>): DomainError =>
+  conflict(
+    'reference_used',
+    `This reference is recorded already, with ${amount} ${currency}. Record further money as a surplus, with a reference of its own.`,
+  );
 
 /** Takes back a surplus that an admin recorded by mistake. Throws DomainError for any other refund, and once the money was returned. */
 export const withdrawSurplus = (payment: StoredPayment, typedId: string, metadata: EventMetadata): readonly PaymentEvent[] => {
@@ -72,8 +74,8 @@ const findMoney = (all: readonly Capture[], reference: string): Capture | undefi
   all.find((money) => plainReference(money.reference) === plainReference(reference));
 
 const allMoneyOf = (payment: StoredPayment): readonly Capture[] => {
-  const { receipt, currency } = payment;
-  const received = receipt === null ? [] : [{ reference: receipt, amount: formatMoney(receivedOf(payment)), currency }];
+  const { receipt, receiptAmount = payment.amount, currency } = payment;
+  const received = receipt === null ? [] : [{ reference: receipt, amount: receiptAmount, currency }];
   return [...received, ...capturesOf(payment), ...manualSurplusesOf(payment)];
 };
 

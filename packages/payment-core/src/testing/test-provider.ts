@@ -35,6 +35,8 @@ export interface GatewaySuiteOptions {
   readonly holdNextRefund?: () => Awaitable<unknown>;
   /** The provider does not answer the next request that opens a page, charges or refunds: before or after it carries the request out. */
   readonly failNext?: (when: 'before' | 'after') => Awaitable<unknown>;
+  /** While `isFailing` is true, a proxy in front of the provider answers every request with an error page of its own, such as a 404 in HTML. */
+  readonly failAtProxy?: (isFailing: boolean) => Awaitable<unknown>;
   /** The provider refuses the next refund. */
   readonly refuseNextRefund?: () => Awaitable<unknown>;
   /** The provider forgets its idempotency keys, as real providers do after some hours. */
@@ -48,6 +50,8 @@ export interface GatewayCheck {
   /** Rejects if the gateway fails the check. Run one check at a time. */
   readonly run: () => Promise<void>;
 }
+
+export const check = (title: string, run: () => Promise<void>): GatewayCheck => ({ title, run });
 
 export type OpenPage = Extract<PageState, { status: 'open' }>;
 
@@ -70,7 +74,7 @@ export class TestProvider {
 
   /** The gateway as the payment service sees it, except that an invalid answer fails the check. */
   gateway(): PaymentGateway {
-    return new CheckedGateway(this.options.createGateway(), (message) => new InvalidAnswer(message));
+    return new CheckedGateway(this.options.createGateway(), { toError: (message) => new InvalidAnswer(message) });
   }
 
   pages(): PaymentPages {
@@ -105,10 +109,9 @@ export class TestProvider {
     return expectStatus(await this.pages().open(checkout), 'open', 'pages.open()');
   }
 
-  /** Pays a new order, by card if the gateway takes cards. */
-  async payOrder(): Promise<PaidOrder> {
+  /** Pays an order, by card if the gateway takes cards. */
+  async payOrder(orderId: string = randomUUID()): Promise<PaidOrder> {
     const { cards, payOnPage } = this.options;
-    const orderId = randomUUID();
     if (cards) {
       const outcome = await this.gateway().charge(this.newCharge(orderId), new Card(cards.accepted));
       const { reference } = expectStatus(outcome, 'captured', 'charge()');

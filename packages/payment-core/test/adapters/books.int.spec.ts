@@ -182,10 +182,10 @@ describe('The books of a merchant @long', () => {
       const file = await fetch(`${service.url}/api/payments/ledger/export?${period}`, { headers: { authorization: 'admin' } });
       expect(file.headers.get('content-disposition')).to.include('"ledger-2023-02-02-to-2023-02-03.csv"');
       expect((await file.text()).split('\r\n')).to.deep.equal([
-        'id,time,day,orderId,kind,amount,currency,gatewayId,number,reference,orderReference',
+        'id,time,day,orderId,kind,amount,currency,gatewayId,number,reference,orderReference,provider',
         ...pages
           .flatMap(({ data }) => data)
-          .map((entry) => `${Object.values(entry).slice(0, 8).join()},#${entry.orderId.slice(-8).toUpperCase()},,`),
+          .map((entry) => `${Object.values(entry).slice(0, 8).join()},#${entry.orderId.slice(-8).toUpperCase()},,,`),
         '',
       ]);
       // The name of a sheet has at most 31 characters.

@@ -1,5 +1,6 @@
 import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
+import sinon from 'sinon';
 import { CheckedGateway } from '../../src/adapters/checked-gateway.js';
 import { Card, gatewayUnavailable, type PaymentGateway } from '../../src/index.js';
 import { MemoryProvider, PagesOnlyGateway } from '../support/memory-gateway.js';
@@ -54,7 +55,13 @@ const invalid: readonly (readonly [name: string, methods: readonly Method[], ans
   ['a numeric page id', pages, { status: 'open', pageId: 7, url: '/pay' }, 'pageId'],
   ['a page without an address', pages, { status: 'open', pageId: 'page-1' }, 'url'],
   ['a new page with a broken address', ['pages.open'], { status: 'open', pageId: 'page-1', url: 'https://' }, 'url'],
-  ['a refused page without a code', pages, { status: 'refused' }, 'code'],
+  ['a refused page without a code', ['pages.open'], { status: 'refused' }, 'code'],
+  ['the refusal of a page that exists', ['pages.read', 'pages.close'], { status: 'refused', code: 'no' }, 'status'],
+  ['a page that was paid with nothing', pages, paid({ amount: '0' }), 'capture.amount'],
+  ['a reference that cannot be stored', pages, paid({ reference: 'a\0' }), 'capture.reference'],
+  ['the same refund twice', ['report'], { refunds: [refund, refund], disputes: [] }, 'the answer'],
+  ["a dispute with a refund's id", ['report'], { refunds: [refund], disputes: [{ ...dispute, id: refund.id }] }, 'the answer'],
+  ['a deadline after the year 9999', ['report'], withDispute({ dueBy: '9999-12-31T23:59:59-05:00' }), 'disputes.0.dueBy'],
   ['a charge without a reference', charges, { status: 'captured', reference: null }, 'reference'],
   ['a numeric decline code', charges, { status: 'declined', code: 51 }, 'code'],
   ['a failed refund without a code', ['refund'], { status: 'failed' }, 'code'],
@@ -83,16 +90,39 @@ describe('CheckedGateway', () => {
     for (const method of pages) expect(await ask(method, paid({ currency: 'eUr' }))).to.deep.equal(paid({}));
   });
 
-  it('passes on unusual answers that the payment service can record', async () => {
-    const answers: readonly (readonly [Method, object])[] = [
+  it('gives up on a call that does not end', async () => {
+    const clock = sinon.useFakeTimers();
+    try {
+      for (const method of all) {
+        const failed = ask(method, new Promise(() => undefined)).catch((caught: unknown) => caught);
+        await clock.tickAsync(20_000);
+        expect(String(((await failed) as Error).cause)).to.include(`PaymentGateway.${method}() did not answer within 20000 ms`);
+      }
+    } finally {
+      clock.restore();
+    }
+  });
+
+  it('accepts unusual answers, in the form that events can store', async () => {
+    const terms = { refundable: true, withdrawn: true };
+    const answers: readonly (readonly [Method, given: object, stored?: object])[] = [
       ['pages.open', { status: 'open', pageId: 'page-1', url: '/pay/page-1' }],
       ['pages.read', { status: 'open', pageId: 'page-1', url: '' }],
-      ['pages.read', paid({ amount: '20' })],
-      ['pages.close', { status: 'refused', code: '' }],
-      ['report', withRefund({ amount: '0', request: { refundId: 'edited', refusals: NaN } })],
-      ['report', withDispute({ refundable: true, withdrawn: true, dueBy: '2026-01-01T00:00:00+01:00' })],
+      ['pages.read', paid({ amount: '20' }), paid({})],
+      ['pages.open', { status: 'refused', code: '' }],
+      ['refund', { status: 'failed', code: 'no\0 \uD83D 😀' }, { status: 'failed', code: 'no\uFFFD \uFFFD 😀' }],
+      [
+        'report',
+        withRefund({ amount: '0', request: { refundId: 'edited', refusals: NaN } }),
+        withRefund({ amount: '0.00', request: { refundId: 'edited', refusals: 0 } }),
+      ],
+      [
+        'report',
+        withDispute({ ...terms, dueBy: '2026-01-01T00:00:00+01:00' }),
+        withDispute({ ...terms, dueBy: '2025-12-31T23:00:00.000Z' }),
+      ],
     ];
-    for (const [method, answer] of answers) expect(await ask(method, answer)).to.deep.equal(answer);
+    for (const [method, given, stored = given] of answers) expect(await ask(method, given)).to.deep.equal(stored);
   });
 
   it('needs no code for a reported refund that has not failed', async () => {

@@ -16,10 +16,13 @@ export const API_KEYS = Object.entries(keys)
 
 const order = { userId: 'demo', amount: '20.00', currency: 'EUR', discount: '0.00', voucherCode: null };
 
-/** The payment service with a new database and an in-process bus, not started yet. */
+export const newDatabaseName = (): string => `test_${randomUUID().replaceAll('-', '')}`;
+
+/** The payment service, by default with a new database, and an in-process bus, not started yet. */
 export const createPaymentService = async (
   settings: Readonly<Record<string, string>> = {},
   module: ServiceModule = paymentModule,
+  databaseName = newDatabaseName(),
 ) => {
   const logged: string[] = [];
   const log = pino({ level: 'trace' }, { write: (line: string) => void logged.push(line) });
@@ -27,7 +30,7 @@ export const createPaymentService = async (
   const service: Service = await createService(module, {
     env: { AUTH_STATIC_TOKENS: 'user=demo,admin=ann:admin', API_KEYS, ...settings },
     databaseUrl: testServerUrl(),
-    databaseName: `test_${randomUUID().replaceAll('-', '')}`,
+    databaseName,
     bus,
     log,
     stopping: new AbortController().signal,
@@ -36,8 +39,12 @@ export const createPaymentService = async (
 };
 
 /** The running payment service with clients for its routes. */
-export const startPaymentService = async (settings?: Readonly<Record<string, string>>, module?: ServiceModule) => {
-  const { service, bus, logged } = await createPaymentService(settings, module);
+export const startPaymentService = async (
+  settings?: Readonly<Record<string, string>>,
+  module?: ServiceModule,
+  databaseName?: string,
+) => {
+  const { service, bus, logged } = await createPaymentService(settings, module, databaseName);
   await service.attach();
   service.start();
   const server = new HttpServer(service.listener);

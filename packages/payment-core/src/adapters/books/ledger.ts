@@ -9,10 +9,13 @@ import {
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import { invalidField } from '@ordermill/kernel';
 import type { Table } from '@ordermill/service-kit';
+import type { ProviderNames } from '../../application/providers.js';
+import { onlyProvider } from '../../domain/payment.js';
 import { startOfDayIn } from './days.js';
 import { chargeOfMovement, mayMoveMoney, movement, referenceOfMovement, withDecimals } from './movements.js';
 
 type Queries = Pick<Database, 'query'>;
+type Providers = Pick<ProviderNames, 'ownerOf'>;
 
 /** Where an event stands in the ledger. Both are digits: its time in microseconds since 1970, and its position in the log. */
 type Place = readonly [microseconds: string, position: string];
@@ -30,7 +33,7 @@ interface EventRow extends Omit<Required<LedgerEntry>, 'time' | 'day' | 'amount'
  */
 export const ledgerEventsSql = `
   select event.id, time, subject as "orderId", kind, nullif(amount, 0)::text as amount, currency, ${chargeOfMovement} as "gatewayId",
-    ${referenceOfMovement} as reference,
+    ${referenceOfMovement} as reference, data ->> 'provider' as provider,
     (select reference from order_references where order_id = subject::uuid) as "orderReference",
     array[(extract(epoch from time) * 1000000)::bigint::text, position::text] as place
   from (
@@ -44,6 +47,7 @@ export const ledgerEventsSql = `
 /** One page of the movements of money in a period, oldest first. Throws DomainError `invalid_request` for a cursor that no page returned. */
 export const readLedger = async (
   database: Queries,
+  providers: Providers,
   { from, to, timeZone, limit, cursor }: LedgerQuery,
 ): Promise<Page<LedgerEntry>> => {
   const startOf = startOfDayIn(timeZone);
@@ -62,7 +66,8 @@ export const readLedger = async (
     const { id, orderId, kind, currency, gatewayId, reference, orderReference } = row;
     const time = row.time.toISOString();
     const amount = withDecimals(row.amount ?? '0', currency);
-    return { id, time, day: dayOf(time), orderId, kind, amount, currency, gatewayId, reference, orderReference };
+    const provider = gatewayId === null ? null : providers.ownerOf(onlyProvider(row));
+    return { id, time, day: dayOf(time), orderId, kind, amount, currency, gatewayId, reference, orderReference, provider };
   });
   const last = moved.length > limit ? moved[limit - 1] : undefined;
   return { data, nextCursor: last ? Buffer.from(last.place.join('_')).toString('base64url') : null };
@@ -76,7 +81,7 @@ const readCursor = (cursor: string): Place => {
   return [microseconds, position];
 };
 
-export const ledgerTable = (database: Queries, period: PaymentTotalsQuery): Table<LedgerEntry> => ({
+export const ledgerTable = (database: Queries, providers: Providers, period: PaymentTotalsQuery): Table<LedgerEntry> => ({
   name: period.from === period.to ? `ledger-${period.from}` : `ledger-${period.from}-to-${period.to}`,
   columns: {
     id: ({ id }) => id,
@@ -91,13 +96,18 @@ export const ledgerTable = (database: Queries, period: PaymentTotalsQuery): Tabl
     number: ({ orderId }) => `#${orderNumberOf(orderId)}`,
     reference: ({ reference }) => reference,
     orderReference: ({ orderReference }) => orderReference,
+    provider: ({ provider }) => provider,
   },
-  pages: pagesOf(database, period),
+  pages: pagesOf(database, providers, period),
 });
 
-async function* pagesOf(database: Queries, period: PaymentTotalsQuery): AsyncGenerator<readonly LedgerEntry[]> {
+async function* pagesOf(
+  database: Queries,
+  providers: Providers,
+  period: PaymentTotalsQuery,
+): AsyncGenerator<readonly LedgerEntry[]> {
   for (let cursor: string | null | undefined; cursor !== null;) {
-    const page: Page<LedgerEntry> = await readLedger(database, { ...period, limit: 1_000, cursor });
+    const page: Page<LedgerEntry> = await readLedger(database, providers, { ...period, limit: 1_000, cursor });
     yield page.data;
     cursor = page.nextCursor;
   }

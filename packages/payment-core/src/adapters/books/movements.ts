@@ -58,7 +58,7 @@ export const movement = `lateral (
 
 /**
  * SQL: the gateway's id of the charge on which the event moved money. Null if the money came or went in another way. The event of a dispute over a
- * surplus payment does not name its charge, so the surplus with the same amount is taken.
+ * surplus payment does not name its charge, so the surplus with the same provider and amount is taken.
  */
 export const chargeOfMovement = `case
   when event.data ? 'manual' or event.type = 'payment.surplus-withdrawn' then null
@@ -74,6 +74,7 @@ export const chargeOfMovement = `case
         and (type = 'payment.refund-paid-elsewhere' or type = 'payment.refund-requested' and data ? 'surplus')
       or type = 'payment.confirmed' and data ->> 'attemptId' is not null and not event.data ? 'surplus'
       or type = 'payment.surplus-received' and not data ? 'manual' and event.data ? 'surplus'
+        and data -> 'provider' is not distinct from event.data -> 'provider'
     order by ${itemOf('earlier')} is null, type <> 'payment.refund-paid-elsewhere', data ->> 'amount' <> event.data ->> 'amount', version
     limit 1) end`;
 

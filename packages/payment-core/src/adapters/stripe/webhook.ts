@@ -1,9 +1,11 @@
 import Router from '@koa/router';
 import { stripeOperations } from '@ordermill/contracts';
 import { Database } from '@ordermill/eventing/event-sourcing';
+import { DomainError } from '@ordermill/kernel';
 import { HttpProblem, type PrincipalState, readBytes, type Resolve } from '@ordermill/service-kit';
 import { Stripe } from 'stripe';
 import { z } from 'zod';
+import { pageOfOtherProvider } from '../../application/pay-on-page.js';
 import { SyncPayment } from '../../application/sync-payment.js';
 import { isInvalid, withSafeErrors } from './errors.js';
 import type { HandleEvent } from './sweep.js';
@@ -70,8 +72,14 @@ export const eventHandler = (get: Resolve): HandleEvent => {
     const pageId = checkoutEvents.test(type) ? ours.id : undefined;
     const isPaid = !needsReport && paidObject.safeParse(object).success;
     const page = checkoutId && pageId ? { checkoutId, pageId } : undefined;
-    const payment = await syncPayment.execute({ orderId, page, attemptId });
-    if (payment) return;
+    try {
+      if (await syncPayment.execute({ orderId, provider: 'stripe', page, attemptId })) return;
+    } catch (error) {
+      // Another provider of this shop may use the same Stripe account. Repeating its event would not help.
+      if (!(error instanceof DomainError) || error.code !== pageOfOtherProvider) throw error;
+      report(error);
+      return;
+    }
     if (needsReport) await unknownPayments.update(orderId);
     if (isPaid) {
       report(moneyWithoutOrder(orderId, ours.id));

@@ -58,6 +58,7 @@ describe('Cancelling an order', () => {
     failureReason: null,
     surplus: null,
     waitsForDispute: false,
+    provider: null,
   };
   const cases = [
     {

@@ -1,0 +1,30 @@
+import { checkoutBody, type CheckoutResponse, orderIdParam, text } from '@ordermill/contracts';
+import { parseInput } from '@ordermill/kernel';
+import type { PayOnPage } from './pay-on-page.js';
+
+export interface StartCheckoutInput {
+  readonly orderId: string;
+  /** The customer, or the service that acts for the customer. */
+  readonly requestedBy: string;
+  /** Where the customer goes afterwards, paid or not. Any address is accepted, so never take it from a customer's request unchecked. */
+  readonly returnUrl: string;
+  /** The name of an offered provider. By default, an open page is kept, and a new page uses the first provider. */
+  readonly provider?: string | undefined;
+}
+
+const checkoutInput = checkoutBody.required({ returnUrl: true }).extend({ orderId: orderIdParam, requestedBy: text(255).min(1) });
+
+/** Returns the payment page of any customer's order, as the route does for the storefront. Safe to repeat. */
+export class StartCheckout {
+  constructor(
+    private readonly payOnPage: PayOnPage,
+    private readonly settings: { readonly publicUrl: string | undefined },
+  ) {}
+
+  async execute(input: StartCheckoutInput): Promise<CheckoutResponse> {
+    const { requestedBy, ...request } = parseInput(checkoutInput, input);
+    const { url, expiresAt } = await this.payOnPage.start({ ...request, userId: requestedBy, isStorefront: true });
+    // The simulated gateway names only a path.
+    return { url: new URL(url, this.settings.publicUrl ?? request.returnUrl).href, expiresAt };
+  }
+}
