@@ -5,7 +5,9 @@ import { Card } from '../domain/card.js';
 import type { PageState } from '../domain/checkout.js';
 import type { Capture } from '../domain/payment.js';
 import type { GatewayReport } from '../domain/report.js';
+import { safetyChecks } from './safety-checks.js';
 import {
+  check,
   expectEqual,
   expectStatus,
   type GatewayCheck,
@@ -35,10 +37,9 @@ export const gatewaySuite = (options: GatewaySuiteOptions): readonly GatewayChec
     ...cardChecks(provider),
     ...refundChecks(provider),
     ...reportChecks(provider),
+    ...safetyChecks(provider),
   ];
 };
-
-const check = (title: string, run: () => Promise<void>): GatewayCheck => ({ title, run });
 
 const moments = ['before', 'after'] as const;
 

@@ -24,6 +24,7 @@ export class MemoryProvider {
   readonly refunds: (ReportedRefund & { readonly reference: string })[] = [];
   readonly disputes: (ReportedDispute & { readonly reference: string })[] = [];
   failure: 'before' | 'after' | undefined;
+  isUnreachable = false;
   refusesNextRefund = false;
   hasForgottenKeys = false;
 
@@ -54,7 +55,7 @@ export class MemoryProvider {
   async answer<Answer>(work: () => Answer): Promise<Answer> {
     const { failure } = this;
     this.failure = undefined;
-    if (failure === 'before') throw gatewayUnavailable();
+    if (failure === 'before' || this.isUnreachable) throw gatewayUnavailable();
     const answer = work();
     if (failure === 'after') throw gatewayUnavailable();
     return answer;
@@ -117,7 +118,8 @@ export class MemoryGateway extends PagesOnlyGateway {
   }
 
   override async report(capture: Capture): Promise<GatewayReport> {
-    const { refunds, disputes } = this.provider;
+    const { refunds, disputes, isUnreachable } = this.provider;
+    if (isUnreachable) throw gatewayUnavailable();
     const isOwn = ({ reference }: { readonly reference: string }): boolean => reference === capture.reference;
     return { refunds: refunds.filter(isOwn), disputes: disputes.filter(isOwn) };
   }

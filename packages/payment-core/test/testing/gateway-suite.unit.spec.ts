@@ -21,6 +21,7 @@ const optionsFor = (defect: Defect): GatewaySuiteOptions => {
     refundInDashboard: ({ reference }, amount) => provider.addRefund(reference, amount),
     openDispute: (capture) => provider.openDispute(capture),
     failNext: (when) => (provider.failure = when),
+    failAtProxy: (isFailing) => (provider.isUnreachable = isFailing),
     refuseNextRefund: () => (provider.refusesNextRefund = true),
     forgetKeys: () => (provider.hasForgottenKeys = true),
   };
@@ -171,6 +172,31 @@ const defects: readonly (readonly [name: string, failure: RegExp, defect: Defect
       report: async (capture) => {
         const { refunds, disputes } = await correct.report(capture);
         return { refunds: refunds.map((refund) => ({ ...refund, request: null })), disputes };
+      },
+    }),
+  ],
+  [
+    "takes a proxy's error for an expired page",
+    /^does not take a proxy's error.*pages.read\(\) must reject/,
+    (correct) => ({ read: (pageId) => correct.read(pageId).catch(() => ({ status: 'expired' })) }),
+  ],
+  [
+    "takes a proxy's error for a charge without refunds",
+    /^does not take a proxy's error.*report\(\) must reject/,
+    (correct) => ({ report: (capture) => correct.report(capture).catch(() => ({ refunds: [], disputes: [] })) }),
+  ],
+  [
+    'uses the order as the reference of a charge',
+    /^tells two payments of one order apart/,
+    () => ({ charge: ({ orderId }) => Promise.resolve({ status: 'captured', reference: orderId }) }),
+  ],
+  [
+    'numbers the refunds of each charge from zero',
+    /^tells two payments of one order apart.*same id/,
+    (correct) => ({
+      report: async (capture) => {
+        const { refunds, disputes } = await correct.report(capture);
+        return { refunds: refunds.map((refund, index) => ({ ...refund, id: String(index) })), disputes };
       },
     }),
   ],

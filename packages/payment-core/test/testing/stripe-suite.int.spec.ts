@@ -33,16 +33,16 @@ describe('npm run test:stripe @long', () => {
     return { code, lines, errors: await errors, pagesPaid: lines.filter((line) => line.startsWith('Pay with')).length };
   };
 
-  it('passes with four payments by hand, and sends no card number', async () => {
+  it('passes with six payments by hand, and sends no card number', async () => {
     stripe.refusesKey = { request: /payment_methods/, status: 403 };
     const { code, lines, pagesPaid } = await run(secretKey);
-    expect([code, lines.at(-1), pagesPaid], lines.join('\n')).to.deep.equal([0, '8 of 8 checks passed.', 4]);
+    expect([code, lines.at(-1), pagesPaid], lines.join('\n')).to.deep.equal([0, '9 of 9 checks passed.', 6]);
   });
 
   it('also checks direct charges with --cards, and fails if Stripe refuses a request', async () => {
     stripe.refusesKey = { request: /disputes/, status: 403 };
     const { code, lines } = await run(secretKey, '--cards');
-    expect([code, lines.at(-1)], lines.join('\n')).to.deep.equal([1, '10 of 11 checks passed.']);
+    expect([code, lines.at(-1)], lines.join('\n')).to.deep.equal([1, '10 of 12 checks passed.']);
     expect(lines.join('\n')).to.match(/FAILED: reports our refunds.*\n.*refused the key/);
   });
 
