@@ -34,9 +34,23 @@ export const authenticated =
     ctx.set('Cache-Control', 'private, no-cache'); // a proxy must not store the response for other users
     const principal = await authenticate(ctx);
     if (!principal) throw new DomainError('unauthenticated', 'unauthenticated', 'Sign in first.');
-    ctx.state.principal = principal;
+    ctx.state.principal = parsePrincipal(principal);
     await next();
   };
+
+/**
+ * Checks what a host's function returned. Use cases take a missing `userId` for full access, and `includes` would find "admin" in the string
+ * "not-admin".
+ */
+const parsePrincipal = (principal: Principal): Principal => {
+  const { userId, roles = [] }: { readonly userId?: unknown; readonly roles?: unknown } = principal;
+  const id = Number.isSafeInteger(userId) ? String(userId) : userId;
+  if (typeof id !== 'string' || id === '' || id.length > 255)
+    throw new TypeError('authenticate must return a userId of 1 to 255 characters, or undefined if nobody is signed in');
+  if (!Array.isArray(roles)) throw new TypeError('authenticate must return roles as an array of strings');
+  // The same object, if possible, because a host may return an instance of its own class.
+  return id === userId && roles === principal.roles ? principal : { ...principal, userId: id, roles };
+};
 
 /** Authenticates requests by the token in `Authorization`. */
 export const authenticateByToken =

@@ -40,6 +40,15 @@ describe('Authentication', () => {
       expect(await answer.json()).to.include({ code: 'unauthenticated', status: 401 });
     });
 
+  it('lets no request pass with a principal that a host got wrong', async () => {
+    let principal: unknown;
+    const { call } = await serve(routes, { authenticate: () => Promise.resolve(principal as never) });
+    for (principal of [true, { roles: [] }, { userId: '', roles: [] }, { userId: 'eve', roles: 'not-admin' }])
+      expect((await call('/admin', { method: 'POST' })).status).to.equal(500);
+    principal = { userId: 42 };
+    expect(await (await call('/me')).json()).to.deep.equal({ userId: '42', roles: [] });
+  });
+
   it('prevents that a proxy stores responses for other users', async () => {
     const { call } = await serve(routes);
     expect((await call('/me')).headers.get('cache-control')).to.equal('private, no-cache');
