@@ -300,7 +300,7 @@ export class OperationsConsole {
         getJourney: ({ params }) => findJourney(params.orderId, sources, application),
         listProblems: ({ query }) =>
           this.list(query, async (database) => [
-            ...(await readProblems(database, this.namespace, this.broker !== undefined)),
+            ...(await readProblems(database, this.namespace, sources)),
             ...(await application.problemsOf(database)),
           ]),
       },

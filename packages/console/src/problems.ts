@@ -1,24 +1,53 @@
 import type { SystemProblem } from '@ordermill/contracts';
-import { countHeld, isRateLimited, readRelayProblems } from '@ordermill/eventing/internal';
+import type { Problem } from '@ordermill/eventing';
+import {
+  countHeld,
+  isRateLimited,
+  MissingConsumers,
+  readOldTransactionProblems,
+  readRelayProblems,
+  readReportedProblems,
+} from '@ordermill/eventing/internal';
+import type { Sources } from './application.js';
+import { InProcessBroker } from './in-process.js';
 import { type ServiceDatabase, withoutTable } from './service-database.js';
+import { stalledQueues } from './stalled-queues.js';
 import { unknownService } from './unknown-service.js';
 
 /** The problems that the schema `eventing` of a service shows. */
 export const readProblems = async (
   database: ServiceDatabase,
   namespace: string,
-  hasBroker: boolean,
+  { broker, databases }: Pick<Sources, 'broker' | 'databases'>,
 ): Promise<readonly SystemProblem[]> => {
   const { service } = database;
-  const ofRelay = await readRelayProblems(database, service).catch(withoutTable);
+  const publishers = broker && !(broker instanceof InProcessBroker) ? databases : [];
   return [
-    ...ofRelay.map(({ code, message }): SystemProblem => ({ service, code, severity: 'error', message })),
+    ...(await problemsOfStatus(database, namespace)).map(({ code, message }): SystemProblem => ({
+      service,
+      code,
+      severity: 'error',
+      message,
+    })),
     ...(await problemsOfConsumers(database, namespace)),
-    ...(hasBroker ? [] : await hiddenBroker(database)),
+    ...(await stalledQueues(database, publishers)),
+    ...(broker ? [] : await hiddenBroker(database)),
     ...(await pausedConsumers(database)),
     ...(await lateTimers(database)),
     ...(await unroutedEvents(database)),
     ...(await unknownService(database)),
+  ];
+};
+
+/** What `status()` of the service reports, except for held subjects and timers, about which the console knows more. */
+const problemsOfStatus = async (database: ServiceDatabase, namespace: string): Promise<readonly Problem[]> => {
+  const { service } = database;
+  return [
+    ...(await readRelayProblems(database, service).catch(withoutTable)),
+    ...(await readReportedProblems(database, service).catch(withoutTable)),
+    // As in `status()`, a failure is left out: earlier schemas lack the functions, and a role may lack the right to call them.
+    ...(await new MissingConsumers({ database, service }, namespace).problems().catch(() => [])),
+    ...(await readOldTransactionProblems(database).catch(withoutTable)),
   ];
 };
 
@@ -61,7 +90,7 @@ const lateTimers = async (database: ServiceDatabase): Promise<readonly SystemPro
   const { service } = database;
   const rows = await database.queryOptional<{ type: string; seconds: number }>({
     text: `select type, extract(epoch from now() - due)::int as seconds from eventing.timers
-           where service = $1 and due < now() - interval '1 minute' and (claimed_until is null or claimed_until < now()) order by due limit 1`,
+           where service = $1 and due < now() - interval '1 minute' order by due limit 1`,
     values: [service],
   });
   if (rows.length === 0 || (await database.pauses()).some(({ consumer }) => consumer === service)) return [];
@@ -70,7 +99,7 @@ const lateTimers = async (database: ServiceDatabase): Promise<readonly SystemPro
     service,
     code: 'timers_late',
     severity: 'error',
-    message: `A timer of the type ${type} has been due for ${counted(seconds, 'second')}. Check that an instance is running and has a handler for it.`,
+    message: `A timer of the type ${type} has been due for ${counted(seconds, 'second')}. Check that an instance is running, and that it has a handler that does not hang.`,
   }));
 };
 

@@ -39,6 +39,8 @@ interface Setup<Tx> {
   readonly joinProcess: () => EventBus;
   readonly isStopping: () => boolean;
   readonly offsetMs: () => number;
+  /** Whether the service has a `Host`. */
+  readonly isHosted: boolean;
 }
 
 const confirmMs = { broker: 6_000, inProcess: 2_000 };
@@ -86,7 +88,7 @@ export const assemble = <Tx>(setup: Setup<Tx>): { readonly bus: EventBus; readon
       subscribers: transport === 'postgres' ? queuesOf(options) : [],
       onLate: () => transactions.showLife(),
     },
-    consumers: consumers.map((consumer) => definitionOf(consumer, stores)),
+    consumers: consumers.map((consumer) => ({ ...definitionOf(consumer, stores), defersTimeouts: setup.isHosted })),
     policy: policyOf(options),
     offsetMs: setup.offsetMs,
     inboxMs,

@@ -328,7 +328,7 @@ export const problemOperations = {
     path: '/api/ops/problems',
     summary: 'List problems that the lengths of queues do not show',
     description:
-      'Problems of relays, held subjects, paused consumers, unrouted events, stopped refunds, open disputes and unset settings.',
+      'Problems that instances report, stalled queues, problems of relays, held subjects, paused consumers, unrouted events, stopped refunds, open disputes and unset settings.',
     query: systemQuery,
     responses: { 200: { description: 'The problems.', body: systemProblemList } },
     examples,

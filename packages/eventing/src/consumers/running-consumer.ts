@@ -335,6 +335,7 @@ export class RunningConsumer {
       ...(this.flow.isHeldBack ? [{ code: 'crash_isolation', message: heldBack }] : []),
       ...(refusals.find((found) => found.length > 0) ?? []),
       ...(scheduler.hasRunningHandler ? scheduler.problems() : watchdog.problems()),
+      ...scheduler.timeoutProblems(),
     ];
   }
 

@@ -8,7 +8,11 @@ import type { ConsumerDefinition } from './sources.js';
 type Queue = Pick<ConsumerDefinition, 'name' | 'patterns' | 'policy' | 'ordered' | 'exchange'>;
 
 /** Handlers on the shop's event store. They only make decisions, and one statement writes the results of a whole batch. */
-interface WithCatalog extends Queue, Pick<ProcessorOptions, 'catalog' | 'handle' | 'decode' | 'inbox'> {}
+interface WithCatalog
+  extends
+    Queue,
+    Pick<ConsumerDefinition, 'defersTimeouts' | 'throttleAfter'>,
+    Pick<ProcessorOptions, 'catalog' | 'handle' | 'decode' | 'inbox'> {}
 
 /** The form in which the `Runtime` of version 0.1.0 took handlers that need a slot. */
 interface WithScheduling extends Queue, Pick<Work, 'decode'> {

@@ -37,6 +37,11 @@ export interface SchedulerOptions extends AttemptOptions {
   readonly inbox: Pick<Inbox, 'countTry' | 'forgetTries'>;
   /** Failed events in a row after which events are handled one by one, with a growing pause before each. */
   readonly throttleAfter: number;
+  /**
+   * Whether a message whose handler timed out skips its immediate retries, each of which would hold up other work for as long again. The
+   * timeout is a problem of the consumer until the message is handled or dead-lettered.
+   */
+  readonly defersTimeouts?: boolean | undefined;
   /** How many calls of `run` overlap. Default 1. */
   readonly concurrency?: number;
   readonly limiter?: RateLimiter<readonly DecodedTask[]> | undefined;
@@ -84,6 +89,8 @@ export interface DecodedTask {
 export const mostBatchBytes = 8 * 1024 * 1024;
 
 const slowMs = 60_000;
+/** How long a timeout is reported, in case another instance gets the retry. It covers the last default delay and another timeout. */
+const timeoutReportMs = 150_000;
 
 /** After this long without a slot, work is released so that another instance can take it. */
 export const longestWaitForSlotMs = 10_000;
@@ -105,6 +112,7 @@ export class Scheduler {
   private readonly crashes: Crashes;
   private readonly watched = new WeakSet<AbortSignal>();
   private failuresInARow = 0;
+  private lastTimeout: { readonly event: CloudEvent; readonly error: HandlerTimeout; readonly at: number } | undefined;
   private onEnd: (() => void) | undefined;
 
   constructor(private readonly options: SchedulerOptions) {
@@ -166,6 +174,8 @@ export class Scheduler {
     this.options.turns?.settled(work.isUrgent === true);
     task.resolve = undefined;
     this.held -= 1;
+    const hasEnded = outcome.type === 'done' || outcome.type === 'park';
+    if (hasEnded && this.lastTimeout?.event.id === event?.id) this.lastTimeout = undefined;
     if ('failure' in outcome && event) {
       const { id, type, subject } = withGivenId(event);
       resolve({ ...outcome, failure: { ...outcome.failure, event: { id, type, subject } } });
@@ -192,10 +202,16 @@ export class Scheduler {
     return [...this.attempts.keys()].flatMap(({ begunAt = Infinity, isRunning, events: [event] }) => {
       const ms = performance.now() - begunAt;
       if (!event || !isRunning || ms <= slowMs) return [];
-      const what = `${event.type} ${event.id} (subject ${event.subject})`;
-      const message = `A handler of ${this.options.name} has run for ${Math.round(ms / 1_000)} seconds on ${what}. To limit that, set timeoutMs.`;
+      const message = `A handler of ${this.options.name} has run for ${Math.round(ms / 1_000)} seconds on ${describeEvent(event)}. To limit that, set timeoutMs.`;
       return { code: 'slow_handler', message };
     });
+  }
+
+  timeoutProblems(): readonly Problem[] {
+    if (!this.lastTimeout || performance.now() - this.lastTimeout.at > timeoutReportMs) return [];
+    const { event, error } = this.lastTimeout;
+    const message = `A handler of ${this.options.name} was given up on ${describeEvent(event)}: ${error.message}. It will be retried. Check what it waits for, or raise the limit.`;
+    return [{ code: 'handler_timeout', message }];
   }
 
   /** Releases the messages of attempts that wait for the database. The attempts continue; if one commits after all, the inbox removes the repeat. */
@@ -380,7 +396,8 @@ export class Scheduler {
         }
         // Each half with the bad event would cost another timeout.
         else if (!isAlone) return this.split(tasks, error instanceof HandlerTimeout ? 1 : Math.ceil(tasks.length / 2));
-        else if (permanentReason(error) || triesOf(task.message) + number >= policy.immediateTries || isLate(task.deadline)) {
+        else if (this.endsDelivery(error, task, number)) {
+          if (this.isDeferredTimeout(error)) this.lastTimeout = { event, error, at: performance.now() };
           const isTimer = event.source === timerSource && !task.message.envelope;
           const failed = afterError(policy, error, triesOf(task.message) + number, task.message, isTimer);
           outcome = this.withFailed(failed, task, number - 1);
@@ -392,6 +409,17 @@ export class Scheduler {
     }
     const finishing = this.finish(tasks, outcome);
     if (finishing) await finishing;
+  }
+
+  /** Whether the failed attempt `number` is the last of this delivery. */
+  private endsDelivery(error: unknown, { message, deadline }: Task, number: number): boolean {
+    if (permanentReason(error) || this.isDeferredTimeout(error) || isLate(deadline)) return true;
+    return triesOf(message) + number >= this.options.policy.immediateTries;
+  }
+
+  /** A policy without delays has only its immediate retries. */
+  private isDeferredTimeout(error: unknown): error is HandlerTimeout {
+    return error instanceof HandlerTimeout && this.options.defersTimeouts === true && this.options.policy.delays.length > 0;
   }
 
   /** A delivery that does not count must still pass on the attempts that failed in it, or else their numbers would be used again. */
@@ -481,6 +509,8 @@ export class Scheduler {
     return forgetting.length > 0 ? Promise.all(forgetting).then(() => undefined) : undefined;
   }
 }
+
+const describeEvent = ({ type, id, subject }: CloudEvent): string => `${type} ${id} (subject ${subject})`;
 
 /** A handler may have changed the data of its event. The rollback does not undo that, so every further attempt reads the message again. */
 const refresh = (one: DecodedTask): void => {

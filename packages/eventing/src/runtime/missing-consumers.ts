@@ -20,7 +20,7 @@ export class MissingConsumers {
   private readonly withoutQueue = new Map<string, number>();
 
   constructor(
-    private readonly log: ServiceLog,
+    private readonly log: Pick<ServiceLog, 'database' | 'service'>,
     private readonly namespace: string,
     /** The consumers that run in this instance. */
     private readonly running: readonly string[] = [],

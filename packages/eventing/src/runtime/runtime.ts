@@ -26,6 +26,7 @@ import { hasPendingEvents, lookAtNamespace, type Quiet, untilQuiet } from './idl
 import { MissingConsumers } from './missing-consumers.js';
 import type { Feature, Part } from './parts.js';
 import { Presence, type PresenceOptions } from './presence.js';
+import { ProblemReporter } from './problem-reporter.js';
 
 export interface RuntimeOptions {
   readonly log: ServiceLog;
@@ -75,6 +76,7 @@ export class Runtime {
   private readonly sampler: Sampler;
   private readonly missing: MissingConsumers;
   private readonly presence: Presence | undefined;
+  private readonly reporter: ProblemReporter | undefined;
   private readonly wakeups: Wakeups | undefined;
   private readonly unrouted: Reading;
   private commits = 0;
@@ -152,6 +154,14 @@ export class Runtime {
         },
         onError: errorsOf('samples'),
       });
+    this.reporter =
+      options.presence &&
+      new ProblemReporter({
+        database: log.database,
+        instanceId: this.relay.id,
+        problems: () => this.problems(),
+        lookForBacklog: () => Promise.all(this.consumers.map((consumer) => consumer.lookForBacklog())),
+      });
     const isPaused = (): boolean => this.find(service)?.flow.pause.isPaused === true;
     this.timers =
       options.timers &&
@@ -215,7 +225,8 @@ export class Runtime {
 
   /** Starts timers and publishing. */
   start(): void {
-    for (const part of [this.relay, ...this.parts, this.sampler, this.presence, ...this.consumers]) part?.start?.();
+    for (const part of [this.relay, ...this.parts, this.sampler, this.presence, this.reporter, ...this.consumers])
+      part?.start?.();
     this.isRunning = true;
     if (this.options.bus instanceof LocalBus) local.add(this);
   }
@@ -225,6 +236,7 @@ export class Runtime {
     local.delete(this);
     this.isRunning = false;
     this.removeGauges?.();
+    this.reporter?.stop();
     await Promise.all([...this.parts, ...this.consumers].map(async (part) => part.drain?.()));
     await withDeadline(this.relay.drain(), this.options.longestConfirmMs, () => undefined);
     await Promise.all([this.sampler.drain(), this.presence?.drain(), this.wakeups?.drain()]);

@@ -1,0 +1,109 @@
+import type { SystemProblem } from '@ordermill/contracts';
+import { expect } from 'chai';
+import sinon from 'sinon';
+import { ServiceDatabase } from '../src/service-database.js';
+import { stalledQueues } from '../src/stalled-queues.js';
+import type { TestConsole } from './support/console.js';
+import { openTeam, type Service, type Team, until } from './support/team.js';
+
+describe('The problems in the console', () => {
+  let team: Team;
+  let eventing: Service;
+  let ops: TestConsole;
+  let database: ServiceDatabase;
+  let finish: (() => void) | undefined;
+
+  before(async () => {
+    team = await openTeam();
+    eventing = await team.start((service) =>
+      service.on('invoice.sent', () => new Promise<void>((resolve) => (finish = resolve))),
+    );
+    ops = await team.open();
+    database = new ServiceDatabase('shipping', String(team.pool.options.connectionString));
+  });
+  afterEach(() => sinon.restore());
+  after(async () => {
+    finish?.();
+    await database.close();
+    await team.close();
+  });
+
+  it('include those that only an instance knows, for as long as they last', async () => {
+    const slowHandlers = async () => (await ops.list<SystemProblem>('/problems')).filter(({ code }) => code === 'slow_handler');
+    await team.inTransaction((tx) => eventing.publish(tx, { type: 'invoice.sent', subject: 'A-1', data: {} }));
+    await until(() => finish !== undefined);
+    const now = performance.now.bind(performance);
+    sinon.stub(performance, 'now').callsFake(() => now() + 61_000);
+    await until(async () => (await slowHandlers()).length > 0);
+    const [problem] = await slowHandlers();
+    expect(problem).to.include({ service: 'billing', severity: 'error' });
+    expect(problem?.message).to.include('subject A-1');
+    finish?.();
+    await until(async () => (await slowHandlers()).length === 0);
+  });
+
+  // The rows that an instance of the service `shipping` leaves, which reports nothing itself.
+  const ago = (seconds: number): string => `now() - interval '${seconds} seconds'`;
+  const instance = (transport: string): string => `
+    insert into eventing.instances (id, service, namespace, process, transport, consumers)
+    values ('one', 'shipping', 'shop', 'one', '${transport}', '{"shipping": ["order.*"]}');
+    insert into eventing.consumers (consumer, service, namespace, patterns, delays, ordered, started_at)
+    values ('shipping', 'shipping', 'shop', '["order.*"]', '[]', false, ${ago(600)})`;
+  const job = (seconds: number, postponed = 'null'): string => `
+    insert into eventing.jobs (consumer, due, event_id, type, subject, body, envelope, postponed)
+    values ('shipping', ${ago(seconds)}, 'a', 'order.sent', 'A-1', '', '{}', ${postponed})`;
+  const samples = (lengths: readonly number[], failed = 0): string => `
+    insert into eventing.samples (consumer, at, service, pending, lag_seconds, waiting, failed, dead_letters, unrouted)
+    select 'shipping', now() - interval '15 seconds' * (${lengths.length} - place), 'shipping', 0, 0, waiting, ${failed}, 0, 0
+    from unnest(array[${lengths.join()}]) with ordinality as sample (waiting, place)`;
+  const handled = (seconds: number): string =>
+    `insert into eventing.inbox (source, id, service, handled_at) values ('/order', 'first', 'shipping', ${ago(seconds)})`;
+  const published = (seconds: number, type = 'order.sent'): string => `
+    insert into eventing.event_log (service, id, type, schema_version, subject, time, data, metadata, internal, appended_at)
+    values ('shipping', 'first', '${type}', 1, 'A-1', now(), '{}', '{"source": "/order"}', false, ${ago(seconds)})`;
+  const [added, ofShop] = [instance('rabbitmq'), instance('own')];
+
+  const stalled: Record<string, readonly string[]> = {
+    'an old job': [added, job(70), handled(130)],
+    'an old subject of an ordered consumer': [
+      added,
+      `insert into eventing.held_subjects (consumer, source, subject, tail, due) values ('shipping', '/order', 'A-1', 1, ${ago(70)})`,
+    ],
+    "a broker's queue that does not shrink": [added, samples([1, 1, 2, 2, 2])],
+    'an event that a service of the shop has prefetched': [ofShop, published(70)],
+  };
+  const healthy: Record<string, readonly string[]> = {
+    'a young job': [added, job(30)],
+    'a long queue that moves': [added, job(3_600), samples([5, 6, 7, 8, 9]), handled(90)],
+    'a queue that shrinks': [added, samples([9, 8, 7, 6, 5])],
+    'a queue that was empty within the minute': [added, samples([1, 0, 1, 1, 1])],
+    'a queue whose events go to their retries': [added, job(70), samples([5], 1)],
+    'a queue whose events are postponed': [added, job(70), job(-60, `'{}'`)],
+    'a paused consumer': [added, job(70), `insert into eventing.pauses (consumer, until) values ('shipping', 'infinity')`],
+    'a rate-limited group': [
+      added,
+      job(70),
+      `insert into eventing.group_rates (consumer, group_key, written_at, not_before) values ('shipping', 'a', now(), ${ago(-600)})`,
+    ],
+    'an event that was handled': [ofShop, published(70), handled(69)],
+    'an event for other services': [ofShop, published(70, 'payment.confirmed')],
+    'an event from before the start': [ofShop, published(700)],
+  };
+
+  const findStalls = async (statements: readonly string[]): Promise<readonly string[]> => {
+    for (const table of ['instances', 'inbox', 'event_log', 'relays'])
+      await team.pool.query(`delete from eventing.${table} where service = 'shipping'`);
+    for (const table of ['consumers', 'jobs', 'held_subjects', 'samples', 'pauses', 'group_rates'])
+      await team.pool.query(`delete from eventing.${table} where consumer = 'shipping'`);
+    await team.pool.query(statements.join(';'));
+    sinon.stub(database, 'relay').resolves({ service: 'shipping', leading: true, pending: 0, lagSeconds: 0 });
+    return (await stalledQueues(database, [database])).map(({ service, code }) => `${service}: ${code}`);
+  };
+
+  for (const [name, statements] of Object.entries(stalled))
+    it(`include a stall for ${name}`, async () =>
+      expect(await findStalls(statements)).to.deep.equal(['shipping: queue_stalled']));
+
+  for (const [name, statements] of Object.entries(healthy))
+    it(`include no stall for ${name}`, async () => expect(await findStalls(statements)).to.deep.equal([]));
+});

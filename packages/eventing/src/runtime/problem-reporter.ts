@@ -1,0 +1,97 @@
+import type { Queryable } from '../core/database-client.js';
+import type { Problem } from '../core/ports.js';
+import { isAlive } from '../postgres/instances.js';
+
+// Some problems are known only to the instance that has them, and the console talks to no instance. So each instance stores them in its row of
+// eventing.instances, where they expire with the row. They are kept in `schedules`, under a key that no consumer can have as its name.
+
+const key = 'status: problems';
+
+/** A problem is stored once it has lasted for `grace`, so that a start or a quick reconnect raises no alarm. */
+const milliseconds = { check: 1_000, grace: 5_000, refresh: 10_000 };
+const maxProblems = 20;
+const maxMessageLength = 2_000;
+
+interface ProblemReporterOptions {
+  readonly database: Queryable;
+  readonly instanceId: string;
+  /** Asks no server, so that a healthy instance sends no statement. */
+  readonly problems: () => readonly Problem[];
+  /** Updates what `problems` knows of waiting work. Never rejects. */
+  readonly lookForBacklog: () => Promise<unknown>;
+}
+
+/** Keeps the problems of this instance in the database. */
+export class ProblemReporter {
+  /** All times are by the clock of `performance.now()`. */
+  private healthyAt = 0;
+  private stored = { codes: '', at: 0 };
+  private timer: NodeJS.Timeout | undefined;
+  private isChecking = false;
+
+  constructor(private readonly options: ProblemReporterOptions) {}
+
+  start(): void {
+    this.healthyAt = performance.now();
+    this.timer ??= setInterval(() => void this.check(), milliseconds.check).unref();
+  }
+
+  stop(): void {
+    clearInterval(this.timer);
+  }
+
+  private async check(): Promise<void> {
+    if (this.isChecking || !this.isOutdated()) return;
+    this.isChecking = true;
+    try {
+      await this.options.lookForBacklog();
+      await this.store(this.options.problems());
+    } catch {
+      // The heartbeat reports that the database is unavailable. The next attempt waits, so that an outage gets few statements.
+      this.stored = { codes: 'unknown', at: performance.now() };
+    } finally {
+      this.isChecking = false;
+    }
+  }
+
+  private isOutdated(): boolean {
+    const now = performance.now();
+    const codes = codesOf(this.options.problems());
+    if (codes === '') this.healthyAt = now;
+    const isOld = now - this.stored.at >= milliseconds.refresh;
+    if (this.stored.codes === 'unknown') return isOld;
+    if (this.stored.codes === '') return now - this.healthyAt >= milliseconds.grace;
+    return isOld || codes !== this.stored.codes;
+  }
+
+  private async store(problems: readonly Problem[]): Promise<void> {
+    const { database, instanceId } = this.options;
+    const storable = problems.slice(0, maxProblems).map(({ code, message }) => ({
+      code,
+      // A message can quote an event or an error, and jsonb rejects NUL and half of a surrogate pair.
+      message: message.slice(0, maxMessageLength).replaceAll(/[\p{Cc}\p{Cs}]/gu, ' '),
+    }));
+    await database.query({
+      text: `update eventing.instances set schedules = schedules || jsonb_build_object('${key}', $2::text::jsonb) where id = $1::text`,
+      values: [instanceId, JSON.stringify(storable)],
+    });
+    this.stored = { codes: codesOf(problems), at: performance.now() };
+  }
+}
+
+const codesOf = (problems: readonly Problem[]): string => [...new Set(problems.map(({ code }) => code))].join();
+
+/** The problems that the running instances of a service have stored. If several instances have the same code, only one of them is quoted. */
+export const readReportedProblems = async (database: Queryable, service: string): Promise<readonly Problem[]> => {
+  const rows = await database.query<{ problems: string }>({
+    text: `select (schedules -> '${key}')::text as problems from eventing.instances
+           where service = $1::text and schedules -> '${key}' <> '[]' and ${isAlive} order by id limit 1000`,
+    values: [service],
+  });
+  const found: Problem[] = [];
+  for (const row of rows) {
+    const known = new Set(found.map(({ code }) => code));
+    found.push(...(JSON.parse(row.problems) as Problem[]).filter(({ code }) => !known.has(code)));
+  }
+  return found;
+};
