@@ -68,6 +68,7 @@ export { preventDnsRebinding, preventDnsRebindingBehindGateway } from './http/dn
 export { sendTable } from './http/export.js';
 export type { Cell, Table } from './http/spreadsheets.js';
 export { inProcessBus, rabbitMqBus, topologyOf } from './service/bus.js';
+export { checkTimeout } from './service/checks.js';
 export { type DatabaseSchema, openDatabase } from './service/database.js';
 export { type BaseAdapters, extendService, type ExtensionAdapters, type ServiceExtension } from './service/extend-service.js';
 export {

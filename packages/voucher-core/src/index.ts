@@ -3,6 +3,7 @@ export {
   type SentOrder,
   VoucherCodes,
   VoucherPolicy,
+  VoucherPolicyTimeout,
   VoucherQueries,
   VoucherRepository,
 } from './application/ports.js';

@@ -1,7 +1,7 @@
 import { catalog } from '@ordermill/contracts';
 import { Database, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
-import { Clock, Warnings } from '@ordermill/kernel';
-import { defineService } from '@ordermill/service-kit';
+import { Clock, DomainError, Warnings } from '@ordermill/kernel';
+import { defineService, ExplainedError, ReplacedBindings } from '@ordermill/service-kit';
 import { voucherRoutes } from './adapters/http.js';
 import { Vouchers1764000300000 } from './adapters/migrations/1764000300000-vouchers.js';
 import { LockedVouchers1764000300001 } from './adapters/migrations/1764000300001-locked-vouchers.js';
@@ -17,18 +17,22 @@ import {
 import { RandomVoucherCodes } from './adapters/random-voucher-codes.js';
 import { voucherSettings } from './adapters/settings.js';
 import { voucherSubscriptions, voucherTimers } from './adapters/subscriptions.js';
+import { TimedPolicyCaller } from './adapters/timed-policy-caller.js';
 import { AdvanceVoucher } from './application/advance-voucher.js';
 import { ApplyVoucherPolicy, DefaultVoucherPolicy } from './application/apply-voucher-policy.js';
 import {
+  PolicyCaller,
   RedemptionRepository,
   TermsRepository,
   VoucherCodes,
   VoucherPolicy,
+  VoucherPolicyTimeout,
   VoucherQueries,
   VoucherRepository,
 } from './application/ports.js';
 import { ReadVouchers } from './application/read-vouchers.js';
 import { RedeemVoucher, ReleaseVoucher } from './application/redeem-voucher.js';
+import { parseRule } from './domain/terms.js';
 import { VoucherRule } from './domain/voucher.js';
 
 export const voucherModule = defineService({
@@ -42,22 +46,39 @@ export const voucherModule = defineService({
   wire: ({ use, provide, value }, rule) => {
     value(VoucherRule, rule);
     provide(VoucherPolicy, DefaultVoucherPolicy, VoucherRule);
+    value(VoucherPolicyTimeout, { ms: 10_000 });
+    provide(PolicyCaller, TimedPolicyCaller, VoucherPolicyTimeout);
     provide(VoucherCodes, RandomVoucherCodes);
     provide(VoucherRepository, PostgresVoucherRepository, PostgresUnitOfWork);
     provide(RedemptionRepository, PostgresRedemptionRepository, PostgresUnitOfWork);
     provide(TermsRepository, PostgresTermsRepository, PostgresUnitOfWork);
     provide(VoucherQueries, PostgresVoucherQueries, Database);
     use(AdvanceVoucher, VoucherRepository, VoucherCodes, Clock, VoucherRule);
-    use(ApplyVoucherPolicy, VoucherPolicy, AdvanceVoucher, VoucherRepository, TermsRepository, Clock);
+    use(ApplyVoucherPolicy, VoucherPolicy, AdvanceVoucher, VoucherRepository, TermsRepository, Clock, PolicyCaller);
     use(RedeemVoucher, VoucherRepository, RedemptionRepository, VoucherQueries, Clock);
     use(ReleaseVoucher, VoucherRepository, RedemptionRepository, VoucherQueries, Clock);
     use(PostgresVoucherUses, Database);
     use(ReadVouchers, VoucherQueries, Warnings);
   },
 
-  adapters: (get) => ({
-    router: voucherRoutes(get),
-    handlers: voucherSubscriptions(get),
-    timers: voucherTimers(get),
-  }),
+  adapters: (get) => {
+    if (get(ReplacedBindings).has(VoucherRule)) checkBoundRule(get(VoucherRule));
+    return {
+      router: voucherRoutes(get),
+      handlers: voucherSubscriptions(get),
+      timers: voucherTimers(get),
+      // While a team's policy fails for every sent order, new orders still need their voucher codes judged.
+      slowsDownAfterFailures: !get(ApplyVoucherPolicy).hasOwnPolicy,
+    };
+  },
 });
+
+/** The amounts of a rule are copied into events, so a team's own rule is checked before the first voucher. */
+const checkBoundRule = (rule: VoucherRule): void => {
+  try {
+    parseRule(rule);
+  } catch (error) {
+    if (!(error instanceof DomainError)) throw error;
+    throw new ExplainedError(`The VoucherRule that wire() binds is invalid (${error.message})`);
+  }
+};

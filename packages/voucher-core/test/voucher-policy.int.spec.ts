@@ -1,14 +1,15 @@
 import { randomUUID } from 'node:crypto';
 import { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { openTestDatabase } from '@ordermill/eventing/testing';
-import { SystemClock } from '@ordermill/kernel';
+import { DomainError, SystemClock } from '@ordermill/kernel';
 import { expect } from 'chai';
 import fc from 'fast-check';
 import { PostgresTermsRepository, PostgresVoucherRepository } from '../src/adapters/postgres.js';
 import { RandomVoucherCodes } from '../src/adapters/random-voucher-codes.js';
+import { TimedPolicyCaller } from '../src/adapters/timed-policy-caller.js';
 import { AdvanceVoucher } from '../src/application/advance-voucher.js';
 import { ApplyVoucherPolicy, DefaultVoucherPolicy } from '../src/application/apply-voucher-policy.js';
-import { voucherModule, type VoucherPolicy, type VoucherRule } from '../src/index.js';
+import { type VoucherCodes, voucherModule, type VoucherPolicy, type VoucherRule } from '../src/index.js';
 
 const settings = { threshold: '100.00', value: '5.00', currency: 'EUR', timeToLive: 86_400_000 };
 const ruleAbove = (threshold: number): VoucherRule => ({ ...settings, threshold: String(threshold), value: '12' });
@@ -26,12 +27,22 @@ describe('VoucherPolicy', () => {
   after(() => server.database.close());
 
   /** One instance of the service. It handles each event in one transaction. */
-  const replicaWith = (policy: VoucherPolicy) => {
+  const replicaWith = (
+    policy: VoucherPolicy,
+    { codes = new RandomVoucherCodes(), ms = 60_000 }: { codes?: VoucherCodes; ms?: number } = {},
+  ) => {
     const unitOfWork = new PostgresUnitOfWork(server.database, voucherModule.catalog);
     const vouchers = new PostgresVoucherRepository(unitOfWork);
     const clock = new SystemClock();
-    const advance = new AdvanceVoucher(vouchers, new RandomVoucherCodes(), clock, settings);
-    const apply = new ApplyVoucherPolicy(policy, advance, vouchers, new PostgresTermsRepository(unitOfWork), clock);
+    const advance = new AdvanceVoucher(vouchers, codes, clock, settings);
+    const apply = new ApplyVoucherPolicy(
+      policy,
+      advance,
+      vouchers,
+      new PostgresTermsRepository(unitOfWork),
+      clock,
+      new TimedPolicyCaller({ ms }),
+    );
     return (orderId: string, amount: number, step: Step): Promise<void> =>
       unitOfWork.run(() => {
         const order = { userId: 'ada', amount: String(amount), discount: '0', currency: 'EUR' };
@@ -110,6 +121,34 @@ describe('VoucherPolicy', () => {
     expect(await usableValue(orderId)).to.equal('12.00');
     await byDefault()(orderId, 80, 50);
     expect(await usableValue(orderId)).to.equal(undefined);
+  });
+
+  it('fails only the event of a policy that hangs or has an outage, and accepts a later answer', async () => {
+    const orderId = randomUUID();
+    const failureOf = (ruleFor: VoucherPolicy['ruleFor']) =>
+      replicaWith({ ruleFor }, { ms: 10 })(orderId, 200, 'sent').catch((error: unknown) => error);
+    expect(String(await failureOf(() => new Promise(() => undefined)))).to.contain(
+      'HandlerTimeout: VoucherPolicy.ruleFor did not answer',
+    );
+    const outage = await failureOf(() => Promise.reject(new DomainError('unavailable', 'store_unavailable', 'the CRM is down')));
+    expect(outage).to.include({ message: 'VoucherPolicy.ruleFor failed: the CRM is down' }).and.not.have.property('code');
+    const refusal = new DomainError('invalid', 'unknown_member', 'no such member');
+    expect(await failureOf(() => Promise.reject(refusal))).to.equal(refusal);
+    for (const step of ['delivered', 'sent'] as const) await replicaWith(answering(ruleAbove(50)))(orderId, 200, step);
+    expect(await usableValue(orderId)).to.equal('12.00');
+  });
+
+  it("stores a team's code as redemptions look it up, and refuses one that nobody could enter", async () => {
+    const issueWith = async (code: unknown) => {
+      const orderId = randomUUID();
+      await replicaWith(answering(settings), { codes: { next: () => code as string } })(orderId, 200, 'sent');
+      const text = 'select code from vouchers where order_id = $1';
+      return (await server.database.query<{ code: string }>({ text, values: [orderId] }))[0]?.code;
+    };
+    expect(await issueWith('abcd2345efgh')).to.equal('ABCD-2345-EFGH');
+    expect(await issueWith(' gift-7 ')).to.equal('GIFT-7');
+    for (const code of [undefined, '', 7, 'A'.repeat(65), Promise.resolve('GIFT-8')])
+      expect(await issueWith(code).catch(String)).to.contain('VoucherCodes.next must return a string');
   });
 
   it('refuses an invalid answer for good, names its field, and accepts the corrected one', async () => {

@@ -1,4 +1,5 @@
 // Checks of what a team passes to `extendService` and `defineTypeOrmService`.
+import { inspect } from 'node:util';
 import type { Migration } from '@ordermill/eventing/event-sourcing';
 import { ExplainedError } from '@ordermill/http-kit';
 
@@ -14,6 +15,15 @@ export const checkKeys = (place: string, value: object, known: readonly string[]
   const unknownKey = Object.keys(value).find((key) => !known.includes(key));
   if (unknownKey !== undefined)
     throw new ExplainedError(`${place} has the unknown key "${unknownKey}". The keys are ${known.join(', ')}`);
+};
+
+/** A delivery may take this long. Much later, RabbitMQ would take back the events that wait behind it. */
+const maxTimeoutMs = 480_000;
+
+/** Throws unless `ms` can be the deadline of a call in one of the shop's services. A timer would fire at once for NaN or Infinity. */
+export const checkTimeout = (place: string, ms: unknown): void => {
+  if (typeof ms !== 'number' || !(ms >= 1 && ms <= maxTimeoutMs))
+    throw new ExplainedError(`${place} must be a number of milliseconds from 1 to ${maxTimeoutMs}, but is ${inspect(ms)}`);
 };
 
 /** TypeORM orders migrations by the timestamp at the end of their names, and records them by name. */

@@ -1,12 +1,12 @@
 import { type catalog as shopCatalog, type EventType, servicePaths } from '@ordermill/contracts';
 import type { OutputOf } from '@ordermill/eventing';
 import type { Catalog, CloudEvent, Handlers, Migration } from '@ordermill/eventing/event-sourcing';
-import { withDeadline } from '@ordermill/eventing/internal';
 import { ExplainedError } from '@ordermill/http-kit';
 import { z } from 'zod';
-import { checkKeys, checkMigrations, checkNotAsync } from './checks.js';
+import { checkKeys, checkMigrations, checkNotAsync, checkTimeout } from './checks.js';
 import { type Background, type ServiceAdapters, type ServiceModule, together } from './module.js';
 import { checkRoutes, type Routers } from './routers.js';
+import { defaultTimeoutMs, withTimeouts } from './timeouts.js';
 import type { Resolve, Wiring } from './wiring.js';
 
 // oxlint-disable-next-line typescript/no-generated-empty-object-type -- Most extensions define no events.
@@ -20,6 +20,8 @@ export interface ServiceExtension<Settings = unknown, Events extends Catalog = N
   readonly catalog?: Events;
   /** Migrations of the service's database. */
   readonly migrations?: readonly Migration[];
+  /** The milliseconds after which a handler or timer of this extension fails, and is retried later. Default 60,000, at most 480,000. */
+  readonly timeoutMs?: number;
   /** Adds bindings, or replaces the service's bindings. */
   wire?(wiring: Wiring, settings: Settings): void;
   /** Call `get` here and not inside a handler, so that a missing binding stops the start. */
@@ -60,7 +62,9 @@ export const extendService = <Settings, Events extends Catalog = NoEvents>(
   if (!Object.hasOwn(servicePaths, module.name))
     throw new ExplainedError(`extendService takes one of the shop's modules. To change ${module.name}, edit its own definition`);
   const place = `extendService(${module.name})`;
-  checkKeys(place, extension, ['settings', 'catalog', 'migrations', 'wire', 'adapters']);
+  checkKeys(place, extension, ['settings', 'catalog', 'migrations', 'timeoutMs', 'wire', 'adapters']);
+  const { timeoutMs = defaultTimeoutMs } = extension;
+  checkTimeout(`${place}: timeoutMs`, timeoutMs);
   const catalog = mergeCatalogs(place, module.catalog, extension.catalog ?? {});
   const migrations = [...module.migrations, ...(extension.migrations ?? [])];
   checkMigrations(place, migrations);
@@ -86,7 +90,7 @@ export const extendService = <Settings, Events extends Catalog = NoEvents>(
       checkKeys(`${place}: the result of adapters()`, added, ['router', 'openRouter', 'handlers', 'timers', 'background']);
       checkRoutes(place, servicePaths[module.name], added, [base, ...(base.addedRouters ?? [])]);
       checkHandlers(place, get(KnownEvents).catalog, base, added);
-      return mergeAdapters(base, added);
+      return mergeAdapters(base, added, timeoutMs);
     },
   };
   return extended;
@@ -137,29 +141,18 @@ const checkHandlers = (place: string, catalog: Catalog, base: ServiceAdapters, a
   }
 };
 
-const mergeAdapters = (base: ServiceAdapters, added: AddedAdapters): ServiceAdapters => {
+/** Slow timers hold up no other work, and the base's handler may make several calls to a provider. */
+const minSlowTimerMs = 300_000;
+
+const mergeAdapters = (base: ServiceAdapters, added: AddedAdapters, timeoutMs: number): ServiceAdapters => {
+  const timeoutOfTimer = (type: string): number =>
+    base.slowTimers?.includes(type) ? Math.max(timeoutMs, minSlowTimerMs) : timeoutMs;
   const tasks = [base.background, added.background].filter((task) => task !== undefined);
   return {
     ...base,
     addedRouters: [{ router: added.router, openRouter: added.openRouter }, ...(base.addedRouters ?? [])],
-    handlers: { ...base.handlers, ...withTimeouts(added.handlers) },
-    timers: { ...base.timers, ...withTimeouts(added.timers, base.slowTimers) },
+    handlers: { ...base.handlers, ...withTimeouts(added.handlers ?? {}, () => timeoutMs) },
+    timers: { ...base.timers, ...withTimeouts(added.timers ?? {}, timeoutOfTimer) },
     background: together(...tasks),
   };
-};
-
-/** Longer than any wait of the service for its database, so that an outage does not count as a failure of the handler. */
-const handlerTimeoutMs = 60_000;
-
-/** A service handles one batch after another, so a handler that never ends would stop all of its work. Slow timers run apart. */
-const withTimeouts = (handlers: Handlers = {}, except: readonly string[] = []): Handlers => {
-  const limited = { ...handlers };
-  for (const [type, handle] of Object.entries(handlers)) {
-    if (except.includes(type)) continue;
-    const giveUp = (): never => {
-      throw new Error(`The extension's handler for ${type} did not end within ${handlerTimeoutMs / 1_000} seconds`);
-    };
-    limited[type] = (event) => withDeadline(handle(event), handlerTimeoutMs, giveUp);
-  }
-  return limited;
 };

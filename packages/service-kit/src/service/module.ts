@@ -14,6 +14,7 @@ import {
 import type { PrincipalState } from '@ordermill/http-kit';
 import { Warnings } from '@ordermill/kernel';
 import type { z } from 'zod';
+import { guardKernelPort } from './kernel-ports.js';
 import type { Routers } from './routers.js';
 import { createContainer, type Resolve, type Wiring } from './wiring.js';
 
@@ -51,6 +52,11 @@ export interface ServiceAdapters {
   readonly timers: Handlers;
   /** Types of timers that may wait for other systems, such as a payment gateway. Other timers do not wait for them. */
   readonly slowTimers?: readonly string[];
+  /**
+   * Whether the service slows down after ten failed events in a row, so that a fault does not dead-letter its whole queue. Default true. Turn
+   * it off if one type of events can fail for a long time while the others must continue.
+   */
+  readonly slowsDownAfterFailures?: boolean;
   /** Stores all events, also of unknown types, instead of handling them. */
   readonly archive?: Inbox;
   readonly background?: Background;
@@ -87,10 +93,14 @@ export const wireService = <Settings>(
   bus: EventBus,
   warnings?: Warnings,
 ): Resolve =>
-  createContainer(module.name, (wiring) => {
-    wiring.value(Database, unitOfWork.database);
-    wiring.value(PostgresUnitOfWork, unitOfWork);
-    wiring.value(EventBus, bus);
-    if (warnings) wiring.value(Warnings, warnings);
-    module.wire(wiring, settings);
-  });
+  createContainer(
+    module.name,
+    (wiring) => {
+      wiring.value(Database, unitOfWork.database);
+      wiring.value(PostgresUnitOfWork, unitOfWork);
+      wiring.value(EventBus, bus);
+      if (warnings) wiring.value(Warnings, warnings);
+      module.wire(wiring, settings);
+    },
+    guardKernelPort,
+  );

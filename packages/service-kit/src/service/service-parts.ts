@@ -2,6 +2,7 @@
 import type { RequestListener } from 'node:http';
 import type { Subscribers } from '@ordermill/eventing';
 import type { Database, EventBus } from '@ordermill/eventing/event-sourcing';
+import { withDeadline } from '@ordermill/eventing/internal';
 import {
   type AppMiddleware,
   type Authenticate,
@@ -12,6 +13,7 @@ import {
   type Readiness,
   runChecks,
 } from '@ordermill/http-kit';
+import { DomainError } from '@ordermill/kernel';
 import type { Logger } from 'pino';
 import { authSettings, createAuthenticator } from '../auth/settings.js';
 import { preventDnsRebindingBehindGateway } from '../http/dns-rebinding.js';
@@ -58,7 +60,21 @@ export interface Service {
 }
 
 export const authenticationOf = ({ authenticate, env }: Pick<ServiceOptions, 'authenticate' | 'env'>): Authenticate =>
-  authenticate ?? authenticateByToken(createAuthenticator(readEnvironment(env, authSettings)));
+  authenticate ? withTimeout(authenticate) : authenticateByToken(createAuthenticator(readEnvironment(env, authSettings)));
+
+const authenticateTimeoutMs = 30_000;
+
+/** A host's function may ask another system. If it hangs, the request gets 503 instead of staying open. */
+const withTimeout =
+  (authenticate: Authenticate): Authenticate =>
+  (ctx) =>
+    withDeadline(Promise.resolve(authenticate(ctx)), authenticateTimeoutMs, () => {
+      throw new DomainError(
+        'unavailable',
+        'service_unavailable',
+        'The sign-in could not be checked in time. Try again in a moment.',
+      );
+    });
 
 interface MessagingState {
   readonly isAttached: () => Promise<boolean>;

@@ -16,6 +16,7 @@ import { retryWhileUnavailable } from './database.js';
 import { type ServiceAdapters, type ServiceModule, wireService } from './module.js';
 import { warnAboutHiddenRoutes } from './routers.js';
 import { authenticationOf, checkReadiness, createListener, type Service, type ServiceOptions } from './service-parts.js';
+import { withoutRepeatedTimeouts } from './timeouts.js';
 import { dayMs, idempotencySettings, retentionSettings } from '../config/settings.js';
 
 // Events without a confirm are published again after the next start.
@@ -89,7 +90,7 @@ const warnings = {
 
 const runtimeOptions = (
   { name, catalog }: Pick<ServiceModule, 'name' | 'catalog'>,
-  { handlers, archive, timers, slowTimers }: ServiceAdapters,
+  { handlers, archive, timers, slowTimers, slowsDownAfterFailures = true }: ServiceAdapters,
   unitOfWork: PostgresUnitOfWork,
   inboxMs: number,
   { bus, log }: ServiceOptions,
@@ -98,20 +99,23 @@ const runtimeOptions = (
   const patterns = [...new Set([...(services[name] ?? []), ...publishedTypes(catalog, Object.keys(handlers))])];
   // An earlier version may have left events in the queue that this version does not handle.
   const ignored = formerServices?.[name] ?? [];
-  const handle = byType({ ...Object.fromEntries(ignored.map((type) => [type, () => Promise.resolve()])), ...handlers });
+  const handle = withoutRepeatedTimeouts(
+    byType({ ...Object.fromEntries(ignored.map((type) => [type, () => Promise.resolve()])), ...handlers }),
+  );
   const store = archive ? { inbox: archive, decode: decodeEnvelope } : { inbox: unitOfWork };
   const policy = defaultRetryPolicy;
+  const throttle = slowsDownAfterFailures ? {} : { throttleAfter: Infinity };
   return {
     log: unitOfWork,
     namespace,
     bus,
     policy,
-    consumers: [{ name, patterns, policy, catalog, handle, ...store }],
+    consumers: [{ name, patterns, policy, catalog, handle, defersTimeouts: true, ...throttle, ...store }],
     ...(Object.keys(timers).length > 0 && {
       timers: {
         inbox: unitOfWork,
         begin: (timer) => unitOfWork.completeTimer(timer),
-        handle: byType(timers),
+        handle: withoutRepeatedTimeouts(byType(timers)),
         ...(slowTimers && { isSlow: (type: string) => slowTimers.includes(type) }),
       },
     }),

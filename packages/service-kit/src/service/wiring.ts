@@ -42,9 +42,12 @@ interface Binding {
 
 type Bindings = ReadonlyMap<Token<unknown>, Binding>;
 
+/** Returns what a constructor gets in place of the instance of a replaced binding. `get` still returns the instance itself. */
+type Guard = (token: Token<unknown>, instance: unknown) => unknown;
+
 /** Creates an Inversify container with Clock, IdGenerator and the bindings of `wire`. Throws if a class cannot be created from them. */
-export const createContainer = (service: string | undefined, wire: (wiring: Wiring) => void): Resolve => {
-  const bindings = collectBindings(wire);
+export const createContainer = (service: string | undefined, wire: (wiring: Wiring) => void, guard?: Guard): Resolve => {
+  const bindings = collectBindings(wire, guard);
   if (service !== undefined) checkOwners(service, bindings);
   checkComplete(bindings);
   checkNoCycle(bindings);
@@ -62,16 +65,23 @@ export const createContainer = (service: string | undefined, wire: (wiring: Wiri
 
 const idOf = <Instance>(token: Token<Instance>): ServiceIdentifier<Instance> => token as ServiceIdentifier<Instance>;
 
-const collectBindings = (wire: (wiring: Wiring) => void): Bindings => {
+const collectBindings = (wire: (wiring: Wiring) => void, guard: Guard | undefined): Bindings => {
   const bindings = new Map<Token<unknown>, Binding>();
   const replaced = new Set<Token<unknown>>();
   const bind = (token: Token<unknown>, binding: Binding): void => {
     if (bindings.has(token)) replaced.add(token);
     bindings.set(token, binding);
   };
+  const guarded = (token: Token<unknown>, instance: unknown): unknown =>
+    guard && replaced.has(token) ? guard(token, instance) : instance;
   const bindClass = (token: Token<unknown>, type: Token<unknown>, needs: readonly Token<unknown>[]): void => {
     checkTokens('use() or provide()', [token, type, ...needs]);
-    bind(token, { name: type.name, needs, create: (...parameters): unknown => Reflect.construct(type, parameters) });
+    const create = (...instances: unknown[]): unknown =>
+      Reflect.construct(
+        type,
+        needs.map((needed, index) => guarded(needed, instances[index])),
+      );
+    bind(token, { name: type.name, needs, create });
   };
   const wiring: Wiring = {
     use: (type, ...tokens) => bindClass(type, type, tokens),

@@ -31,7 +31,7 @@ export interface TypeOrmServiceDefinition<Settings = unknown, Events extends Eve
   readonly settings?: z.ZodType<Settings>;
   /** Schemas of the events that the service publishes or handles, by type. The shop's events are known already. */
   readonly events?: Events;
-  /** Options of `createEventing`. `maxTransactions` is 8 by default, and the pool has four more connections. */
+  /** Options of `createEventing`. By default, `timeoutMs` is 60,000 and `maxTransactions` is 8, and the pool has four more connections. */
   readonly eventingOptions?: HandlingOptions & Pick<EventingOptions<EntityManager, Events>, 'maxTransactions' | 'extensions'>;
   /** Binds the classes of the service. Clock, IdGenerator and TypeOrmUnitOfWork are bound already. */
   wire?(wiring: Wiring, settings: Settings): void;

@@ -21,6 +21,7 @@ import { checkKeys, checkNotAsync } from '../service/checks.js';
 import { retryWhileUnavailable } from '../service/database.js';
 import { checkRoutes, type Routers } from '../service/routers.js';
 import { authenticationOf, checkReadiness, createListener, type Service, type ServiceOptions } from '../service/service-parts.js';
+import { defaultTimeoutMs } from '../service/timeouts.js';
 import { createContainer } from '../service/wiring.js';
 import { maxTransactionsOf, type TypeOrmService } from './definition.js';
 import { checkTables, prepareConsumers, warnAboutUndeclaredTypes } from './mistakes.js';
@@ -54,6 +55,7 @@ export const assembleTypeOrmService = async (
   });
   const eventing: Eventing<EntityManager, EventSchemas> = createEventing({
     ...definition.eventingOptions,
+    timeoutMs: definition.eventingOptions?.timeoutMs ?? defaultTimeoutMs,
     service: name,
     database: unitOfWork.client,
     ...(broker && { broker, subscribers }),

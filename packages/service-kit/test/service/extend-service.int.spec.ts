@@ -1,6 +1,7 @@
+import { AsyncResource } from 'node:async_hooks';
 import Router from '@koa/router';
 import { defineEvent } from '@ordermill/contracts';
-import { Database } from '@ordermill/eventing/event-sourcing';
+import { Database, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { Arrivals } from '@ordermill/eventing/testing';
 import { Clock } from '@ordermill/kernel';
 import { expect } from 'chai';
@@ -64,6 +65,31 @@ describe('extendService', () => {
     await unitOfWork.run(() => unitOfWork.publish({ type: 'stock.restocked', subject, data: { sku: 'MUG' } }));
     await calls.until((all) => all.length === 3);
     expect(calls.all).to.deep.equal(['base', 'extension 20.00', 'MUG']);
+  });
+
+  it('gives up a handler that hangs, pauses before it calls it again, and refuses its late changes', async () => {
+    const calls = new Arrivals<{ subject: string; at: number; write: () => Promise<unknown> }>();
+    const order = extendService(bareService('order'), {
+      timeoutMs: 50,
+      adapters: (get) => {
+        const unitOfWork = get(PostgresUnitOfWork);
+        const hang = ({ subject }: { subject: string }) => {
+          const write = AsyncResource.bind(() => unitOfWork.run(() => Promise.resolve()));
+          calls.add({ subject, at: performance.now(), write });
+          return new Promise(() => undefined);
+        };
+        return { handlers: { 'order.delivered': hang } };
+      },
+    });
+    const { get } = await startHost([order]);
+    const subjects = await Promise.all([1, 2, 3].map(() => appendOrderEvent(get(order, Database), 'order.delivered')));
+    const callsOf = (subject: string) => calls.all.filter((call) => call.subject === subject);
+    await calls.until(() => subjects.every((subject) => callsOf(subject).length >= 2));
+    for (const [first, second] of subjects.map(callsOf)) {
+      // The first delay is a second, less its jitter.
+      expect(Number(second?.at) - Number(first?.at)).to.be.at.least(800);
+      expect(await failureOf(() => first?.write())).to.contain('The transaction ended before this call did');
+    }
   });
 
   it('adds routes, whose middleware and authentication reach no other routes', async () => {

@@ -44,6 +44,7 @@ describe('A mistake in an extension', () => {
     ['a misspelt key', { adaptors: nothing }, 'unknown key "adaptors"'],
     ['a misspelt key of the adapters', returning({ routes: routeAt('/api/orders/x') }), 'unknown key "routes"'],
     ['async adapters', { adapters: () => Promise.resolve({}) }, 'Remove "async"'],
+    ['a timeout without an end', { timeoutMs: Infinity }, 'timeoutMs must be a number of milliseconds'],
     ['an async wire', { wire: nothing }, 'the result of wire() is a promise'],
     ['a migration without a timestamp', { migrations: [AddNotes] }, 'as in AddNotes1770000000000'],
     ['middleware that capitals would skip', returning({ router: guarded(false) }), '{ sensitive: true }'],

@@ -31,6 +31,7 @@ describe('An added service', () => {
   const heard = new Arrivals<string>();
   let host: Awaited<ReturnType<typeof startHost>>;
   let unitOfWork: TypeOrmUnitOfWork;
+  let readProblems: () => Promise<readonly string[]>;
 
   /** What a use case does through its ports. */
   const write = (text: string) =>
@@ -53,6 +54,15 @@ describe('An added service', () => {
       })
       .on('notes.refused', () => Promise.reject(new PermanentError('refused')))
       .onDeadLetter(({ subject }) => write(`dead ${subject}`));
+    eventing.on('notes.limited', async (_event, tx) => {
+      const [row] = await tx.query<{ statement_timeout: string }[]>('show statement_timeout');
+      heard.add(`limit ${row?.statement_timeout}`);
+    });
+    eventing.consumer('hangs', { timeoutMs: 50, retry: { delays: [3_600_000] } }).on('notes.hung', (_event, _tx, { attempt }) => {
+      heard.add(`hung ${attempt}`);
+      return new Promise(() => undefined);
+    });
+    readProblems = async () => (await eventing.status()).problems.map(({ code }) => code);
     eventing.consumer('steps', { transaction: false }).on('notes.stepped', async (_event, { transaction }) => {
       await transaction(() => write('first step'));
       await write('second step');
@@ -87,6 +97,19 @@ describe('An added service', () => {
     unitOfWork = host.get(service, TypeOrmUnitOfWork);
   });
   after(stopHosts);
+
+  it('limits its handlers to a minute by default', async () => {
+    await publish('notes.limited', 'A-1');
+    await heard.until((all) => all.some((text) => text.startsWith('limit ')));
+    // The library lets PostgreSQL end the transaction five seconds after `timeoutMs`.
+    expect(heard.all).to.include('limit 65s');
+  });
+
+  it('reports a handler that timed out, and does not repeat it at once', async () => {
+    await publish('notes.hung', 'A-1');
+    await until(async () => (await readProblems()).includes('handler_timeout'));
+    expect(heard.all.filter((text) => text.startsWith('hung '))).to.deep.equal(['hung 1']);
+  });
 
   it("runs use cases in the handler's transaction, so a failed attempt leaves nothing", async () => {
     await appendOrderEvent(host.get(order, Database), 'order.delivered');

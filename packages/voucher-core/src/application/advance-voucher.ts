@@ -1,6 +1,10 @@
+import { cleanVoucherCode } from '@ordermill/contracts';
 import type { Clock } from '@ordermill/kernel';
 import { decide, type EarningOrder, type ReducedOrder, type VoucherRule, type VoucherState } from '../domain/voucher.js';
 import type { VoucherCodes, VoucherRepository } from './ports.js';
+
+/** An order accepts no longer code. */
+const maxCodeLength = 64;
 
 /** The steps of a voucher, except its redemption. */
 export class AdvanceVoucher {
@@ -13,9 +17,7 @@ export class AdvanceVoucher {
 
   issue(orderId: string, order: EarningOrder, rule: VoucherRule = this.rule): Promise<VoucherState> {
     const at = this.now();
-    return this.vouchers.start(orderId, (voucher) =>
-      decide({ type: 'issue', order, rule, code: this.codes.next(), at }, voucher),
-    );
+    return this.vouchers.start(orderId, (voucher) => decide({ type: 'issue', order, rule, code: this.nextCode(), at }, voucher));
   }
 
   /** Allows redemption once the order is delivered and can no longer be cancelled. */
@@ -44,6 +46,15 @@ export class AdvanceVoucher {
   expire(orderId: string): Promise<VoucherState> {
     const at = this.now();
     return this.vouchers.change(orderId, (voucher) => decide({ type: 'expire', at }, voucher));
+  }
+
+  /** Writes the code as a redemption looks it up, because nobody could use a voucher whose code is stored in lower case. */
+  private nextCode(): string {
+    const answer: unknown = this.codes.next();
+    const code = typeof answer === 'string' ? cleanVoucherCode(answer.trim()).toUpperCase() : '';
+    if (code === '' || code.length > maxCodeLength)
+      throw new TypeError(`VoucherCodes.next must return a string of 1 to ${maxCodeLength} characters, such as 7GKQ-M2XW-94TB`);
+    return code;
   }
 
   private now(): string {

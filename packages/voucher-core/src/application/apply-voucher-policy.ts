@@ -2,7 +2,7 @@ import { type Clock, DomainError } from '@ordermill/kernel';
 import { decideTerms, parseRule, type Terms, type TermsCommand } from '../domain/terms.js';
 import type { EarningOrder, ReducedOrder, VoucherRule } from '../domain/voucher.js';
 import type { AdvanceVoucher } from './advance-voucher.js';
-import type { SentOrder, TermsRepository, VoucherPolicy, VoucherRepository } from './ports.js';
+import type { PolicyCaller, SentOrder, TermsRepository, VoucherPolicy, VoucherRepository } from './ports.js';
 
 /** Gives every order the rule of the settings. That rule is known before an order is sent, so nothing is stored about it. */
 export class DefaultVoucherPolicy implements VoucherPolicy {
@@ -15,7 +15,7 @@ export class DefaultVoucherPolicy implements VoucherPolicy {
 
 /** Judges the events of an order by that order's rule, in whichever order they arrive. */
 export class ApplyVoucherPolicy {
-  private readonly hasOwnPolicy: boolean;
+  readonly hasOwnPolicy: boolean;
 
   constructor(
     private readonly policy: VoucherPolicy,
@@ -23,6 +23,7 @@ export class ApplyVoucherPolicy {
     private readonly vouchers: VoucherRepository,
     private readonly terms: TermsRepository,
     private readonly clock: Clock,
+    private readonly caller: PolicyCaller,
   ) {
     this.hasOwnPolicy = !(policy instanceof DefaultVoucherPolicy);
   }
@@ -66,7 +67,7 @@ export class ApplyVoucherPolicy {
   private async chooseRule(order: SentOrder): Promise<Terms> {
     const terms = await this.terms.read(order.orderId);
     if (terms.rule !== undefined) return terms;
-    const answer = await this.policy.ruleFor(order);
+    const answer = await this.caller.ask(this.policy, { ...order });
     const rule = answer === undefined ? null : checkAnswer(answer);
     return this.changeTerms(order.orderId, { type: 'choose-rule', rule, at: this.now() });
   }

@@ -32,6 +32,27 @@ export abstract class VoucherPolicy {
   abstract ruleFor(order: SentOrder): Promise<VoucherRule | undefined>;
 }
 
+/**
+ * How long the service waits for `VoucherPolicy.ruleFor`, 10 seconds by default. Other events wait meanwhile.
+ *
+ * @example
+ * const vouchers = extendService(voucherModule, {
+ *   wire: ({ value }) => value(VoucherPolicyTimeout, { ms: 30_000 }),
+ * });
+ */
+export abstract class VoucherPolicyTimeout {
+  /** A binding in another service stops its start. */
+  static readonly usedBy: string = 'voucher';
+
+  abstract readonly ms: number;
+}
+
+/** Calls a team's policy, which may hang or throw anything. */
+export abstract class PolicyCaller {
+  /** Resolves with the policy's answer, which is not checked yet. */
+  abstract ask(policy: VoucherPolicy, order: SentOrder): Promise<unknown>;
+}
+
 /** Stores the events of a decision together with the view and the timers, atomically. An order has at most one voucher; codes are unique. */
 export abstract class VoucherRepository {
   /** `decide` runs again after a conflict with another change, or when its code is taken. */

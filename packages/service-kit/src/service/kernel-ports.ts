@@ -1,0 +1,39 @@
+// The shop's services store times and ids in events, which are never changed. So a wrong answer of a team's adapter must fail before it is stored.
+import { inspect, types } from 'node:util';
+import { Clock, IdGenerator } from '@ordermill/kernel';
+import type { Token } from './wiring.js';
+
+/** Wraps a team's Clock or IdGenerator in a check of its answers. Returns any other instance as it is. */
+export const guardKernelPort = (token: Token<unknown>, instance: unknown): unknown => {
+  if (token === Clock) return guardClock(instance as Clock);
+  if (token === IdGenerator) return guardIds(instance as IdGenerator);
+  return instance;
+};
+
+const guardClock = (clock: Clock): Clock => ({
+  now: () => {
+    const time: unknown = clock.now();
+    // Timestamps in events have a year of four digits.
+    if (types.isDate(time) && time.getUTCFullYear() >= 1 && time.getUTCFullYear() <= 9999) return time;
+    throw new TypeError(`Clock.now must return a valid Date in the years 1 to 9999, but returned ${inspect(time)}`);
+  },
+});
+
+const uuid = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i;
+
+const guardIds = (ids: IdGenerator): IdGenerator => {
+  let previous: string | undefined;
+  return {
+    next: () => {
+      const answer: unknown = ids.next();
+      if (typeof answer !== 'string' || answer === '')
+        throw new TypeError(`IdGenerator.next must return a UUID as a string, but returned ${inspect(answer)}`);
+      // PostgreSQL and the API write a UUID in lower case, and would not find the events of an order under another spelling.
+      const id = uuid.test(answer) ? answer.toLowerCase() : answer;
+      // A second order or refund with this id would be taken for a repeat of the first, and dropped.
+      if (id === previous) throw new TypeError(`IdGenerator.next must return a new id for each call, but returned ${id} twice`);
+      previous = id;
+      return id;
+    },
+  };
+};

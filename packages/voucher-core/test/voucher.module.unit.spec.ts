@@ -1,0 +1,27 @@
+import type { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
+import { extendService, readEnvironment, wireService, type Wiring } from '@ordermill/service-kit';
+import { expect } from 'chai';
+import { voucherModule, VoucherPolicy, VoucherPolicyTimeout, VoucherRule } from '../src/index.js';
+
+const assemble = (wire: (wiring: Wiring) => void) => {
+  const module = extendService(voucherModule, { wire });
+  return module.adapters(wireService(module, readEnvironment({}, module.settings), {} as PostgresUnitOfWork, {} as EventBus));
+};
+
+describe('An extension of the voucher service', () => {
+  it('does not start with an invalid rule or timeout', () => {
+    const rule = { threshold: '100.00', value: '-5', currency: 'EUR', timeToLive: 1_000 };
+    expect(() => assemble(({ value }) => value(VoucherRule, rule))).to.throw('VoucherRule that wire() binds is invalid (value: ');
+    expect(() => assemble(({ value }) => value(VoucherPolicyTimeout, { ms: Infinity }))).to.throw(
+      'VoucherPolicyTimeout.ms must be',
+    );
+  });
+
+  it('does not let the failures of its own policy slow down other events', () => {
+    const withPolicy = assemble(({ value }) => value(VoucherPolicy, { ruleFor: () => Promise.resolve(undefined) }));
+    expect([assemble(() => undefined), withPolicy].map((adapters) => adapters.slowsDownAfterFailures)).to.deep.equal([
+      true,
+      false,
+    ]);
+  });
+});
