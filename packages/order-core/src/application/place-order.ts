@@ -84,7 +84,7 @@ export class PlaceOrder {
     };
     const at = this.clock.now().toISOString();
     const approvers = this.approvers?.names;
-    return this.orders.start(valid.orderId ?? this.ids.next().toLowerCase(), (order) => {
+    return this.orders.start(valid.orderId ?? this.ids.next(), (order) => {
       if (order && (order.userId !== placement.userId || order.amount !== price.amount || order.currency !== currency))
         throw invalidField('orderId', 'is the id of an order with another customer or amount');
       return decide({ type: 'place', placement, approvers, actor: userId, at }, order);

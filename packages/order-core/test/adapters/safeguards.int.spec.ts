@@ -3,6 +3,7 @@ import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/eventing/t
 import { Clock, IdGenerator } from '@ordermill/kernel';
 import { type Resolve, wireService, type Wiring } from '@ordermill/service-kit';
 import { expect } from 'chai';
+import sinon from 'sinon';
 import { AdvanceOrder } from '../../src/application/advance-order.js';
 import { allPagesOf } from '../../src/application/read-orders.js';
 import { pendingApprovalsOf } from '../../src/domain/holds.js';
@@ -15,6 +16,7 @@ import {
   OrderRepository,
   PaymentSummaries,
   PlaceOrder,
+  PostgresTimeline,
   ReadOrders,
   ShopRules,
 } from '../../src/index.js';
@@ -31,6 +33,7 @@ describe('The order service with classes of a team', () => {
   before(async () => {
     server = await openTestDatabase(orderModule);
   });
+  afterEach(() => sinon.restore());
   after(() => server.database.close());
 
   const start = (replace: (wiring: Wiring) => void = () => {}, more: object = {}): Resolve => {
@@ -100,6 +103,24 @@ describe('The order service with classes of a team', () => {
 
     const numbering = start(({ value }) => value(IdGenerator, { next: () => 'ORDER-1' }));
     expect(String(await failure(numbering(PlaceOrder).execute(money)))).to.match(/must be a UUID.*IdGenerator/);
+  });
+
+  it('fails a handler or timer whose call of a replaced class never ends, and names the class', async () => {
+    const hang = () => new Promise<never>(() => {});
+    const get = start(
+      ({ value }) => {
+        value(OrderRepository, { change: hang, start: hang });
+        value(PostgresTimeline, sinon.createStubInstance(PostgresTimeline));
+      },
+      { FULFILMENT: 'timer' },
+    );
+    const { handlers, timers } = orderModule.adapters(get);
+    const clock = sinon.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    const event = { subject: newId() } as never;
+    const calls = [handlers['payment.declined'], timers['order.dispatch-due']];
+    const failures = Promise.all(calls.map((handle) => failure(handle?.(event) ?? expect.fail())));
+    await clock.tickAsync(60_000);
+    for (const error of await failures) expect(String(error)).to.include('within 60 seconds; check your OrderRepository');
   });
 
   it('ends an export whose queries do not advance', async () => {
