@@ -26,5 +26,11 @@ export const ledgerExportAddress = ({ from, to }: Period, format: ExportFormat):
 export const orderExportAddress = (filter: Readonly<Record<string, string | undefined>>, format: ExportFormat): string =>
   withQuery('/api/orders/export', { ...filter, ...here(), format });
 
+export type DisputeOutcome = 'won' | 'lost';
+
+/** With `outcome`, it ends an open dispute that its provider no longer reports. */
 export const useCloseCase = (orderId: string, disputeId: string) =>
-  usePaymentAction<object, PaymentResponse>(orderId, paymentPath(orderId, 'disputes', disputeId, 'close-case'));
+  usePaymentAction<{ readonly outcome?: DisputeOutcome }, PaymentResponse>(
+    orderId,
+    paymentPath(orderId, 'disputes', disputeId, 'close-case'),
+  );

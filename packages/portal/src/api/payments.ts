@@ -1,8 +1,8 @@
-import type { CheckoutResponse, PaymentResponse } from '@ordermill/contracts';
-import { useMutation, useQueryClient } from '@tanstack/react-query';
+import type { CheckoutResponse, PaymentProviderList, PaymentResponse } from '@ordermill/contracts';
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import { type CardDetails, reload } from './orders.js';
-import { IdempotentAction, request } from './request.js';
+import { IdempotentAction, queryOf, request } from './request.js';
 
 export const paymentPath = (...segments: readonly string[]): string =>
   `/api/payments/${segments.map(encodeURIComponent).join('/')}`;
@@ -23,4 +23,14 @@ export const usePayByCard = (orderId: string) =>
   usePaymentAction<{ readonly creditCardDetails: CardDetails }, PaymentResponse>(orderId, paymentPath('pay', orderId));
 
 export const useCheckout = (orderId: string) =>
-  usePaymentAction<object, CheckoutResponse>(orderId, paymentPath(orderId, 'checkout'));
+  usePaymentAction<{ readonly provider?: string }, CheckoutResponse>(orderId, paymentPath(orderId, 'checkout'));
+
+export type OfferedProvider = PaymentProviderList['data'][number];
+
+const providersQuery = queryOf<PaymentProviderList>(['payment-providers'], paymentPath('providers'));
+
+/** Undefined while they load. After an error there are none, because a service of 0.4.0 lacks the route and has only one provider. */
+export const useOfferedProviders = (enabled = true): readonly OfferedProvider[] | undefined => {
+  const { data, isFetched } = useQuery({ ...providersQuery, enabled, retry: false, staleTime: 60_000 });
+  return data?.data ?? (isFetched ? [] : undefined);
+};

@@ -85,6 +85,22 @@ export const refundBadge = (refund: Refund): Badge => {
   return isManual(refund) ? { text: 'Open', tone: 'waiting' } : { text: 'Stopped', tone: 'bad' };
 };
 
+/** The label of the main provider. It tells a customer how to pay, but does not tell staff who has the money. */
+const byCard = 'Card';
+
+export const payButtonText = (label: string): string => (label === byCard ? 'Pay by card' : `Pay with ${label}`);
+
+/** For staff. Undefined if the shop's only provider took the money, or none did. A provider that is no longer offered has only its name. */
+export const providerLabel = (
+  provider: string | null | undefined,
+  offered: readonly { readonly name: string; readonly label: string }[] = [],
+): string | undefined => {
+  if (!provider || offered.length === 0) return undefined;
+  const known = offered.find(({ name }) => name === provider);
+  if (known && offered.length === 1) return undefined;
+  return known && known.label !== byCard ? known.label : sentence(provider);
+};
+
 export const refundMoney = (refund: Refund, order: Pick<OrderResponse, 'currency'>): string =>
   showMoney(refund.amount, (refund.surplus ?? order).currency);
 

@@ -3,13 +3,14 @@ import { useDisclosure } from '@mantine/hooks';
 import type { OrderResponse, PaymentResponse } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
 import { useLocation } from 'react-router';
-import { useCheckout } from '../api/payments.js';
+import { type OfferedProvider, useCheckout, useOfferedProviders } from '../api/payments.js';
 import { useSession, useUser } from '../api/session.js';
 import { Dialog } from '../components/dialog.js';
 import { Icon } from '../components/icons.js';
 import { lazyPart } from '../components/lazy-part.js';
 import { toast } from '../components/toasts.js';
 import { breakdownOf, isZero } from '../format/money.js';
+import { payButtonText } from '../format/payments.js';
 import { orderName } from '../format/words.js';
 
 const CardForm = lazyPart(async () => (await import('./card-form.js')).CardForm);
@@ -25,19 +26,39 @@ export const PayOrder = ({ order, payment }: PaidOrder): ReactNode => {
   // An automatic order has a pending payment only if `PAYMENT_POLICY` is `card`.
   const isPending = payment ? payment.status === 'pending' : order.paymentMode === 'manual';
   const awaitsCard = order.userId === id && order.status === 'created' && isPending;
-  if (shop?.cardEntry === 'hosted') return awaitsCard && payment && <PayOnPage orderId={order.id} />;
+  const isHosted = shop?.cardEntry === 'hosted';
+  const providers = useOfferedProviders(isHosted && order.status === 'created');
+  if (isHosted) return awaitsCard && payment && providers && <PayOnPage orderId={order.id} providers={providers} />;
   return <PayByCard order={order} payment={payment} awaitsCard={awaitsCard} />;
 };
 
-const PayOnPage = ({ orderId }: { readonly orderId: string }): ReactNode => {
-  const { mutate, isPending } = useCheckout(orderId);
-  const pay = (): void =>
-    mutate({}, { onSuccess: ({ url }) => window.location.assign(url), onError: ({ message }) => toast(message) });
-  return (
-    <Button leftSection={<Icon name="card" />} loading={isPending} onClick={pay}>
-      Pay by card
+interface PayOnPageProps {
+  readonly orderId: string;
+  readonly providers: readonly OfferedProvider[];
+}
+
+const PayOnPage = ({ orderId, providers }: PayOnPageProps): ReactNode => {
+  const { mutate, isPending, variables } = useCheckout(orderId);
+  const pay = (body: { readonly provider?: string }): void =>
+    mutate(body, { onSuccess: ({ url }) => window.location.assign(url), onError: ({ message }) => toast(message) });
+  // A service of 0.4.0 refuses the field `provider`.
+  if (providers.length <= 1)
+    return (
+      <Button leftSection={<Icon name="card" />} loading={isPending} onClick={() => pay({})}>
+        Pay by card
+      </Button>
+    );
+  return providers.map(({ name, label }) => (
+    <Button
+      key={name}
+      leftSection={<Icon name="card" />}
+      loading={isPending && variables.provider === name}
+      disabled={isPending && variables.provider !== name}
+      onClick={() => pay({ provider: name })}
+    >
+      {payButtonText(label)}
     </Button>
-  );
+  ));
 };
 
 const PayByCard = ({ order, payment, awaitsCard }: PaidOrder & { readonly awaitsCard: boolean }): ReactNode => {

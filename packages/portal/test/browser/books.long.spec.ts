@@ -9,6 +9,7 @@ import { confirm, openTab, panel, press, timeZoneAtNoon } from '../support/staff
 import { startStripe, type Stripe } from '../support/stripe.js';
 
 const look = { screen: 'phone', scheme: 'light' } as const;
+const creditCardDetails = { number: '4242424242424242', cvt: '123', expiry: '12/34' };
 
 describe('The books in the back office', function () {
   this.timeout(300_000);
@@ -19,15 +20,13 @@ describe('The books in the back office', function () {
     skipWithoutBrowser(this);
   });
 
-  it('show an answered dispute, a late win, a late transfer, the ledger of the day and a pending refund', async () => {
+  it('show an answered dispute, a late win, a late transfer, the ledger of the day, a pending refund and a forgotten dispute', async () => {
     stripe = await startStripe();
     const { url } = await openShop({ FULFILMENT: 'manual', ...stripe.settings });
     const api = apiOf(url, 'thisisanadmintoken');
     const place = (amount: string) => api.call<OrderResponse>('/api/orders', { amount, paymentMode: 'manual' });
     const [byCard, byTransfer] = [await place('100.00'), await place('40.00')];
-    await api.call(`/api/payments/pay/${byCard.id}`, {
-      creditCardDetails: { number: '4242424242424242', cvt: '123', expiry: '12/34' },
-    });
+    await api.call(`/api/payments/pay/${byCard.id}`, { creditCardDetails });
     await stripe.dispute(url, byCard.id, { status: 'needs_response', amount: 10_000 });
 
     const { page, complaints, leave } = await visit(url, look, 'en-GB', timeZoneAtNoon);
@@ -99,6 +98,20 @@ describe('The books in the back office', function () {
       .click();
     await panel(page, 'Payment').getByText('Your balance at the payment gateway is too low.').waitFor();
     await judge(page, 'shop-pending-refund', look);
+
+    // An admin can end a dispute only after its provider has stopped reporting it.
+    const abandoned = await place('60.00');
+    await api.call(`/api/payments/pay/${abandoned.id}`, { creditCardDetails });
+    await stripe.dispute(url, abandoned.id, { status: 'needs_response', amount: 6_000 });
+    await page.goto(`${url}/shop/orders/${abandoned.id}`);
+    await press(page, 'Record outcome…');
+    await page.getByRole('radio', { name: 'Lost' }).check();
+    await press(page, 'Record outcome');
+    await page.getByRole('dialog').getByText('The outcome was not recorded').waitFor();
+    await judge(page, 'shop-dispute-outcome', look, false);
+    stripe.forgetDispute(abandoned.id);
+    await confirm(page, 'Record outcome');
+    await panel(page, 'Payment').getByText('Charged back').waitFor();
     expect(complaints).to.deep.equal([]);
     await leave();
   });

@@ -40,6 +40,25 @@ describe('Hosted payment, stopped refunds and disputes in the portal', () => {
     await leave();
   });
 
+  it('offers a button for each provider, and one without a provider if the service cannot list them', async () => {
+    const { orderId } = await place();
+    const { page, leave } = await visit(url, phone);
+    const data = ['Card', 'Paywell'].map((label) => ({ name: label.toLowerCase(), label }));
+    await page.route('/api/payments/providers', (route) => route.fulfill({ json: { data } }));
+    await signIn(page, 'demo', `/orders/${orderId}`);
+    await page.getByRole('button', { name: 'Pay with Paywell' }).waitFor();
+    await judge(page, 'providers', phone);
+
+    await page.route('/api/payments/providers', (route) => route.fulfill({ status: 400 }));
+    await page.reload();
+    const [checkout] = await Promise.all([
+      page.waitForRequest(/checkout$/),
+      page.getByRole('button', { name: 'Pay by card' }).click(),
+    ]);
+    expect(checkout.postDataJSON()).to.deep.equal({});
+    await leave();
+  });
+
   it('lets an admin repeat one stopped refund, and record another as paid', async () => {
     const { orderId } = await place();
     const checkout = await apiOf(url, 'thisisajwttoken').call<{ url: string }>(`/api/payments/${orderId}/checkout`, {});

@@ -2,7 +2,7 @@ import type { PaymentAttempt, PaymentResponse, Refund } from '@ordermill/contrac
 import { expect } from 'chai';
 import { eventDetails, eventTitle } from '../../src/format/events.js';
 import { breakdownOf, itemTotal } from '../../src/format/money.js';
-import { attemptBadge, cancellationText, paymentBadge, refundBadge } from '../../src/format/payments.js';
+import { attemptBadge, cancellationText, paymentBadge, providerLabel, refundBadge } from '../../src/format/payments.js';
 import { cancelReason } from '../../src/format/words.js';
 import { orderPaymentBadge, refundOutcome } from '../../src/pages/shop/words.js';
 
@@ -124,5 +124,22 @@ describe('The payment in a list of orders', () => {
 describe('The total of an item', () => {
   it('is negative for a discount', () => {
     expect(['2.50', '-2.50'].map((price) => itemTotal({ price, quantity: 3 }, 'EUR'))).to.deep.equal(['7.50', '-7.50']);
+  });
+});
+
+describe('The provider of a payment', () => {
+  const stripe = { name: 'stripe', label: 'Card' };
+  const paypal = { name: 'paypal', label: 'PayPal' };
+
+  it('is named if the shop offers several, or no longer offers this one', () => {
+    expect(providerLabel('paypal', [stripe, paypal])).to.equal('PayPal');
+    expect(providerLabel('stripe', [stripe, paypal])).to.equal('Stripe');
+    expect(providerLabel('stripe', [paypal])).to.equal('Stripe');
+  });
+
+  it('is not named if it is the only one, if none took the money, or if the providers are unknown', () => {
+    expect(providerLabel('stripe', [stripe])).to.equal(undefined);
+    expect(providerLabel(null, [stripe, paypal])).to.equal(undefined);
+    expect(providerLabel('stripe', [])).to.equal(undefined);
   });
 });

@@ -89,6 +89,8 @@ export const startStripe = async () => {
       const response = await fetch(`${shopUrl}/api/payments/stripe/webhook`, { method: 'POST', headers, body });
       if (!response.ok) throw new Error(`The webhook answered ${await response.text()}`);
     },
+    /** No longer lists the dispute of an order, as another account would not. */
+    forgetDispute: (orderId: string): void => void disputes.delete(intentOf(orderId)),
     close: (): void => void server.close(),
   };
 };

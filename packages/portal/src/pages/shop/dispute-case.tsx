@@ -1,8 +1,9 @@
-import type { OrderResponse, PaymentCase, PaymentResponse } from '@ordermill/contracts';
-import { Box } from '@mantine/core';
+import '@mantine/core/styles/Radio.css';
+import type { Dispute, OrderResponse, PaymentCase, PaymentResponse } from '@ordermill/contracts';
+import { Box, Radio, Stack } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
-import type { ReactNode } from 'react';
-import { casesQuery, useCloseCase } from '../../api/books.js';
+import { type ReactNode, useState } from 'react';
+import { casesQuery, type DisputeOutcome, useCloseCase } from '../../api/books.js';
 import { showMoney } from '../../format/money.js';
 import { orderName } from '../../format/words.js';
 import { Notice } from '../ops/parts.js';
@@ -80,3 +81,38 @@ const DisputeCase = ({ order, found: { id, amount, currency }, words }: DisputeC
     </Box>
   </Notice>
 );
+
+interface RecordOutcomeProps {
+  readonly order: OrderResponse;
+  readonly dispute: Dispute;
+}
+
+/** Only the payment service can tell whether the provider still reports an open dispute, and it refuses the outcome if so. */
+export const RecordOutcome = ({ order, dispute }: RecordOutcomeProps): ReactNode => {
+  const [outcome, setOutcome] = useState<DisputeOutcome | null>(null);
+  const money = showMoney(dispute.amount, order.currency);
+  return (
+    <FormDialog
+      label="Record outcome…"
+      button={{ size: 'xs' }}
+      title="Record the outcome of this dispute"
+      fields={[]}
+      act="Record outcome"
+      failed="The outcome was not recorded"
+      onOpen={() => setOutcome(null)}
+      action={useCloseCase(order.id, dispute.id)}
+      isPossible={() => outcome !== null}
+      toBody={() => (outcome ? { outcome } : {})}
+      done={() => `The dispute of order ${orderName(order)} is recorded as ${outcome}.`}
+    >
+      Do this only if the payment provider no longer reports the dispute, for example because the shop has changed its provider.
+      Look up the outcome there first, because you cannot undo this.
+      <Radio.Group label="Outcome" mt="sm" value={outcome} onChange={(value) => setOutcome(value === 'won' ? 'won' : 'lost')}>
+        <Stack gap="xs" mt="xs">
+          <Radio value="won" label="Won" description="You keep the money, and refunds that wait for the dispute continue." />
+          <Radio value="lost" label="Lost" description={`The bank has taken ${money}, which the ledger books as a chargeback.`} />
+        </Stack>
+      </Radio.Group>
+    </FormDialog>
+  );
+};

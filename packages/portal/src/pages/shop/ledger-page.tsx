@@ -3,11 +3,13 @@ import type { LedgerEntry } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import { ledgerExportAddress, ledgerQuery, type Period, totalsQuery } from '../../api/books.js';
+import { useOfferedProviders } from '../../api/payments.js';
 import { Message } from '../../components/message.js';
 import { PageHeader, useIsNarrow } from '../../components/page.js';
 import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
 import { Money } from '../../components/values.js';
 import { dateAndTime } from '../../format/dates.js';
+import { providerLabel } from '../../format/payments.js';
 import { calendarDay, mostDaysOfBooks, periodProblem } from '../../format/periods.js';
 import { Loaded } from '../ops/parts.js';
 import { OrderLink } from './order-link.js';
@@ -89,6 +91,7 @@ const kinds: Readonly<Record<LedgerEntry['kind'], string>> = {
 
 const EntryTable = ({ entries }: { readonly entries: readonly LedgerEntry[] }): ReactNode => {
   const isNarrow = useIsNarrow();
+  const providers = useOfferedProviders();
   return (
     <Paper withBorder style={{ overflow: 'hidden' }}>
       <Table aria-label="Ledger, oldest first" verticalSpacing="sm" horizontalSpacing="sm">
@@ -101,10 +104,10 @@ const EntryTable = ({ entries }: { readonly entries: readonly LedgerEntry[] }): 
           </Table.Tr>
         </Table.Thead>
         <Table.Tbody>
-          {entries.map(({ id, time, orderId, kind, amount, currency, gatewayId, reference }) => (
+          {entries.map(({ id, time, orderId, kind, amount, currency, gatewayId, reference, provider }) => (
             <Table.Tr key={id}>
               <Table.Td>
-                {kinds[kind]}
+                {[kinds[kind], providerLabel(provider, providers)].filter(Boolean).join(' · ')}
                 <Text size="xs" c="dimmed">
                   {dateAndTime(time)}
                 </Text>

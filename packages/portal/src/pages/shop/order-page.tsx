@@ -2,11 +2,13 @@ import { Anchor, Box, Group, Stack, Text } from '@mantine/core';
 import type { Dispute, OrderResponse, PaymentResponse, Refund } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
 import { Link } from 'react-router';
+import { useOfferedProviders } from '../../api/payments.js';
 import { useUser } from '../../api/session.js';
 import { CopyIcon } from '../../components/copy-button.js';
 import { PageHeader, Panel, useIsNarrow } from '../../components/page.js';
 import { dateAndTime } from '../../format/dates.js';
 import { refundableOf, showMoney } from '../../format/money.js';
+import { providerLabel } from '../../format/payments.js';
 import { awaitsOnlyApprovals } from '../../format/words.js';
 import { CancelOrder } from '../cancel-order.js';
 import { Notice } from '../ops/parts.js';
@@ -24,7 +26,7 @@ import {
 } from '../order-view.js';
 import { CancelItems } from './cancel-items.js';
 import { CustomerPanel, VouchersPanel } from './customer-panels.js';
-import { DisputeCases } from './dispute-case.js';
+import { DisputeCases, RecordOutcome } from './dispute-case.js';
 import {
   ChangeAddress,
   CorrectTracking,
@@ -55,6 +57,8 @@ const Order = (view: OrderViewProps): ReactNode => {
   const { order } = view;
   const payment = view.payment.data ?? undefined;
   const isNarrow = useIsNarrow();
+  const providers = useOfferedProviders();
+  const provider = providerLabel(payment?.provider, providers);
   const context = { order, refunds: payment?.refunds ?? [], reader: useUser() };
   const history = <HistoryPanel {...view} reword={(entry, event) => describeForStaff(entry, event, context)} />;
   return (
@@ -136,11 +140,15 @@ const Order = (view: OrderViewProps): ReactNode => {
           <MoneyPanel order={order} payment={payment} />
           <PaymentPanel
             {...view}
-            aboutDispute={aboutDispute}
-            aboutRefund={(refund) =>
-              refund.status === 'failed' ? <OpenRefundActions order={order} refund={refund} /> : aboutHeldRefund(refund)
-            }
+            aboutDispute={(dispute) => dispute.status === 'open' && <OpenDispute order={order} dispute={dispute} />}
+            aboutRefund={(refund) => (
+              <>
+                {refund.surplus && aboutDuplicate(providerLabel(refund.provider, providers))}
+                {refund.status === 'failed' ? <OpenRefundActions order={order} refund={refund} /> : aboutHeldRefund(refund)}
+              </>
+            )}
           >
+            {provider && <Provider label={provider} />}
             {payment?.gatewayId && <GatewayId id={payment.gatewayId} />}
             {payment && (
               <Box mt="md">
@@ -183,18 +191,36 @@ const HoldNotice = ({
   );
 };
 
-const aboutDispute = ({ status, dueBy, refundable, answered }: Dispute): ReactNode =>
-  status === 'open' && (
-    <Text size="sm">
-      {answered
-        ? 'The bank is reviewing your answer.'
-        : `Answer it at the payment gateway${dueBy ? ` by ${dateAndTime(dueBy)}` : ''}.`}{' '}
-      {refundable ? 'It is an inquiry: a full refund settles it.' : 'Refunds wait until it ends.'}
-    </Text>
+const OpenDispute = ({ order, dispute }: { readonly order: OrderResponse; readonly dispute: Dispute }): ReactNode => {
+  const { dueBy, refundable, answered } = dispute;
+  return (
+    <>
+      <Text size="sm" mb="xs">
+        {answered
+          ? 'The bank is reviewing your answer.'
+          : `Answer it at the payment gateway${dueBy ? ` by ${dateAndTime(dueBy)}` : ''}.`}{' '}
+        {refundable ? 'It is an inquiry: a full refund settles it.' : 'Refunds wait until it ends.'}
+      </Text>
+      <RecordOutcome order={order} dispute={dispute} />
+    </>
   );
+};
+
+/** A second payment may have come through another provider than the first. */
+const aboutDuplicate = (provider: string | undefined): ReactNode =>
+  provider && <Text size="sm">This money came through {provider}.</Text>;
 
 const aboutHeldRefund = ({ pendingReason }: Refund): ReactNode =>
   pendingReason && <Text size="sm">{explainHeldRefund(pendingReason)}</Text>;
+
+const Provider = ({ label }: { readonly label: string }): ReactNode => (
+  <>
+    <Text size="sm" c="dimmed" mt="sm">
+      Payment provider
+    </Text>
+    <Text size="sm">{label}</Text>
+  </>
+);
 
 const GatewayId = ({ id }: { readonly id: string }): ReactNode => (
   <>
