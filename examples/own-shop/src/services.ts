@@ -10,7 +10,7 @@ export const services = [payments, vouchers, inventory, mail];
 export const shopSettings = {
   EXTRA_SERVICES: 'inventory,mail',
   ORDER_APPROVALS: 'inventory',
-  PAYMENT_GATEWAY: 'custom',
+  PAYMENT_GATEWAY: process.env.STRIPE_SECRET_KEY?.trim() ? 'stripe' : 'custom',
   PAYMENT_POLICY: 'card',
   CARD_ENTRY: 'hosted',
 };

@@ -1,7 +1,7 @@
 /**
  * Takes payments with Paywell, an invented provider. The payment service needs these settings:
  *
- *   PAYMENT_GATEWAY=custom
+ *   PAYMENT_GATEWAY=custom    Paywell is the only provider. With `stripe`, customers choose between Stripe and Paywell.
  *   CARD_ENTRY=hosted         Customers pay on Paywell's page. The gateway and the operations service need this setting too.
  *   PAYWELL_URL               The address of Paywell's API.
  *   PAYWELL_KEY               The shop's API key.
@@ -9,7 +9,7 @@
  *
  * In development, `startFakePaywell` returns all five. Set PAYMENT_POLICY=card as well, so that every order waits for its payment.
  */
-import { PaymentGateway, paymentModule, SyncPayment } from '@ordermill/payment-core';
+import { PaymentGateway, paymentModule, PaymentProviders, SyncPayment } from '@ordermill/payment-core';
 import { extendService } from '@ordermill/service-kit';
 import { z } from 'zod';
 import { PaywellGateway } from './paywell-gateway.js';
@@ -17,13 +17,21 @@ import { PaywellWebhookSettings, paywellWebhook } from './paywell-webhook.js';
 
 export const payments = extendService(paymentModule, {
   settings: z.object({
+    PAYMENT_GATEWAY: z.string().optional(),
     PAYWELL_URL: z.url('must be the URL of Paywell’s API'),
     PAYWELL_KEY: z.string('must be the API key of your Paywell account'),
     PAYWELL_WEBHOOK_SECRET: z.string('must be the secret with which Paywell signs its webhooks'),
   }),
-  wire: ({ value }, { PAYWELL_URL, PAYWELL_KEY, PAYWELL_WEBHOOK_SECRET }) => {
-    value(PaymentGateway, new PaywellGateway(PAYWELL_URL, PAYWELL_KEY));
-    value(PaywellWebhookSettings, { secret: PAYWELL_WEBHOOK_SECRET });
+  wire: ({ value }, { PAYMENT_GATEWAY, PAYWELL_URL, PAYWELL_KEY, PAYWELL_WEBHOOK_SECRET: secret }) => {
+    const gateway = new PaywellGateway(PAYWELL_URL, PAYWELL_KEY);
+    if (PAYMENT_GATEWAY === 'stripe') {
+      // Payments from the time when Paywell was the only provider name none, and their refunds must still go to Paywell.
+      value(PaymentProviders, { list: [{ name: 'paywell', label: 'Paywell', gateway, ownsEarlierPayments: true }] });
+      value(PaywellWebhookSettings, { secret, provider: 'paywell' });
+    } else {
+      value(PaymentGateway, gateway);
+      value(PaywellWebhookSettings, { secret });
+    }
   },
   adapters: (get) => ({ openRouter: paywellWebhook(get(SyncPayment), get(PaywellWebhookSettings)) }),
 });

@@ -7,6 +7,8 @@ import { signWebhook } from './paywell-api.js';
 
 export abstract class PaywellWebhookSettings {
   abstract readonly secret: string;
+  /** Paywell's name in `PaymentProviders`. Absent if Paywell is the main provider. */
+  abstract readonly provider?: string;
 }
 
 /** The gateway forwards every path below /api/payments to the payment service. */
@@ -17,7 +19,7 @@ const announcedPayment = z.object({ id: z.string(), metadata: z.object({ orderId
 /** Paywell sends a payment here when it is paid, refunded or disputed. SyncPayment reads the state again, so a late or repeated request does no harm. */
 export const paywellWebhook = (
   syncPayment: Pick<SyncPayment, 'execute'>,
-  { secret }: PaywellWebhookSettings,
+  { secret, provider }: PaywellWebhookSettings,
 ): Router<PrincipalState> =>
   new Router<PrincipalState>().post(webhookPath, async (ctx) => {
     const body = await readBytes(ctx);
@@ -36,7 +38,7 @@ export const paywellWebhook = (
 
     const pageId = ours.id;
     const { orderId, checkoutId } = ours.metadata;
-    const payment = await syncPayment.execute({ orderId, page: { checkoutId, pageId } });
+    const payment = await syncPayment.execute({ orderId, provider, page: { checkoutId, pageId } });
     if (!payment) ctx.state.log.error({ orderId, pageId }, 'Paywell has a payment for an order that this shop does not know');
     ctx.status = 204;
   });

@@ -23,6 +23,11 @@ describe('PaywellGateway', () => {
         .map(({ amount }) => amount),
     refundsOf: (reference) => paywell.payments.get(reference)?.refunds ?? [],
     failNext: breakNextConnection,
+    failAtProxy: (isFailing) => {
+      sinon.restore();
+      if (isFailing)
+        sinon.stub(globalThis, 'fetch').callsFake(async () => new Response('<h1>No such route</h1>', { status: 404 }));
+    },
     refundInDashboard: ({ reference }, amount) =>
       fetch(`${paywell.url}/payments/${reference}/refunds`, {
         method: 'POST',
@@ -62,7 +67,6 @@ describe('PaywellGateway', () => {
   });
 
   const strangeAnswers = {
-    "a proxy's 404": () => new Response('<h1>No such route</h1>', { status: 404 }),
     "a proxy's 404 in JSON": () => Response.json({ error: 'not_found' }, { status: 404 }),
     'a refusal that it does not know': () => Response.json({ paywellError: 'account_locked' }, { status: 422 }),
     'a maintenance page with the status 200': () => new Response('<h1>Back soon</h1>'),

@@ -25,7 +25,7 @@ describe('The webhook of Paywell', () => {
       service: 'payment',
       log,
       ready: async () => ({ ok: true, checks: {} }),
-      middleware: [paywellWebhook({ execute }, { secret }).routes()],
+      middleware: [paywellWebhook({ execute }, { secret, provider: 'paywell' }).routes()],
     }),
   );
   let url: string;
@@ -45,6 +45,7 @@ describe('The webhook of Paywell', () => {
     expect(await send(signWebhook(body, secret))).to.equal(204);
     sinon.assert.calledOnceWithExactly(execute, {
       orderId,
+      provider: 'paywell',
       page: { checkoutId, pageId: 'pw_1' },
     });
   });
