@@ -43,7 +43,8 @@ export const authenticated =
  * "not-admin".
  */
 const parsePrincipal = (principal: Principal): Principal => {
-  const { userId, roles = [] }: { readonly userId?: unknown; readonly roles?: unknown } = principal;
+  const { userId, roles: givenRoles }: { readonly userId?: unknown; readonly roles?: unknown } = principal;
+  const roles = givenRoles ?? [];
   const id = Number.isSafeInteger(userId) ? String(userId) : userId;
   if (typeof id !== 'string' || id === '' || id.length > 255)
     throw new TypeError('authenticate must return a userId of 1 to 255 characters, or undefined if nobody is signed in');
