@@ -22,6 +22,7 @@ const scope = `
   import type { EmbeddedServices, Logger, ServiceModule, TypeOrmService } from '@ordermill/service-kit';
   import { runStandalone } from '@ordermill/standalone';
   import { ReadVouchers, type SentOrder, VoucherCodes, voucherModule, VoucherPolicy, VoucherRule } from '@ordermill/voucher-core';
+  import { VoucherPolicyTimeout } from '@ordermill/voucher-core';
   import type Koa from 'koa';
   import type pg from 'pg';
   import type { EntitySchema, MigrationInterface } from 'typeorm';
