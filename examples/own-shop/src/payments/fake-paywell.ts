@@ -14,8 +14,8 @@ import {
   paywellRefund,
   type PaywellRefund,
   signWebhook,
+  webhookPath,
 } from './paywell-api.js';
-import { webhookPath } from './paywell-webhook.js';
 
 export interface FakePaywellOptions {
   /** The shop's address, such as http://localhost:8000. Without it, no webhook is sent, and the shop finds payments by polling. */

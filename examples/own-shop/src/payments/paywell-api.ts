@@ -36,6 +36,9 @@ export type PaywellPayment = z.infer<typeof paywellPayment>;
 export type PaywellRefund = z.infer<typeof paywellRefund>;
 export type PaywellActivity = z.infer<typeof paywellActivity>;
 
+/** Where Paywell sends its webhooks. The shop's gateway forwards every path below /api/payments to the payment service. */
+export const webhookPath = '/api/payments/paywell/webhook';
+
 /** The value of the header Paywell-Signature. */
 export const signWebhook = (body: string | Buffer, secret: string): string =>
   createHmac('sha256', secret).update(body).digest('hex');

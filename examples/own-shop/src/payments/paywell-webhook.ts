@@ -3,16 +3,13 @@ import Router from '@koa/router';
 import type { SyncPayment } from '@ordermill/payment-core';
 import { HttpProblem, type PrincipalState, readBytes } from '@ordermill/service-kit';
 import { z } from 'zod';
-import { signWebhook } from './paywell-api.js';
+import { signWebhook, webhookPath } from './paywell-api.js';
 
 export abstract class PaywellWebhookSettings {
   abstract readonly secret: string;
   /** Paywell's name in `PaymentProviders`. Absent if Paywell is the main provider. */
   abstract readonly provider?: string;
 }
-
-/** The gateway forwards every path below /api/payments to the payment service. */
-export const webhookPath = '/api/payments/paywell/webhook';
 
 const announcedPayment = z.object({ id: z.string(), metadata: z.object({ orderId: z.guid(), checkoutId: z.guid() }) });
 

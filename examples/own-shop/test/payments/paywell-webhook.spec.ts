@@ -1,8 +1,8 @@
 import { createApp, createLogger, HttpServer } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import sinon from 'sinon';
-import { type PaywellPayment, signWebhook } from '../../src/payments/paywell-api.js';
-import { paywellWebhook, webhookPath } from '../../src/payments/paywell-webhook.js';
+import { type PaywellPayment, signWebhook, webhookPath } from '../../src/payments/paywell-api.js';
+import { paywellWebhook } from '../../src/payments/paywell-webhook.js';
 
 const secret = 'a secret';
 const orderId = '01a1fcaa-8b52-7417-a60b-52b7150fb667';
