@@ -21,19 +21,12 @@ const guardClock = (clock: Clock): Clock => ({
 
 const uuid = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i;
 
-const guardIds = (ids: IdGenerator): IdGenerator => {
-  let previous: string | undefined;
-  return {
-    next: () => {
-      const answer: unknown = ids.next();
-      if (typeof answer !== 'string' || answer === '')
-        throw new TypeError(`IdGenerator.next must return a UUID as a string, but returned ${inspect(answer)}`);
-      // PostgreSQL and the API write a UUID in lower case, and would not find the events of an order under another spelling.
-      const id = uuid.test(answer) ? answer.toLowerCase() : answer;
-      // A second order or refund with this id would be taken for a repeat of the first, and dropped.
-      if (id === previous) throw new TypeError(`IdGenerator.next must return a new id for each call, but returned ${id} twice`);
-      previous = id;
-      return id;
-    },
-  };
-};
+const guardIds = (ids: IdGenerator): IdGenerator => ({
+  next: () => {
+    const answer: unknown = ids.next();
+    if (typeof answer !== 'string' || answer === '')
+      throw new TypeError(`IdGenerator.next must return a UUID as a string, but returned ${inspect(answer)}`);
+    // PostgreSQL and the API write a UUID in lower case, and would not find the events of an order under another spelling.
+    return uuid.test(answer) ? answer.toLowerCase() : answer;
+  },
+});

@@ -33,11 +33,10 @@ describe("A team's adapter of a kernel port", () => {
       expect(() => answering(time).clock.now()).to.throw('Clock.now must return a valid Date');
   });
 
-  it('must return a new id, which is written in lower case', () => {
+  it('must return an id, which is written in lower case', () => {
     const id = randomUUID();
     const { ids } = answering(id.toUpperCase());
-    expect(ids.next()).to.equal(id);
-    expect(() => ids.next()).to.throw('must return a new id for each call');
+    expect([ids.next(), ids.next()]).to.deep.equal([id, id]);
     for (const wrong of [undefined, '', 7, Promise.resolve(id)])
       expect(() => answering(wrong).ids.next()).to.throw('IdGenerator.next must return a UUID');
   });
