@@ -33,7 +33,13 @@ export const LoadedOrder = ({ children }: { readonly children: (view: OrderViewP
   const refetchInterval = usePollingInterval(id);
   const { data: order, error, refetch } = useQuery({ ...orderQuery(id), refetchInterval });
   const mayReadPayment = useUser().role !== 'warehouse';
-  const payment = useQuery({ ...paymentQuery(id), enabled: mayReadPayment && order !== undefined, refetchInterval });
+  // No live update announces a new refund while it is pending, so even a payment that was read a moment ago may be outdated.
+  const payment = useQuery({
+    ...paymentQuery(id),
+    enabled: mayReadPayment && order !== undefined,
+    refetchInterval,
+    refetchOnMount: 'always',
+  });
   const isUnknown = error instanceof ApiProblem && (error.status === 404 || error.status === 400);
   if (isUnknown) return <UnknownOrderPage />;
   if (order) return <Fragment key={id}>{children({ order, payment })}</Fragment>;
