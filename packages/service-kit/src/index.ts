@@ -1,5 +1,6 @@
 import 'reflect-metadata';
 
+export { HandlerTimeout, withDeadline } from '@ordermill/eventing/internal';
 export {
   apiRoutes,
   type AppMiddleware,

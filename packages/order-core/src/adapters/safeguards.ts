@@ -1,6 +1,5 @@
 import type { Handlers } from '@ordermill/eventing/event-sourcing';
-import { HandlerTimeout, withDeadline } from '@ordermill/eventing/internal';
-import { ExplainedError, ReplacedBindings, type Resolve } from '@ordermill/service-kit';
+import { ExplainedError, HandlerTimeout, ReplacedBindings, type Resolve, withDeadline } from '@ordermill/service-kit';
 import { CancelOrder } from '../application/cancel-order.js';
 import { PlaceOrder } from '../application/place-order.js';
 import { OrderRepository, PaymentSummaries } from '../application/ports.js';

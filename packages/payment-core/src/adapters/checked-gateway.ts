@@ -1,4 +1,4 @@
-import { withDeadline } from '@ordermill/eventing/internal';
+import { withDeadline } from '@ordermill/service-kit';
 import type { z } from 'zod';
 import {
   type GatewayCharge,

@@ -1,6 +1,5 @@
 import { inspect } from 'node:util';
-import { HandlerTimeout, withDeadline } from '@ordermill/eventing/internal';
-import { checkTimeout } from '@ordermill/service-kit';
+import { checkTimeout, HandlerTimeout, withDeadline } from '@ordermill/service-kit';
 import type { PolicyCaller, SentOrder, VoucherPolicy, VoucherPolicyTimeout } from '../application/ports.js';
 
 /** Makes a policy that hangs or throws fail only the event for which it was asked. */
