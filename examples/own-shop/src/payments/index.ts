@@ -9,7 +9,7 @@
  *
  * In development, `startFakePaywell` returns all five. Set PAYMENT_POLICY=card as well, so that every order waits for its payment.
  */
-import { PaymentGateway, paymentModule, PaymentProviders, SyncPayment } from '@ordermill/payment-core';
+import { paymentModule, PaymentProviders, SyncPayment } from '@ordermill/payment-core';
 import { extendService } from '@ordermill/service-kit';
 import { z } from 'zod';
 import { PaywellGateway } from './paywell-gateway.js';
@@ -17,21 +17,15 @@ import { PaywellWebhookSettings, paywellWebhook } from './paywell-webhook.js';
 
 export const payments = extendService(paymentModule, {
   settings: z.object({
-    PAYMENT_GATEWAY: z.string().optional(),
     PAYWELL_URL: z.url('must be the URL of Paywell’s API'),
     PAYWELL_KEY: z.string('must be the API key of your Paywell account'),
     PAYWELL_WEBHOOK_SECRET: z.string('must be the secret with which Paywell signs its webhooks'),
   }),
-  wire: ({ value }, { PAYMENT_GATEWAY, PAYWELL_URL, PAYWELL_KEY, PAYWELL_WEBHOOK_SECRET: secret }) => {
+  wire: ({ value }, { PAYWELL_URL, PAYWELL_KEY, PAYWELL_WEBHOOK_SECRET }) => {
     const gateway = new PaywellGateway(PAYWELL_URL, PAYWELL_KEY);
-    if (PAYMENT_GATEWAY === 'stripe') {
-      // Payments from the time when Paywell was the only provider name none, and their refunds must still go to Paywell.
-      value(PaymentProviders, { list: [{ name: 'paywell', label: 'Paywell', gateway, ownsEarlierPayments: true }] });
-      value(PaywellWebhookSettings, { secret, provider: 'paywell' });
-    } else {
-      value(PaymentGateway, gateway);
-      value(PaywellWebhookSettings, { secret });
-    }
+    // Each payment stores the name of its provider, so its refunds go to Paywell whichever providers you add later.
+    value(PaymentProviders, { list: [{ name: 'paywell', label: 'Paywell', gateway }] });
+    value(PaywellWebhookSettings, { secret: PAYWELL_WEBHOOK_SECRET });
   },
   adapters: (get) => ({ openRouter: paywellWebhook(get(SyncPayment), get(PaywellWebhookSettings)) }),
 });

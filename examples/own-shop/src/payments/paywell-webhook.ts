@@ -7,8 +7,6 @@ import { signWebhook, webhookPath } from './paywell-api.js';
 
 export abstract class PaywellWebhookSettings {
   abstract readonly secret: string;
-  /** Paywell's name in `PaymentProviders`. Absent if Paywell is the main provider. */
-  abstract readonly provider?: string;
 }
 
 const announcedPayment = z.object({ id: z.string(), metadata: z.object({ orderId: z.guid(), checkoutId: z.guid() }) });
@@ -16,7 +14,7 @@ const announcedPayment = z.object({ id: z.string(), metadata: z.object({ orderId
 /** Paywell sends a payment here when it is paid, refunded or disputed. SyncPayment reads the state again, so a late or repeated request does no harm. */
 export const paywellWebhook = (
   syncPayment: Pick<SyncPayment, 'execute'>,
-  { secret, provider }: PaywellWebhookSettings,
+  { secret }: PaywellWebhookSettings,
 ): Router<PrincipalState> =>
   new Router<PrincipalState>().post(webhookPath, async (ctx) => {
     const body = await readBytes(ctx);
@@ -35,7 +33,7 @@ export const paywellWebhook = (
 
     const pageId = ours.id;
     const { orderId, checkoutId } = ours.metadata;
-    const payment = await syncPayment.execute({ orderId, provider, page: { checkoutId, pageId } });
+    const payment = await syncPayment.execute({ orderId, provider: 'paywell', page: { checkoutId, pageId } });
     if (!payment) ctx.state.log.error({ orderId, pageId }, 'Paywell has a payment for an order that this shop does not know');
     ctx.status = 204;
   });

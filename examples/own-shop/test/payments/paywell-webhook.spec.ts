@@ -25,7 +25,7 @@ describe('The webhook of Paywell', () => {
       service: 'payment',
       log,
       ready: async () => ({ ok: true, checks: {} }),
-      middleware: [paywellWebhook({ execute }, { secret, provider: 'paywell' }).routes()],
+      middleware: [paywellWebhook({ execute }, { secret }).routes()],
     }),
   );
   let url: string;
