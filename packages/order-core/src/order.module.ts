@@ -19,7 +19,7 @@ import { orderStreams } from './adapters/order-view.js';
 import { noteEvents, PostgresNotes } from './adapters/postgres-notes.js';
 import { PostgresPaymentSummaries } from './adapters/postgres-payments.js';
 import { PostgresOrderQueries, PostgresOrderRepository, PostgresTimeline } from './adapters/postgres.js';
-import { checkSafeguards, limitReplacedCalls } from './adapters/safeguards.js';
+import { checkSafeguards } from './adapters/safeguards.js';
 import { orderSubscriptions, orderTimers } from './adapters/subscriptions.js';
 import { AdvanceOrder } from './application/advance-order.js';
 import { CancelOrder } from './application/cancel-order.js';
@@ -94,8 +94,8 @@ export const orderModule = defineService<OrderSettings>({
     checkSafeguards(get);
     return {
       router: orderRoutes(get),
-      handlers: limitReplacedCalls(get, { ...orderSubscriptions(get), ...approvalSubscriptions(get) }),
-      timers: limitReplacedCalls(get, orderTimers(get)),
+      handlers: { ...orderSubscriptions(get), ...approvalSubscriptions(get) },
+      timers: orderTimers(get),
       background: together(get(LiveUpdates), get(OrderKeys)),
     };
   },

@@ -1,7 +1,7 @@
 import { InProcessEventBus, newId } from '@ordermill/eventing/event-sourcing';
 import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/eventing/testing';
 import { Clock, IdGenerator } from '@ordermill/kernel';
-import { type Resolve, wireService, type Wiring } from '@ordermill/service-kit';
+import { extendService, type Resolve, wireService, type Wiring } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { AdvanceOrder } from '../../src/application/advance-order.js';
@@ -105,22 +105,24 @@ describe('The order service with classes of a team', () => {
     expect(String(await failure(numbering(PlaceOrder).execute(money)))).to.match(/must be a UUID.*IdGenerator/);
   });
 
-  it('fails a handler or timer whose call of a replaced class never ends, and names the class', async () => {
+  it('fails a handler or timer whose call of a replaced class never ends, after the deadline of its extension', async () => {
     const hang = () => new Promise<never>(() => {});
-    const get = start(
-      ({ value }) => {
+    const hanging = extendService(orderModule, {
+      timeoutMs: 90_000,
+      wire: ({ value }) => {
         value(OrderRepository, { change: hang, start: hang });
         value(PostgresTimeline, sinon.createStubInstance(PostgresTimeline));
       },
-      { FULFILMENT: 'timer' },
-    );
-    const { handlers, timers } = orderModule.adapters(get);
+    });
+    const module = extendService(hanging, { wire: () => {} });
+    const get = wireService(module, module.settings.parse({}), server.unitOfWork, {} as never);
+    const { handlers, timers } = module.adapters(get);
     const clock = sinon.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     const event = { subject: newId() } as never;
     const calls = [handlers['payment.declined'], timers['order.dispatch-due']];
     const failures = Promise.all(calls.map((handle) => failure(handle?.(event) ?? expect.fail())));
-    await clock.tickAsync(60_000);
-    for (const error of await failures) expect(String(error)).to.include('within 60 seconds; check your OrderRepository');
+    await clock.tickAsync(90_000);
+    for (const error of await failures) expect(String(error)).to.include('did not end within 90 seconds');
   });
 
   it('ends an export whose queries do not advance', async () => {

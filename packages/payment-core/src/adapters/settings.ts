@@ -47,8 +47,8 @@ export const paymentSettings = z
       )
       .optional(),
     PAYMENT_GATEWAY_TIMEOUT_MS: millisecondsSetting(defaultTimeoutMs).refine(
-      (ms) => ms >= 1 && ms <= 600_000,
-      'must be from 1 to 600000',
+      (ms) => ms >= 1 && ms <= 120_000,
+      'must be from 1 to 120000',
     ),
     GATEWAY_DELAY_MS: millisecondsSetting(0),
     GATEWAY_FAILURE_RATE: z

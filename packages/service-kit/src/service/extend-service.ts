@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { checkKeys, checkMigrations, checkNotAsync, checkTimeout } from './checks.js';
 import { type Background, type ServiceAdapters, type ServiceModule, together } from './module.js';
 import { checkRoutes, type Routers } from './routers.js';
-import { defaultTimeoutMs, withTimeouts } from './timeouts.js';
+import { defaultTimeoutMs, findUnlimited, withTimeouts } from './timeouts.js';
 import type { Resolve, Wiring } from './wiring.js';
 
 // oxlint-disable-next-line typescript/no-generated-empty-object-type -- Most extensions define no events.
@@ -20,7 +20,10 @@ export interface ServiceExtension<Settings = unknown, Events extends Catalog = N
   readonly catalog?: Events;
   /** Migrations of the service's database. */
   readonly migrations?: readonly Migration[];
-  /** The milliseconds after which a handler or timer of this extension fails, and is retried later. Default 60,000, at most 480,000. */
+  /**
+   * The milliseconds after which a handler or timer of this extension fails, and is retried later. Default 60,000, at most 480,000. With `wire`,
+   * the service's own handlers get this limit too, but at least the default.
+   */
   readonly timeoutMs?: number;
   /** Adds bindings, or replaces the service's bindings. */
   wire?(wiring: Wiring, settings: Settings): void;
@@ -90,7 +93,10 @@ export const extendService = <Settings, Events extends Catalog = NoEvents>(
       checkKeys(`${place}: the result of adapters()`, added, ['router', 'openRouter', 'handlers', 'timers', 'background']);
       checkRoutes(place, servicePaths[module.name], added, [base, ...(base.addedRouters ?? [])]);
       checkHandlers(place, get(KnownEvents).catalog, base, added);
-      return mergeAdapters(base, added, timeoutMs);
+      // The service's own handlers may call what `wire` has bound.
+      const unlimited = extension.wire ? { handlers: findUnlimited(base.handlers), timers: findUnlimited(base.timers) } : {};
+      const limitedBase = withDeadlines(base, unlimited, Math.max(timeoutMs, defaultTimeoutMs));
+      return mergeAdapters(limitedBase, added, timeoutMs);
     },
   };
   return extended;
@@ -144,15 +150,22 @@ const checkHandlers = (place: string, catalog: Catalog, base: ServiceAdapters, a
 /** Slow timers hold up no other work, and the base's handler may make several calls to a provider. */
 const minSlowTimerMs = 300_000;
 
-const mergeAdapters = (base: ServiceAdapters, added: AddedAdapters, timeoutMs: number): ServiceAdapters => {
+/** `base` with the handlers and timers of `source`, each of which gets a deadline. */
+const withDeadlines = (base: ServiceAdapters, source: AddedAdapters, timeoutMs: number): ServiceAdapters => {
   const timeoutOfTimer = (type: string): number =>
     base.slowTimers?.includes(type) ? Math.max(timeoutMs, minSlowTimerMs) : timeoutMs;
-  const tasks = [base.background, added.background].filter((task) => task !== undefined);
   return {
     ...base,
+    handlers: { ...base.handlers, ...withTimeouts(source.handlers ?? {}, () => timeoutMs) },
+    timers: { ...base.timers, ...withTimeouts(source.timers ?? {}, timeoutOfTimer) },
+  };
+};
+
+const mergeAdapters = (base: ServiceAdapters, added: AddedAdapters, timeoutMs: number): ServiceAdapters => {
+  const tasks = [base.background, added.background].filter((task) => task !== undefined);
+  return {
+    ...withDeadlines(base, added, timeoutMs),
     addedRouters: [{ router: added.router, openRouter: added.openRouter }, ...(base.addedRouters ?? [])],
-    handlers: { ...base.handlers, ...withTimeouts(added.handlers ?? {}, () => timeoutMs) },
-    timers: { ...base.timers, ...withTimeouts(added.timers ?? {}, timeoutOfTimer) },
     background: together(...tasks),
   };
 };

@@ -5,6 +5,12 @@ import { HandlerTimeout, withDeadline } from '@ordermill/eventing/internal';
 /** Longer than any wait of a service for its database, so that an outage does not count as a failure of the handler. */
 export const defaultTimeoutMs = 60_000;
 
+const limitedHandlers = new WeakSet<object>();
+
+/** The handlers that have no deadline yet. A further extension must not shorten the deadline of an earlier one. */
+export const findUnlimited = (handlers: Handlers): Handlers =>
+  Object.fromEntries(Object.entries(handlers).filter(([, handle]) => !limitedHandlers.has(handle)));
+
 /**
  * Fails each handler that has not ended after the milliseconds that `timeoutOf` returns for its type. The handler cannot be stopped, but its
  * transaction is discarded, and refuses the changes that come later.
@@ -14,9 +20,13 @@ export const withTimeouts = (handlers: Handlers, timeoutOf: (type: string) => nu
   for (const [type, handle] of Object.entries(handlers)) {
     const timeoutMs = timeoutOf(type);
     const giveUp = (): never => {
-      throw new HandlerTimeout(`the extension's handler for ${type} did not end within ${timeoutMs / 1_000} seconds (timeoutMs)`);
+      throw new HandlerTimeout(
+        `the handler for ${type} did not end within ${timeoutMs / 1_000} seconds (timeoutMs of the extension)`,
+      );
     };
-    limited[type] = (event) => withDeadline(handle(event), timeoutMs, giveUp);
+    const limitedHandler: typeof handle = (event) => withDeadline(handle(event), timeoutMs, giveUp);
+    limitedHandlers.add(limitedHandler);
+    limited[type] = limitedHandler;
   }
   return limited;
 };
