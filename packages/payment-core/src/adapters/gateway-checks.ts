@@ -1,6 +1,6 @@
 // What the start of the service checks in a gateway that a team has bound.
+import type { ShopSettings } from '@ordermill/contracts';
 import { PaymentGateway } from '../application/ports.js';
-import type { PaymentHttpSettings } from './http.js';
 
 /** Is bound with PAYMENT_GATEWAY=custom, until an extension binds its gateway. */
 export class MissingGateway extends PaymentGateway {
@@ -25,10 +25,7 @@ export const findMissingMethod = (subject: string, gateway: PaymentGateway): str
 };
 
 /** The problem if the main gateway cannot take cards in the way that CARD_ENTRY says. */
-export const findCardEntryProblem = (
-  gateway: PaymentGateway,
-  cardEntry: PaymentHttpSettings['cardEntry'],
-): string | undefined => {
+export const findCardEntryProblem = (gateway: PaymentGateway, cardEntry: ShopSettings['cardEntry']): string | undefined => {
   if (!chargesCards(gateway) && !gateway.pages)
     return 'Your PaymentGateway cannot take payments. Implement pages, or charge() and resolve().';
   if (cardEntry === 'direct' && !chargesCards(gateway))

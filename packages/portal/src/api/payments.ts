@@ -29,8 +29,13 @@ export type OfferedProvider = PaymentProviderList['data'][number];
 
 const providersQuery = queryOf<PaymentProviderList>(['payment-providers'], paymentPath('providers'));
 
-/** Undefined while they load. After an error there are none, because a service of 0.4.0 lacks the route and has only one provider. */
+const isProviderList = (list: unknown): list is readonly OfferedProvider[] =>
+  Array.isArray(list) &&
+  list.every((each?: Partial<OfferedProvider> | null) => typeof each?.name === 'string' && typeof each.label === 'string');
+
+/** Undefined while they load. After any other answer there are none: a service of 0.4.0 lacks the route, and an extension may have taken it. */
 export const useOfferedProviders = (enabled = true): readonly OfferedProvider[] | undefined => {
   const { data, isFetched } = useQuery({ ...providersQuery, enabled, retry: false, staleTime: 60_000 });
-  return data?.data ?? (isFetched ? [] : undefined);
+  if (isProviderList(data?.data)) return data.data;
+  return isFetched ? [] : undefined;
 };
