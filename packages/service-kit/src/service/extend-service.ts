@@ -151,7 +151,11 @@ const checkHandlers = (place: string, catalog: Catalog, base: ServiceAdapters, a
 const minSlowTimerMs = 300_000;
 
 /** `base` with the handlers and timers of `source`, each of which gets a deadline. */
-const withDeadlines = (base: ServiceAdapters, source: AddedAdapters, timeoutMs: number): ServiceAdapters => {
+const withDeadlines = (
+  base: ServiceAdapters,
+  source: Partial<Pick<ServiceAdapters, 'handlers' | 'timers'>>,
+  timeoutMs: number,
+): ServiceAdapters => {
   const timeoutOfTimer = (type: string): number =>
     base.slowTimers?.includes(type) ? Math.max(timeoutMs, minSlowTimerMs) : timeoutMs;
   return {
