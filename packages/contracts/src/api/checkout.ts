@@ -27,7 +27,7 @@ export const checkoutBody = z.strictObject({
 
 export const checkoutResponse = z.object({ url: textLike('https://pay.example.com/checkout/a1'), expiresAt: timestamp });
 
-export const paymentProviderList = z.object({ data: z.array(z.object({ name: textLike('stripe'), label: textLike('Card') })) });
+export const paymentProviderList = z.object({ data: z.array(z.object({ name: textLike('paypal'), label: textLike('PayPal') })) });
 
 export type CheckoutResponse = z.infer<typeof checkoutResponse>;
 export type PaymentProviderList = z.infer<typeof paymentProviderList>;

@@ -49,7 +49,7 @@ export const ledgerEntry = z.object({
     .nullable()
     .exactOptional()
     .meta({ description: 'The `reference` of the order. Null for erased orders, and for those placed before 0.4.0.' }),
-  provider: textLike('stripe')
+  provider: textLike('paypal')
     .nullable()
     .exactOptional()
     .meta({ description: 'The payment provider at which the money moved. Null if it moved in another way.' }),

@@ -19,7 +19,7 @@ export const paymentAttempt = z.object({
 /** The `failureReason` of a refund of money that was received outside the payment gateway. An admin returns it, and records it as paid. */
 export const manualRefund = 'manual_refund';
 
-const provider = textLike('stripe')
+const provider = textLike('paypal')
   .nullable()
   .exactOptional()
   .meta({ description: 'The payment provider that took the money. Null if none did, as for a bank transfer.' });

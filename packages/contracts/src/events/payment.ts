@@ -25,7 +25,7 @@ const email = textLike('ada@example.org')
   .exactOptional()
   .meta({ description: 'The email address of the customer, for the payment gateway.' });
 
-const provider = textLike('stripe')
+const provider = textLike('paypal')
   .exactOptional()
   .meta({ description: 'The payment provider that took the money. Only in shops that have a list of providers.' });
 
