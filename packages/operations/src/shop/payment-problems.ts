@@ -70,6 +70,8 @@ const explainCase = (found: PaymentCase): string => {
       : `The payment gateway holds the refund of ${money}${why}. Look at the refund in its dashboard.`;
   if (reason === 'provider_gone')
     return `The refund of ${money} has stopped, because the shop no longer has the provider that took the payment. Check in that provider's dashboard whether it was paid, or bind the provider again. Then record or repeat the refund on the page of the order.`;
+  if (reason === 'not_reported')
+    return `The refund of ${money} has stopped, because the payment gateway does not list it. Check in its dashboard that the refund was cancelled. Then repeat or record it on the page of the order.`;
   if (reason === 'charged_back')
     return `The refund of ${money} has stopped, because a lost dispute may have paid for the same thing. On the page of the order, discard or repeat it.`;
   return reason === manualRefund

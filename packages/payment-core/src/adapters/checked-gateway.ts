@@ -17,6 +17,9 @@ import { chargeOutcome, flag, knownPage, openedPage, refundOutcome, reportIn } f
 /** Shorter than the 30 seconds that the API gateway waits for this service, so that a customer gets the more useful error. */
 export const defaultTimeoutMs = 20_000;
 
+/** The calls of all providers share 50 slots for each type of timer, so a provider that hangs must leave most of them free. */
+const maxCallsAfterTimeout = 10;
+
 interface CheckOptions {
   /** Names the gateway in messages. */
   readonly place?: string;
@@ -32,6 +35,9 @@ interface CheckOptions {
 export class CheckedGateway extends PaymentGateway {
   declare readonly pages?: PaymentPages;
   declare readonly report?: (capture: Capture) => Promise<GatewayReport>;
+  private callsInFlight = 0;
+  /** Whether no call has been answered since the last timeout. */
+  private isHanging = false;
 
   constructor(
     private readonly gateway: PaymentGateway,
@@ -67,8 +73,20 @@ export class CheckedGateway extends PaymentGateway {
 
   private async call<Answer>(method: string, schema: z.ZodType<Answer>, send: () => unknown): Promise<Answer> {
     const { timeoutMs = defaultTimeoutMs } = this.options;
-    const giveUp = (): never => this.fail(method, `did not answer within ${timeoutMs} ms`);
-    return this.check(method, schema, await withDeadline(Promise.resolve(send()), timeoutMs, giveUp));
+    if (this.isHanging && this.callsInFlight >= maxCallsAfterTimeout)
+      this.fail(method, 'was not called, because earlier calls hang');
+    const giveUp = (): never => {
+      this.isHanging = true;
+      return this.fail(method, `did not answer within ${timeoutMs} ms`);
+    };
+    this.callsInFlight += 1;
+    try {
+      const answer = await withDeadline(Promise.resolve(send()), timeoutMs, giveUp);
+      this.isHanging = false;
+      return this.check(method, schema, answer);
+    } finally {
+      this.callsInFlight -= 1;
+    }
   }
 
   /** The problem names fields but never their values, because it is logged and an answer may repeat card data. */

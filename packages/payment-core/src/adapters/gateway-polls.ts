@@ -1,7 +1,7 @@
 import type { FiredTimer, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import type { Clock } from '@ordermill/kernel';
 import { payableForMs } from '../domain/checkout.js';
-import { failures, hasChargeback, type PaymentState, type StoredPayment } from '../domain/payment.js';
+import { hasChargeback, mayStillBePaid, type PaymentState, type StoredPayment } from '../domain/payment.js';
 
 /** When to ask the gateway again; undefined if nothing is in progress. */
 export type NextRead = (payment: StoredPayment, now: Date) => Date | undefined;
@@ -29,12 +29,9 @@ export const nextLeftPageRead: NextRead = ({ leftPages = [] }, now) => {
   return newest && new Date(now.getTime() + pauseFor('page', newest.startedAt, now));
 };
 
-/** A refund that has stopped for one of these reasons may still be paid. */
-const openFailures: ReadonlySet<unknown> = new Set([failures.unknown, failures.notReported, failures.providerGone]);
-
 export const nextReportRead: NextRead = (payment, now) => {
   const disputes = (payment.disputes ?? []).filter(({ status }) => status === 'open');
-  const refunds = payment.refunds.filter(({ status, failureReason }) => status === 'pending' || openFailures.has(failureReason));
+  const refunds = payment.refunds.filter(mayStillBePaid);
   const pauses = [
     ...disputes.map(({ createdAt }) => pauseFor('dispute', createdAt, now)),
     // During a chargeback, refunds wait for its end.

@@ -15,6 +15,8 @@ export abstract class ProviderSettings {
   abstract readonly timeoutMs: number | undefined;
 }
 
+type BoundProvider = PaymentProvider & { readonly gateway: PaymentGateway };
+
 /** The main provider and those of `PaymentProviders`, each behind a `CheckedGateway`. */
 export class ProviderList implements ProviderNames {
   readonly main: string;
@@ -26,7 +28,8 @@ export class ProviderList implements ProviderNames {
   /** Throws ConfigurationError for a fault in the list or in PAYMENT_PROVIDERS. */
   constructor(mainGateway: PaymentGateway, further: PaymentProviders, { main, offered, timeoutMs }: ProviderSettings) {
     const list = checkList(further, main);
-    const all = mainGateway instanceof MissingGateway ? list : [{ name: main, label: 'Card', gateway: mainGateway }, ...list];
+    const mainProvider = { name: main, label: 'Card', gateway: mainGateway instanceof MissingGateway ? null : mainGateway };
+    const all = [mainProvider, ...list].filter((provider): provider is BoundProvider => provider.gateway !== null);
     for (const { name, gateway } of all) {
       const place = name === main ? 'PaymentGateway' : name;
       this.gateways.set(name, new CheckedGateway(gateway, { place, timeoutMs }));
@@ -60,10 +63,7 @@ const entry = z.strictObject(
   {
     name: z.string(aName).regex(/^[a-z][a-z0-9_-]{0,39}$/, aName),
     label: z.string('must be the text that customers see').trim().min(1, 'must not be empty'),
-    gateway: z.custom<PaymentGateway>(
-      (value) => typeof value === 'object' && value !== null,
-      'must be an instance of your gateway',
-    ),
+    gateway: z.custom<PaymentGateway | null>((value) => typeof value === 'object', 'must be an instance of your gateway'),
     ownsEarlierPayments: z.boolean('must be true or false').optional(),
   },
   'must be an object with only name, label, gateway and ownsEarlierPayments',
@@ -85,6 +85,7 @@ const checkList = (further: PaymentProviders, main: string): readonly PaymentPro
       problems.push(`PaymentProviders must not list ${name}, because PAYMENT_GATEWAY gives that name to the main provider.`);
     if (names.has(name)) problems.push(`PaymentProviders lists ${name} twice. Give each provider a name of its own.`);
     names.add(name);
+    if (gateway === null) continue;
     const subject = `The gateway of the provider ${name}`;
     const problem = gateway.pages
       ? findMissingMethod(subject, gateway)
@@ -98,7 +99,7 @@ const checkList = (further: PaymentProviders, main: string): readonly PaymentPro
 };
 
 /** A main provider without pages takes cards only directly, so nobody can choose it for a checkout. */
-const chooseOffered = (all: readonly PaymentProvider[], names: readonly string[] | undefined): readonly PaymentProvider[] => {
+const chooseOffered = (all: readonly BoundProvider[], names: readonly string[] | undefined): readonly PaymentProvider[] => {
   const chosen = names?.map((name) => {
     const provider = all.find((each) => each.name === name);
     if (provider) return provider;

@@ -1,13 +1,21 @@
 import type { Clock } from '@ordermill/kernel';
 import { decide } from '../domain/decide.js';
-import { type AtProvider, chargeOf, failures, isSameCharge, type PaymentState, requestIdOf } from '../domain/payment.js';
+import {
+  type AtProvider,
+  chargeOf,
+  failures,
+  isSameCharge,
+  mayStillBePaid,
+  type PaymentState,
+  requestIdOf,
+} from '../domain/payment.js';
 import { notePendingReason, refundsToSend } from '../domain/refunds.js';
 import type { GatewayReport } from '../domain/report.js';
 import type { GatewayRefund, PaymentRepository } from './ports.js';
 import type { RoutedGateway } from './providers.js';
-import { type RecordedReports, recordReports } from './record-reports.js';
+import { atProviderOf, type ProviderFilter, type RecordedReports, recordReports } from './record-reports.js';
 
-/** How long a refund may be missing from the reports of a provider that calls it pending. A list can lag behind. */
+/** How long a payment may stay unchanged while its provider calls a refund pending but does not list it. A list can lag behind. */
 const maxUnlistedMs = 86_400_000;
 
 /**
@@ -23,15 +31,16 @@ export class CarryOutRefunds {
 
   /** Reads the gateway's state, then sends the refunds that are still due. Safe to repeat, because each has an idempotency key. */
   async execute({ orderId }: { readonly orderId: string }): Promise<PaymentState> {
-    const stored = dueRefunds(await this.payments.read(orderId));
-    let known = await this.read(orderId);
+    const before = await this.payments.read(orderId);
+    const stored = dueRefunds(before);
+    let known = await this.read(orderId, chooseBusyProviders(before));
     // A refund that has just changed is not committed yet. Its change sets a timer, which sends it.
     for (const due of stored) if (needsRequest(known, due)) known = await this.send(due, known);
     return known.payment;
   }
 
-  async reconcile(orderId: string): Promise<PaymentState> {
-    return (await this.read(orderId)).payment;
+  async reconcile(orderId: string, isWanted?: ProviderFilter): Promise<PaymentState> {
+    return (await this.read(orderId, isWanted)).payment;
   }
 
   private async send(due: DueRefund, known: RecordedReports): Promise<RecordedReports> {
@@ -43,20 +52,20 @@ export class CarryOutRefunds {
     if (outcome.status === 'failed') {
       await this.stop(due, outcome.code);
       // The cause may be a refund or dispute that came after the first reading.
-      return this.read(orderId);
+      return this.readAgain(due, known);
     }
     const payment = await this.payments.change(orderId, (state) => {
       if (outcome.status === 'succeeded') return decide({ type: 'refund-succeeded', refundId, at }, state);
       return state ? notePendingReason(state, refundId, outcome.pendingReason, { time: at, actor: 'payment' }) : [];
     });
-    const isOld = now.getTime() - Date.parse(due.createdAt) > maxUnlistedMs;
-    if (outcome.status === 'pending' && isOld && findReport(known, due)) return this.stopIfUnlisted(due);
+    const isOld = now.getTime() - Date.parse(payment?.updatedAt ?? at) > maxUnlistedMs;
+    if (outcome.status === 'pending' && isOld && findReport(known, due)) return this.stopIfUnlisted(due, known);
     return { ...known, payment };
   }
 
   /** A provider that has deleted a refund may repeat its first answer for as long as it knows the key, so the refund would never end. */
-  private async stopIfUnlisted(due: DueRefund): Promise<RecordedReports> {
-    const known = await this.read(due.request.orderId);
+  private async stopIfUnlisted(due: DueRefund, before: RecordedReports): Promise<RecordedReports> {
+    const known = await this.readAgain(due, before);
     return needsRequest(known, due) ? { ...known, payment: await this.stop(due, failures.notReported) } : known;
   }
 
@@ -65,15 +74,29 @@ export class CarryOutRefunds {
     return this.payments.change(orderId, (state) => decide({ type: 'refund-failed', refundId, refusals, code, at }, state));
   }
 
-  private read(orderId: string): Promise<RecordedReports> {
-    return recordReports(this.payments, this.gateway, this.clock, orderId);
+  /** Replaces the reports of the refund's provider. */
+  private async readAgain({ request }: DueRefund, before: RecordedReports): Promise<RecordedReports> {
+    const isWanted = atProviderOf(request);
+    const { payment, reports } = await this.read(request.orderId, isWanted);
+    return { payment, reports: [...before.reports.filter(({ capture }) => !isWanted(capture)), ...reports] };
+  }
+
+  private read(orderId: string, isWanted: ProviderFilter | undefined): Promise<RecordedReports> {
+    return recordReports(this.payments, this.gateway, this.clock, orderId, isWanted);
   }
 }
+
+/** The providers at which a refund or a dispute is open, or else all of them. */
+const chooseBusyProviders = (payment: PaymentState): ProviderFilter => {
+  const refunds = payment?.refunds.filter(mayStillBePaid).map((refund) => chargeOf(payment, refund)) ?? [];
+  const disputes = payment?.disputes?.filter(({ status }) => status === 'open') ?? [];
+  const busy = [...refunds, ...disputes];
+  return (charge) => busy.length === 0 || busy.some(({ provider }) => provider === charge.provider);
+};
 
 interface DueRefund {
   /** The refund's id in the payment. Its request can have another one. */
   readonly refundId: string;
-  readonly createdAt: string;
   readonly request: GatewayRefund & AtProvider;
 }
 
@@ -81,13 +104,13 @@ interface DueRefund {
 const dueRefunds = (payment: PaymentState): readonly DueRefund[] => {
   if (!payment) return [];
   return refundsToSend(payment).flatMap((refund) => {
-    const { id, amount, createdAt } = refund;
+    const { id, amount } = refund;
     const { reference, ...charge } = chargeOf(payment, refund);
     const requestId = requestIdOf(payment, refund);
     if (reference === null || requestId === undefined) return [];
     const refusals = payment.refusals[id] ?? 0;
     const request = { orderId: payment.orderId, refundId: requestId, refusals, reference, amount, ...charge };
-    return { refundId: id, createdAt, request };
+    return { refundId: id, request };
   });
 };
 
@@ -98,7 +121,8 @@ const needsRequest = (known: RecordedReports, due: DueRefund): boolean => {
     request?.refundId === refundId && request.refusals === refusals;
   const isUnchanged = dueRefunds(known.payment).some(({ request }) => isOurs(request) && request.amount === amount);
   // A refund that was first reported without our request is recorded by its own id, and no longer answers for ours.
-  const isRecorded = (id: string): boolean => known.payment?.refunds.some((refund) => refund.id === id) ?? false;
+  const isRecorded = (id: string): boolean =>
+    known.payment?.refunds.some((refund) => refund.id === id && id !== due.refundId) ?? false;
   const isListed = findReport(known, due)?.refunds.some(({ id, request }) => isOurs(request) && !isRecorded(id)) ?? false;
   return isUnchanged && !isListed;
 };

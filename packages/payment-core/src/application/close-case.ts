@@ -1,11 +1,11 @@
 import type { Clock } from '@ordermill/kernel';
 import { closeCase, type DisputeEnd, endUnreportedDispute } from '../domain/cases.js';
-import type { StoredPayment } from '../domain/payment.js';
+import type { PaymentState, StoredPayment } from '../domain/payment.js';
 import type { ChargeReport } from '../domain/report.js';
 import { type AdminRequest, changeAsAdmin } from './change-as-admin.js';
 import type { PaymentRepository } from './ports.js';
 import type { RoutedGateway } from './providers.js';
-import { recordReports } from './record-reports.js';
+import { atProviderOf, recordReports } from './record-reports.js';
 
 export interface CloseCaseInput extends AdminRequest {
   readonly disputeId: string;
@@ -25,17 +25,19 @@ export class CloseCase {
     const { orderId, disputeId, outcome } = input;
     if (outcome === undefined)
       return changeAsAdmin(this.payments, this.clock, input, (payment, metadata) => closeCase(payment, disputeId, metadata));
-    const reports = await this.askGateway(orderId);
+    const reports = await this.askGateway(orderId, disputeId);
     return changeAsAdmin(this.payments, this.clock, input, (payment, metadata) =>
       endUnreportedDispute(payment, { disputeId, outcome }, reports, metadata),
     );
   }
 
   /** Commits on its own, so that the news stay when the admin's request is refused. */
-  private async askGateway(orderId: string): Promise<readonly ChargeReport[]> {
+  private async askGateway(orderId: string, disputeId: string): Promise<readonly ChargeReport[]> {
     let reports: readonly ChargeReport[] = [];
-    const read = async (): Promise<void> => {
-      reports = (await recordReports(this.payments, this.gateway, this.clock, orderId)).reports;
+    const read = async (payment: PaymentState): Promise<void> => {
+      const dispute = payment?.disputes?.find(({ id }) => id === disputeId);
+      if (dispute)
+        reports = (await recordReports(this.payments, this.gateway, this.clock, orderId, atProviderOf(dispute))).reports;
     };
     await this.payments.commit(orderId, () => [], read);
     return reports;

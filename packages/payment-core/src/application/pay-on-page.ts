@@ -14,7 +14,7 @@ import {
 import { commitWhenPayable } from './commit-when-payable.js';
 import { amountTooSmall, gatewayUnavailable, type PaymentRepository } from './ports.js';
 import type { ProviderNames, RoutedGateway, RoutedPages } from './providers.js';
-import { recordReports } from './record-reports.js';
+import { atProviderOf, type ProviderFilter, recordReports } from './record-reports.js';
 
 interface CheckoutRequest {
   readonly orderId: string;
@@ -67,7 +67,7 @@ export class PayOnPage {
     const isOfOtherProvider = input.provider !== undefined && input.provider !== this.providers.ownerOf(checkout);
     const state = await (isOfOtherProvider ? this.leave(checkout) : this.stateOf(started, checkout));
     const payment = await this.payments.commit(orderId, this.record(checkout, state), async () => {
-      if (state.status === 'paid') await recordReports(this.payments, this.gateway, this.clock, orderId);
+      if (state.status === 'paid') await this.readReports(orderId, checkout);
     });
     if (!payment) throw paymentNotFound();
 
@@ -120,14 +120,27 @@ export class PayOnPage {
     let payment = await this.payments.read(orderId);
     for (const checkout of payment?.leftPages ?? []) {
       const isOver = this.isGone(checkout) && Date.parse(checkout.expiresAt) <= this.clock.now().getTime();
-      payment = await this.apply(orderId, checkout, isOver ? { status: 'expired' } : await this.close(checkout.page, checkout));
+      payment = await this.apply(
+        orderId,
+        checkout,
+        isOver ? { status: 'expired' } : await this.closeIfOpen(checkout.page, checkout),
+      );
     }
     return payment;
   }
 
+  /** Chooses the charges of a provider, or all of them without a name. */
+  chargesOf(provider: string | undefined): ProviderFilter {
+    return (charge) => provider === undefined || this.providers.ownerOf(charge) === provider;
+  }
+
   private async apply(orderId: string, page: PageOwner, state: PageChange): Promise<PaymentState> {
     const payment = await this.payments.change(orderId, this.record(page, state));
-    return state.status === 'paid' ? (await recordReports(this.payments, this.gateway, this.clock, orderId)).payment : payment;
+    return state.status === 'paid' ? this.readReports(orderId, page) : payment;
+  }
+
+  private async readReports(orderId: string, page: AtProvider): Promise<PaymentState> {
+    return (await recordReports(this.payments, this.gateway, this.clock, orderId, atProviderOf(page))).payment;
   }
 
   /** Opens the page if that was not done, and closes it if the order no longer waits for money. */
@@ -152,6 +165,11 @@ export class PayOnPage {
       // An outage is the best reason to choose another provider. The timer of the page asks again, and reports the error.
       return { status: 'left' };
     }
+  }
+
+  private async closeIfOpen(page: Pick<NamedPage, 'pageId'>, at: AtProvider): Promise<PageState> {
+    const state = await this.gateway.pages.read(page.pageId, at);
+    return state.status === 'open' ? this.close(page, at) : state;
   }
 
   private async close({ pageId }: Pick<NamedPage, 'pageId'>, at: AtProvider): Promise<PageState> {

@@ -26,8 +26,8 @@ export interface PaymentProvider {
   readonly name: string;
   /** What customers see. */
   readonly label: string;
-  /** It needs `pages`. */
-  readonly gateway: PaymentGateway;
+  /** It needs `pages`. Null removes a provider that has `ownsEarlierPayments`, without handing those payments to the main provider. */
+  readonly gateway: PaymentGateway | null;
   /** Whether this provider took the payments from before the shop had a list. By default they belong to the main provider. */
   readonly ownsEarlierPayments?: boolean | undefined;
 }

@@ -1,14 +1,22 @@
 import type { Clock } from '@ordermill/kernel';
-import { capturesOf, type PaymentState } from '../domain/payment.js';
+import { type AtProvider, capturesOf, type PaymentState } from '../domain/payment.js';
 import { reconcile } from '../domain/reconcile.js';
 import { stopUnreportedRefunds } from '../domain/refunds.js';
 import type { ChargeReport } from '../domain/report.js';
 import type { PaymentRepository } from './ports.js';
 import type { RoutedGateway } from './providers.js';
 
+/** Chooses charges by their provider, so that the outage of one provider does not hold up the work of another. */
+export type ProviderFilter = (charge: AtProvider) => boolean;
+
+export const atProviderOf =
+  (other: { readonly provider?: string | null }): ProviderFilter =>
+  ({ provider }) =>
+    provider === other.provider;
+
 export interface RecordedReports {
   readonly payment: PaymentState;
-  /** One for each charge whose provider gives reports. */
+  /** One for each charge that was read and whose provider gives reports. */
   readonly reports: readonly ChargeReport[];
 }
 
@@ -21,10 +29,11 @@ export const recordReports = async (
   gateway: RoutedGateway,
   clock: Clock,
   orderId: string,
+  isWanted: ProviderFilter = () => true,
 ): Promise<RecordedReports> => {
   let payment = await payments.read(orderId);
   const reports: ChargeReport[] = [];
-  for (const capture of payment ? capturesOf(payment) : []) {
+  for (const capture of payment ? capturesOf(payment).filter(isWanted) : []) {
     const report = await gateway.report?.(capture);
     const metadata = { time: clock.now().toISOString(), actor: 'payment' };
     if (report) reports.push({ capture, report });

@@ -2,6 +2,7 @@ import { isPseudonym, orderIdParam, type Refund, refundBody, text } from '@order
 import { type Clock, DomainError, formatMoney, invalidField, parseInput, parseMoney } from '@ordermill/kernel';
 import { decide } from '../domain/decide.js';
 import {
+  chargeOf,
   conflict,
   isOfManualSurplus,
   onlyProvider,
@@ -14,6 +15,7 @@ import type { CarryOutRefunds } from './carry-out-refunds.js';
 import { changeAsAdmin } from './change-as-admin.js';
 import type { PaymentRepository, RefundIds, RefundNotes, UnitOfWork } from './ports.js';
 import type { RoutedGateway } from './providers.js';
+import { atProviderOf } from './record-reports.js';
 
 export interface RefundPaymentInput {
   readonly orderId: string;
@@ -161,10 +163,11 @@ export class ResolveStoppedRefund {
   private async askGateway({ orderId, refundId }: StoppedRefundInput): Promise<void> {
     const payment = await this.payments.read(orderId);
     if (payment && isOfManualSurplus(payment, refundId.toLowerCase())) return;
+    const charge = payment && chargeOf(payment, refundOf(payment, refundId));
     await this.payments.commit(
       orderId,
       () => [],
-      () => this.refunds.reconcile(orderId),
+      () => this.refunds.reconcile(orderId, charge && atProviderOf(charge)),
     );
   }
 }

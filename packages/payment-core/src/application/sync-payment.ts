@@ -46,7 +46,7 @@ export class SyncPayment {
       if (input.attemptId !== undefined) await this.resolveAttempt.execute({ orderId, attemptId: input.attemptId });
       if (input.page) await this.payOnPage.followNamed(orderId, checkPage(input.page), input.provider);
       else await this.payOnPage.follow(orderId, input.provider);
-      return this.refunds.reconcile(orderId);
+      return this.refunds.reconcile(orderId, this.payOnPage.chargesOf(input.provider));
     });
   }
 }

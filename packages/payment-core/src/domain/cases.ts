@@ -1,8 +1,19 @@
+import type { Refund } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
 import type { EventMetadata, PaymentEvent } from './events.js';
-import { capturesOf, conflict, isSameCharge, type StoredCapture, type StoredDispute, type StoredPayment } from './payment.js';
+import {
+  capturesOf,
+  conflict,
+  isSameCharge,
+  mayStillBePaid,
+  refundsOfCharge,
+  requestIdOf,
+  type StoredCapture,
+  type StoredDispute,
+  type StoredPayment,
+} from './payment.js';
 import { reconcile } from './reconcile.js';
-import { type ChargeReport, withUniqueIds } from './report.js';
+import { type ChargeReport, type GatewayReport, type ReportedRefund, withUniqueIds } from './report.js';
 
 /** Closes the case that a dispute has left after its end. Throws DomainError if there is no such dispute, or if it is still open. */
 export const closeCase = (payment: StoredPayment, disputeId: string, metadata: EventMetadata): readonly PaymentEvent[] => {
@@ -43,12 +54,28 @@ export const endUnreportedDispute = (
     );
 
   const capture = findDisputedCharge(payment, dispute);
-  const { refunds = [], disputes = [] } = reports.find((each) => isSameCharge(each.capture, capture))?.report ?? {};
+  const current = reports.find((each) => isSameCharge(each.capture, capture))?.report;
+  const { refunds, disputes } = current ?? assumeReport(payment, capture, dispute);
   const { amount, reason, returnedWhileOpen: returned } = dispute;
   const ended = { id: disputeId, amount, reason, status: outcome, returned };
   // The admin decides only the outcome. A refund that shrinks because of it is not one that the admin has discarded.
   const events = reconcile(payment, capture, { refunds, disputes: [...disputes, ended] }, { time, actor: 'payment' });
   return events.map((event) => (event.type === 'payment.dispute-closed' ? { ...event, actor } : event));
+};
+
+/**
+ * For a provider that cannot be asked. A refund that was under way before the dispute may have been paid, so a loss must not replace it. It
+ * then stops, and an admin looks it up.
+ */
+const assumeReport = (payment: StoredPayment, capture: StoredCapture, dispute: StoredDispute): GatewayReport => {
+  const mayBeSent = ({ createdAt }: Refund): boolean => dispute.refundable === true || createdAt < dispute.createdAt;
+  const refunds = refundsOfCharge(payment, capture)
+    .filter((refund) => mayStillBePaid(refund) && mayBeSent(refund) && requestIdOf(payment, refund) !== undefined)
+    .map(({ id, amount }): ReportedRefund => {
+      const request = { refundId: id, refusals: payment.refusals[id] ?? 0 };
+      return { id: `assumed-${id}`, amount, status: 'pending', request, code: '' };
+    });
+  return { refunds, disputes: [] };
 };
 
 const getDispute = (payment: StoredPayment, disputeId: string): StoredDispute => {

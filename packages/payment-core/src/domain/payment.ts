@@ -174,6 +174,12 @@ export const failures = {
   providerGone: 'provider_gone',
 } as const;
 
+const uncertainFailures: ReadonlySet<unknown> = new Set([failures.unknown, failures.notReported, failures.providerGone]);
+
+/** Whether a refund is pending, or has stopped although its provider may still pay it. */
+export const mayStillBePaid = ({ status, failureReason }: Refund): boolean =>
+  status === 'pending' || uncertainFailures.has(failureReason);
+
 /** Undefined until the service receives the order or its cancellation. */
 export type PaymentState = StoredPayment | undefined;
 

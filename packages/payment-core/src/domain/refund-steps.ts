@@ -10,6 +10,7 @@ import {
   isOfManualSurplus,
   leftOf,
   receivedOf,
+  requestIdOf,
   type StoredPayment,
   sumOf,
 } from './payment.js';
@@ -47,8 +48,9 @@ export const resumeRefund = (payment: StoredPayment, { data }: PaymentEventOf<'p
 export const stopRefund = (payment: StoredPayment, { data }: PaymentEventOf<'payment.refund-failed'>): StoredPayment => {
   const { refundId, code } = data;
   const stopped = updateStatus(setState(payment, refundId, { status: 'failed', failureReason: code }));
-  // No provider has refused it. If the provider comes back, it may have the refund already, so a repeat needs the same idempotency key.
-  if (code === failures.providerGone) return stopped;
+  // After these failures the provider may have our request after all, so a repeat needs the same idempotency key.
+  const isRequested = payment.refunds.some((refund) => refund.id === refundId && requestIdOf(payment, refund) !== undefined);
+  if (isRequested && (code === failures.providerGone || code === failures.notReported)) return stopped;
   return countRefusals(stopped, refundId, (payment.refusals[refundId] ?? 0) + 1);
 };
 

@@ -103,6 +103,19 @@ describe('CheckedGateway', () => {
     }
   });
 
+  it('lets at most ten calls wait for a provider that has hung, until it answers again', async () => {
+    const refunds = sinon.stub().returns(new Promise(() => undefined));
+    const gateway = new CheckedGateway({ refund: refunds } as unknown as PaymentGateway, { timeoutMs: 1 });
+    const countCalls = async (): Promise<number> => {
+      refunds.resetHistory();
+      await Promise.allSettled(Array.from({ length: 30 }, () => calls.refund(gateway)));
+      return refunds.callCount;
+    };
+    expect([await countCalls(), await countCalls()]).to.deep.equal([30, 10]);
+    refunds.returns(Promise.resolve({ status: 'succeeded' }));
+    expect([await countCalls(), await countCalls()]).to.deep.equal([10, 30]);
+  });
+
   it('accepts unusual answers, in the form that events can store', async () => {
     const terms = { refundable: true, withdrawn: true };
     const answers: readonly (readonly [Method, given: object, stored?: object])[] = [

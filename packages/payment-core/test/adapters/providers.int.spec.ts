@@ -141,6 +141,22 @@ describe('A shop with two payment providers', () => {
     expect(await ledgerOf(orderId)).to.have.members(entries);
   });
 
+  it("records and refunds at one provider while that of the order's duplicate is down", async () => {
+    const orderId = await service.place();
+    const [left, page] = [await open(orderId, 'custom'), await open(orderId, 'paywell')];
+    main.provider.pay(left.pageId);
+    paywell.provider.pay(page.pageId);
+    await sync(orderId, 'paywell', page);
+    await sync(orderId, 'custom', left);
+    await service.settled(orderId);
+    sinon.stub(main, 'report').rejects(gatewayUnavailable());
+    paywell.provider.addRefund(paywell.provider.charges.at(-1)?.reference ?? '', '3.00');
+    await sync(orderId, 'paywell');
+    await service.asAdmin(`/${orderId}/refunds`, { amount: '5.00' });
+    await service.settled(orderId);
+    expect((await ledgerOf(orderId)).slice(-2)).to.deep.equal(['refund -3.00 paywell', 'refund -5.00 paywell']);
+  });
+
   it('offers the providers of PAYMENT_PROVIDERS, and refuses any other', async () => {
     const data = [
       { name: 'paywell', label: 'PAYWELL' },
@@ -234,12 +250,17 @@ describe('A shop with two payment providers', () => {
 
   it('stops a refund that its provider calls pending for a day without listing it', async () => {
     const { orderId } = await paidOrder(paywell, 'paywell');
-    sinon.stub(paywell, 'refund').resolves({ status: 'pending' });
+    const refund = sinon.stub(paywell, 'refund').resolves({ status: 'pending' });
     await service.asAdmin(`/${orderId}/refunds`, { amount: '5.00' });
     await service.settled(orderId);
     expect((await service.polled(orderId)).refunds[0]).to.include({ status: 'pending' });
     clockOffsetMs = 25 * 3_600_000;
     expect((await service.polled(orderId)).refunds[0]).to.include({ status: 'failed', failureReason: 'not_reported' });
+
+    // The list may only lag behind, so a repeat has the same idempotency key, and gets another day.
+    await service.asAdmin(`/${orderId}/refunds/${(await service.paymentOf(orderId)).refunds[0]?.id}/retry`);
+    expect((await service.polled(orderId)).refunds[0]).to.include({ status: 'pending' });
+    expect(new Set(refund.args.map(([{ refusals }]) => refusals))).to.deep.equal(new Set([0]));
   });
 });
 
@@ -305,6 +326,21 @@ describe('A shop that changes its payment provider', () => {
     const { orderId } = await paidOrder(next);
     expect(await ledgerOf(orderId)).to.deep.equal(['payment 20.00 custom']);
     expect([next.provider.pages.size, next.provider.refunds.length]).to.deep.equal([1, 0]);
+  });
+
+  it('keeps the earlier payments of a removed provider, and a refund that it may have paid before a lost dispute', async () => {
+    old.provider.disputes.length = 0;
+    old.provider.openDispute(old.provider.charges[0] ?? expect.fail('nothing was charged'));
+    await sync(orders.withRefund);
+    await deploy(shopWith(next, [{ name: 'old', label: 'Old', gateway: null, ownsEarlierPayments: true }]));
+    const called = [sinon.spy(next, 'refund'), sinon.spy(next, 'report')];
+    await closeCase(orders.withRefund, 'lost');
+    const { refunds } = await service.settled(orders.withRefund);
+    expect(refunds.map(({ amount, failureReason, provider }) => `${amount} ${failureReason} ${provider}`)).to.deep.equal([
+      '5.00 provider_gone old',
+      '15.00 null old',
+    ]);
+    expect(called.map(({ callCount }) => callCount)).to.deep.equal([0, 0]);
   });
 
   it('lets an admin end them if the old provider is gone, and sends nothing of them to the new one', async () => {
