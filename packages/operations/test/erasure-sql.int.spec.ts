@@ -40,7 +40,8 @@ interface Column {
 
 describe('Erasure in the schema eventing', () => {
   const orderId = randomUUID();
-  const payload = JSON.stringify({ specversion: '1.0', subject: orderId, data: { email: 'ada@example.org' } });
+  const data = { email: 'ada@example.org', customer: { contacts: [{ work: { address: 'ada@example.org }' } }] } };
+  const payload = JSON.stringify({ specversion: '1.0', subject: orderId, data });
   let database: Database;
   let operated: ServiceDatabase;
 
@@ -103,7 +104,7 @@ describe('Erasure in the schema eventing', () => {
       values: [{ 'Content-Type': 'application/x-ndjson' }, `${payload}\n${payload}`],
     });
     await erase();
-    const erased = payload.replace('ada@example.org', 'erased');
+    const erased = payload.replace(JSON.stringify(data), JSON.stringify({ email: 'erased', customer: null }));
     expect(await database.query({ text: `select body from eventing.answers where id = 'lines'` })).to.deep.equal([
       { body: `${erased}\n${erased}` },
     ]);

@@ -5,6 +5,12 @@ import type { ErasureSql, PersonalData } from '@ordermill/service-kit';
 
 const jsonText = String.raw`"(?:[^"\\]|\\.)*"`;
 
+/** A regular expression cannot count braces, so this one matches objects that nest up to `depth` levels. */
+const jsonObject = (depth: number): string => {
+  const inner = depth > 1 ? `|${jsonObject(depth - 1)}` : '';
+  return String.raw`\{(?:${jsonText}|[^{}"]${inner})*\}`;
+};
+
 /** SQL: replaces the values of fields in JSON text. `names` and `value` are patterns. */
 const replaced = (json: string, names: string, value: string, by: string): string =>
   String.raw`regexp_replace(${json}, '("(?:${names})": ?)${value}', '\1${by}', 'g')`;
@@ -30,7 +36,7 @@ const sql: ErasureSql = {
       ),
     );
     let result = `case ${cases.join(' ')} ${freeTextCases(`${json}::text`, `${type}::text`)} else ${json}::text end`;
-    result = replaced(result, objects, String.raw`\{(?:${jsonText}|[^{}"])*\}`, 'null');
+    result = replaced(result, objects, jsonObject(6), 'null');
     for (const [names, text] of Object.entries(texts)) result = replaced(result, names, jsonText, `"${text}"`);
     return replaced(result, 'userId|actor', `"' || $5 || '"`, `"' || $2 || '"`);
   },
