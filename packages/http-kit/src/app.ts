@@ -48,13 +48,31 @@ export const createApp = ({ service, log, ready, metrics = true, middleware }: A
 
 export interface ApiOptions extends IdempotencyOptions {
   readonly authenticate: Authenticate;
+  /** The routers that follow in the same service. A request that a route hands on to them stays in the transaction of its Idempotency-Key. */
+  readonly laterRouters?: readonly Router<PrincipalState>[];
 }
 
 /** Routes for users. Authenticates only requests that match a route, and reads the body only of authenticated ones. */
-export const apiRoutes = (router: Router<PrincipalState>, { authenticate, ...options }: ApiOptions): AppMiddleware => {
+export const apiRoutes = (
+  router: Router<PrincipalState>,
+  { authenticate, laterRouters = [], ...options }: ApiOptions,
+): AppMiddleware => {
   const routes = router.routes();
-  return forUsers(authenticate).use(idempotent(options, routes)).use(routes).routes();
+  const withLaterRoutes = inSequence([routes, ...laterRouters.map((later) => later.routes())]);
+  return forUsers(authenticate).use(idempotent(options, withLaterRoutes)).use(routes).routes();
 };
+
+/** Each middleware's `next` runs the one after it. */
+const inSequence =
+  (all: readonly AppMiddleware[]): AppMiddleware =>
+  (ctx, next) => {
+    const continueAt = async (index: number): Promise<void> => {
+      const middleware = all[index];
+      if (middleware) await middleware(ctx, () => continueAt(index + 1));
+      else await next();
+    };
+    return continueAt(0);
+  };
 
 /** Like `apiRoutes`, but responses are not stored for an Idempotency-Key. */
 export const authenticatedRoutes = (router: Router<PrincipalState>, authenticate: Authenticate): AppMiddleware =>
@@ -70,15 +88,7 @@ export const hostedRoutes = (log: Logger, routes: readonly AppMiddleware[]): App
   const host = (...hosted: readonly AppMiddleware[]): Router<PrincipalState> =>
     new Router<PrincipalState>().use(requestId(log), problems, wellFormedPath, ...hosted);
   // In a common router, the authentication and idempotency of one service would also apply to the routes of all later services.
-  const separate = routes.map((each) => host(each).routes());
-  const dispatch: AppMiddleware = (ctx, next) => {
-    const continueAt = async (index: number): Promise<void> => {
-      const middleware = separate[index];
-      if (middleware) await middleware(ctx, () => continueAt(index + 1));
-      else await next();
-    };
-    return continueAt(0);
-  };
+  const dispatch = inSequence(routes.map((each) => host(each).routes()));
   // A host that mounts these routes in a router of its own copies them from the property `router`.
   return Object.assign(dispatch, { router: host(...routes) });
 };

@@ -85,7 +85,7 @@ const storedErrors: ReadonlySet<number> = new Set([402, 409, 422]);
 
 const isFinal = ({ status }: StoredResponse): boolean => status < 400 || storedErrors.has(status);
 
-/** A route has called `next` instead of answering. Its transaction is rolled back, and the route that answers stores the response. */
+/** No route of this service has answered. Their changes are rolled back, and they run again without the key, before those of other services. */
 class PassedOn extends Error {}
 
 const responseOf = async (
@@ -93,9 +93,10 @@ const responseOf = async (
   draft: ResponseDraft,
   routes: RouterMiddleware<PrincipalState>,
 ): Promise<StoredResponse> => {
-  const route = { hasCalledNext: false };
+  const route = { hasPassedOn: false };
   const next = (): Promise<void> => {
-    route.hasCalledNext = true;
+    // What the route does after this call would edit a response that does not exist yet.
+    route.hasPassedOn ||= draft.isBlank;
     return Promise.resolve();
   };
   draft.reset();
@@ -103,13 +104,13 @@ const responseOf = async (
     await draft.guard(async () => void (await routes(ctx, next)));
   } catch (error) {
     const { status, headers, body } = problemOf(error);
-    if (!storedErrors.has(status)) throw error;
+    if (!storedErrors.has(status) && !route.hasPassedOn) throw error;
     ctx.status = status;
     ctx.body = body;
     ctx.set(headers);
   }
   try {
-    if (route.hasCalledNext && draft.isBlank) throw new PassedOn();
+    if (route.hasPassedOn) throw new PassedOn();
     return await draft.read();
   } finally {
     // The commit may still fail, and its error must not have the headers of this response.

@@ -50,10 +50,14 @@ export const assembleService = async (module: ServiceModule, database: Database,
 
   const responses = new IdempotentResponses(unitOfWork);
   const secret = IDEMPOTENCY_SECRET ?? (await retryWhileUnavailable(() => responses.generatedSecret(), options));
-  const routes = [...(adapters.addedRouters ?? []), adapters].flatMap(({ router, openRouter }) => [
-    ...(openRouter ? [openRouter.routes()] : []),
-    ...(router ? [apiRoutes(router, { authenticate, responses, secret })] : []),
-  ]);
+  const routers = [...(adapters.addedRouters ?? []), adapters];
+  const routes = routers.flatMap(({ router, openRouter }, index) => {
+    const laterRouters = routers.slice(index + 1).flatMap((later) => later.router ?? []);
+    return [
+      ...(openRouter ? [openRouter.routes()] : []),
+      ...(router ? [apiRoutes(router, { authenticate, responses, secret, laterRouters })] : []),
+    ];
+  });
   const removeMetrics = addPoolMetrics(name, database.pool);
 
   return {

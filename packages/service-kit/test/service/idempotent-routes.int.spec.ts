@@ -72,7 +72,10 @@ describe("An extension's route with an Idempotency-Key", () => {
           answer(ctx);
         })
         .post('/api/orders/:id/look', (ctx) => void answer(ctx))
-        .post('/api/orders/passed/echo', (_ctx, next) => next());
+        .post('/api/orders/passed/echo', async (ctx, next) => {
+          await next();
+          ctx.body = { ...(ctx.body as object), isWrapped: true };
+        });
       return { router };
     },
   });
@@ -152,7 +155,7 @@ describe("An extension's route with an Idempotency-Key", () => {
 
   it("can hand the request on to the service's route", async () => {
     const plain = await post('passed/echo');
-    expect(String(plain.body)).to.equal('{"city":"Köln"}');
+    expect(String(plain.body)).to.equal('{"city":"Köln","isWrapped":true}');
     expect(await post('passed/echo', 'passed')).to.deep.equal(plain);
     expect(await post('passed/echo', 'passed')).to.deep.equal({ ...plain, isReplayed: true });
   });
