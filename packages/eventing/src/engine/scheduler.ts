@@ -112,7 +112,8 @@ export class Scheduler {
   private readonly crashes: Crashes;
   private readonly watched = new WeakSet<AbortSignal>();
   private failuresInARow = 0;
-  private lastTimeout: { readonly event: CloudEvent; readonly error: HandlerTimeout; readonly at: number } | undefined;
+  /** The events that timed out and wait for their retry, by id, the newest last. */
+  private readonly timeouts = new Map<string, { readonly message: string; readonly at: number }>();
   private onEnd: (() => void) | undefined;
 
   constructor(private readonly options: SchedulerOptions) {
@@ -175,7 +176,7 @@ export class Scheduler {
     task.resolve = undefined;
     this.held -= 1;
     const hasEnded = outcome.type === 'done' || outcome.type === 'park';
-    if (hasEnded && this.lastTimeout?.event.id === event?.id) this.lastTimeout = undefined;
+    if (hasEnded && event) this.timeouts.delete(event.id);
     if ('failure' in outcome && event) {
       const { id, type, subject } = withGivenId(event);
       resolve({ ...outcome, failure: { ...outcome.failure, event: { id, type, subject } } });
@@ -208,10 +209,15 @@ export class Scheduler {
   }
 
   timeoutProblems(): readonly Problem[] {
-    if (!this.lastTimeout || performance.now() - this.lastTimeout.at > timeoutReportMs) return [];
-    const { event, error } = this.lastTimeout;
+    for (const [id, { at }] of this.timeouts) if (performance.now() - at > timeoutReportMs) this.timeouts.delete(id);
+    const newest = [...this.timeouts.values()].at(-1);
+    return newest ? [{ code: 'handler_timeout', message: newest.message }] : [];
+  }
+
+  private noteTimeout(event: CloudEvent, error: HandlerTimeout): void {
     const message = `A handler of ${this.options.name} was given up on ${describeEvent(event)}: ${error.message}. It will be retried. Check what it waits for, or raise the limit.`;
-    return [{ code: 'handler_timeout', message }];
+    this.timeouts.delete(event.id);
+    this.timeouts.set(event.id, { message, at: performance.now() });
   }
 
   /** Releases the messages of attempts that wait for the database. The attempts continue; if one commits after all, the inbox removes the repeat. */
@@ -397,7 +403,7 @@ export class Scheduler {
         // Each half with the bad event would cost another timeout.
         else if (!isAlone) return this.split(tasks, error instanceof HandlerTimeout ? 1 : Math.ceil(tasks.length / 2));
         else if (this.endsDelivery(error, task, number)) {
-          if (this.isDeferredTimeout(error)) this.lastTimeout = { event, error, at: performance.now() };
+          if (this.isDeferredTimeout(error)) this.noteTimeout(event, error);
           const isTimer = event.source === timerSource && !task.message.envelope;
           const failed = afterError(policy, error, triesOf(task.message) + number, task.message, isTimer);
           outcome = this.withFailed(failed, task, number - 1);

@@ -32,6 +32,8 @@ export abstract class TypeOrmUnitOfWork {
 interface Scope {
   /** It stays set after the transaction has ended, so that a write that was not awaited fails instead of committing by itself. */
   manager: EntityManager | undefined;
+  /** Of the handler that runs in this scope. */
+  readonly signal?: AbortSignal;
 }
 
 /** PostgreSQL ends a transaction that sends nothing for this long, so that a frozen instance does not keep its locks. */
@@ -55,10 +57,10 @@ export class AmbientUnitOfWork extends TypeOrmUnitOfWork {
     };
   }
 
-  readonly middleware: Middleware<EntityManager> = ({ tx, onTransaction }, next) => {
+  readonly middleware: Middleware<EntityManager> = ({ tx, signal, onTransaction }, next) => {
     // A handler with `transaction: false` gets its transaction later, from `context.transaction(work)`.
     onTransaction((manager) => this.enter(manager));
-    return this.scopes.run({ manager: tx }, next);
+    return this.scopes.run({ manager: tx, signal }, next);
   };
 
   get manager(): EntityManager {
@@ -67,12 +69,16 @@ export class AmbientUnitOfWork extends TypeOrmUnitOfWork {
 
   async run<Result>(work: () => Promise<Result>): Promise<Result> {
     if (this.current) return work();
+    const signal = this.scopes.getStore()?.signal;
     return this.client.transaction(async (tx) => {
       await this.client.queryIn(tx, { text: limitIdleTime });
       const loan = this.client.lend?.(tx);
       this.enter(loan?.tx ?? tx);
       try {
-        return await work();
+        const result = await work();
+        // A handler that was given up must not overwrite what its retry has written.
+        signal?.throwIfAborted();
+        return result;
       } finally {
         loan?.close();
       }

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import Router from '@koa/router';
 import { PermanentError } from '@ordermill/eventing';
 import { Database } from '@ordermill/eventing/event-sourcing';
@@ -62,6 +63,12 @@ describe('An added service', () => {
       heard.add(`hung ${attempt}`);
       return new Promise(() => undefined);
     });
+    eventing
+      .consumer('late', { transaction: false, timeoutMs: 50, retry: { delays: [3_600_000] } })
+      .on('notes.overdue', async (_event, { signal }) => {
+        if (!signal.aborted) await once(signal, 'abort');
+        await write('too late').finally(() => heard.add('late write ended'));
+      });
     readProblems = async () => (await eventing.status()).problems.map(({ code }) => code);
     eventing.consumer('steps', { transaction: false }).on('notes.stepped', async (_event, { transaction }) => {
       await transaction(() => write('first step'));
@@ -109,6 +116,12 @@ describe('An added service', () => {
     await publish('notes.hung', 'A-1');
     await until(async () => (await readProblems()).includes('handler_timeout'));
     expect(heard.all.filter((text) => text.startsWith('hung '))).to.deep.equal(['hung 1']);
+  });
+
+  it('commits no write of a handler without a transaction after giving it up', async () => {
+    await publish('notes.overdue', 'A-2');
+    await heard.until((all) => all.includes('late write ended'));
+    expect(await isStored('too late')).to.equal(false);
   });
 
   it("runs use cases in the handler's transaction, so a failed attempt leaves nothing", async () => {
