@@ -99,7 +99,7 @@ const findProblem = (get: Resolve): string | undefined => {
   const isReplaced = !(gateway instanceof type);
   if (setting === 'custom' && !isReplaced && !providers.hasFurtherProviders)
     return 'PAYMENT_GATEWAY is custom, but no PaymentGateway is bound. Bind yours in the wire() of extendService(paymentModule, …), and run the module that it returns.';
-  const offersMain = offered?.includes(main) ?? providers.isBound(main);
+  const offersMain = !(gateway instanceof MissingGateway) && (offered?.includes(main) ?? true);
   if (cardEntry === 'direct' && !offersMain)
     return `CARD_ENTRY must be hosted, because card numbers go to the main provider, ${main}, which customers are not offered.`;
   if (!isReplaced) return undefined;

@@ -27,8 +27,9 @@ export class ProviderList implements ProviderNames {
 
   /** Throws ConfigurationError for a fault in the list or in PAYMENT_PROVIDERS. */
   constructor(mainGateway: PaymentGateway, further: PaymentProviders, { main, offered, timeoutMs }: ProviderSettings) {
-    const list = checkList(further, main);
-    const mainProvider = { name: main, label: 'Card', gateway: mainGateway instanceof MissingGateway ? null : mainGateway };
+    const hasMain = !(mainGateway instanceof MissingGateway);
+    const list = checkList(further, hasMain ? main : undefined);
+    const mainProvider = { name: main, label: 'Card', gateway: hasMain ? mainGateway : null };
     const all = [mainProvider, ...list].filter((provider): provider is BoundProvider => provider.gateway !== null);
     for (const { name, gateway } of all) {
       const place = name === main ? 'PaymentGateway' : name;
@@ -71,7 +72,8 @@ const entry = z.strictObject(
 
 const providers = z.object({ list: z.array(entry, 'must be an array') }, 'must be an object with a list');
 
-const checkList = (further: PaymentProviders, main: string): readonly PaymentProvider[] => {
+/** Without a main provider, an entry may have its name, and so take over the payments that were stored under it. */
+const checkList = (further: PaymentProviders, main: string | undefined): readonly PaymentProvider[] => {
   const parsed = providers.safeParse(further);
   if (!parsed.success)
     throw new ConfigurationError(

@@ -1,11 +1,5 @@
-import {
-  type GatewayCharge,
-  type GatewayRefund,
-  gatewayUnavailable,
-  type PaymentGateway,
-  type PaymentPages,
-  type RefundOutcome,
-} from '../application/ports.js';
+import { DomainError } from '@ordermill/kernel';
+import type { GatewayCharge, GatewayRefund, PaymentGateway, PaymentPages, RefundOutcome } from '../application/ports.js';
 import type { RoutedGateway, RoutedPages } from '../application/providers.js';
 import type { Card } from '../domain/card.js';
 import type { ChargeOutcome } from '../domain/decide.js';
@@ -57,9 +51,8 @@ export class ProviderRouter implements RoutedGateway {
     const gateway = this.find(provider);
     if (gateway) return gateway;
     const name = this.nameOf(provider);
-    throw gatewayUnavailable(
-      `The payment provider ${name} is no longer bound, but may still take money for this order. Bind it again.`,
-    );
+    const message = `The shop no longer has the payment provider ${name}, which may still take money for this order.`;
+    throw new DomainError('unavailable', 'gateway_unavailable', message);
   }
 
   private find(provider: string | undefined): PaymentGateway | undefined {

@@ -360,8 +360,8 @@ describe('A shop that changes its payment provider', () => {
     expect(cases.map(({ reason }) => reason)).to.have.members(['provider_gone', 'paid_twice']);
     expect(next.provider.refunds).to.deep.equal([]);
 
-    // The old provider comes back without reports, so only the unchanged idempotency key prevents a second refund.
-    await deploy(shopWith(Object.assign(old, { report: undefined }), [entry('next', next)]));
+    // The old provider comes back in the list and without reports, so only the unchanged idempotency key prevents a second refund.
+    await deploy(shopWith(undefined, [entry('next', next), entry('custom', Object.assign(old, { report: undefined }))]));
     endAtOld('lost');
     await service.asAdmin(`/${orders.withRefund}/refunds/${refund?.id}/retry`);
     expect((await service.settled(orders.withRefund)).refunds[0]).to.include({ status: 'succeeded' });
