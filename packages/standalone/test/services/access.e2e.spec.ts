@@ -21,7 +21,9 @@ type Scope =
   /** Lists only the user's own things. */
   | { readonly of: 'a list' }
   /** Has a test of its own. */
-  | { readonly of: 'its own' };
+  | { readonly of: 'its own' }
+  /** Is the same for every user. */
+  | { readonly of: 'the shop' };
 
 const one = (code: string): Scope => ({ of: 'one thing', code });
 /** As `one`, but admins may use it for all users. */
@@ -41,6 +43,7 @@ const scopes: Readonly<Record<string, Scope>> = {
   listPayments: list,
   getPayment: oneOrAdmin('payment_not_found'),
   payOrder: one('payment_not_found'),
+  listPaymentProviders: { of: 'the shop' },
   startCheckout: one('payment_not_found'),
   listVouchers: list,
   getVoucher: one('voucher_not_found'),
