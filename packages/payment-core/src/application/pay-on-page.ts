@@ -88,8 +88,9 @@ export class PayOnPage {
     throw gatewayUnavailable('PaymentGateway.pages.open() says that a new page has expired already.');
   }
 
-  /** Records what has happened on the current page of an order. With `provider`, a page of another provider is left alone. */
-  async follow(orderId: string, provider?: string): Promise<PaymentState> {
+  /** Records what has happened on the current page of an order, or on the `named` one. With `provider`, a page of another provider is left alone. */
+  async follow(orderId: string, named?: NamedPage, provider?: string): Promise<PaymentState> {
+    if (named) return this.followNamed(orderId, named, provider);
     if (provider !== undefined) this.expectBound(provider);
     const payment = await this.payments.read(orderId);
     if (!payment?.checkout) return payment;
@@ -99,11 +100,15 @@ export class PayOnPage {
   }
 
   /** Records what has happened on a page that a provider has named, even if the page was closed. */
-  async followNamed(orderId: string, { checkoutId, pageId }: NamedPage, provider = this.providers.main): Promise<PaymentState> {
+  private async followNamed(
+    orderId: string,
+    { checkoutId, pageId }: NamedPage,
+    provider = this.providers.main,
+  ): Promise<PaymentState> {
     const payment = await this.payments.read(orderId);
     if (!payment) return payment;
     // A payment that was restored from a backup may not know the page.
-    const stored = payment.checkouts?.[checkoutId] ?? this.providers.toStored(provider);
+    const stored = payment.pageProviders?.[checkoutId] ?? this.providers.toStored(provider);
     const owner = this.providers.ownerOf(stored);
     if (owner !== provider) {
       const message = `The provider ${owner} has opened this page, not ${provider}. A webhook must pass the name of its own provider to SyncPayment.`;

@@ -13,7 +13,7 @@ import {
 import { confirmRefund, discardRefund, refundOf, retryRefund } from '../domain/refunds.js';
 import type { CarryOutRefunds } from './carry-out-refunds.js';
 import { changeAsAdmin } from './change-as-admin.js';
-import type { PaymentRepository, RefundIds, RefundNotes, UnitOfWork } from './ports.js';
+import type { PaymentGateway, PaymentRepository, RefundIds, RefundNotes, UnitOfWork } from './ports.js';
 import type { RoutedGateway } from './providers.js';
 import { atProviderOf } from './record-reports.js';
 
@@ -56,7 +56,7 @@ const refundInput = refundBody.extend({
 export class RefundPayment {
   constructor(
     private readonly payments: PaymentRepository,
-    private readonly gateway: RoutedGateway,
+    private readonly gateway: PaymentGateway | RoutedGateway,
     private readonly notes: RefundNotes,
     private readonly ids: RefundIds,
     private readonly clock: Clock,

@@ -44,8 +44,7 @@ export class SyncPayment {
     return this.unitOfWork.run(async () => {
       if (!(await this.payments.read(orderId))) return undefined;
       if (input.attemptId !== undefined) await this.resolveAttempt.execute({ orderId, attemptId: input.attemptId });
-      if (input.page) await this.payOnPage.followNamed(orderId, checkPage(input.page), input.provider);
-      else await this.payOnPage.follow(orderId, input.provider);
+      await this.payOnPage.follow(orderId, input.page && checkPage(input.page), input.provider);
       return this.refunds.reconcile(orderId, this.payOnPage.chargesOf(input.provider));
     });
   }

@@ -26,7 +26,7 @@ export const startCheckout = (
   const now = Date.parse(metadata.time);
   const leftMs = payableForMs(payment, now);
   if (leftMs === 0) throw conflict('payment_not_payable', 'The time to pay this order has passed.');
-  if (Object.keys(payment.checkouts ?? {}).length >= maxAttempts)
+  if ((payment.checkouts ?? 0) >= maxAttempts)
     throw conflict('payment_not_payable', `${maxAttempts} payment pages were tried. Place a new order.`);
   const end = now + Math.min(Math.max(leftMs, lifetimeMs.shortest), lifetimeMs.longest);
   const expiresAt = new Date(end - (end % 1_000)).toISOString();

@@ -53,7 +53,8 @@ const apply = (payment: StoredPayment, event: PaymentEvent): StoredPayment => {
       return {
         ...payment,
         checkout: { ...event.data, startedAt: event.time, page: null },
-        checkouts: { ...payment.checkouts, [event.data.checkoutId]: onlyProvider(event.data) },
+        checkouts: (payment.checkouts ?? 0) + 1,
+        pageProviders: { ...payment.pageProviders, [event.data.checkoutId]: onlyProvider(event.data) },
       };
     case 'payment.checkout-opened':
       return payment.checkout ? { ...payment, checkout: { ...payment.checkout, page: event.data } } : payment;

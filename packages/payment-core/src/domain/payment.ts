@@ -80,8 +80,10 @@ export interface StoredPayment extends Payment, DisputeHistory {
   readonly owesAll?: boolean;
   /** The payment page that may be open. */
   readonly checkout?: Checkout | null;
-  /** Every payment page that was requested, by the id of its checkout. */
-  readonly checkouts?: Readonly<Record<string, AtProvider>>;
+  /** How many payment pages were requested. */
+  readonly checkouts?: number;
+  /** The provider of each of those pages, by the id of its checkout. */
+  readonly pageProviders?: Readonly<Record<string, AtProvider>>;
   /** The pages that the customer has left for another provider, and that may still be paid. */
   readonly leftPages?: readonly OpenedCheckout[];
   /** Money at the gateway that did not pay the order: a second payment, or a wrong amount. */
