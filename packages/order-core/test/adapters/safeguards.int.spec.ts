@@ -95,7 +95,7 @@ describe('The order service with classes of a team', () => {
     ).not.to.throw();
   });
 
-  it('stores a generated id in lower case, as the routes look for it, and refuses one that is no UUID', async () => {
+  it('stores a generated id in lower case, as the routes look for it, and refuses one that is not a UUID', async () => {
     const id = newId();
     const get = start(({ value }) => value(IdGenerator, { next: () => id.toUpperCase() }));
     await get(PlaceOrder).execute(money);

@@ -38,7 +38,7 @@ interface InternalData {
   };
   /** The surplus that an admin recorded with this refund never arrived. */
   'payment.surplus-withdrawn': { refundId: string; reference: string; amount: string; currency: string };
-  /** `manual`: the gateway never had the money, so the refund waits for an admin. `provider` is that of the surplus. */
+  /** `manual`: the gateway never had the money, so the refund waits for an admin. `provider` took the surplus. */
   'payment.refund-requested': {
     refundId: string;
     amount: string;

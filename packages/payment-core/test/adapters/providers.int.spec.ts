@@ -45,7 +45,7 @@ describe('The start with several payment providers', () => {
   const owning = (name: string) => ({ ...entry(name), ownsEarlierPayments: true });
 
   for (const [name, list, env, message] of [
-    ['a list that is no array', entry('paywell'), {}, 'PaymentProviders.list must be an array'],
+    ['a list that is not an array', entry('paywell'), {}, 'PaymentProviders.list must be an array'],
     ['a name with a comma', [entry('pay,well')], {}, 'PaymentProviders.list.0.name must begin with'],
     ['an empty label', [{ ...entry('paywell'), label: ' ' }], {}, 'list.0.label must not be empty'],
     ['a misspelt option', [{ ...entry('paywell'), ownsEarlier: true }], {}, 'list.0 must be an object with only'],
@@ -141,7 +141,7 @@ describe('A shop with two payment providers', () => {
     expect(await ledgerOf(orderId)).to.have.members(entries);
   });
 
-  it("records and refunds at one provider while that of the order's duplicate is down", async () => {
+  it('records and refunds at one provider while the provider of a duplicate is down', async () => {
     const orderId = await service.place();
     const [left, page] = [await open(orderId, 'custom'), await open(orderId, 'paywell')];
     main.provider.pay(left.pageId);
