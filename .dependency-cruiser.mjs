@@ -61,6 +61,19 @@ const packages = [
     from: { path: '^packages/http-kit/src/' },
     to: { path: '^packages/', pathNot: '^packages/(?:http-kit|eventing|contracts|kernel)/' },
   },
+  // The other packages of the library may import no contracts at all, so these two rules also cover every indirect import.
+  {
+    name: 'library-imports-no-contracts-of-the-shop',
+    comment: 'Import from @ordermill/contracts/library. The main entry also loads the events and routes of the shop.',
+    from: { path: '^packages/(?:console|http-kit)/src/' },
+    to: { path: '^packages/contracts/', pathNot: '^packages/contracts/src/library/' },
+  },
+  {
+    name: 'contracts-of-the-library-import-no-shop',
+    comment: 'The console and http-kit load this folder, so it may import nothing else of contracts.',
+    from: { path: '^packages/contracts/src/library/' },
+    to: { path: '^packages/contracts/', pathNot: '^packages/contracts/src/library/' },
+  },
   {
     name: 'console-loads-no-typeorm',
     comment:
@@ -132,6 +145,7 @@ const packages = [
         own,
         '^packages/[^/]+/src/(?:testing/|event-sourcing/)?index\\.ts$',
         '^packages/eventing/src/event-sourcing/internal\\.ts$',
+        '^packages/contracts/src/library/index\\.ts$',
         '^packages/console/src/(?:cli/index|internal)\\.ts$',
         '^packages/[^/]+-core/src/adapters/operations\\.ts$',
         '^packages/eventing/src/clients/(?:pg|typeorm|knex|kysely|drizzle|prisma)\\.ts$',

@@ -32,9 +32,9 @@ const limits = {
     ['`Idempotency-Key`', 'http-kit/idempotency longestKey', 'characters', 'Status 400'],
     ['`returnUrl` of a checkout', 'contracts/api/checkout longestUrl', 'characters', 'Status 400'],
     ['Cards, and payment pages, for one order', 'payment-core/domain/attempts maxAttempts', 'each', 'Status 409'],
-    ['Events in the history of an order', 'contracts/api/orders longestHistory', '', 'Not shown'],
+    ['Events in the history of an order', 'contracts/library/history longestHistory', '', 'Not shown'],
     ['Open streams of a user, in one instance', 'order-core/adapters/live/live-updates maxStreams', '', 'Status 429'],
-    ['Dead letters in one request', 'contracts/api/dead-letters maxLettersAtOnce', '', 'Status 400'],
+    ['Dead letters in one request', 'contracts/library/console/dead-letters maxLettersAtOnce', '', 'Status 400'],
   ],
 };
 

@@ -1,4 +1,4 @@
-import type { ActivityBucketResponse } from '@ordermill/contracts';
+import type { ActivityBucketResponse } from '@ordermill/contracts/library';
 import { groupBy, timerSource } from '@ordermill/eventing/internal';
 import { isOfService, isOwner, type ServiceDatabase } from './service-database.js';
 

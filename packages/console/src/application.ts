@@ -1,4 +1,4 @@
-import type { SystemProblem } from '@ordermill/contracts';
+import type { SystemProblem } from '@ordermill/contracts/library';
 import { decodeEnvelope } from '@ordermill/eventing/internal';
 import type { AppMiddleware } from '@ordermill/http-kit';
 import type { Broker, DeadLetters } from './dead-letters.js';

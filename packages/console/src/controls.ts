@@ -1,4 +1,4 @@
-import type { CancelJobBody, JobList, JobsQuery, ScheduleResponse } from '@ordermill/contracts';
+import type { CancelJobBody, JobList, JobsQuery, ScheduleResponse } from '@ordermill/contracts/library';
 import {
   cancelTimer,
   keyPrefixOf,

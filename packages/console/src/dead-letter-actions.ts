@@ -7,7 +7,7 @@ import type {
   RedriveManyBody,
   RedriveManyResponse,
   RedriveOneBody,
-} from '@ordermill/contracts';
+} from '@ordermill/contracts/library';
 import { crashKeysOf, discardHeldEvent, forgetTries, retryHeldEvent, UnreadableMessage } from '@ordermill/eventing/internal';
 import { DomainError, invalidField } from '@ordermill/kernel';
 import { validate as isUuid } from 'uuid';

@@ -1,4 +1,4 @@
-import { type JourneyEvent, longestHistory, toHistoryEntry } from '@ordermill/contracts';
+import { type JourneyEvent, longestHistory, toHistoryEntry } from '@ordermill/contracts/library';
 import { eventColumns, type EventRow, toPublishedEvent } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import type { ServiceDatabase } from './service-database.js';

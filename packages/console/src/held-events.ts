@@ -1,4 +1,4 @@
-import type { ConsumerResponse } from '@ordermill/contracts';
+import type { ConsumerResponse } from '@ordermill/contracts/library';
 import { countHeld, discardRefusedEvent, listHeldSubjects, listRefusedEvents } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import { type DeadLetter, uuidOf } from './dead-letters.js';

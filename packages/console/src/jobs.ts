@@ -1,4 +1,4 @@
-import type { JobList, JobResponse, JobsQuery } from '@ordermill/contracts';
+import type { JobList, JobResponse, JobsQuery } from '@ordermill/contracts/library';
 import { cancelJobIn, type Queryable, readJob, type Statement } from '@ordermill/eventing/internal';
 import type { ServiceDatabase } from './service-database.js';
 

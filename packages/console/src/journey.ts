@@ -1,4 +1,4 @@
-import type { JourneyEvent } from '@ordermill/contracts';
+import type { JourneyEvent } from '@ordermill/contracts/library';
 import { matchesTopic } from '@ordermill/eventing/internal';
 import { causalOrder, DomainError } from '@ordermill/kernel';
 import type { Application, Sources } from './application.js';

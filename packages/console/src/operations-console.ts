@@ -12,7 +12,7 @@ import {
   problemOperations,
   sagaOperations,
   systemOperations,
-} from '@ordermill/contracts';
+} from '@ordermill/contracts/library';
 import { DomainError, invalidField } from '@ordermill/kernel';
 import {
   type AppMiddleware,

@@ -1,4 +1,4 @@
-import type { SystemProblem } from '@ordermill/contracts';
+import type { SystemProblem } from '@ordermill/contracts/library';
 import type { Problem } from '@ordermill/eventing';
 import {
   countHeld,

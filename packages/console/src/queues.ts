@@ -1,4 +1,4 @@
-import type { QueueResponse } from '@ordermill/contracts';
+import type { QueueResponse } from '@ordermill/contracts/library';
 import { countQueues, countWaitingEvents, type QueueCounts } from '@ordermill/eventing/internal';
 import type { Broker, QueueStatus } from './dead-letters.js';
 import { InProcessBroker } from './in-process.js';

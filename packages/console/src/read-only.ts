@@ -1,5 +1,5 @@
 import type Router from '@koa/router';
-import { deadLetterOperations, type Operation } from '@ordermill/contracts';
+import { deadLetterOperations, type Operation } from '@ordermill/contracts/library';
 import { type Handlers, mount, type OperationRequest, type PrincipalState } from '@ordermill/http-kit';
 
 type Handler = (request: OperationRequest) => Promise<unknown>;

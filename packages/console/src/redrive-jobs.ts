@@ -1,6 +1,6 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { maxLettersAtOnce, type RedriveJob, type RedriveJobBody } from '@ordermill/contracts';
+import { maxLettersAtOnce, type RedriveJob, type RedriveJobBody } from '@ordermill/contracts/library';
 import { DomainError } from '@ordermill/kernel';
 import type { DeadLetterActions } from './dead-letter-actions.js';
 import type { DeadLetter } from './dead-letters.js';

@@ -1,4 +1,4 @@
-import type { ConsumerReplay, ConsumerReplayBody } from '@ordermill/contracts';
+import type { ConsumerReplay, ConsumerReplayBody } from '@ordermill/contracts/library';
 import { InvalidValue } from '@ordermill/eventing';
 import {
   cancelReplay,

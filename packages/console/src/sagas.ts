@@ -1,4 +1,4 @@
-import type { Page, SagaCount, SagaResponse, SagaSummary } from '@ordermill/contracts';
+import type { Page, SagaCount, SagaResponse, SagaSummary } from '@ordermill/contracts/library';
 import { InvalidValue } from '@ordermill/eventing';
 import { countSagas, listSagas, readSaga, requestSagaFailure } from '@ordermill/eventing/internal';
 import { DomainError, invalidField } from '@ordermill/kernel';

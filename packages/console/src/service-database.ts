@@ -1,4 +1,4 @@
-import type { AuditEntry, ProjectionResponse, RelayResponse } from '@ordermill/contracts';
+import type { AuditEntry, ProjectionResponse, RelayResponse } from '@ordermill/contracts/library';
 import {
   listPauses,
   type Queryable,

@@ -1,4 +1,4 @@
-import type { SystemProblem } from '@ordermill/contracts';
+import type { SystemProblem } from '@ordermill/contracts/library';
 import { countQueues, eventColumns, type EventRow, matchesTopic, toPublishedEvent } from '@ordermill/eventing/internal';
 import type { ServiceDatabase } from './service-database.js';
 

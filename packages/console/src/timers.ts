@@ -1,4 +1,4 @@
-import type { FiredTimerResponse, TimerResponse, TimerTotals } from '@ordermill/contracts';
+import type { FiredTimerResponse, TimerResponse, TimerTotals } from '@ordermill/contracts/library';
 import { consumersWithTimers, firstRows } from '@ordermill/eventing/internal';
 import type { Cursor, Dated, ServiceDatabase } from './service-database.js';
 

@@ -1,4 +1,4 @@
-import type { SystemProblem } from '@ordermill/contracts';
+import type { SystemProblem } from '@ordermill/contracts/library';
 import { isOfService, type ServiceDatabase } from './service-database.js';
 
 /** The log and the inbox have no index on the service, so only their newest rows are searched. */

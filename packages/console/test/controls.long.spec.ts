@@ -1,4 +1,4 @@
-import type { AuditEntry, JourneyResponse, QueueResponse, ScheduleResponse, TimerResponse } from '@ordermill/contracts';
+import type { AuditEntry, JourneyResponse, QueueResponse, ScheduleResponse, TimerResponse } from '@ordermill/contracts/library';
 import { RetryAfter } from '@ordermill/eventing';
 import { readMetrics } from '@ordermill/eventing/internal';
 import { expect } from 'chai';

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import type { AuditEntry, JobList } from '@ordermill/contracts';
+import type { AuditEntry, JobList } from '@ordermill/contracts/library';
 import { expect } from 'chai';
 import type { TestConsole } from './support/console.js';
 import { openTeam, type Service, type Team, until } from './support/team.js';

@@ -1,4 +1,4 @@
-import type { JourneyResponse } from '@ordermill/contracts';
+import type { JourneyResponse } from '@ordermill/contracts/library';
 import { PermanentError } from '@ordermill/eventing';
 import { expect } from 'chai';
 import type { TestConsole } from './support/console.js';

@@ -1,4 +1,4 @@
-import type { SystemProblem } from '@ordermill/contracts';
+import type { SystemProblem } from '@ordermill/contracts/library';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { ServiceDatabase } from '../src/service-database.js';

@@ -1,4 +1,4 @@
-import type { AuditEntry, ConsumerReplay } from '@ordermill/contracts';
+import type { AuditEntry, ConsumerReplay } from '@ordermill/contracts/library';
 import { expect } from 'chai';
 import { openTeam, type Team, until } from './support/team.js';
 

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { type AuditEntry, sagaPage, sagaResponse, type TimerResponse } from '@ordermill/contracts';
+import { type AuditEntry, sagaPage, sagaResponse, type TimerResponse } from '@ordermill/contracts/library';
 import { expect } from 'chai';
 import { z } from 'zod';
 import type { TestConsole } from './support/console.js';

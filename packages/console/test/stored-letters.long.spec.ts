@@ -1,4 +1,4 @@
-import type { DeadLetterSummaryResponse as Letter, QueueResponse } from '@ordermill/contracts';
+import type { DeadLetterSummaryResponse as Letter, QueueResponse } from '@ordermill/contracts/library';
 import { PermanentError } from '@ordermill/eventing';
 import { expect } from 'chai';
 import { RabbitMqBroker } from '../src/rabbitmq/broker.js';

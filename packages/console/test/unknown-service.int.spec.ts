@@ -1,4 +1,4 @@
-import type { SystemProblem } from '@ordermill/contracts';
+import type { SystemProblem } from '@ordermill/contracts/library';
 import { expect } from 'chai';
 import { openTeam, type Team, until } from './support/team.js';
 

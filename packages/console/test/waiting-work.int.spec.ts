@@ -1,4 +1,4 @@
-import type { JourneyResponse, SystemProblem, TimerResponse } from '@ordermill/contracts';
+import type { JourneyResponse, SystemProblem, TimerResponse } from '@ordermill/contracts/library';
 import { expect } from 'chai';
 import type { TestConsole } from './support/console.js';
 import { openTeam, type Service, type Team, until } from './support/team.js';

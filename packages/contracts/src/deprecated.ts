@@ -1,9 +1,9 @@
 // Names of the first release. docs/changes-from-the-first-release.md says what replaces those that were removed.
 import type { z } from 'zod';
-import { deadLetterOperations } from './api/dead-letters.js';
 import { eventOperations } from './api/events.js';
-import { rebuildResponse, systemOperations } from './api/system.js';
 import { voucherOperations } from './api/vouchers.js';
+import { deadLetterOperations } from './library/console/dead-letters.js';
+import { rebuildResponse, systemOperations } from './library/console/system.js';
 
 export {
   /** @deprecated Use `discardManyResponse`. */
@@ -16,11 +16,11 @@ export {
   redriveManyResponse as redriveResponse,
   /** @deprecated Use `RedriveManyResponse`. */
   type RedriveManyResponse as RedriveResponse,
-} from './api/dead-letters.js';
+} from './library/console/dead-letters.js';
 export {
   /** @deprecated Use `OperationResponse`. */
   type OperationResponse as OperationAnswer,
-} from './api/operation.js';
+} from './library/operation.js';
 export {
   /** @deprecated Use `auditEntry`. */
   auditEntry as operationResponse,
@@ -28,7 +28,7 @@ export {
   auditPage as operationPage,
   /** @deprecated Use `systemQuery`. */
   systemQuery as opsQuery,
-} from './api/system.js';
+} from './library/console/system.js';
 export {
   /** @deprecated Use `DomainEvent`. */
   type DomainEvent as Happened,

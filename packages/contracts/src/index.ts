@@ -1,29 +1,18 @@
 export * from './api/back-office.js';
 export * from './api/checkout.js';
-export * from './api/consumers.js';
-export * from './api/controls.js';
-export { dayIn } from './api/dates.js';
-export * from './api/dead-letters.js';
 export * from './api/events.js';
 export { type ExportFormat, exportTypes } from './api/exports.js';
 export * from './api/fields.js';
 export * from './api/health.js';
 export * from './api/index.js';
-export * from './api/jobs.js';
-export * from './api/journeys.js';
-export * from './api/operation.js';
 export { orderCalls } from './api/order-calls.js';
 export * from './api/order-progress.js';
 export * from './api/orders.js';
 export * from './api/parcels.js';
 export * from './api/payment-reports.js';
 export * from './api/payments.js';
-export * from './api/problems.js';
-export * from './api/replays.js';
-export * from './api/sagas.js';
 export * from './api/session.js';
 export * from './api/shop.js';
-export * from './api/system.js';
 export * from './api/users.js';
 export * from './api/vouchers.js';
 export { approvalEventsOf } from './events/approval.js';
@@ -39,4 +28,6 @@ export type {
   Shipment,
   ShippingAddress,
 } from './events/order.js';
+export { dayIn } from './library/dates.js';
+export * from './library/index.js';
 export * from './deprecated.js';

@@ -1,4 +1,4 @@
-import type { Role } from '@ordermill/contracts';
+import type { Role } from '@ordermill/contracts/library';
 import { DomainError } from '@ordermill/kernel';
 import type { Context, Middleware } from 'koa';
 import { HttpProblem } from './errors.js';

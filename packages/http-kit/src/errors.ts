@@ -1,5 +1,5 @@
 import { type ServerResponse, STATUS_CODES } from 'node:http';
-import type { Problem } from '@ordermill/contracts';
+import type { Problem } from '@ordermill/contracts/library';
 import { DomainError, type ErrorKind, type FieldError } from '@ordermill/kernel';
 import type { Middleware } from 'koa';
 import type { RequestState } from './log.js';

@@ -1,5 +1,5 @@
 import Router, { type RouterContext } from '@koa/router';
-import type { Operation } from '@ordermill/contracts';
+import type { Operation } from '@ordermill/contracts/library';
 import { DomainError } from '@ordermill/kernel';
 import { z } from 'zod';
 import { parseInput, parseRequestBody } from './input.js';

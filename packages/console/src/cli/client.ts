@@ -1,4 +1,4 @@
-import { consoleResponse, type Operation, systemOperations } from '@ordermill/contracts';
+import { consoleResponse, type Operation, systemOperations } from '@ordermill/contracts/library';
 import type { Command } from 'commander';
 import { z } from 'zod';
 import { CommandFailure, type Progress, ProgressBar, type Terminal, warn } from './terminal.js';

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { deadLetterOperations, type DeadLetterResponse, deadLetterResponse } from '@ordermill/contracts';
+import { deadLetterOperations, type DeadLetterResponse, deadLetterResponse } from '@ordermill/contracts/library';
 import type { Session } from './client.js';
 import { CommandFailure } from './terminal.js';
 

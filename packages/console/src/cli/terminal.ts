@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
-import { orderNumberOf } from '@ordermill/contracts';
+import { orderNumberOf } from '@ordermill/contracts/library';
 import { InvalidArgumentError } from 'commander';
 import { numberIn } from './input.js';
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { JourneyResponse, RefusedEventResponse, SystemProblem } from '@ordermill/contracts';
+import type { JourneyResponse, RefusedEventResponse, SystemProblem } from '@ordermill/contracts/library';
 import { withChannel } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
 import { RabbitMqBroker } from '../../src/rabbitmq/broker.js';

@@ -1,4 +1,4 @@
-import type { ActivityResponse, SystemProblem } from '@ordermill/contracts';
+import type { ActivityResponse, SystemProblem } from '@ordermill/contracts/library';
 import { expect } from 'chai';
 import type { TestConsole } from '../support/console.js';
 import { privateRabbitmq } from '../support/rabbitmq.js';

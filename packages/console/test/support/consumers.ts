@@ -1,4 +1,4 @@
-import type { HeldSubjectResponse } from '@ordermill/contracts';
+import type { HeldSubjectResponse } from '@ordermill/contracts/library';
 import { createEventing, PermanentError } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
 import { createEmptyDatabase, Arrivals, untilWaiting, withChannel } from '@ordermill/eventing/testing';

@@ -1,11 +1,12 @@
 import { z } from 'zod';
 import { orderId, textLike, timestamp } from '../events/fields.js';
-import { timeZoneName } from './dates.js';
+import { timeZoneName } from '../library/dates.js';
+import { type HistoryEntry, longestHistory } from '../library/history.js';
+import { defineOperation, exampleIds } from '../library/operation.js';
 import { aboutExports, exportFormat, exportResponse } from './exports.js';
 import { orderIdParam } from './fields.js';
-import { defineOperation, exampleIds } from './operation.js';
 import { addressInput, ifMatch, noteInput, noteText } from './order-details.js';
-import { type HistoryEntry, longestHistory, orderListQuery, orderResponse } from './orders.js';
+import { orderListQuery, orderResponse } from './orders.js';
 
 export const orderNote = z.object({
   orderId,

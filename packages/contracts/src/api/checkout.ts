@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import { textLike, timestamp } from '../events/fields.js';
-import { orderIdParam, uuidParam } from './fields.js';
-import { defineOperation, exampleIds } from './operation.js';
+import { uuidParam } from '../library/fields.js';
+import { defineOperation, exampleIds } from '../library/operation.js';
+import { orderIdParam } from './fields.js';
 
 const longestUrl = 2_000;
 

@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import { textLike, timestamp } from '../events/fields.js';
-import { dateOrTime, listQuery, pageOf, uuidParam } from './fields.js';
-import { defineOperation, exampleIds } from './operation.js';
+import { dateOrTime, listQuery, pageOf, uuidParam } from '../library/fields.js';
+import { envelope, type EventEnvelope } from '../library/history.js';
+import { defineOperation, exampleIds } from '../library/operation.js';
 
 const name = z.string().min(1).max(255);
 
@@ -54,23 +55,6 @@ export const eventBody = z.strictObject({
   traceparent: name.exactOptional(),
 });
 
-const envelope = z.object({
-  specversion: z.literal('1.0'),
-  id: textLike('01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e'),
-  source: textLike('/order'),
-  type: textLike('order.confirmed'),
-  subject: textLike('01a1fcaa-8b52-7417-a60b-52b7150fb667'),
-  time: timestamp,
-  datacontenttype: textLike('application/json'),
-  dataschema: textLike('https://ordermill.dev/schemas/order.confirmed/v1'),
-  data: z.unknown().meta({ examples: [{ userId: 'demo', amount: '207.00', currency: 'EUR' }] }),
-  correlationid: textLike('01a1fcaa-8b52-7417-a60b-52b7150fb667'),
-  causationid: textLike('01a1fcab-7d20-7b20-8e15-4f6a7b8c9d0e').exactOptional(),
-  sequence: textLike('2'),
-  actor: textLike('order').exactOptional(),
-  traceparent: textLike('00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01').exactOptional(),
-});
-
 /** An event as it is published, with all extension attributes. */
 export const appendedEvent = envelope.loose();
 
@@ -81,7 +65,6 @@ export const eventPage = z.object({ data: z.array(archivedEvent), nextAfter: z.i
 
 export type EventListQuery = z.infer<typeof eventListQuery>;
 export type EventBody = z.infer<typeof eventBody>;
-export type EventEnvelope = Readonly<z.infer<typeof envelope>>;
 export type ArchivedEvent = EventEnvelope & { readonly position: number };
 export type EventPage = { readonly data: readonly ArchivedEvent[]; readonly nextAfter: number | null };
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { textLike } from '../events/fields.js';
+import type { OperationResponse } from '../library/operation.js';
 import { inAnyCase } from './fields.js';
-import type { OperationResponse } from './operation.js';
 
 export const exportTypes = {
   csv: 'text/csv',

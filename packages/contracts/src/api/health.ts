@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { textLike } from '../events/fields.js';
-import { defineOperation } from './operation.js';
+import { defineOperation } from '../library/operation.js';
 
 export const liveResponse = z.object({ status: z.literal('live') });
 

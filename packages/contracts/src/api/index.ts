@@ -1,24 +1,25 @@
+import * as consumers from '../library/console/consumers.js';
+import * as controls from '../library/console/controls.js';
+import * as letters from '../library/console/dead-letters.js';
+import * as jobs from '../library/console/jobs.js';
+import * as journeys from '../library/console/journeys.js';
+import * as replays from '../library/console/replays.js';
+import * as sagas from '../library/console/sagas.js';
+import * as system from '../library/console/system.js';
+import { historyEntry } from '../library/history.js';
+import type { Operation } from '../library/operation.js';
+import { problem } from '../library/problems.js';
 import * as backOffice from './back-office.js';
 import * as checkout from './checkout.js';
-import * as consumers from './consumers.js';
-import * as letters from './dead-letters.js';
-import * as controls from './controls.js';
 import * as events from './events.js';
 import { healthOperations, liveResponse, readyResponse } from './health.js';
-import * as jobs from './jobs.js';
-import * as journeys from './journeys.js';
-import type { Operation } from './operation.js';
 import { addressInput } from './order-details.js';
 import * as progress from './order-progress.js';
 import * as orders from './orders.js';
 import { parcelOperations } from './parcels.js';
 import * as reports from './payment-reports.js';
 import * as payments from './payments.js';
-import { problem } from './problems.js';
-import * as replays from './replays.js';
-import * as sagas from './sagas.js';
 import * as session from './session.js';
-import * as system from './system.js';
 import * as users from './users.js';
 import * as vouchers from './vouchers.js';
 
@@ -72,7 +73,7 @@ export const schemas = {
     Order: orders.orderResponse,
     OrderPage: orders.orderPage,
     OrderHistory: orders.orderHistory,
-    HistoryEntry: orders.historyEntry,
+    HistoryEntry: historyEntry,
     OrderStatus: orders.orderStatusResponse,
     Parcel: progress.parcelResponse,
     Cancellation: progress.cancellationResponse,

@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { text, withAtMost } from './fields.js';
+import { text } from '../library/fields.js';
+import { withAtMost } from './fields.js';
 import { userIdPrefixes } from './shop.js';
 
 export const mostItems = 1_000;

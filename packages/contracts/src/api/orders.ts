@@ -1,20 +1,11 @@
 import { z } from 'zod';
 import { currency, decimal, textLike, timestamp, userId } from '../events/fields.js';
 import { customer, holdReason, orderItem, paymentMode, shipment, shippingAddress } from '../events/order.js';
-import type { EventEnvelope } from './events.js';
-import {
-  compactCode,
-  flag,
-  inAnyCase,
-  listQuery,
-  orderIdParam,
-  pageOf,
-  priceInput,
-  signedPriceInput,
-  text,
-  withAtMost,
-} from './fields.js';
-import { defineOperation, exampleIds } from './operation.js';
+import { flag, listQuery, pageOf, text } from '../library/fields.js';
+import { historyEntry, longestHistory } from '../library/history.js';
+import { defineOperation, exampleIds } from '../library/operation.js';
+import { orderStatus } from '../library/order.js';
+import { compactCode, inAnyCase, orderIdParam, priceInput, signedPriceInput, withAtMost } from './fields.js';
 import { addressInput, customerInput, ifMatch, metadataInput, mostItems, shipmentInput } from './order-details.js';
 import { fulfilmentState, type ItemProgress, itemProgress, orderProgress } from './order-progress.js';
 import { paymentStatus } from './payments.js';
@@ -48,8 +39,6 @@ export const placeOrderBody = z
   })
   .meta({ anyOf: [{ required: ['amount'] }, { required: ['items'] }] });
 
-export const orderStatus = z.enum(['created', 'confirmed', 'sent', 'delivered', 'cancelled']);
-
 // The progress of items and orders is optional, because replicas of 0.2.0, and the responses that they stored, lack it.
 const itemResponse = orderItem.omit({ isDiscount: true, kind: true }).extend({
   price: z
@@ -71,9 +60,6 @@ const orderPayment = z.object({
     .meta({ description: 'Only for an order on credit whose invoice is not paid: no money has moved.' }),
   disputed: z.boolean().exactOptional().meta({ description: 'Only while a dispute over the payment is open.' }),
 });
-
-/** The short number of an order that customers see after a `#`. */
-export const orderNumberOf = (id: string): string => id.slice(-8).toUpperCase();
 
 export const orderResponse = z.object({
   id: z.uuid().meta({ examples: ['01a1fcaa-8b52-7417-a60b-52b7150fb667'] }),
@@ -170,27 +156,6 @@ export const orderUpdate = z.object({
   version: z.int().meta({ description: 'Of the order.', examples: [2] }),
 });
 
-/** An event in the history of an order. Its data have the newest version. */
-export const historyEntry = z.object({
-  id: textLike('01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e'),
-  type: textLike('order.confirmed'),
-  source: textLike('/order').meta({ description: '`/` and the service that published it.' }),
-  time: timestamp,
-  version: z.int().meta({
-    description: 'The number of the event in its stream. For events of the order service: the version of the order.',
-    examples: [2],
-  }),
-  actor: z
-    .string()
-    .nullable()
-    .meta({ examples: ['order'] }),
-  causationId: z.string().nullable().meta({ description: 'The id of the event that caused this one.' }),
-  data: z.record(z.string(), z.unknown()).meta({ examples: [{ userId: 'demo', amount: '207.00', currency: 'EUR' }] }),
-});
-
-/** Longer histories show only their first events. */
-export const longestHistory = 1_000;
-
 /** Each event follows the one that caused it; otherwise sorted by time. */
 export const orderHistory = z.object({
   data: z.array(historyEntry).max(longestHistory),
@@ -222,20 +187,8 @@ export type OrderResponse = Omit<FullOrder, ShopField | 'items' | 'shippingAddre
     shippingAddress?: z.infer<typeof shippingAddress> | null;
   };
 export type OrderPayment = z.infer<typeof orderPayment>;
-export type HistoryEntry = z.infer<typeof historyEntry>;
 export type OrderHistory = z.infer<typeof orderHistory>;
 export type OrderListQuery = z.infer<typeof orderListQuery>;
-
-export const toHistoryEntry = ({ id, type, source, time, sequence, actor, causationid, data }: EventEnvelope): HistoryEntry => ({
-  id,
-  type,
-  source,
-  time,
-  version: Math.min(Number(sequence), Number.MAX_SAFE_INTEGER),
-  actor: actor ?? null,
-  causationId: causationid ?? null,
-  data: { ...Object(data) } as HistoryEntry['data'],
-});
 
 const params = z.object({ id: orderIdParam });
 const order = { body: orderResponse, headers: ['ETag'] } as const;

@@ -1,6 +1,7 @@
 import { z } from 'zod';
-import { orderIdParam, priceInput, text, withAtMost } from './fields.js';
-import { defineOperation, exampleIds } from './operation.js';
+import { text } from '../library/fields.js';
+import { defineOperation, exampleIds } from '../library/operation.js';
+import { orderIdParam, priceInput, withAtMost } from './fields.js';
 import { ifMatch, mostItems, noteInput, shipmentInput } from './order-details.js';
 import { orderResponse } from './orders.js';
 

@@ -1,9 +1,10 @@
 import { z } from 'zod';
 import { currency, decimal, orderId, textLike, timestamp } from '../events/fields.js';
-import { calendarDay, timeZoneName } from './dates.js';
+import { calendarDay, timeZoneName } from '../library/dates.js';
+import { listQuery, pageLimit, pageOf } from '../library/fields.js';
+import { defineOperation, exampleIds } from '../library/operation.js';
 import { aboutExports, exportFormat, exportResponse } from './exports.js';
-import { listQuery, orderIdParam, pageLimit, pageOf } from './fields.js';
-import { defineOperation, exampleIds } from './operation.js';
+import { orderIdParam } from './fields.js';
 import { paymentResponse } from './payments.js';
 
 const mostDays = 3_660;

@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import { currency, decimal, orderId, textLike, timestamp, userId } from '../events/fields.js';
-import { amountInput, inAnyCase, listQuery, orderIdParam, pageOf, priceInput, text } from './fields.js';
-import { defineOperation, exampleIds } from './operation.js';
+import { listQuery, pageOf, text } from '../library/fields.js';
+import { defineOperation, exampleIds } from '../library/operation.js';
+import { amountInput, inAnyCase, orderIdParam, priceInput } from './fields.js';
 
 export const paymentStatus = z.enum(['pending', 'confirmed', 'declined', 'refunded', 'voided']);
 

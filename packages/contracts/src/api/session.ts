@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { textLike } from '../events/fields.js';
-import { defineOperation } from './operation.js';
+import { defineOperation } from '../library/operation.js';
 import { shopResponse } from './shop.js';
 
 const role = z.enum(['admin', 'warehouse']).nullable();

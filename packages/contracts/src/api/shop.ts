@@ -1,11 +1,6 @@
 import { z } from 'zod';
 import { textLike } from '../events/fields.js';
 
-/** The roles of API keys. A caller without a role is a customer. */
-export const keyRoles = ['storefront', 'warehouse', 'admin'] as const;
-
-export type Role = (typeof keyRoles)[number];
-
 export const apiKeyPrefix = 'omk_';
 
 export const apiKeyName = z

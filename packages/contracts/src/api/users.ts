@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { userId } from '../events/fields.js';
+import { defineOperation } from '../library/operation.js';
 import { orderNote } from './back-office.js';
 import { archivedEvent } from './events.js';
-import { defineOperation } from './operation.js';
 import { orderResponse } from './orders.js';
 import { paymentResponse } from './payments.js';
 import { voucherResponse } from './vouchers.js';

@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import { currency, decimal, orderId, textLike, timestamp, userId } from '../events/fields.js';
-import { compactCode, inAnyCase, listQuery, pageOf } from './fields.js';
-import { defineOperation, exampleIds } from './operation.js';
+import { listQuery, pageOf } from '../library/fields.js';
+import { defineOperation, exampleIds } from '../library/operation.js';
+import { compactCode, inAnyCase } from './fields.js';
 
 export const voucherStatus = z.enum(['issued', 'redeemed', 'expired', 'revoked']);
 

@@ -1,4 +1,10 @@
-import { consumerList, consumerOperations, controlOperations, heldSubjectList, refusedEventList } from '@ordermill/contracts';
+import {
+  consumerList,
+  consumerOperations,
+  controlOperations,
+  heldSubjectList,
+  refusedEventList,
+} from '@ordermill/contracts/library';
 import type { Command } from 'commander';
 import { z } from 'zod';
 import type { Session } from '../client.js';

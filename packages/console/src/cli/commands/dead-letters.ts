@@ -17,7 +17,7 @@ import {
   type RedriveManyResponse,
   redriveManyResponse,
   systemOperations,
-} from '@ordermill/contracts';
+} from '@ordermill/contracts/library';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { z } from 'zod';
 import { follow, type Session } from '../client.js';

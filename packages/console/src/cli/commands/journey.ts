@@ -1,4 +1,4 @@
-import { type DeliveryResponse, journeyOperations, type JourneyResponse, journeyResponse } from '@ordermill/contracts';
+import { type DeliveryResponse, journeyOperations, type JourneyResponse, journeyResponse } from '@ordermill/contracts/library';
 import type { Command } from 'commander';
 import type { Session } from '../client.js';
 import { firstLine, numberOf, numberText, printResult, tableOf, timeText, warnUnavailable } from '../terminal.js';

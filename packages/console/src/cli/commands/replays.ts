@@ -1,4 +1,4 @@
-import { type ConsumerReplay, consumerReplay, consumerReplayList, consumerReplayOperations } from '@ordermill/contracts';
+import { type ConsumerReplay, consumerReplay, consumerReplayList, consumerReplayOperations } from '@ordermill/contracts/library';
 import type { Command } from 'commander';
 import { follow, type Session } from '../client.js';
 import { code, time, trimmed } from '../input.js';

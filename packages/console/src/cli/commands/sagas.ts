@@ -1,4 +1,4 @@
-import { sagaCountList, sagaOperations, sagaPage, sagaResponse } from '@ordermill/contracts';
+import { sagaCountList, sagaOperations, sagaPage, sagaResponse } from '@ordermill/contracts/library';
 import type { Command } from 'commander';
 import { z } from 'zod';
 import type { Session } from '../client.js';

@@ -1,4 +1,4 @@
-import { controlOperations, scheduleList } from '@ordermill/contracts';
+import { controlOperations, scheduleList } from '@ordermill/contracts/library';
 import type { Command } from 'commander';
 import { z } from 'zod';
 import type { Session } from '../client.js';

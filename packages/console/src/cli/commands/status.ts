@@ -6,7 +6,7 @@ import {
   type SystemProblem,
   systemProblemList,
   timerPage,
-} from '@ordermill/contracts';
+} from '@ordermill/contracts/library';
 import { type Command, CommanderError } from 'commander';
 import { ApiFailure, type Session } from '../client.js';
 import { count, printResult, tableOf } from '../terminal.js';

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { textLike, timestamp } from '../events/fields.js';
+import { listQuery, longCursor, pageOf, service, text, unavailable } from '../fields.js';
+import { defineOperation } from '../operation.js';
+import { textLike, timestamp } from '../values.js';
 import { consumerName } from './dead-letters.js';
-import { listQuery, longCursor, pageOf, service, text, unavailable } from './fields.js';
-import { defineOperation } from './operation.js';
 import { systemQuery } from './system.js';
 
 const consumer = textLike('accounts.signup').meta({ description: 'SERVICE.NAME, with the name of the saga.' });

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { textLike, timestamp } from '../events/fields.js';
+import { service, text, unavailable } from '../fields.js';
+import { defineOperation } from '../operation.js';
+import { textLike, timestamp } from '../values.js';
 import { consumerName } from './dead-letters.js';
-import { service, text, unavailable } from './fields.js';
-import { defineOperation } from './operation.js';
 import { systemQuery } from './system.js';
 
 export const scheduleResponse = z.object({

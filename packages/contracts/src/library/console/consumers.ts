@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { textLike, timestamp } from '../events/fields.js';
-import { pageLimit, service, serviceName, text, unavailable } from './fields.js';
-import { defineOperation } from './operation.js';
+import { pageLimit, service, serviceName, text, unavailable } from '../fields.js';
+import { defineOperation } from '../operation.js';
+import { textLike, timestamp } from '../values.js';
 import { systemQuery } from './system.js';
 
 const consumer = textLike('shipping.labels').meta({ description: 'SERVICE for the default consumer, otherwise SERVICE.NAME.' });

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { textLike, timestamp } from '../events/fields.js';
+import { dateOrTime, service, serviceName, text, unavailable, uuidParam } from '../fields.js';
+import { defineOperation, exampleIds } from '../operation.js';
+import { textLike, timestamp } from '../values.js';
 import { consumerName } from './dead-letters.js';
-import { dateOrTime, service, serviceName, text, unavailable, uuidParam } from './fields.js';
-import { defineOperation, exampleIds } from './operation.js';
 import { systemQuery } from './system.js';
 
 export const consumerReplayBody = z.strictObject({

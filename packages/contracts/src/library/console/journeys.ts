@@ -1,9 +1,10 @@
 import { z } from 'zod';
-import { currency, decimal, textLike, timestamp, userId } from '../events/fields.js';
+import { service } from '../fields.js';
+import { historyEntry } from '../history.js';
+import { defineOperation, exampleIds } from '../operation.js';
+import { orderStatus } from '../order.js';
+import { currency, decimal, textLike, timestamp, userId } from '../values.js';
 import { deadLetterSummary } from './dead-letters.js';
-import { service } from './fields.js';
-import { defineOperation, exampleIds } from './operation.js';
-import { historyEntry, orderStatus } from './orders.js';
 import { auditEntry, timerResponse } from './system.js';
 
 export const deliveryStatus = z.enum(['handled', 'waiting', 'dead', 'discarded', 'forgotten', 'unknown']).meta({

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { textLike, timestamp } from '../events/fields.js';
-import { flag, listQuery, longCursor, pageOf, service, serviceName, unavailable } from './fields.js';
-import { defineOperation } from './operation.js';
+import { flag, listQuery, longCursor, pageOf, service, serviceName, unavailable } from '../fields.js';
+import { defineOperation } from '../operation.js';
+import { textLike, timestamp } from '../values.js';
 
 const { limit, cursor } = listQuery.shape;
 

@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { textLike, timestamp } from '../events/fields.js';
-import { asTypedDate } from './dates.js';
+import { asTypedDate } from '../dates.js';
 import {
   listQuery,
   pageLimit,
@@ -11,8 +10,9 @@ import {
   unavailable,
   uuidPattern,
   uuidParam,
-} from './fields.js';
-import { defineOperation, exampleIds } from './operation.js';
+} from '../fields.js';
+import { defineOperation, exampleIds } from '../operation.js';
+import { textLike, timestamp } from '../values.js';
 
 const time = asTypedDate(z.iso.datetime({ offset: true }));
 

@@ -1,6 +1,10 @@
 import type { z } from 'zod';
 import type { ProblemCode } from './problems.js';
-import type { Role } from './shop.js';
+
+/** The roles of API keys. A caller without a role is a customer. */
+export const keyRoles = ['storefront', 'warehouse', 'admin'] as const;
+
+export type Role = (typeof keyRoles)[number];
 
 type Texts = Readonly<Record<string, string>>;
 

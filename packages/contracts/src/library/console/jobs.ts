@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { textLike } from '../events/fields.js';
+import { pageLimit, text } from '../fields.js';
+import { defineOperation } from '../operation.js';
+import { textLike } from '../values.js';
 import { consumerName } from './dead-letters.js';
-import { pageLimit, text } from './fields.js';
-import { defineOperation } from './operation.js';
 
 const counts = {
   running: z.int().meta({ description: 'Jobs that an instance has claimed, including prefetched jobs.' }),
