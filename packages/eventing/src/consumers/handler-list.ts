@@ -5,11 +5,11 @@ import type { CloudEvent } from '../core/event.js';
 import type { Message } from '../core/ports.js';
 import { checkText, InvalidValue, reservedFor } from '../core/validation.js';
 import type { Attempt } from '../engine/attempt.js';
-import { Calls, type CallService, type Handler } from '../engine/calls.js';
+import { HandlerInvoker, type CallService, type Handler } from '../engine/handler-invoker.js';
 import type { ConsumerOptions, HandlerContext } from '../engine/consumer-types.js';
 import type { KeyGuard } from '../engine/handler-scope.js';
 import type { Middleware } from '../engine/middleware.js';
-import type { Work } from '../engine/scheduler.js';
+import type { Work } from '../engine/tasks.js';
 import type { TransactionInbox } from '../postgres/inbox.js';
 import { decodeWith } from './decode.js';
 import type { Firing } from './firing.js';
@@ -29,7 +29,7 @@ export const timersWork: Omit<Work, 'run'> = { decode: ({ body }) => decodeEnvel
 
 /** The handlers of one consumer, and the work that they do for its events and timers. */
 export class HandlerList<Tx> {
-  private readonly calls: Calls<Tx>;
+  private readonly invoker: HandlerInvoker<Tx>;
   private readonly reported = new WeakSet<Message>();
 
   constructor(
@@ -40,11 +40,11 @@ export class HandlerList<Tx> {
     /** The types of the timers that are deadlines for events. See `CatchUp`. */
     readonly deadlineTypes: readonly string[] = [],
   ) {
-    this.calls = new Calls(name, shared);
+    this.invoker = new HandlerInvoker(name, shared);
   }
 
   get patterns(): readonly string[] {
-    return [...new Set(this.calls.handlers.flatMap(({ bindings }) => bindings))];
+    return [...new Set(this.invoker.handlers.flatMap(({ bindings }) => bindings))];
   }
 
   on(type: string, handler: unknown): this {
@@ -65,18 +65,18 @@ export class HandlerList<Tx> {
 
   /** Adds one handler for all events and timers of a consumer. `bindings` are its patterns, and the caller can add more until the start. */
   onAll(bindings: readonly string[], handler: (event: CloudEvent, tx: Tx, context: HandlerContext) => unknown): this {
-    this.calls.handlers.push({ pattern: '#', bindings, handle: handler as Handler['handle'] });
+    this.invoker.handlers.push({ pattern: '#', bindings, handle: handler as Handler['handle'] });
     return this;
   }
 
   /** Skips the events of this pattern that have no handler. It does not bind the pattern. */
   ignore(pattern: string): void {
-    this.calls.ignored.push(pattern);
+    this.invoker.ignored.push(pattern);
   }
 
   /** The maximum number of events per call. */
   get batchSize(): number {
-    return this.calls.takesBatches ? (this.options.batchSize ?? defaults.batchSize) : 1;
+    return this.invoker.takesBatches ? (this.options.batchSize ?? defaults.batchSize) : 1;
   }
 
   /** Handles the messages of the queue. */
@@ -85,7 +85,7 @@ export class HandlerList<Tx> {
     const run = (attempt: Attempt): Promise<undefined> =>
       isDetached
         ? this.handleDetached(inbox, attempt)
-        : inbox.once(attempt, (fresh, transaction) => transaction.call((tx) => this.calls.call(attempt, fresh, { tx })));
+        : inbox.once(attempt, (fresh, transaction) => transaction.call((tx) => this.invoker.call(attempt, fresh, { tx })));
     return { decode: (message) => this.decode(message), run: inSpans(run) };
   }
 
@@ -96,7 +96,7 @@ export class HandlerList<Tx> {
         ? firing.withoutTransaction(attempt, (guard, onTransaction) =>
             this.handleDetached(inbox, attempt, { guard, onTransaction }),
           )
-        : firing.withTransaction(inbox, attempt, (events, tx, guard) => this.calls.call(attempt, events, { tx, guard }));
+        : firing.withTransaction(inbox, attempt, (events, tx, guard) => this.invoker.call(attempt, events, { tx, guard }));
     return { ...timersWork, run: inSpans(run) };
   }
 
@@ -104,13 +104,13 @@ export class HandlerList<Tx> {
     this.shared.checkStopped();
     checkText('type', pattern);
     checkFunction('handler', handle);
-    if (this.calls.handlers.length > 0 && takesBatches !== this.calls.takesBatches)
+    if (this.invoker.handlers.length > 0 && takesBatches !== this.invoker.takesBatches)
       throw new InvalidValue(`onBatch: ${this.name} cannot have both on and onBatch handlers; add another consumer`);
     const known = this.shared.types.bindingsOf(pattern);
     // In a custom message format, the routing key can differ from the type.
     const bindings = (this.options.decode ?? this.options.exchange) ? [pattern] : known;
-    this.calls.takesBatches = takesBatches;
-    this.calls.handlers.push({ pattern, bindings, handle: handle as Handler['handle'] });
+    this.invoker.takesBatches = takesBatches;
+    this.invoker.handlers.push({ pattern, bindings, handle: handle as Handler['handle'] });
     return this;
   }
 
@@ -126,7 +126,7 @@ export class HandlerList<Tx> {
     const owner = exchange === undefined || exchange === `${namespace}.events` ? reservedFor(type, namespace) : undefined;
     if (owner && source !== `/${owner}`)
       throw new UnreadableMessage('invalid', `source: only /${owner} may publish ${type}, not ${source}`);
-    if ((decode ?? exchange) && message.envelope) this.calls.routingKeys.set(event, message.envelope.routingKey);
+    if ((decode ?? exchange) && message.envelope) this.invoker.routingKeys.set(event, message.envelope.routingKey);
     const rounded = decode || message.failedDeliveries > 0 || this.reported.has(message) ? [] : roundedNumbersIn(message.body);
     if (rounded.length === 0) return event;
     // A message that waits for a slot may be decoded again, and should be reported only once.
@@ -147,7 +147,7 @@ export class HandlerList<Tx> {
   ): Promise<undefined> {
     const onError = (error: unknown): void => this.shared.onError(error, { part: 'handler', ...attempt.context });
     for (const event of attempt.events) {
-      const handlers = this.calls.matching(event);
+      const handlers = this.invoker.matching(event);
       const patterns = handlers.map(({ pattern }) => pattern);
       // Read the records again before each handler, because another instance may have continued with the event.
       for (
@@ -156,14 +156,14 @@ export class HandlerList<Tx> {
         pending = await findPendingHandlers(inbox, event, patterns)
       ) {
         const [handler] = pending;
-        const checked = await this.calls.prepare(event, handlers);
+        const checked = await this.invoker.prepare(event, handlers);
         if (!handler) await recordThroughOutage(inbox, attempt, event, ['']);
         else {
           const prepared = [{ event: checked.event, handlers: handlers.slice(handler.index, handler.index + 1) }];
           await handleWithoutTransaction(
             { inbox, attempt, event, handler, onError, onTransaction: timer?.onTransaction },
             (transaction, afterwards) =>
-              this.calls.call(attempt, [event], { transaction, prepared, afterwards, guard: timer?.guard }),
+              this.invoker.call(attempt, [event], { transaction, prepared, afterwards, guard: timer?.guard }),
           );
         }
         if (handler?.isLast !== false) break;

@@ -1,7 +1,7 @@
 import { inChunks } from '../core/collections.js';
 import type { Message, Outcome, Processor } from '../core/ports.js';
 import { afterError, defaultRetryPolicy, done, release } from '../engine/retries.js';
-import type { Work } from '../engine/scheduler.js';
+import type { Work } from '../engine/tasks.js';
 import type { Watchdog } from '../engine/watchdog.js';
 import { type Arrival, holdEvents, retryHeldEvent } from '../queue/ordered.js';
 import type { QueueReader } from '../queue/reader.js';

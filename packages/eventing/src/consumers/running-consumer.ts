@@ -2,15 +2,9 @@ import { withDeadline } from '../core/background.js';
 import type { CloudEvent } from '../core/event.js';
 import { counterOf, type Labels, type Reading, recordDuration } from '../core/metrics.js';
 import type { EventBus, Problem, Processor, Receiver, Subscription } from '../core/ports.js';
-import { Prefetch } from '../engine/prefetch.js';
-import { batchesThrottleAfter, processorOfBatches } from '../engine/processor.js';
 import { done, type Failed, release } from '../engine/retries.js';
-import { Scheduler, type Work } from '../engine/scheduler.js';
-import { Slots } from '../engine/slots.js';
-import { Turns } from '../engine/turns.js';
-import { Watchdog } from '../engine/watchdog.js';
+import type { Work } from '../engine/tasks.js';
 import type { ServiceLog } from '../outbox/log.js';
-import { probeInbox } from '../postgres/inbox.js';
 import type { ClaimLoop } from '../queue/claim-loop.js';
 import { readMsUntilDue } from '../queue/counts.js';
 import { eventsTable } from '../queue/events.js';
@@ -20,11 +14,17 @@ import type { QueueTable } from '../queue/table.js';
 import { isCopiedTo } from '../transports/rabbitmq/messages.js';
 import { beforeDeadLetterOf, withBeforeDeadLetter } from './before-dead-letters.js';
 import { CatchUp } from './catch-up.js';
-import { ClaimBudget } from './claim-budget.js';
+import { ConsumerEngine } from './consumer-engine.js';
 import type { TimersOptions } from './event-sourced-timers.js';
-import { Flow } from './flow.js';
 import { OrderedIntake } from './ordered-intake.js';
-import { type ConsumerContext, type ConsumerDefinition, type ConsumerExtension, sourcesOf, type WorkSource } from './sources.js';
+import {
+  type BeforeDeadLetter,
+  type ConsumerContext,
+  type ConsumerDefinition,
+  type ConsumerExtension,
+  sourcesOf,
+  type WorkSource,
+} from './sources.js';
 
 interface Dependencies {
   readonly log: ServiceLog;
@@ -64,17 +64,13 @@ const milliseconds = { broker: 1_000, check: 1_000 };
 /** Connects a consumer's handlers to its queue on the bus, and to a reader for each of its tables. */
 export class RunningConsumer {
   readonly labels: Labels;
-  readonly watchdog: Watchdog;
-  readonly flow: Flow;
+  readonly engine: ConsumerEngine;
   /** Increases whenever handlers have run. */
   revision = 0;
-  private readonly scheduler: Scheduler;
-  private readonly prefetch: Prefetch | undefined;
-  private readonly slots: Slots | undefined;
-  private readonly budget: ClaimBudget | undefined;
   private readonly readers: ReadonlyMap<WorkSource, QueueReader>;
   private readonly intake: OrderedIntake | undefined;
   private readonly catchUp: CatchUp | undefined;
+  private readonly beforeDeadLetter: BeforeDeadLetter | undefined;
   /** Takes the messages of the bus. */
   private readonly receive: Processor;
   private receiver: Receiver | undefined;
@@ -87,141 +83,27 @@ export class RunningConsumer {
     readonly definition: ConsumerDefinition,
     private readonly dependencies: Dependencies,
   ) {
-    const {
-      name: consumer,
-      places,
-      policy,
-      batchBy,
-      rateLimit,
-      deadlineTypes = [],
-      throttleAfter = batchesThrottleAfter,
-    } = definition;
-    const { log, namespace, loop, offsetMs, onTimerFailure, onError } = dependencies;
-    const { service, database } = log;
-    const onChange = this.applyLimits;
-    const concurrency = places?.concurrency ?? 1;
-    const turns = new Turns(concurrency * policy.immediateTries);
+    const { name: consumer } = definition;
+    const { service } = dependencies.log;
     this.labels = consumer === service ? { service } : { service, consumer };
-    const onOutcome = this.outcomeListener();
-    const events = { ...definition.events, onOutcome };
+    this.engine = this.createEngine();
+    this.catchUp = this.createCatchUp();
 
-    const isBusy = (): boolean => this.scheduler.held > 0 || this.flow.overflow.isStoring || this.intake?.isReceiving === true;
-    const watchdog = (this.watchdog = new Watchdog({
-      name: consumer,
-      probe: () => probeInbox(database),
-      isBusy,
-      onSuspension: onChange,
-      onError,
-    }));
-    const common = { database, consumer, loop, watchdog, onError };
-    this.flow = new Flow({
-      ...common,
-      rateLimit,
-      turns,
-      decode: events.decode,
-      slots: () => this.slots,
-      sharesWork: places?.prefetch === undefined,
-      events: () => this.readerOf(eventsTable),
-      isInMemory: () => this.receiver?.isInMemory === true,
-      storesAll: definition.lanes !== undefined,
-      onChange,
-    });
-    const { pause, limiter, overflow } = this.flow;
-    this.budget =
-      definition.lanes &&
-      places &&
-      new ClaimBudget({ ...places, slots: () => this.slots, scheduler: () => this.scheduler, onResume: () => loop.wake() });
-    const { budget } = this;
-    const scheduler = (this.scheduler = new Scheduler({
-      ...definition,
-      throttleAfter,
-      concurrency,
-      watchdog,
-      pause,
-      limiter,
-      turns,
-      onStart: budget?.noteStart,
-      onAttempt: this.onAttempt,
-    }));
-    const prefetch = (this.prefetch = places && new Prefetch(places, onChange));
-    const slots = (this.slots =
-      places &&
-      prefetch &&
-      new Slots({
-        ...places,
-        batchBy,
-        scheduler,
-        prefetch,
-        turns,
-        onSaturation: onChange,
-        onFinished: budget?.noteFinished,
-        onError,
-      }));
-    const isOpen = (): boolean => !watchdog.isSuspended && !pause.isPaused && !this.flow.isHeldBack;
-    const catchUp = (this.catchUp =
-      deadlineTypes.length > 0
-        ? new CatchUp({
-            database,
-            namespace,
-            service,
-            consumer,
-            bus: this.bus,
-            deadlineTypes,
-            isOpen,
-            isAttached: () => this.attached,
-          })
-        : undefined);
-
-    // Work that is retried forever reports its failures as timer failures, once they are stored.
-    const processorOf = (work: Work): Processor => {
-      const counted = { ...work, onOutcome: work.finalReasons ? this.outcomeListener(false) : onOutcome };
-      return slots?.processorOf(counted) ?? processorOfBatches(scheduler, counted);
-    };
-    const process = processorOf(events);
-    const context: ConsumerContext = {
-      definition,
-      process,
-      processorOf,
-      expect: (table) => this.readerOf(table)?.expect(),
-      beforeDeadLetter: async (message, failure) => (await beforeDeadLetter?.(message, failure)) ?? true,
-      watchdog,
-      onError,
-    };
+    const context = this.createContext();
     const extensions = dependencies.extend(context);
-    const beforeDeadLetter = beforeDeadLetterOf(extensions);
-    const readsOrdered = slots !== undefined && (definition.ordered === true || (dependencies.isFilled && consumer !== service));
-    const reading = {
-      ...common,
-      offsetMs,
-      capacity: () => this.limit,
-      budget,
-      beforeDeadLetter,
-      hasFreeSlot: slots && ((): boolean => slots.hasFreeSlot),
-      broker: () => (this.receiver?.isInMemory ? undefined : this.receiver),
-    };
-    const sources = sourcesOf(context, {
-      extensions,
-      loop,
-      budget,
-      wake: (table) => this.readerOf(table)?.wake(),
-      readsOrdered,
-      overflow,
-      catchUp,
-      onTimerFailure,
-    });
-    this.readers = new Map(sources.map((source) => [source, new QueueReader({ ...reading, ...source })]));
+    this.beforeDeadLetter = beforeDeadLetterOf(extensions);
+    this.readers = this.createReaders(context, extensions);
+    this.intake = this.createIntake();
+    this.receive = this.createProcessorOfBus(context.process);
 
-    const ordered = definition.ordered ? this.readerOf(orderedTable) : undefined;
-    this.intake = ordered && new OrderedIntake({ ...events, reader: ordered, watchdog });
-    const ofBus = beforeDeadLetter ? withBeforeDeadLetter(process, beforeDeadLetter, policy, onError) : process;
-    const receive = this.withoutCopies(this.intake?.receive ?? overflow.around(ofBus));
-    this.receive = catchUp?.aroundEvents(receive) ?? receive;
-    log.onCommit(({ nextTimer, consumer: owner = service }) => void (owner === consumer && this.expect('timers', nextTimer)));
+    dependencies.log.onCommit(({ nextTimer, consumer: owner = service }) => {
+      if (owner === consumer) this.expect('timers', nextTimer);
+    });
   }
 
   get attached(): boolean {
     const isReceiving = this.bus ? this.receiver?.attached === true : !this.isDraining;
-    return isReceiving && !this.watchdog.isSuspended;
+    return isReceiving && !this.engine.watchdog.isSuspended;
   }
 
   get refusal(): Error | undefined {
@@ -238,9 +120,9 @@ export class RunningConsumer {
       retryDelays: policy.delays,
       ordered,
       ...(exchange !== undefined && { exchange }),
-      ...(this.prefetch && !ordered && { prefetch: lanes ? this.limitOfBus : this.prefetch.value }),
+      ...(this.engine.prefetch && !ordered && { prefetch: lanes ? this.limitOfBus : this.engine.prefetch.value }),
     };
-    await this.flow.pause.start();
+    await this.engine.backpressure.pause.start();
     if (this.isDraining) return;
     this.checking ??= setInterval(() => this.check(), milliseconds.check).unref();
     this.receiver = await this.bus?.subscribe(subscription);
@@ -263,14 +145,16 @@ export class RunningConsumer {
   async drain(): Promise<void> {
     this.isDraining = true;
     clearInterval(this.checking);
-    await Promise.all([this.receiver, this.flow.pause, ...this.readers.values()].map(async (part) => part?.drain()));
-    await (this.drained ??= this.scheduler.drain());
-    await this.flow.limiter?.drain();
+    await Promise.all(
+      [this.receiver, this.engine.backpressure.pause, ...this.readers.values()].map(async (part) => part?.drain()),
+    );
+    await (this.drained ??= this.engine.scheduler.drain());
+    await this.engine.backpressure.limiter?.drain();
   }
 
   /** Returns the number of handlers that it has aborted. */
   abandon(): number {
-    return this.scheduler.abandon();
+    return this.engine.scheduler.abandon();
   }
 
   /** Counts the messages that wait for a slot. Resolves with null when the broker or the database does not answer within a second. */
@@ -284,12 +168,12 @@ export class RunningConsumer {
   }
 
   get isIdle(): boolean {
-    return this.slots?.isIdle ?? true;
+    return this.engine.slots?.isIdle ?? true;
   }
 
   /** Moves the retries that wait in memory to the database. */
   async storeRetries(): Promise<void> {
-    await this.receiver?.handOverRetries?.(this.flow.overflow.storeRetries);
+    await this.receiver?.handOverRetries?.(this.engine.backpressure.postponed.storeRetries);
   }
 
   /** For `advance`, which can move only the times in the database. */
@@ -297,8 +181,8 @@ export class RunningConsumer {
     const { name: consumer, policy } = this.definition;
     const { log, loop } = this.dependencies;
     await this.storeRetries();
-    const limitedMs = (await this.flow.limiter?.askNow()) ?? 0;
-    const isBusy = loop.isSettling || (limitedMs > 0 ? this.scheduler.hasAttempts : !this.isIdle);
+    const limitedMs = (await this.engine.backpressure.limiter?.askNow()) ?? 0;
+    const isBusy = loop.isSettling || (limitedMs > 0 ? this.engine.scheduler.hasAttempts : !this.isIdle);
     const readers = [...this.readers].map(([{ table }, { store }]) => ({ table, reader: store.reader.bind(store) }));
     return {
       consumer,
@@ -317,11 +201,11 @@ export class RunningConsumer {
     ]);
     // In lanes, a due job may be waiting for its group's limits.
     for (const { table, createStore } of this.readers.keys())
-      if (!createStore) this.watchdog.sawBacklog(table.kind, waitingMs?.[table.kind] ?? undefined);
+      if (!createStore) this.engine.watchdog.sawBacklog(table.kind, waitingMs?.[table.kind] ?? undefined);
   }
 
   problems(): readonly Problem[] {
-    const { watchdog, scheduler } = this;
+    const { watchdog, backpressure } = this.engine;
     const { name } = this.definition;
     const detached = watchdog.isSuspended
       ? watchdog.suspension
@@ -332,11 +216,123 @@ export class RunningConsumer {
     const refusals = [this.receiver, ...this.readers.values()].map((reader) => reader?.problems?.() ?? []);
     return [
       ...(this.attached ? [] : [{ code: 'consumer_detached', message: detached }]),
-      ...(this.flow.isHeldBack ? [{ code: 'crash_isolation', message: heldBack }] : []),
+      ...(backpressure.isHeldBack ? [{ code: 'crash_isolation', message: heldBack }] : []),
       ...(refusals.find((found) => found.length > 0) ?? []),
-      ...(scheduler.hasRunningHandler ? scheduler.problems() : watchdog.problems()),
-      ...scheduler.timeoutProblems(),
+      ...this.engine.problems(),
     ];
+  }
+
+  private createEngine(): ConsumerEngine {
+    const { log, loop, onError } = this.dependencies;
+    return new ConsumerEngine(this.definition, {
+      database: log.database,
+      loop,
+      eventsReader: () => this.readerOf(eventsTable),
+      isBusInMemory: () => this.receiver?.isInMemory === true,
+      isReceiving: () => this.intake?.isReceiving === true,
+      onChange: this.applyLimits,
+      onAttempt: this.onAttempt,
+      onError,
+    });
+  }
+
+  private createCatchUp(): CatchUp | undefined {
+    const { name: consumer, deadlineTypes = [] } = this.definition;
+    const { log, namespace } = this.dependencies;
+    if (deadlineTypes.length === 0) return undefined;
+    return new CatchUp({
+      database: log.database,
+      namespace,
+      service: log.service,
+      consumer,
+      bus: this.bus,
+      deadlineTypes,
+      isOpen: () => this.engine.isOpen,
+      isAttached: () => this.attached,
+    });
+  }
+
+  private createContext(): ConsumerContext {
+    const { definition, engine } = this;
+    const processorOf = (work: Work): Processor => {
+      // Work that is retried forever reports its failures as timer failures, once they are stored.
+      const reportsFailures = work.finalReasons === undefined;
+      return engine.processorOf({ ...work, onOutcome: this.outcomeListener(reportsFailures) });
+    };
+    return {
+      definition,
+      process: processorOf(definition.events),
+      processorOf,
+      expect: (table) => this.readerOf(table)?.expect(),
+      beforeDeadLetter: async (message, failure) => (await this.beforeDeadLetter?.(message, failure)) ?? true,
+      watchdog: engine.watchdog,
+      onError: this.dependencies.onError,
+    };
+  }
+
+  private createReaders(
+    context: ConsumerContext,
+    extensions: readonly ConsumerExtension[],
+  ): ReadonlyMap<WorkSource, QueueReader> {
+    const { log, loop, offsetMs, onTimerFailure, onError } = this.dependencies;
+    const { watchdog, backpressure, budget, slots } = this.engine;
+    const sources = sourcesOf(context, {
+      extensions,
+      loop,
+      budget,
+      wake: (table) => this.readerOf(table)?.wake(),
+      readsOrdered: this.readsOrdered,
+      postponed: backpressure.postponed,
+      catchUp: this.catchUp,
+      onTimerFailure,
+    });
+    const createReader = (source: WorkSource): QueueReader =>
+      new QueueReader({
+        database: log.database,
+        consumer: this.definition.name,
+        loop,
+        watchdog,
+        budget,
+        offsetMs,
+        capacity: () => this.limit,
+        hasFreeSlot: slots && (() => slots.hasFreeSlot),
+        broker: () => (this.receiver?.isInMemory ? undefined : this.receiver),
+        beforeDeadLetter: this.beforeDeadLetter,
+        onError,
+        ...source,
+      });
+    return new Map(sources.map((source) => [source, createReader(source)]));
+  }
+
+  /** Whether events of this consumer may wait in the tables of ordered consumers. */
+  private get readsOrdered(): boolean {
+    const { name, places, ordered = false } = this.definition;
+    const { isFilled, log } = this.dependencies;
+    if (!places) return false;
+    const isNamed = name !== log.service;
+    return ordered || (isFilled && isNamed);
+  }
+
+  private createIntake(): OrderedIntake | undefined {
+    const { ordered, events } = this.definition;
+    const reader = this.readerOf(orderedTable);
+    if (!ordered || !reader) return undefined;
+    return new OrderedIntake({
+      decode: events.decode,
+      onOutcome: this.outcomeListener(true),
+      reader,
+      watchdog: this.engine.watchdog,
+    });
+  }
+
+  /** An ordered consumer only stores the messages of the bus. Any other handles them, and stores those that must wait. */
+  private createProcessorOfBus(process: Processor): Processor {
+    const { beforeDeadLetter, intake, catchUp } = this;
+    const handle = beforeDeadLetter
+      ? withBeforeDeadLetter(process, beforeDeadLetter, this.definition.policy, this.dependencies.onError)
+      : process;
+    const receive = this.withoutCopies(intake?.receive ?? this.engine.backpressure.postponed.around(handle));
+    return catchUp?.aroundEvents(receive) ?? receive;
   }
 
   private readerOf(table: QueueTable): QueueReader | undefined {
@@ -344,8 +340,8 @@ export class RunningConsumer {
   }
 
   private get limit(): number {
-    if (this.watchdog.isSuspended || this.flow.isClosed) return 0;
-    return Math.min(this.prefetch?.value ?? batchSize, this.budget?.capacity ?? Infinity);
+    if (this.engine.watchdog.isSuspended || this.engine.backpressure.isClosed) return 0;
+    return Math.min(this.engine.prefetch?.value ?? batchSize, this.engine.budget?.capacity ?? Infinity);
   }
 
   /**
@@ -353,10 +349,10 @@ export class RunningConsumer {
    * consumer that stores all its messages must still flow into the tables.
    */
   private get limitOfBus(): number {
-    if (this.watchdog.isSuspended) return 0;
+    if (this.engine.watchdog.isSuspended) return 0;
     if (this.definition.ordered === true || this.definition.lanes) return 2 * batchSize;
-    if (this.flow.isDiverting) return this.receiver?.isInMemory ? batchSize : 0;
-    return this.prefetch?.value ?? 2 * batchSize;
+    if (this.engine.backpressure.isDiverting) return this.receiver?.isInMemory ? batchSize : 0;
+    return this.engine.prefetch?.value ?? 2 * batchSize;
   }
 
   private get hasHandlers(): boolean {
@@ -370,19 +366,16 @@ export class RunningConsumer {
   /** Counts the messages in the queue. A shrinking queue is not a backlog, because another instance is reading it. */
   private async inQueue(): Promise<number> {
     const count = (await this.bus?.waiting(this.definition.name)) ?? 0;
-    this.watchdog.sawBacklog('queue', count > 0 && count >= this.lastInQueue ? 0 : undefined);
+    this.engine.watchdog.sawBacklog('queue', count > 0 && count >= this.lastInQueue ? 0 : undefined);
     return (this.lastInQueue = count);
   }
 
   private check(): void {
-    this.watchdog.check();
-    this.flow.check();
-    this.budget?.check();
+    this.engine.check();
     this.catchUp?.check();
-    if (this.slots) this.prefetch?.review(this.slots);
   }
 
-  private outcomeListener(reportsFailures = true): Work['onOutcome'] {
+  private outcomeListener(reportsFailures: boolean): Work['onOutcome'] {
     const counter = (outcome: string): Reading => counterOf('ordermill_messages_total', { ...this.labels, outcome });
     const counters = { done: counter('done'), retry: counter('retry'), park: counter('park'), release: counter('release') };
     return (outcome, event) => {
@@ -396,14 +389,12 @@ export class RunningConsumer {
     recordDuration(this.labels, seconds);
   };
 
-  /** Applies a change of the prefetch, the suspension or the flow. */
+  /** Applies a change of the prefetch, the suspension or the backpressure. */
   private readonly applyLimits = (): void => {
     this.receiver?.limit?.(this.limitOfBus);
     this.dependencies.loop.wake();
     this.catchUp?.check();
-    if (!this.watchdog.isSuspended) return;
-    this.scheduler.releaseWaiting();
-    this.flow.releaseWaiting();
+    if (this.engine.watchdog.isSuspended) this.engine.releaseWaiting();
   };
 
   /**

@@ -1,7 +1,7 @@
 import type { Inbox } from '../core/ports.js';
 import type { Attempt } from '../engine/attempt.js';
 import { type ProcessorOptions, workOf } from '../engine/processor.js';
-import type { Work } from '../engine/scheduler.js';
+import type { Work } from '../engine/tasks.js';
 import { timersWork } from './handler-list.js';
 import type { ConsumerDefinition } from './sources.js';
 
@@ -14,7 +14,10 @@ interface WithCatalog
     Pick<ConsumerDefinition, 'defersTimeouts' | 'throttleAfter'>,
     Pick<ProcessorOptions, 'catalog' | 'handle' | 'decode' | 'inbox'> {}
 
-/** The form in which the `Runtime` of version 0.1.0 took handlers that need a slot. */
+/**
+ * The form in which the `Runtime` of version 0.1.0 took handlers that need a slot. No package of this repository uses it, but `Runtime` is a
+ * released export, so programs that pass this form must keep working.
+ */
 interface WithScheduling extends Queue, Pick<Work, 'decode'> {
   readonly inbox: Inbox & { countTryAlone(body: Uint8Array): Promise<number> };
   readonly scheduling: {

@@ -2,7 +2,7 @@ import type { Inbox, Message, Processor } from '../core/ports.js';
 import type { ConsumerOptions, RateLimit } from '../engine/consumer-types.js';
 import type { PrefetchOptions } from '../engine/prefetch.js';
 import type { RetryPolicy } from '../engine/retries.js';
-import type { Work } from '../engine/scheduler.js';
+import type { Work } from '../engine/tasks.js';
 import type { Watchdog } from '../engine/watchdog.js';
 import type { ClaimLoop } from '../queue/claim-loop.js';
 import { eventsTable } from '../queue/events.js';
@@ -14,7 +14,7 @@ import { defaultTimersTable, namedTimersTable } from '../queue/timers.js';
 import type { CatchUp } from './catch-up.js';
 import type { ClaimBudget } from './claim-budget.js';
 import type { TimersOptions } from './event-sourced-timers.js';
-import type { Overflow } from './overflow.js';
+import type { PostponedMessageStore } from './postponed-message-store.js';
 
 export interface ConsumerDefinition {
   /** `SERVICE` or `SERVICE.NAME`. */
@@ -92,7 +92,7 @@ interface SourcesOptions {
   readonly wake: (table: QueueTable) => void;
   /** Whether the consumer may have events in the tables of ordered consumers. */
   readonly readsOrdered: boolean;
-  readonly overflow: Overflow;
+  readonly postponed: PostponedMessageStore;
   readonly catchUp: CatchUp | undefined;
   readonly onTimerFailure: TimersOptions['onFailure'];
 }
@@ -100,7 +100,7 @@ interface SourcesOptions {
 /** The sources of a consumer: those for its handlers, and those that features add. */
 export const sourcesOf = (
   { definition, process, processorOf, expect, onError }: ConsumerContext,
-  { extensions, loop, budget, wake, readsOrdered, overflow, catchUp, onTimerFailure }: SourcesOptions,
+  { extensions, loop, budget, wake, readsOrdered, postponed, catchUp, onTimerFailure }: SourcesOptions,
 ): readonly WorkSource[] => {
   const { patterns, ordered, timers, namedTimers, lanes, places } = definition;
   const storeOf = ({ decode }: Work, isTimers: boolean): WorkSource['createStore'] =>
@@ -153,7 +153,7 @@ export const sourcesOf = (
     process: extensions.reduce((inner, { aroundEvents }) => aroundEvents?.(inner) ?? inner, process),
     createStore: storeOf(definition.events, false),
     wakesOn: ordered ? undefined : 'queue',
-    onClaimed: ({ claimedUpTo }) => overflow.reach(claimedUpTo),
+    onClaimed: ({ claimedUpTo }) => postponed.reach(claimedUpTo),
   });
   if (readsOrdered)
     sources.push({

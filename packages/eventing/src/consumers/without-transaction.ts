@@ -111,7 +111,7 @@ export const recordThroughOutage = <Tx>(
 ): Promise<unknown> => throughOutage(attempt, () => inbox.record(attempt, event, suffixes));
 
 /** A record that another transaction has locked is retried a few times here, because giving up the slot would make the handler run again. */
-const mostLockedTries = 4;
+const maxLockedAttempts = 4;
 
 /** Repeats a step during an outage, until the attempt is abandoned or its delivery takes too long. The handler's timeout is paused meanwhile. */
 export const throughOutage = async <Result>(attempt: Attempt, step: () => Promise<Result>): Promise<Result> => {
@@ -123,7 +123,7 @@ export const throughOutage = async <Result>(attempt: Attempt, step: () => Promis
         return await step();
       } catch (error) {
         if (attempt.reason ?? (attempt.isLate || !isOutage(error))) throw error;
-        if (isLocked(error) && (locks += 1) >= mostLockedTries) throw error;
+        if (isLocked(error) && (locks += 1) >= maxLockedAttempts) throw error;
         outage ??= new Outage(attempt.options.watchdog);
         if (!(await outage.explains(error))) throw new Error(String(error), { cause: error });
         attempt.options.watchdog?.failed(error);

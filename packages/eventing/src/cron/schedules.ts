@@ -5,7 +5,7 @@ import type { CloudEvent } from '../core/event.js';
 import type { GaugeName, Labels, Reading } from '../core/metrics.js';
 import type { Message, Outcome, Processor } from '../core/ports.js';
 import { done, release } from '../engine/retries.js';
-import type { Work } from '../engine/scheduler.js';
+import type { Work } from '../engine/tasks.js';
 import type { Expiry } from '../outbox/retention.js';
 import { eventsTable } from '../queue/events.js';
 import type { Part, RuntimeContext } from '../runtime/parts.js';

@@ -45,7 +45,7 @@ export class Attempt {
   progress = { isLastAttempt: false, postponements: 0 };
   /** What the last handler returned. */
   result: unknown;
-  private calls = 0;
+  private runningHandlers = 0;
   private hasEntered = false;
   private controller: AbortController | undefined;
   private readonly listeners: ((reason: Error) => void)[] = [];
@@ -77,7 +77,7 @@ export class Attempt {
 
   /** Whether a handler runs, and does not wait for the library. */
   get isRunning(): boolean {
-    return this.calls > 0 && this.pausedAt === undefined;
+    return this.runningHandlers > 0 && this.pausedAt === undefined;
   }
 
   /** Whether the attempt is waiting for the database: before any handler has started, or inside a handler's call of `transaction`. */
@@ -97,9 +97,9 @@ export class Attempt {
   }
 
   /** Call this before a group of handlers that commit together. Throws if a pause or the rate limit prevents any of them from starting. */
-  admit(countCalls: () => number): void {
+  admit(countHandlerCalls: () => number): void {
     const isPaused = !this.hasEntered && this.options.pause?.isPaused === true;
-    if (isPaused || this.permit?.covers(countCalls()) === false) this.holdBack(countCalls());
+    if (isPaused || this.permit?.covers(countHandlerCalls()) === false) this.holdBack(countHandlerCalls());
   }
 
   /** Call this right before each handler of the group. */
@@ -120,7 +120,7 @@ export class Attempt {
       const now = performance.now();
       if (this.events.length > 1 && this.isLate) throw new Error('the delivery took too long');
       this.begunAt ??= now;
-      this.calls += 1;
+      this.runningHandlers += 1;
       this.startClock(now + (this.options.timeoutMs ?? Infinity), now);
       const fail = (error: unknown): void => {
         this.endCall(event, error);
@@ -159,7 +159,7 @@ export class Attempt {
     const now = performance.now();
     this.endsAt += now - this.pausedAt;
     this.pausedAt = undefined;
-    if (!this.timeout && this.calls > 0) this.startClock(this.endsAt, now);
+    if (!this.timeout && this.runningHandlers > 0) this.startClock(this.endsAt, now);
     return true;
   }
 
@@ -181,8 +181,8 @@ export class Attempt {
     if (this.spans) for (const { span, error: own } of this.spans.values()) span.end({ error: own ?? error });
   }
 
-  private holdBack(calls: number): never {
-    this.heldBack = calls;
+  private holdBack(handlerCalls: number): never {
+    this.heldBack = handlerCalls;
     throw new Error('the consumer is paused, or has reached its rate limit');
   }
 
@@ -201,7 +201,7 @@ export class Attempt {
   }
 
   private endCall(event: CloudEvent, error: unknown): void {
-    this.calls -= 1;
+    this.runningHandlers -= 1;
     clearTimeout(this.timeout);
     const traced = this.spans?.get(event);
     if (traced) traced.error = error;

@@ -2,7 +2,8 @@ import { decodeEvent, UnreadableMessage } from '../core/codec.js';
 import type { Catalog, CloudEvent } from '../core/event.js';
 import type { Inbox, Processor } from '../core/ports.js';
 import { deadlineOf, type Failed, release, type RetryPolicy } from './retries.js';
-import { type Task, mostBatchBytes, type DecodedTask, Scheduler, type Work } from './scheduler.js';
+import { mostBatchBytes, Scheduler } from './scheduler.js';
+import type { DecodedTask, Task, Work } from './tasks.js';
 
 /** Handlers by event type. A handler may declare the type of its event's data, because the catalog's schema has checked it. */
 export type Handlers = Readonly<Record<string, (event: CloudEvent<never>) => Promise<unknown>>>;

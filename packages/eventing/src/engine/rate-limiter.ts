@@ -31,8 +31,8 @@ interface RateLimiterOptions extends RateLimit {
 
 /** The slots of one attempt. */
 export interface Permit {
-  /** Whether the permit has enough slots for this many calls. If `calls` exceeds the limit, holding all `max` slots is enough. */
-  covers(calls: number): boolean;
+  /** Whether the permit has enough slots for this many calls. If `handlerCalls` exceeds the limit, holding all `max` slots is enough. */
+  covers(handlerCalls: number): boolean;
   /** Uses a slot for a call that starts now. Returns false if the slots have expired, in which case the call must not start. */
   use(): boolean;
   /** Returns the slots that are left. */
@@ -41,7 +41,7 @@ export interface Permit {
 
 interface Waiter<Work> {
   readonly work: Work;
-  readonly calls: number;
+  readonly handlerCalls: number;
   readonly isUrgent: boolean;
   readonly resolve: (permit: Permit | undefined) => void;
 }
@@ -79,10 +79,10 @@ export class RateLimiter<Work> {
     return this.waiters.map(({ work }) => work);
   }
 
-  /** Waits for the slots of `calls` calls. Resolves with undefined when it is cancelled. */
-  take(work: Work, calls: number, isUrgent = false): Promise<Permit | undefined> {
+  /** Waits for the slots of this many handler calls. Resolves with undefined when it is cancelled. */
+  take(work: Work, handlerCalls: number, isUrgent = false): Promise<Permit | undefined> {
     return new Promise((resolve) => {
-      this.waiters.push({ work, calls: Math.min(calls, this.options.max), isUrgent, resolve });
+      this.waiters.push({ work, handlerCalls: Math.min(handlerCalls, this.options.max), isUrgent, resolve });
       this.plan(this.freeAt - performance.now());
     });
   }
@@ -137,8 +137,14 @@ export class RateLimiter<Work> {
     const asking = this.asking.splice(0);
     let fullMs = 0;
     const sentAt = performance.now();
-    const wanted = Math.min(max, sum(waiters.map(({ calls }) => calls)));
-    const asked = { begun, agoMs: sentAt - this.begunAt, wanted, least: this.next?.calls ?? 0, leaseMs: milliseconds.lease };
+    const wanted = Math.min(max, sum(waiters.map(({ handlerCalls }) => handlerCalls)));
+    const asked = {
+      begun,
+      agoMs: sentAt - this.begunAt,
+      wanted,
+      least: this.next?.handlerCalls ?? 0,
+      leaseMs: milliseconds.lease,
+    };
     this.dropExpired();
     [this.requestAt, this.begun, this.freeAt] = [Infinity, 0, 0];
     try {
@@ -165,17 +171,17 @@ export class RateLimiter<Work> {
 
   private grant(slots: number): void {
     let left = slots;
-    for (let { next } = this; next && next.calls <= left; { next } = this) {
+    for (let { next } = this; next && next.handlerCalls <= left; { next } = this) {
       this.waiters.splice(this.waiters.indexOf(next), 1);
-      left -= next.calls;
-      next.resolve(this.permitOf(next.calls));
+      left -= next.handlerCalls;
+      next.resolve(this.permitOf(next.handlerCalls));
     }
     if (left > 0) this.report();
   }
 
-  private permitOf(calls: number): Permit {
+  private permitOf(handlerCalls: number): Permit {
     const { permits } = this;
-    let left = calls;
+    let left = handlerCalls;
     const permit: Permit = {
       covers: (needed) => left >= Math.min(needed, this.options.max),
       use: () => {
@@ -195,7 +201,7 @@ export class RateLimiter<Work> {
         if (permits.delete(permit)) this.report();
       },
     };
-    permits.set(permit, calls);
+    permits.set(permit, handlerCalls);
     return permit;
   }
 

@@ -85,27 +85,33 @@ export const retriedForever = (policy: RetryPolicy, outcome: Outcome, finalReaso
 /** After this many RetryAfter errors in a row, one attempt is counted as failed. */
 const mostPostponements = 100;
 
-/** Requeues a message that has not started, or that is between attempts after `failed` failures. It keeps its position and its counts. */
-export const requeued = (message: Message, failed: number): Outcome => {
-  const postponed = failed > 0 ? { tries: triesOf(message) + failed, times: 0 } : message.postponed;
+/** Requeues a message that has not started, or that is between attempts after `failedAttempts`. It keeps its position and its counts. */
+export const requeued = (message: Message, failedAttempts: number): Outcome => {
+  const postponed = failedAttempts > 0 ? { tries: carriedAttempts(message) + failedAttempts, times: 0 } : message.postponed;
   return { type: 'release', postponement: { ms: 0, postponed } };
 };
 
-/** What happens to a message whose handler has thrown RetryAfter, after `failed` attempts in this delivery. */
-export const afterRetryAfter = (policy: RetryPolicy, error: RetryAfter, failed: number, message: Message): Outcome => {
-  const times = (failed > 0 ? 0 : (message.postponed?.times ?? 0)) + 1;
+/** What happens to a message whose handler has thrown RetryAfter, after `failedAttempts` in this delivery. */
+export const afterRetryAfter = (policy: RetryPolicy, error: RetryAfter, failedAttempts: number, message: Message): Outcome => {
+  const times = (failedAttempts > 0 ? 0 : (message.postponed?.times ?? 0)) + 1;
   const isCounted = times >= mostPostponements;
-  const tries = triesOf(message) + failed + Number(isCounted);
-  if (isCounted && tries >= policy.immediateTries) {
+  const attempts = carriedAttempts(message) + failedAttempts + Number(isCounted);
+  if (isCounted && attempts >= policy.immediateTries) {
     const cause = new Error(`the handler threw RetryAfter ${mostPostponements} times in a row`, { cause: error });
-    return afterError(policy, cause, tries, message);
+    return afterError(policy, cause, attempts, message);
   }
-  const postponed = { tries, times: isCounted ? 0 : times };
+  const postponed = { tries: attempts, times: isCounted ? 0 : times };
   return { type: 'release', postponement: { ms: Math.max(1, Math.ceil(error.ms)), postponed } };
 };
 
 /** The failed attempts since the last retry delay, as carried over from postponed deliveries. */
-export const triesOf = ({ postponed }: Message): number => postponed?.tries ?? 0;
+export const carriedAttempts = ({ postponed }: Message): number => postponed?.tries ?? 0;
+
+/** A delivery that does not count must still pass on the attempts that failed in it, or else their numbers would be used again. */
+export const withFailedAttempts = (policy: RetryPolicy, outcome: Outcome, message: Message, failedAttempts: number): Outcome => {
+  if (failedAttempts === 0 || outcome.type !== 'retry' || !outcome.uncounted) return outcome;
+  return { ...outcome, attempts: attemptsBefore(policy, message) + failedAttempts };
+};
 
 const short = { least: 100, most: 14_500, otherwise: 5_000 };
 
@@ -115,7 +121,7 @@ const shortDelay = ({ delays, jitter }: Pick<RetryPolicy, 'delays' | 'jitter'>):
   return varied(fitting.length > 0 ? Math.max(...fitting) : short.otherwise, jitter, Math.random());
 };
 
-/** The message could not be handled, but not by its own fault. It is tried again soon, and the delivery does not count. */
+/** The message could not be handled, but not by its own fault. It is retried soon, and the delivery does not count. */
 export const afterOutage = (policy: Pick<RetryPolicy, 'delays' | 'jitter'>, error: unknown): Failed => ({
   type: 'retry',
   delay: shortDelay(policy),
@@ -123,7 +129,7 @@ export const afterOutage = (policy: Pick<RetryPolicy, 'delays' | 'jitter'>, erro
   uncounted: true,
 });
 
-/** Another transaction holds a lock. The event is tried again later, without counting an attempt, so that others are handled meanwhile. */
+/** Another transaction holds a lock. The event is retried later, without counting an attempt, so that others are handled meanwhile. */
 export const afterLock = (policy: RetryPolicy, error: unknown): Outcome => {
   const delay = delayAfter(policy, 1, Math.random());
   return { ...afterOutage(policy, error), ...(delay && delay.ms <= short.most && { delay }) };

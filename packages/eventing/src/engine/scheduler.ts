@@ -2,10 +2,11 @@ import { pauseBefore, pausedFor } from '../core/background.js';
 import { ConnectionLost, isLocked, isOutage } from '../core/database-client.js';
 import { type CloudEvent, timerSource } from '../core/event.js';
 import { withGivenId } from '../core/extensions.js';
-import type { Failure, Inbox, Message, Outcome, Problem } from '../core/ports.js';
+import type { Inbox, Message, Outcome, Problem } from '../core/ports.js';
 import { Attempt, type AttemptOptions, HandlerTimeout, stoppingError } from './attempt.js';
 import { Crashes } from './crashes.js';
 import { countRunning, heldBackMs, isolate, untilNotHeldBack } from './isolation.js';
+import { type AttemptResult, chooseNextStep, type Situation } from './next-step.js';
 import { Outage } from './outage.js';
 import type { Permit, RateLimiter } from './rate-limiter.js';
 import {
@@ -14,11 +15,11 @@ import {
   afterOutage,
   afterRetryAfter,
   attemptsBefore,
+  carriedAttempts,
   crashed,
   crashesBeforeParking,
   type Deadline,
   done,
-  type Failed,
   isLate,
   isOver,
   pauses,
@@ -27,10 +28,12 @@ import {
   requeued,
   retriedForever,
   type RetryPolicy,
-  triesOf,
+  withFailedAttempts,
 } from './retries.js';
-import { retryAfterIn } from './retry-after.js';
-import type { Turns } from './turns.js';
+import { type RetryAfter, retryAfterIn } from './retry-after.js';
+import { SlowHandlers } from './slow-handlers.js';
+import type { DecodedTask, Task, Work } from './tasks.js';
+import type { TimerPriority } from './timer-priority.js';
 
 export interface SchedulerOptions extends AttemptOptions {
   readonly policy: RetryPolicy;
@@ -45,60 +48,41 @@ export interface SchedulerOptions extends AttemptOptions {
   /** How many calls of `run` overlap. Default 1. */
   readonly concurrency?: number;
   readonly limiter?: RateLimiter<readonly DecodedTask[]> | undefined;
-  readonly turns?: Turns | undefined;
+  readonly timerPriority?: TimerPriority | undefined;
   /** Called when the first handler of an attempt starts. */
   readonly onStart?: (() => void) | undefined;
   /** Called after every attempt. */
   readonly onAttempt?: ((seconds: number) => void) | undefined;
 }
 
-/** How the messages of one origin are read and handled. */
-export interface Work {
-  readonly decode: (message: Message) => CloudEvent;
-  /** Resolves when the events of the attempt are recorded as handled. If it resolves with events, those are still to be handled. */
-  readonly run: (attempt: Attempt) => Promise<readonly CloudEvent[] | undefined>;
-  /** Called with the outcome of every message. `event` is undefined when it cannot be read. */
-  readonly onOutcome?: ((outcome: Outcome, event: CloudEvent | undefined) => void) | undefined;
-  /** For timers and runs of schedules, which go before events as far as `Turns` allows. Their failures slow nothing down. */
-  readonly isUrgent?: boolean;
-  /** If present, only these failures end the work. After any other, it is retried forever. */
-  readonly finalReasons?: readonly Failure['reason'][];
-}
-
-/** A message in flight. */
-export interface Task {
-  readonly work: Work;
-  readonly message: Message;
-  readonly deadline: Deadline;
-  /** Since when it has waited in this process, by the clock of `performance.now()`. */
-  readonly since: number;
-  /** Set when the message is to return to its queue before its next attempt. */
-  isRecalled?: true;
-  /** Undefined once the message is settled. */
-  resolve: ((outcome: Outcome) => void) | undefined;
-}
-
-export interface DecodedTask {
-  readonly task: Task;
-  readonly event: CloudEvent;
-  isSuspect?: true;
-  wasTried?: true;
+/** One delivery of a batch or a single event, which can have several attempts. */
+interface Delivery {
+  readonly tasks: readonly DecodedTask[];
+  readonly first: DecodedTask;
+  /** Whether other events of its batch were handled. Its failure then does not slow down the consumer. */
+  readonly isAmongSuccesses: boolean;
+  /** The attempts that the handler has failed. One that met an outage, a pause or the rate limit does not count. */
+  failedAttempts: number;
+  /** How many handler calls the next attempt needs from the rate limit. */
+  handlerCalls: number;
+  /** A share of the rate limit that was granted in advance, for the first attempt. */
+  permit: Permit | undefined;
+  /** The failures of the database since the last attempt that counted. */
+  outage: Outage | undefined;
 }
 
 /** The maximum total size of the messages in a batch. A single message may be larger. */
 export const mostBatchBytes = 8 * 1024 * 1024;
 
-const slowMs = 60_000;
-/** How long a timeout is reported, in case another instance gets the retry. It covers the last default delay and another timeout. */
-const timeoutReportMs = 150_000;
-
 /** After this long without a slot, work is released so that another instance can take it. */
 export const longestWaitForSlotMs = 10_000;
 
 /**
- * Decides what happens to messages, for the shop and for `createEventing`.
+ * Takes messages through their attempts, for the shop and for `createEventing`. Start reading at `handle`. A delivery is one arrival of a message
+ * in this instance, and an attempt is one run of its handlers.
  *
- * - A batch is attempted as a whole, and split when it fails. Only attempts of a single event count.
+ * - A batch is attempted as a whole, and split when it fails: into halves after an error, and into single events after a timeout. Only attempts
+ *   of a single event count.
  * - A failed event is retried at once, then after each delay. Then it becomes a dead letter.
  * - Only a handler's own failure counts. During an outage the work is repeated.
  * - A message is postponed after RetryAfter, during a pause, and when it has waited for too long. A batch is postponed as a whole.
@@ -110,14 +94,14 @@ export class Scheduler {
   held = 0;
   private readonly attempts = new Map<Attempt, readonly DecodedTask[]>();
   private readonly crashes: Crashes;
+  private readonly slowHandlers: SlowHandlers;
   private readonly watched = new WeakSet<AbortSignal>();
   private failuresInARow = 0;
-  /** The events that timed out and wait for their retry, by id, the newest last. */
-  private readonly timeouts = new Map<string, { readonly message: string; readonly at: number }>();
   private onEnd: (() => void) | undefined;
 
   constructor(private readonly options: SchedulerOptions) {
     this.crashes = new Crashes(options.inbox);
+    this.slowHandlers = new SlowHandlers(options.name);
   }
 
   /** Accepts messages, and passes them to `begin`. Resolves when each has its outcome. */
@@ -133,7 +117,7 @@ export class Scheduler {
       if (open === 0) return resolve(outcomes);
       this.options.watchdog?.begin();
       this.held += open;
-      this.options.turns?.arrived(work.isUrgent === true, open);
+      this.options.timerPriority?.noteArrived(work.isUrgent === true, open);
       const now = performance.now();
       const taskOf = (message: Message, index: number): Task => ({
         work,
@@ -172,11 +156,11 @@ export class Scheduler {
     const { resolve, work } = task;
     if (!resolve) return;
     const outcome = work.finalReasons ? retriedForever(this.options.policy, decided, work.finalReasons) : decided;
-    this.options.turns?.settled(work.isUrgent === true);
+    this.options.timerPriority?.noteSettled(work.isUrgent === true);
     task.resolve = undefined;
     this.held -= 1;
     const hasEnded = outcome.type === 'done' || outcome.type === 'park';
-    if (hasEnded && event) this.timeouts.delete(event.id);
+    if (hasEnded && event) this.slowHandlers.forgetTimeout(event);
     if ('failure' in outcome && event) {
       const { id, type, subject } = withGivenId(event);
       resolve({ ...outcome, failure: { ...outcome.failure, event: { id, type, subject } } });
@@ -184,11 +168,13 @@ export class Scheduler {
     task.work.onOutcome?.(outcome, event);
   }
 
-  /** The outcome of a message that this instance stops handling after `failed` attempts. It returns to the bus only if it cannot be stored. */
-  returned({ message, deadline }: Task, failed = 0): Outcome {
+  /** The outcome of a message that this instance stops handling after `failedAttempts`. It returns to the bus only if it cannot be stored. */
+  returned({ message, deadline }: Task, failedAttempts = 0): Outcome {
     const { pause, watchdog } = this.options;
+    if (!pause || watchdog?.isSuspended) return release;
     // During a stop, the message is stored only if there are failed attempts to remember.
-    return !pause || (deadline.signal.aborted && failed === 0) || watchdog?.isSuspended ? release : requeued(message, failed);
+    if (deadline.signal.aborted && failedAttempts === 0) return release;
+    return requeued(message, failedAttempts);
   }
 
   get hasAttempts(): boolean {
@@ -200,24 +186,7 @@ export class Scheduler {
   }
 
   problems(): readonly Problem[] {
-    return [...this.attempts.keys()].flatMap(({ begunAt = Infinity, isRunning, events: [event] }) => {
-      const ms = performance.now() - begunAt;
-      if (!event || !isRunning || ms <= slowMs) return [];
-      const message = `A handler of ${this.options.name} has run for ${Math.round(ms / 1_000)} seconds on ${describeEvent(event)}. To limit that, set timeoutMs.`;
-      return { code: 'slow_handler', message };
-    });
-  }
-
-  timeoutProblems(): readonly Problem[] {
-    for (const [id, { at }] of this.timeouts) if (performance.now() - at > timeoutReportMs) this.timeouts.delete(id);
-    const newest = [...this.timeouts.values()].at(-1);
-    return newest ? [{ code: 'handler_timeout', message: newest.message }] : [];
-  }
-
-  private noteTimeout(event: CloudEvent, error: HandlerTimeout): void {
-    const message = `A handler of ${this.options.name} was given up on ${describeEvent(event)}: ${error.message}. It will be retried. Check what it waits for, or raise the limit.`;
-    this.timeouts.delete(event.id);
-    this.timeouts.set(event.id, { message, at: performance.now() });
+    return this.slowHandlers.problems(this.attempts.keys());
   }
 
   /** Releases the messages of attempts that wait for the database. The attempts continue; if one commits after all, the inbox removes the repeat. */
@@ -267,171 +236,146 @@ export class Scheduler {
     );
   }
 
-  /** Resolves with undefined when the messages are to be returned. */
-  private waitForPermit(
-    limiter: RateLimiter<readonly DecodedTask[]>,
-    tasks: readonly DecodedTask[],
-    calls: number,
-  ): Promise<Permit | undefined> {
-    const signals = tasks.map(({ task }) => task.deadline.signal);
-    if (tasks.some(({ task }) => this.isOver(task))) return Promise.resolve(undefined);
-    for (const signal of signals) {
-      if (this.watched.has(signal)) continue;
-      this.watched.add(signal);
-      signal.addEventListener('abort', () =>
-        limiter.cancel((waiting) => waiting.some(({ task }) => task.deadline.signal === signal)),
-      );
-    }
-    return limiter.take(tasks, calls, tasks[0]?.task.work.isUrgent);
-  }
-
-  /** Resolves when no suspect holds back other work any more, or when the task should be released instead. */
-  private async waitForSuspects(task: Task): Promise<void> {
-    const endsAt = performance.now() + longestWaitForSlotMs;
-    while (heldBackMs() !== undefined && !this.isOver(task) && performance.now() < endsAt) await untilNotHeldBack(250);
-  }
-
-  private async handleRedelivered(tasks: readonly DecodedTask[]): Promise<void> {
-    const counts = await Promise.all(
-      tasks.map(async ({ task, event }) =>
-        task.message.redelivered ? this.count(task, () => this.crashes.count(event.id, task.message.body)) : 0,
-      ),
-    );
-    if (counts.every((count) => typeof count === 'number' && count <= 1)) return this.handle(tasks);
-    for (const [index, one] of tasks.entries()) {
-      const count = counts[index] ?? 0;
-      if (typeof count !== 'number') await this.finish([one], count);
-      else await (count <= 1 ? this.handle([one]) : this.handleSuspect(one, count));
-    }
-  }
-
-  private async handleSuspect(one: DecodedTask, count: number): Promise<void> {
-    const { crashes } = this;
-    const { limiter } = this.options;
-    const { task, event } = one;
-    const { body } = task.message;
-    // The permit comes first, so that other work is not held back while the suspect waits for the rate limit.
-    const permit = limiter && (await this.waitForPermit(limiter, [one], 1));
-    if (limiter && !permit) return this.finish([one], this.returned(task));
-    const run = async (isAlone: boolean): Promise<void> => {
-      one.isSuspect = true;
-      const alone = isAlone ? await this.count(task, () => crashes.countAlone(event.id, body)) : 0;
-      if (typeof alone !== 'number') return this.finish([one], alone);
-      // The first counted crash happened among other handlers. The counts stay, because the process may end before the dead letter is stored.
-      return alone >= crashesBeforeParking ? this.settle(task, crashed, event) : this.handle([one], false, permit);
-    };
-    // A suspect that waits long for its turn is released like other work, so that another instance can take it.
-    const waiting = new AbortController();
-    const giveUp = (): void => waiting.abort();
-    const timeout = setTimeout(giveUp, longestWaitForSlotMs);
-    const { signal } = task.deadline;
-    signal.addEventListener('abort', giveUp);
-    if (signal.aborted) giveUp();
-    const begin = (isAlone: boolean): Promise<void> =>
-      waiting.signal.aborted ? Promise.resolve(this.finish([one], this.returned(task))) : run(isAlone);
-    try {
-      await isolate({ count, run: begin, endAlone: () => crashes.endAlone(event.id, body) }, waiting.signal);
-    } finally {
-      clearTimeout(timeout);
-      signal.removeEventListener('abort', giveUp);
-      permit?.close();
-    }
-  }
-
-  /** Resolves with the count, or with the outcome of the message when it cannot be stored. */
-  private async count(task: Task, store: () => Promise<number>): Promise<number | Outcome> {
-    for (const outage = new Outage(this.options.watchdog); !this.isOver(task);) {
-      try {
-        return await store();
-      } catch (error) {
-        const outcome = await this.waitOut(outage, error, task);
-        if (outcome) return outcome;
-      }
-    }
-    return this.returned(task);
-  }
-
-  /** `isAmongSuccesses`: others of their batch were handled, so their failures do not slow down the consumer. */
-  private async handle(tasks: readonly DecodedTask[], isAmongSuccesses = false, granted?: Permit): Promise<void> {
+  /**
+   * Attempts a batch or a single event until each of its messages is settled. `chooseNextStep` decides what follows an attempt, and this loop
+   * carries it out.
+   */
+  private async handle(tasks: readonly DecodedTask[], isAmongSuccesses = false, permit?: Permit): Promise<void> {
     const [first] = tasks;
     if (!first) return;
-    const { policy, throttleAfter, concurrency = 1, watchdog, limiter, pause } = this.options;
-    const { task, event } = first;
-    const isAlone = tasks.length === 1;
-    const excess = Math.floor((this.failuresInARow - throttleAfter) / concurrency);
-    if (excess >= 0 && !isAlone) return this.split(tasks, 1);
-    if (excess >= 0) await pausedFor(pauseBefore(excess, 1, pauses), task.deadline.signal);
-    let outcome: Outcome | undefined;
-    let outage: Outage | undefined;
-    for (let number = 1, calls = 1, early = granted; !outcome; early = undefined) {
-      const permit = early ?? (limiter && (await this.waitForPermit(limiter, tasks, calls)));
-      const isHeldBack = (): boolean => !first.isSuspect && heldBackMs() !== undefined;
-      if (isHeldBack()) await this.waitForSuspects(task);
-      if (this.isOver(task) || (limiter && !permit) || isHeldBack()) {
-        permit?.close();
-        return this.finishEach(tasks, (one) => this.returned(one, number - 1));
-      }
-      const began = performance.now();
-      const attempt = this.begin(tasks, task, number);
-      attempt.permit = permit;
-      try {
-        for (const one of tasks) refresh(one);
-        const remaining = await task.work.run(attempt);
-        this.end(attempt, began);
-        if (remaining?.length) return await this.handleRemaining(tasks, new Set(remaining));
-        outcome = done;
-      } catch (error) {
-        this.end(attempt, began, error);
-        const retryAfter = pause && !permanentReason(error) ? retryAfterIn(error) : undefined;
-        if (attempt.isCommitted) outcome = done;
-        else if (attempt.heldBack) calls = Math.max(calls, attempt.heldBack);
-        else if (retryAfter) {
-          if (retryAfter.pauseConsumer) await pause?.extend(retryAfter.ms);
-          watchdog?.progress();
-          return this.finishEach(tasks, ({ message }) => afterRetryAfter(policy, retryAfter, number - 1, message));
-        }
-        // Each half would wait for the lock again.
-        else if (isLocked(error)) {
-          if (!isAlone) return this.split(tasks, 1);
-          watchdog?.failed(error);
-          outcome = this.withFailed(afterLock(policy, error), task, number - 1);
-        } else if (await this.isOutage(error, attempt, (outage ??= new Outage(watchdog, began)))) {
-          outcome = await this.waitOut(outage, error, task);
-          // Each event gets its own delay, so that they do not form the same batch again.
-          if (outcome) return this.finishEach(tasks, (one) => this.withFailed(afterOutage(policy, error), one, number - 1));
-        }
-        // Each half with the bad event would cost another timeout.
-        else if (!isAlone) return this.split(tasks, error instanceof HandlerTimeout ? 1 : Math.ceil(tasks.length / 2));
-        else if (this.endsDelivery(error, task, number)) {
-          if (this.isDeferredTimeout(error)) this.noteTimeout(event, error);
-          const isTimer = event.source === timerSource && !task.message.envelope;
-          const failed = afterError(policy, error, triesOf(task.message) + number, task.message, isTimer);
-          outcome = this.withFailed(failed, task, number - 1);
-          if (failed.failure.reason === 'exhausted' && !task.work.isUrgent && !isAmongSuccesses) this.failuresInARow += 1;
-          watchdog?.progress();
-        } else if (task.message.onStart) outcome = this.returned(task, number);
-        else [number, outage] = [number + 1, undefined];
+    const { throttleMs } = this;
+    if (throttleMs !== undefined && tasks.length > 1) return this.split(tasks, 1);
+    if (throttleMs !== undefined) await pausedFor(throttleMs, first.task.deadline.signal);
+
+    const delivery: Delivery = { tasks, first, isAmongSuccesses, failedAttempts: 0, handlerCalls: 1, permit, outage: undefined };
+    for (;;) {
+      const result = await this.attempt(delivery);
+      const step = chooseNextStep(result, this.situationOf(delivery));
+      switch (step.type) {
+        case 'retry-now':
+          delivery.failedAttempts += 1;
+          delivery.outage = undefined;
+          continue;
+        case 'wait-for-permit':
+          delivery.handlerCalls = Math.max(delivery.handlerCalls, step.handlerCalls);
+          continue;
+        case 'wait-for-database':
+          if (await this.waitForDatabase(this.outageOf(delivery), step.error, first.task)) continue;
+          return this.retryAfterOutage(delivery, step.error);
+        case 'finish':
+          return this.finish(tasks, done);
+        case 'handle-remaining':
+          return this.handleRemaining(tasks, new Set(step.events));
+        case 'split':
+          return this.split(tasks, step.size);
+        case 'requeue':
+          return this.finishEach(tasks, (task) => this.returned(task, step.failedAttempts));
+        case 'postpone':
+          return this.postpone(delivery, step.retryAfter);
+        case 'retry-after-lock':
+          return this.retryAfterLock(delivery, step.error);
+        case 'fail-delivery':
+          if (step.deferredTimeout) this.slowHandlers.noteTimeout(first.event, step.deferredTimeout);
+          return this.failDelivery(delivery, step.error);
       }
     }
-    const finishing = this.finish(tasks, outcome);
-    if (finishing) await finishing;
   }
 
-  /** Whether the failed attempt `number` is the last of this delivery. */
-  private endsDelivery(error: unknown, { message, deadline }: Task, number: number): boolean {
-    if (permanentReason(error) || this.isDeferredTimeout(error) || isLate(deadline)) return true;
-    return triesOf(message) + number >= this.options.policy.immediateTries;
+  /** After many failed events in a row, events are handled one by one, with this pause before each. Undefined while there is no throttling. */
+  private get throttleMs(): number | undefined {
+    const { throttleAfter, concurrency = 1 } = this.options;
+    const excess = Math.floor((this.failuresInARow - throttleAfter) / concurrency);
+    return excess >= 0 ? pauseBefore(excess, 1, pauses) : undefined;
   }
 
-  /** A policy without delays has only its immediate retries. */
-  private isDeferredTimeout(error: unknown): error is HandlerTimeout {
-    return error instanceof HandlerTimeout && this.options.defersTimeouts === true && this.options.policy.delays.length > 0;
+  private situationOf({ tasks, first, failedAttempts }: Delivery): Situation {
+    const { policy, defersTimeouts = false } = this.options;
+    const { message, deadline } = first.task;
+    return {
+      policy,
+      defersTimeouts,
+      batchSize: tasks.length,
+      failedAttempts,
+      carriedAttempts: carriedAttempts(message),
+      isLate: isLate(deadline),
+      hasGroupRateLimit: message.onStart !== undefined,
+    };
   }
 
-  /** A delivery that does not count must still pass on the attempts that failed in it, or else their numbers would be used again. */
-  private withFailed(outcome: Outcome, { message }: Task, failed: number): Outcome {
-    if (failed === 0 || outcome.type !== 'retry' || !outcome.uncounted) return outcome;
-    return { ...outcome, attempts: attemptsBefore(this.options.policy, message) + failed };
+  /** Waits until the rate limit and the isolation of suspects allow an attempt, and then runs it. Without a wait, it begins synchronously. */
+  private async attempt(delivery: Delivery): Promise<AttemptResult> {
+    const { limiter } = this.options;
+    const { tasks, first, handlerCalls } = delivery;
+    const permit = delivery.permit ?? (limiter && (await this.waitForPermit(limiter, tasks, handlerCalls)));
+    delivery.permit = undefined;
+    if (mustYieldToSuspects(first)) await this.waitForSuspects(first.task);
+    if (this.isOver(first.task) || (limiter && !permit) || mustYieldToSuspects(first)) {
+      permit?.close();
+      return { type: 'not-started' };
+    }
+
+    const began = performance.now();
+    const attempt = this.begin(delivery, permit);
+    try {
+      for (const one of tasks) refresh(one);
+      const remaining = await first.task.work.run(attempt);
+      this.end(attempt, began);
+      return remaining?.length ? { type: 'partly-handled', remaining } : { type: 'handled' };
+    } catch (error) {
+      this.end(attempt, began, error);
+      return this.classify(error, attempt, () => this.outageOf(delivery, began));
+    }
+  }
+
+  /** Finds the cause of an attempt's error. Only the last three results are failures of the handler. */
+  private async classify(error: unknown, attempt: Attempt, outage: () => Outage): Promise<AttemptResult> {
+    if (attempt.isCommitted) return { type: 'handled' };
+    if (attempt.heldBack) return { type: 'held-back', handlerCalls: attempt.heldBack };
+    const isPermanent = permanentReason(error) !== undefined;
+    const retryAfter = this.options.pause && !isPermanent ? retryAfterIn(error) : undefined;
+    if (retryAfter) return { type: 'retry-after', retryAfter };
+    if (isLocked(error)) return { type: 'locked', error };
+    if (await this.isOutage(error, attempt, outage())) return { type: 'outage', error };
+    if (isPermanent) return { type: 'failed-permanently', error };
+    if (error instanceof HandlerTimeout) return { type: 'timed-out', error };
+    return { type: 'failed', error };
+  }
+
+  private outageOf(delivery: Delivery, since?: number): Outage {
+    delivery.outage ??= new Outage(this.options.watchdog, since);
+    return delivery.outage;
+  }
+
+  private async postpone({ tasks, failedAttempts }: Delivery, retryAfter: RetryAfter): Promise<void> {
+    const { policy, pause, watchdog } = this.options;
+    if (retryAfter.pauseConsumer) await pause?.extend(retryAfter.ms);
+    watchdog?.progress();
+    await this.finishEach(tasks, ({ message }) => afterRetryAfter(policy, retryAfter, failedAttempts, message));
+  }
+
+  /** Each event gets its own delay, so that they do not form the same batch again. */
+  private retryAfterOutage({ tasks, failedAttempts }: Delivery, error: unknown): Promise<void> {
+    const { policy } = this.options;
+    return this.finishEach(tasks, ({ message }) =>
+      withFailedAttempts(policy, afterOutage(policy, error), message, failedAttempts),
+    );
+  }
+
+  private async retryAfterLock({ first, failedAttempts }: Delivery, error: unknown): Promise<void> {
+    const { policy, watchdog } = this.options;
+    watchdog?.failed(error);
+    await this.finish([first], withFailedAttempts(policy, afterLock(policy, error), first.task.message, failedAttempts));
+  }
+
+  /** The event is retried after the next delay of the policy, or becomes a dead letter. */
+  private async failDelivery({ first, failedAttempts, isAmongSuccesses }: Delivery, error: unknown): Promise<void> {
+    const { policy, watchdog } = this.options;
+    const { message, work } = first.task;
+    const isTimer = first.event.source === timerSource && !message.envelope;
+    const failed = afterError(policy, error, carriedAttempts(message) + failedAttempts + 1, message, isTimer);
+    if (failed.failure.reason === 'exhausted' && !work.isUrgent && !isAmongSuccesses) this.failuresInARow += 1;
+    watchdog?.progress();
+    await this.finish([first], withFailedAttempts(policy, failed, message, failedAttempts));
   }
 
   private async split(tasks: readonly DecodedTask[], size: number): Promise<void> {
@@ -444,25 +388,27 @@ export class Scheduler {
     for (const one of tasks) if (remaining.has(one.event)) await this.handle([one], handled.length > 0);
   }
 
-  private begin(tasks: readonly DecodedTask[], { deadline, message, work }: Task, number: number): Attempt {
-    const numberOf = (one: Message): number => attemptsBefore(this.options.policy, one) + triesOf(one) + number;
+  private begin({ tasks, first, failedAttempts }: Delivery, permit: Permit | undefined): Attempt {
+    const { policy, timerPriority, onStart } = this.options;
+    const { deadline, message, work } = first.task;
+    const numberSinceDelay = (one: Message): number => carriedAttempts(one) + failedAttempts + 1;
+    const numberOf = (one: Message): number => attemptsBefore(policy, one) + numberSinceDelay(one);
     const numbers = tasks.length > 1 ? new Map(tasks.map(({ task, event }) => [event, numberOf(task.message)])) : undefined;
     const events = tasks.map(({ event }) => event);
     const attempt = new Attempt(events, (event) => numbers?.get(event) ?? numberOf(message), deadline, this.options);
-    const { delays, immediateTries } = this.options.policy;
-    const isLastDelivery = message.failedDeliveries >= delays.length && !work.finalReasons;
+    const isLastDelivery = message.failedDeliveries >= policy.delays.length && !work.finalReasons;
+    attempt.permit = permit;
     attempt.progress = {
-      isLastAttempt: isLastDelivery && triesOf(message) + number >= immediateTries,
-      postponements: number === 1 ? (message.postponed?.times ?? 0) : 0,
+      isLastAttempt: isLastDelivery && numberSinceDelay(message) >= policy.immediateTries,
+      postponements: failedAttempts === 0 ? (message.postponed?.times ?? 0) : 0,
     };
-    const { onStart } = this.options;
     if (onStart)
       attempt.onStart = () => {
         for (const { task } of tasks) task.message.onStart?.();
         onStart();
       };
     this.attempts.set(attempt, tasks);
-    this.options.turns?.called(work.isUrgent === true, numberOf(message) > 1);
+    timerPriority?.noteAttempt(work.isUrgent === true, numberOf(message) > 1);
     countRunning(1);
     return attempt;
   }
@@ -487,13 +433,40 @@ export class Scheduler {
     return (await this.options.watchdog?.canWork()) === false;
   }
 
-  /** Resolves with undefined when it is time for another attempt. A message that fails while others can be handled is postponed, to free its slot. */
-  private async waitOut(outage: Outage, error: unknown, task: Task): Promise<Failed | undefined> {
-    if (this.isOver(task)) return undefined;
+  /** Resolves with undefined when the messages are to be returned. */
+  private waitForPermit(
+    limiter: RateLimiter<readonly DecodedTask[]>,
+    tasks: readonly DecodedTask[],
+    handlerCalls: number,
+  ): Promise<Permit | undefined> {
+    const signals = tasks.map(({ task }) => task.deadline.signal);
+    if (tasks.some(({ task }) => this.isOver(task))) return Promise.resolve(undefined);
+    for (const signal of signals) {
+      if (this.watched.has(signal)) continue;
+      this.watched.add(signal);
+      signal.addEventListener('abort', () =>
+        limiter.cancel((waiting) => waiting.some(({ task }) => task.deadline.signal === signal)),
+      );
+    }
+    return limiter.take(tasks, handlerCalls, tasks[0]?.task.work.isUrgent);
+  }
+
+  /** Resolves when no suspect holds back other work any more, or when the task should be released instead. */
+  private async waitForSuspects(task: Task): Promise<void> {
+    const endsAt = performance.now() + longestWaitForSlotMs;
+    while (heldBackMs() !== undefined && !this.isOver(task) && performance.now() < endsAt) await untilNotHeldBack(250);
+  }
+
+  /**
+   * Resolves with true when it is time to repeat the step that failed. It resolves with false if the step keeps failing while other work
+   * succeeds, because the message should then free its slot.
+   */
+  private async waitForDatabase(outage: Outage, error: unknown, task: Task): Promise<boolean> {
+    if (this.isOver(task)) return true;
     this.options.watchdog?.failed(error);
-    if (await outage.isOfThisStep()) return afterOutage(this.options.policy, error);
+    if (await outage.isOfThisStep()) return false;
     await outage.pause(task.deadline.signal);
-    return undefined;
+    return true;
   }
 
   private async finishEach(tasks: readonly DecodedTask[], outcomeOf: (task: Task) => Outcome): Promise<void> {
@@ -514,12 +487,73 @@ export class Scheduler {
     }
     return forgetting.length > 0 ? Promise.all(forgetting).then(() => undefined) : undefined;
   }
+
+  /** A redelivered message may have crashed a process, so it is counted before it is handled. See `Crashes`. */
+  private async handleRedelivered(tasks: readonly DecodedTask[]): Promise<void> {
+    const counts = await Promise.all(
+      tasks.map(async ({ task, event }) =>
+        task.message.redelivered ? this.countCrashes(task, () => this.crashes.count(event.id, task.message.body)) : 0,
+      ),
+    );
+    if (counts.every((count) => typeof count === 'number' && count <= 1)) return this.handle(tasks);
+    for (const [index, one] of tasks.entries()) {
+      const count = counts[index] ?? 0;
+      if (typeof count !== 'number') await this.finish([one], count);
+      else await (count <= 1 ? this.handle([one]) : this.handleSuspect(one, count));
+    }
+  }
+
+  private async handleSuspect(one: DecodedTask, count: number): Promise<void> {
+    const { crashes } = this;
+    const { limiter } = this.options;
+    const { task, event } = one;
+    const { body } = task.message;
+    // The permit comes first, so that other work is not held back while the suspect waits for the rate limit.
+    const permit = limiter && (await this.waitForPermit(limiter, [one], 1));
+    if (limiter && !permit) return this.finish([one], this.returned(task));
+    const run = async (isAlone: boolean): Promise<void> => {
+      one.isSuspect = true;
+      const alone = isAlone ? await this.countCrashes(task, () => crashes.countAlone(event.id, body)) : 0;
+      if (typeof alone !== 'number') return this.finish([one], alone);
+      // The first counted crash happened among other handlers. The counts stay, because the process may end before the dead letter is stored.
+      return alone >= crashesBeforeParking ? this.settle(task, crashed, event) : this.handle([one], false, permit);
+    };
+    // A suspect that waits long for its turn is released like other work, so that another instance can take it.
+    const waiting = new AbortController();
+    const giveUp = (): void => waiting.abort();
+    const timeout = setTimeout(giveUp, longestWaitForSlotMs);
+    const { signal } = task.deadline;
+    signal.addEventListener('abort', giveUp);
+    if (signal.aborted) giveUp();
+    const begin = (isAlone: boolean): Promise<void> =>
+      waiting.signal.aborted ? Promise.resolve(this.finish([one], this.returned(task))) : run(isAlone);
+    try {
+      await isolate({ count, run: begin, endAlone: () => crashes.endAlone(event.id, body) }, waiting.signal);
+    } finally {
+      clearTimeout(timeout);
+      signal.removeEventListener('abort', giveUp);
+      permit?.close();
+    }
+  }
+
+  /** Stores a count of crashes. Resolves with the count, or with the outcome of the message when the count cannot be stored. */
+  private async countCrashes(task: Task, store: () => Promise<number>): Promise<number | Outcome> {
+    const outage = new Outage(this.options.watchdog);
+    while (!this.isOver(task)) {
+      try {
+        return await store();
+      } catch (error) {
+        if (!(await this.waitForDatabase(outage, error, task))) return afterOutage(this.options.policy, error);
+      }
+    }
+    return this.returned(task);
+  }
 }
 
-const describeEvent = ({ type, id, subject }: CloudEvent): string => `${type} ${id} (subject ${subject})`;
+const mustYieldToSuspects = ({ isSuspect }: DecodedTask): boolean => !isSuspect && heldBackMs() !== undefined;
 
 /** A handler may have changed the data of its event. The rollback does not undo that, so every further attempt reads the message again. */
 const refresh = (one: DecodedTask): void => {
-  if (one.wasTried) Object.assign(one.event, { data: one.task.work.decode(one.task.message).data });
-  one.wasTried = true;
+  if (one.wasAttempted) Object.assign(one.event, { data: one.task.work.decode(one.task.message).data });
+  one.wasAttempted = true;
 };

@@ -3,13 +3,14 @@ import type { Processor } from '../core/ports.js';
 import { ByteBudget, smallBytes } from './byte-budget.js';
 import type { Load, Prefetch } from './prefetch.js';
 import { isLate, release } from './retries.js';
-import { type DecodedTask, mostBatchBytes, type Scheduler, type Task, type Work } from './scheduler.js';
-import type { Turns } from './turns.js';
+import { mostBatchBytes, type Scheduler } from './scheduler.js';
+import type { DecodedTask, Task, Work } from './tasks.js';
+import type { TimerPriority } from './timer-priority.js';
 
 interface SlotsOptions {
   readonly scheduler: Scheduler;
   readonly prefetch: Prefetch;
-  readonly turns: Turns;
+  readonly timerPriority: TimerPriority;
   /** The number of slots. */
   readonly concurrency: number;
   /** The maximum number of events in one slot. */
@@ -207,10 +208,10 @@ export class Slots implements Load {
   };
 
   private fill(): void {
-    const { scheduler, turns } = this.options;
+    const { scheduler, timerPriority } = this.options;
     const { timers, events } = this.ready;
     while (this.hasFreeSlot && timers.length + events.length > 0) {
-      const ready = timers.length > 0 && (events.length === 0 || turns.favourTimers) ? timers : events;
+      const ready = timers.length > 0 && (events.length === 0 || timerPriority.favoursTimers) ? timers : events;
       this.lacksMemory = !this.bytes.running.admits(this.subjects.get(ready[0] ?? '')?.[0]?.task.message.body.length ?? 0);
       if (this.lacksMemory) return runningBytes.whenFree(this.fillNow);
       const taken = this.take(ready);

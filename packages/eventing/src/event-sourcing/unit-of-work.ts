@@ -109,7 +109,7 @@ export class PostgresUnitOfWork extends Inbox {
   override async once(
     events: readonly CloudEvent[],
     handle: (event: CloudEvent) => Promise<unknown>,
-    triesOf: (event: CloudEvent) => number = firstTry,
+    triesOf: (event: CloudEvent) => number = firstAttempt,
   ): Promise<readonly CloudEvent[]> {
     // Events that failed, and later events of their subjects. They are left out from now on, and returned.
     const remaining = new Set<CloudEvent>();
@@ -286,7 +286,7 @@ const join = async <T>(transaction: Transaction, work: (transaction: Transaction
 /** A function, because TypeScript assumes that `isClosed` does not change after a check. */
 const isOpen = ({ isClosed }: Transaction): boolean => !isClosed;
 
-const firstTry = (): number => 1;
+const firstAttempt = (): number => 1;
 
 /** Source and id identify an event. */
 const eventKey = ({ source, id }: Pick<CloudEvent, 'source' | 'id'>): string => `${source}\n${id}`;

@@ -5,9 +5,9 @@ import { contextOf, type OnError, withoutErrorName } from '../core/errors.js';
 import type { CloudEvent } from '../core/event.js';
 import { EventTypes } from '../core/event-types.js';
 import type { Envelope, Failure, Message, Outcome } from '../core/ports.js';
-import { Calls, type Handler } from '../engine/calls.js';
+import { HandlerInvoker, type Handler } from '../engine/handler-invoker.js';
 import type { BatchContext, DeadLetterHandler } from '../engine/consumer-types.js';
-import type { Work } from '../engine/scheduler.js';
+import type { Work } from '../engine/tasks.js';
 import type { TransactionInbox } from '../postgres/inbox.js';
 import { hashOf, storable, uuidOf } from '../postgres/sql.js';
 import { base64Of, envelopeOf, errorTextOf, readMessage } from '../queue/stored-messages.js';
@@ -61,9 +61,9 @@ export const noticesWorkOf = <Tx>({ consumer, handler, shared, inbox, decode }: 
       if (other || !notice) return attempt.events;
       const handle = (copy: Parameters<typeof handler>[0], tx: Tx, { signal }: BatchContext): unknown =>
         handler(copy, tx, { signal, reason: notice.reason, error: withoutErrorName(notice.error) });
-      const calls = new Calls(consumer, { ...shared, types: new EventTypes(undefined) });
-      calls.handlers.push({ pattern: '#', bindings: [], handle: handle as Handler['handle'] });
-      await inbox.onceWithSuffixes(attempt, event, [` dead letter ${notice.id}`], (tx) => calls.call(attempt, [event], { tx }));
+      const invoker = new HandlerInvoker(consumer, { ...shared, types: new EventTypes(undefined) });
+      invoker.handlers.push({ pattern: '#', bindings: [], handle: handle as Handler['handle'] });
+      await inbox.onceWithSuffixes(attempt, event, [` dead letter ${notice.id}`], (tx) => invoker.call(attempt, [event], { tx }));
       return undefined;
     },
   };

@@ -7,7 +7,7 @@ import { type CloudEvent, scheduleSource, timerSource } from '../core/event.js';
 import { extensionsOf } from '../core/extensions.js';
 import type { Failure, Message } from '../core/ports.js';
 import type { Attempt } from '../engine/attempt.js';
-import type { Work } from '../engine/scheduler.js';
+import type { Work } from '../engine/tasks.js';
 import { isUnclaimed, storable, unflushed } from '../postgres/sql.js';
 import { errorTextOf } from '../queue/stored-messages.js';
 

@@ -257,13 +257,13 @@ export class QueueReader implements Source {
     const { signal } = this.stopping;
     if (outcome.type === 'done' && isFinishedByHandler) return;
     if (outcome.type === 'done') await this.finished.join(this.jobs.size - this.unsettled);
-    for (let tries = 0; ; tries += 1) {
+    for (let attempt = 0; ; attempt += 1) {
       await this.apply(job, outcome);
       if (!isSetByUsers) return;
       const { isLocked, dueAt } = await this.repeat(() => this.store.releaseSuccessor(job));
       this.expect(dueAt);
       if (!isLocked || signal.aborted) return;
-      await this.excluding(pausedFor(pauseBefore(tries, 1, lockedPauseMs), signal));
+      await this.excluding(pausedFor(pauseBefore(attempt, 1, lockedPauseMs), signal));
     }
   }
 

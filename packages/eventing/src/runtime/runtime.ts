@@ -103,7 +103,7 @@ export class Runtime {
     log.onCommit((written) => this.announce(written));
     this.relay = new Relay({ log, bus, tables, onLead: () => this.wakeups?.listen('log'), onError: errorsOf('relay') });
     const loop = new ClaimLoop(log.database, (error) => {
-      for (const { watchdog } of this.consumers) watchdog.note(error);
+      for (const { engine } of this.consumers) engine.watchdog.note(error);
       options.onError(error, 'timers');
     });
     this.loop = loop;
@@ -162,7 +162,7 @@ export class Runtime {
         problems: () => this.problems(),
         lookForBacklog: () => Promise.all(this.consumers.map((consumer) => consumer.lookForBacklog())),
       });
-    const isPaused = (): boolean => this.find(service)?.flow.pause.isPaused === true;
+    const isPaused = (): boolean => this.find(service)?.engine.backpressure.pause.isPaused === true;
     this.timers =
       options.timers &&
       new Timers({
@@ -250,7 +250,7 @@ export class Runtime {
 
   /** Follows a change of the stored pause at once. Never rejects: the next poll reads it too. */
   async readPause(consumer: string): Promise<void> {
-    if (this.isRunning) await Promise.allSettled([this.find(consumer)?.flow.pause.refresh()]);
+    if (this.isRunning) await Promise.allSettled([this.find(consumer)?.engine.backpressure.pause.refresh()]);
   }
 
   countUnrouted(): void {
@@ -342,7 +342,7 @@ export class Runtime {
   private async isIdle(): Promise<boolean> {
     const consumers = this.consumers.map(({ definition }) => definition.name);
     // Store the retries of paused consumers, or their events would count as pending until the delay has passed.
-    for (const consumer of this.consumers) if (consumer.flow.pause.isPaused) await consumer.storeRetries();
+    for (const consumer of this.consumers) if (consumer.engine.backpressure.pause.isPaused) await consumer.storeRetries();
     const isStoredIdle = await this.hasNoStoredWork(this.log.service, consumers);
     return isStoredIdle && this.consumers.every(({ isIdle }) => isIdle);
   }

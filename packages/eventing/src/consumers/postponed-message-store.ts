@@ -3,12 +3,12 @@ import { batched } from '../core/collections.js';
 import type { Queryable } from '../core/database-client.js';
 import type { Message, Outcome, Postponement, Processor, Retry } from '../core/ports.js';
 import { done, release } from '../engine/retries.js';
-import type { Work } from '../engine/scheduler.js';
+import type { Work } from '../engine/tasks.js';
 import type { Watchdog } from '../engine/watchdog.js';
 import { type PostponedMessage, storePostponed } from '../queue/events.js';
 import type { QueueReader } from '../queue/reader.js';
 
-interface OverflowOptions extends Pick<Work, 'decode'> {
+interface PostponedMessageStoreOptions extends Pick<Work, 'decode'> {
   readonly database: Queryable;
   readonly consumer: string;
   /** The reader of eventing.jobs. Undefined for a consumer without handlers, which gets no messages. */
@@ -24,14 +24,14 @@ interface OverflowOptions extends Pick<Work, 'decode'> {
  * Moves the postponed messages of a bus to eventing.jobs and then acknowledges them, so that they no longer count towards the bus's
  * limits. If the acknowledgement is lost, the inbox removes the duplicate.
  */
-export class Overflow {
+export class PostponedMessageStore {
   /** Jobs in the table that are due by this time, in milliseconds since 1970, must run before new messages from the bus. */
   private behindUntil: number | undefined;
   private storing = 0;
   private arrived = 0;
   private turn: Promise<unknown> | undefined;
 
-  constructor(private readonly options: OverflowOptions) {}
+  constructor(private readonly options: PostponedMessageStoreOptions) {}
 
   /** Whether messages that were released still wait in the table. Later ones must not overtake them. */
   get isBehind(): boolean {

@@ -40,7 +40,7 @@ type Resources<Tx> = { readonly guard?: KeyGuard<Tx> | undefined } & (
 );
 
 /** Calls the handlers of a consumer within its middleware. Those that match an event run in the order in which they were added. */
-export class Calls<Tx> {
+export class HandlerInvoker<Tx> {
   readonly handlers: Handler[] = [];
   /** Patterns of events that count as handled if no handler matches them, instead of becoming dead letters. */
   readonly ignored: string[] = [];

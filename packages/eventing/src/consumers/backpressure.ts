@@ -3,23 +3,24 @@ import type { Queryable } from '../core/database-client.js';
 import type { RateLimit } from '../engine/consumer-types.js';
 import { heldBackMs } from '../engine/isolation.js';
 import { RateLimiter } from '../engine/rate-limiter.js';
-import { type DecodedTask, longestWaitForSlotMs, type Work } from '../engine/scheduler.js';
+import { longestWaitForSlotMs } from '../engine/scheduler.js';
 import type { Slots } from '../engine/slots.js';
-import type { Turns } from '../engine/turns.js';
+import type { DecodedTask, Work } from '../engine/tasks.js';
+import type { TimerPriority } from '../engine/timer-priority.js';
 import type { Watchdog } from '../engine/watchdog.js';
 import { slotsOf } from '../postgres/rates.js';
 import type { ClaimLoop } from '../queue/claim-loop.js';
 import type { QueueReader } from '../queue/reader.js';
-import { Overflow } from './overflow.js';
+import { PostponedMessageStore } from './postponed-message-store.js';
 import { PauseSwitch } from './pause-switch.js';
 
-interface FlowOptions extends Pick<Work, 'decode'> {
+interface BackpressureOptions extends Pick<Work, 'decode'> {
   readonly database: Queryable;
   readonly loop: ClaimLoop;
   readonly consumer: string;
   readonly rateLimit: RateLimit | undefined;
   readonly watchdog: Watchdog;
-  readonly turns: Turns;
+  readonly timerPriority: TimerPriority;
   readonly slots: () => Slots | undefined;
   /** Whether work that waits too long for a slot is left to other instances. False if the user has set `prefetch`. */
   readonly sharesWork: boolean;
@@ -40,23 +41,23 @@ const longestWaitMs = { limited: 15_000, inMemory: 30_000, otherwise: 300_000 };
 const areEvents = (tasks: readonly DecodedTask[]): boolean => tasks[0]?.task.work.isUrgent !== true;
 
 /** Holds back a consumer's work while it is paused, rate-limited or slow. Messages that would wait long are moved to PostgreSQL. */
-export class Flow {
+export class Backpressure {
   readonly pause: PauseSwitch;
   readonly limiter: RateLimiter<readonly DecodedTask[]> | undefined;
-  readonly overflow: Overflow;
+  readonly postponed: PostponedMessageStore;
   /** Whether the process has been running a message suspected of a crash in isolation for so long that other work should go elsewhere. */
   isHeldBack = false;
 
-  constructor(private readonly options: FlowOptions) {
+  constructor(private readonly options: BackpressureOptions) {
     const { database, consumer, rateLimit, watchdog } = options;
     this.pause = new PauseSwitch({ ...options, onChange: () => this.followPause() });
-    this.overflow = new Overflow({ ...options, isDiverting: () => this.isDiverting });
+    this.postponed = new PostponedMessageStore({ ...options, isDiverting: () => this.isDiverting });
     this.limiter =
       rateLimit &&
       new RateLimiter({
         ...rateLimit,
         slots: slotsOf(database, consumer, randomUUID(), rateLimit),
-        favoursUrgent: () => options.turns.favourTimers,
+        favoursUrgent: () => options.timerPriority.favoursTimers,
         onFull: () => watchdog.progress(),
         onError: (error) => {
           watchdog.failed(error);
@@ -73,16 +74,16 @@ export class Flow {
   /** Whether the messages that the bus delivers now are moved to the table. */
   get isDiverting(): boolean {
     const { storesAll, isInMemory } = this.options;
-    return storesAll || this.isClosed || this.overflow.isBehind || (this.limiter !== undefined && isInMemory());
+    return storesAll || this.isClosed || this.postponed.isBehind || (this.limiter !== undefined && isInMemory());
   }
 
   /** Call it every second. */
   check(): void {
     const { limiter, options } = this;
     this.followIsolation();
-    if ((this.pause.isPaused || this.isHeldBack) && !this.overflow.isStoring) options.watchdog.excuse();
+    if ((this.pause.isPaused || this.isHeldBack) && !this.postponed.isStoring) options.watchdog.excuse();
     // Only a claim clears `isBehind`. If a claim fails and the table is empty, polling would never trigger another one.
-    if (this.overflow.isBehind) options.events()?.expect();
+    if (this.postponed.isBehind) options.events()?.expect();
     if (options.sharesWork) options.slots()?.shed(performance.now() - longestWaitForSlotMs);
     const time = performance.now() - longestWaitMs[limiter ? 'limited' : options.isInMemory() ? 'inMemory' : 'otherwise'];
     const isLate = limiter?.waiting.some((tasks) => areEvents(tasks) && tasks.some(({ task }) => task.since < time)) === true;
@@ -106,7 +107,7 @@ export class Flow {
   private followPause(): void {
     this.options.watchdog.excuse();
     if (this.pause.isPaused) this.releaseWaiting();
-    else this.overflow.fallBehind();
+    else this.postponed.fallBehind();
     this.options.onChange();
   }
 }

@@ -1,0 +1,166 @@
+import type { Queryable } from '../core/database-client.js';
+import type { Problem, Processor } from '../core/ports.js';
+import { Prefetch } from '../engine/prefetch.js';
+import { batchesThrottleAfter, processorOfBatches } from '../engine/processor.js';
+import { Scheduler } from '../engine/scheduler.js';
+import { Slots } from '../engine/slots.js';
+import type { Work } from '../engine/tasks.js';
+import { TimerPriority } from '../engine/timer-priority.js';
+import { Watchdog } from '../engine/watchdog.js';
+import { probeInbox } from '../postgres/inbox.js';
+import type { ClaimLoop } from '../queue/claim-loop.js';
+import type { QueueReader } from '../queue/reader.js';
+import { Backpressure } from './backpressure.js';
+import { ClaimBudget } from './claim-budget.js';
+import type { ConsumerDefinition } from './sources.js';
+
+interface ConsumerEngineOptions {
+  readonly database: Queryable;
+  readonly loop: ClaimLoop;
+  /** The reader of eventing.jobs, where postponed messages wait. */
+  readonly eventsReader: () => QueueReader | undefined;
+  /** Whether the messages of the bus wait in the memory of this process. */
+  readonly isBusInMemory: () => boolean;
+  /** Whether messages of the bus wait to be stored for an ordered consumer. */
+  readonly isReceiving: () => boolean;
+  /** Called when the consumer may take more or fewer messages. */
+  readonly onChange: () => void;
+  readonly onAttempt: (seconds: number) => void;
+  readonly onError: (error: unknown) => void;
+}
+
+/** The parts of a consumer that run its handlers and limit how much work it takes, wherever that work comes from. */
+export class ConsumerEngine {
+  readonly watchdog: Watchdog;
+  readonly backpressure: Backpressure;
+  readonly scheduler: Scheduler;
+  /** Present if the consumer claims from lanes. */
+  readonly budget: ClaimBudget | undefined;
+  /** Both are absent for the shop's event store, which handles one batch after another. */
+  readonly prefetch: Prefetch | undefined;
+  readonly slots: Slots | undefined;
+  private readonly concurrency: number;
+  private readonly timerPriority: TimerPriority;
+
+  constructor(
+    private readonly definition: ConsumerDefinition,
+    private readonly options: ConsumerEngineOptions,
+  ) {
+    const { places, policy } = definition;
+    this.concurrency = places?.concurrency ?? 1;
+    this.timerPriority = new TimerPriority(this.concurrency * policy.immediateTries);
+    this.watchdog = this.createWatchdog();
+    this.backpressure = this.createBackpressure();
+    this.budget = this.createBudget();
+    this.scheduler = this.createScheduler();
+    this.prefetch = places && new Prefetch(places, options.onChange);
+    this.slots = this.createSlots();
+  }
+
+  /** False while the consumer is suspended, paused, or held back by the suspect of a crash. */
+  get isOpen(): boolean {
+    const { watchdog, backpressure } = this;
+    return !watchdog.isSuspended && !backpressure.pause.isPaused && !backpressure.isHeldBack;
+  }
+
+  processorOf(work: Work): Processor {
+    return this.slots?.processorOf(work) ?? processorOfBatches(this.scheduler, work);
+  }
+
+  /** Call it every second. */
+  check(): void {
+    this.watchdog.check();
+    this.backpressure.check();
+    this.budget?.check();
+    if (this.slots) this.prefetch?.review(this.slots);
+  }
+
+  /** Releases every message whose handler has not started. */
+  releaseWaiting(): void {
+    this.scheduler.releaseWaiting();
+    this.backpressure.releaseWaiting();
+  }
+
+  /** While a handler runs, work that waits for it is not stalled. */
+  problems(): readonly Problem[] {
+    const stalls = this.scheduler.hasRunningHandler ? [] : this.watchdog.problems();
+    return [...stalls, ...this.scheduler.problems()];
+  }
+
+  private createWatchdog(): Watchdog {
+    const { database, isReceiving, onChange, onError } = this.options;
+    return new Watchdog({
+      name: this.definition.name,
+      probe: () => probeInbox(database),
+      isBusy: () => this.scheduler.held > 0 || this.backpressure.postponed.isStoring || isReceiving(),
+      onSuspension: onChange,
+      onError,
+    });
+  }
+
+  private createBackpressure(): Backpressure {
+    const { name, rateLimit, events, places, lanes } = this.definition;
+    const { database, loop, eventsReader, isBusInMemory, onChange, onError } = this.options;
+    return new Backpressure({
+      database,
+      loop,
+      consumer: name,
+      rateLimit,
+      watchdog: this.watchdog,
+      timerPriority: this.timerPriority,
+      decode: events.decode,
+      slots: () => this.slots,
+      sharesWork: places?.prefetch === undefined,
+      events: eventsReader,
+      isInMemory: isBusInMemory,
+      storesAll: lanes !== undefined,
+      onChange,
+      onError,
+    });
+  }
+
+  private createBudget(): ClaimBudget | undefined {
+    const { lanes, places } = this.definition;
+    if (!lanes || !places) return undefined;
+    return new ClaimBudget({
+      ...places,
+      slots: () => this.slots,
+      scheduler: () => this.scheduler,
+      onResume: () => this.options.loop.wake(),
+    });
+  }
+
+  private createScheduler(): Scheduler {
+    const { name, policy, inbox, timeoutMs, defersTimeouts, throttleAfter = batchesThrottleAfter } = this.definition;
+    return new Scheduler({
+      name,
+      policy,
+      inbox,
+      timeoutMs,
+      defersTimeouts,
+      throttleAfter,
+      concurrency: this.concurrency,
+      watchdog: this.watchdog,
+      pause: this.backpressure.pause,
+      limiter: this.backpressure.limiter,
+      timerPriority: this.timerPriority,
+      onStart: this.budget?.noteStart,
+      onAttempt: this.options.onAttempt,
+    });
+  }
+
+  private createSlots(): Slots | undefined {
+    const { places, batchBy } = this.definition;
+    if (!places || !this.prefetch) return undefined;
+    return new Slots({
+      ...places,
+      batchBy,
+      scheduler: this.scheduler,
+      prefetch: this.prefetch,
+      timerPriority: this.timerPriority,
+      onSaturation: this.options.onChange,
+      onFinished: this.budget?.noteFinished,
+      onError: this.options.onError,
+    });
+  }
+}
