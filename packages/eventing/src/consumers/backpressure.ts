@@ -82,7 +82,7 @@ export class Backpressure {
     const { limiter, options } = this;
     this.followIsolation();
     if ((this.pause.isPaused || this.isHeldBack) && !this.postponed.isStoring) options.watchdog.excuse();
-    // Only a claim clears `isBehind`. If a claim fails and the table is empty, polling would never trigger another one.
+    // Only a claim clears `isBehind`, and polling triggers none while the table is empty.
     if (this.postponed.isBehind) options.events()?.expect();
     if (options.sharesWork) options.slots()?.shed(performance.now() - longestWaitForSlotMs);
     const time = performance.now() - longestWaitMs[limiter ? 'limited' : options.isInMemory() ? 'inMemory' : 'otherwise'];

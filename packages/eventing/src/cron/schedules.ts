@@ -87,13 +87,10 @@ export class Schedules implements Part {
     const own = this.declared.filter((schedule) => schedule.consumer === consumer);
     const processors = new Map(own.map(({ name, work }) => [name, processorOf(work)]));
     const names = [...processors.keys()];
-    // A due run that cannot be claimed shows as a stall. Each poll tries it again.
-    const onStuck = (error: unknown): void => {
+    // A due run that cannot be planned shows as a stall. Each poll tries it again.
+    const onUnreadable = (error: Error): void => {
       watchdog.begin();
       watchdog.failed(error);
-    };
-    const onUnreadable = (error: Error): void => {
-      onStuck(error);
       onError(error);
     };
     return {
@@ -101,13 +98,8 @@ export class Schedules implements Part {
       filter: () => ({ only_types: names }),
       process: oneByOne((message) => processors.get(message.envelope?.routingKey ?? '')),
       aroundClaim: async (claim, limit) => {
-        try {
-          const nextMs = await planRuns({ database: log.database, consumer, names, offsetMs: offsetMs(), onUnreadable }, limit);
-          return nextMs > 0 ? nextMs : await claim();
-        } catch (error) {
-          onStuck(error);
-          throw error;
-        }
+        const nextMs = await planRuns({ database: log.database, consumer, names, offsetMs: offsetMs(), onUnreadable }, limit);
+        return nextMs > 0 ? nextMs : claim();
       },
       // The next run may be due already.
       onSettled: (_run, outcome) => void ((outcome.type === 'done' || outcome.type === 'park') && expect(runsTable)),

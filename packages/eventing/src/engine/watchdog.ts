@@ -16,7 +16,9 @@ interface WatchdogOptions {
 
 /** How long an instance keeps messages that it cannot handle. */
 export const longestOutageMs = 15_000;
-const milliseconds = { quiet: 5_000, stalled: 30_000 };
+/** How long work may make no progress before `status()` reports it. */
+export const stalledMs = 30_000;
+const probeAfterMs = 5_000;
 
 /**
  * Notices when a consumer makes no progress in this instance, whatever the cause, and then probes the database. After 15 seconds without a
@@ -93,7 +95,7 @@ export class Watchdog {
     const { isBusy, onSuspension, onError } = this.options;
     const quietMs = performance.now() - this.workedAt;
     const wasSuspended = this.isSuspended;
-    const isQuiet = (wasSuspended || isBusy()) && quietMs > milliseconds.quiet;
+    const isQuiet = (wasSuspended || isBusy()) && quietMs > probeAfterMs;
     // If this process was frozen, it has not probed the database yet, so the silence proves nothing.
     this.isSuspended = isQuiet && quietMs > longestOutageMs && (wasSuspended || this.isProbing || this.hasProbeFailed);
     if (isQuiet && !this.isProbing) {
@@ -113,7 +115,7 @@ export class Watchdog {
     const isWaiting = this.isSuspended || this.hasJustFailed || this.options.isBusy();
     const since = Math.min(isWaiting ? this.waitingSince : Infinity, ...this.backlogs.values());
     const ms = performance.now() - Math.max(since, this.progressAt);
-    if (ms < milliseconds.stalled) return [];
+    if (ms < stalledMs) return [];
     const message = `Work of ${this.options.name} has waited for ${Math.round(ms / 1_000)} seconds, and this instance has finished none of it. ${this.lastError}`;
     return [{ code: 'stalled', message }];
   }

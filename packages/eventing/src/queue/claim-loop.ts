@@ -1,17 +1,23 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Signal } from '../core/background.js';
 import { nameOf, type Queryable } from '../core/database-client.js';
+import type { Problem } from '../core/ports.js';
 import { endSilentStatements } from '../postgres/silent-statements.js';
 import { type Parameter, statementOf } from '../postgres/sql.js';
+import { type FailingStep, noteFailure, problemsOfStep } from './failing-steps.js';
 
 /** Work that waits in a table. A claim commits before the work begins, and any process can claim it again when it has expired. */
 export interface Source {
+  /** `SERVICE` or `SERVICE.NAME`, if the work belongs to a consumer. */
+  readonly consumer?: string;
   /** How long a claim lasts, in milliseconds. */
   readonly claimMs: number;
   /** While it is false, `claim` is not called. Call `wake` of the loop when it turns true. */
   readonly hasRoom: boolean;
   /** Whether the source is storing the outcome of work. */
   readonly isSettling?: boolean;
+  /** The statement that has been failing for the longest time while the source stores work or its outcome. */
+  readonly failingWrite?: FailingStep | undefined;
   /** SQL: a query for the time when the first unclaimed work is due. Unless `isThorough`, it may leave out work that is long overdue. */
   firstDue(parameter: Parameter, isThorough: boolean): string;
   /** Called with the result of `firstDue`, in milliseconds since 1970, and with how long that is from now. */
@@ -29,6 +35,8 @@ interface State {
   /** By the clock of `performance.now()`. */
   dueAt: number;
   claiming?: Promise<void> | undefined;
+  /** Present until a claim succeeds again. */
+  failingClaim?: FailingStep | undefined;
   readonly renewal: NodeJS.Timeout;
 }
 
@@ -51,6 +59,7 @@ export class ClaimLoop {
   private added = 0;
   private holds = 0;
   private polling: Promise<void> | undefined;
+  private failingPoll: FailingStep | undefined;
   private pollAt = 0;
   private thoroughAt = 0;
   private checkedClaimsAt = performance.now();
@@ -102,6 +111,21 @@ export class ClaimLoop {
     return [...this.sources.keys()].some(({ isSettling }) => isSettling);
   }
 
+  /** The statements that keep failing, of whatever kind of work. A consumer is named once for each step, although it has several sources. */
+  problems(): readonly Problem[] {
+    const steps = new Map([['This instance could not look for due work', this.failingPoll]]);
+    const add = (what: string, step: FailingStep | undefined): void => {
+      if (step && step.since < (steps.get(what)?.since ?? Infinity)) steps.set(what, step);
+    };
+    for (const [source, { claiming, failingClaim }] of this.sources) {
+      const owner = source.consumer ?? 'this service';
+      // A source without room, such as a paused one, does not repeat its claim.
+      if (source.hasRoom || claiming) add(`This instance could not claim the work of ${owner}`, failingClaim);
+      add(`This instance could not store the work of ${owner} or its outcome`, source.failingWrite);
+    }
+    return [...steps].flatMap(([what, step]) => problemsOfStep(what, step));
+  }
+
   /** Neither claims nor polls until `goOn`. Resolves when running claims and polls have ended. */
   async hold(): Promise<void> {
     this.holds += 1;
@@ -127,9 +151,7 @@ export class ClaimLoop {
       const now = performance.now();
       if (now >= this.pollAt) {
         this.pollAt = now + pollMs;
-        this.polling ??= this.poll()
-          .catch(this.onError)
-          .then(() => (this.polling = undefined));
+        this.polling ??= this.poll().then(() => (this.polling = undefined));
       }
       let next = this.pollAt;
       for (const [source, state] of this.sources) {
@@ -142,10 +164,16 @@ export class ClaimLoop {
     this.isRunning = false;
   }
 
-  /** After a failure, the next poll finds the work again. */
+  /** After a failure, the claim is repeated once a poll has shown that the database answers. */
   private async claim(source: Source, state: State): Promise<void> {
     state.dueAt = Infinity;
-    await source.claim().then((ms) => this.expect(source, ms), source.onError);
+    try {
+      this.expect(source, await source.claim());
+      state.failingClaim = undefined;
+    } catch (error) {
+      state.failingClaim = noteFailure(state.failingClaim, error);
+      source.onError(error);
+    }
     state.claiming = undefined;
     // Sources that share a budget take turns, because the first one to claim gets all its room.
     if (this.sources.delete(source)) this.sources.set(source, state);
@@ -153,6 +181,20 @@ export class ClaimLoop {
   }
 
   private async poll(): Promise<void> {
+    try {
+      await this.findDueWork();
+      this.failingPoll = undefined;
+    } catch (error) {
+      this.failingPoll = noteFailure(this.failingPoll, error);
+      this.onError(error);
+      return;
+    }
+    for (const [source, { failingClaim }] of this.sources) if (failingClaim) this.expect(source, 0);
+    const claimMs = Math.min(...[...this.sources.keys()].map((source) => source.claimMs));
+    await this.endSilentClaims(silentAfterClaims * claimMs).catch(this.onError);
+  }
+
+  private async findDueWork(): Promise<void> {
     // A fixed order keeps the text of the statement the same, and so its plan.
     const sources = [...this.sources].toSorted(([, a], [, b]) => a.position - b.position).map(([source]) => source);
     const began = performance.now();
@@ -175,7 +217,6 @@ export class ClaimLoop {
       source?.found?.(Number(due), Number(ms));
       if (source) this.expect(source, Math.ceil(Number(ms)));
     }
-    await this.endSilentClaims(silentAfterClaims * Math.min(...sources.map(({ claimMs }) => claimMs)));
   }
 
   /** A claim statement whose client hangs keeps its rows locked, so all other claims would skip them. */

@@ -57,6 +57,7 @@ const lookBack = { microseconds: 60_000_000, whollyEveryMs: 300_000 };
 export class LaneSorter implements Source {
   readonly claimMs = usualClaimMs;
   readonly hasRoom = true;
+  readonly consumer: string;
   readonly onError: (error: unknown) => void;
   private readonly cursor = new Cursor();
   private pass: Pass | undefined;
@@ -67,6 +68,7 @@ export class LaneSorter implements Source {
   private lookedWhollyAt = performance.now();
 
   constructor(private readonly options: LaneSorterOptions) {
+    this.consumer = options.consumer;
     this.onError = options.onError;
   }
 

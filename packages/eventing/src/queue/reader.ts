@@ -9,6 +9,7 @@ import type { Watchdog } from '../engine/watchdog.js';
 import type { Parameter } from '../postgres/sql.js';
 import type { ClaimLoop, Source } from './claim-loop.js';
 import { storeDeadLetter } from './dead-letters.js';
+import { type FailingStep, noteFailure } from './failing-steps.js';
 import { Gathering } from './gathering.js';
 import { type ClaimResult, type Deferral, JobStore, type JobStoreOptions } from './store.js';
 import { stateOf } from './stored-messages.js';
@@ -62,6 +63,8 @@ export class QueueReader implements Source {
   private readonly jobs = new Set<Job>();
   private readonly working = new Set<Promise<void>>();
   private readonly refused = new RefusedCopies();
+  /** The statements that `repeat` is repeating, in the order of their first failure. */
+  private readonly failingWrites = new Map<object, FailingStep>();
   private readonly finished = new Gathering();
   private readonly bytes = claimedBytes.share();
   private excluded = 0;
@@ -78,6 +81,15 @@ export class QueueReader implements Source {
 
   get attached(): boolean {
     return !this.stopping.signal.aborted;
+  }
+
+  get consumer(): string {
+    return this.options.consumer;
+  }
+
+  get failingWrite(): FailingStep | undefined {
+    const [oldest] = this.failingWrites.values();
+    return oldest;
   }
 
   get isSettling(): boolean {
@@ -149,14 +161,19 @@ export class QueueReader implements Source {
 
   /** Repeats a statement until it succeeds. Rejects with its error once `signal` is aborted, or when this instance cannot use the database. */
   async repeat<Result>(work: () => Promise<Result>, signal: AbortSignal = this.stopping.signal): Promise<Result> {
-    for (let attempt = 0; ; attempt += 1) {
-      try {
-        return await work();
-      } catch (error) {
-        if (signal.aborted || this.options.watchdog?.isSuspended) throw error;
-        this.onError(error);
-        await pausedFor(pauseBefore(attempt, Math.random()), signal);
+    try {
+      for (let attempt = 0; ; attempt += 1) {
+        try {
+          return await work();
+        } catch (error) {
+          if (signal.aborted || this.options.watchdog?.isSuspended) throw error;
+          this.failingWrites.set(work, noteFailure(this.failingWrites.get(work), error));
+          this.onError(error);
+          await pausedFor(pauseBefore(attempt, Math.random()), signal);
+        }
       }
+    } finally {
+      this.failingWrites.delete(work);
     }
   }
 

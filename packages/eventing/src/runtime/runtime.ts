@@ -261,7 +261,13 @@ export class Runtime {
   /** The problems that this process knows without asking a server. */
   problems(): readonly Problem[] {
     const consumers = this.consumers.flatMap((consumer) => consumer.problems());
-    return [...(this.options.bus.problems?.() ?? []), ...consumers, ...this.relay.problems(), ...(this.presence?.problems ?? [])];
+    return [
+      ...(this.options.bus.problems?.() ?? []),
+      ...consumers,
+      ...this.loop.problems(),
+      ...this.relay.problems(),
+      ...(this.presence?.problems ?? []),
+    ];
   }
 
   /** Like `problems`, but first looks for work that is waiting elsewhere. `readStoredStatus` finds the remaining problems. Never rejects. */

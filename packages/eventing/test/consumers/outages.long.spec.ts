@@ -9,6 +9,7 @@ import { defaultTimersTable } from '../../src/queue/timers.js';
 import { TcpProxy, withChannel } from '../../src/testing/index.js';
 import { gate, Services, subjects, writeEffect } from '../support/services.js';
 import { until } from '../support/test-log.js';
+import { brokenSteps, expectWorkOrProblem } from './stalls.js';
 
 const noRetry = { attempts: 1, delays: [] };
 type Status = { status(): Promise<{ readonly problems: readonly { code: string; message: string }[] }> };
@@ -227,6 +228,10 @@ const outages: Record<string, (services: Services) => Promise<void>> = {
     expect(output.join('').trim()).to.equal('[]');
   },
 };
+
+for (const [step, pattern] of Object.entries(brokenSteps))
+  outages[`every kind of consumer continues or shows as stalled while ${step} fails`] = (services) =>
+    expectWorkOrProblem(services, pattern);
 
 const runAndClose = async (test: (services: Services) => Promise<void>, services: Services): Promise<void> => {
   try {
