@@ -1,7 +1,8 @@
 import { type OrderNote, type OrderResponse, uuidPattern } from '@ordermill/contracts';
 import type { OperatedDatabase, PersonalData } from '@ordermill/service-kit';
 import { toResponse } from '../application/response.js';
-import { approvalHoldPrefix, pendingApprovalsOf } from '../domain/holds.js';
+import { pendingApprovalsOf } from '../domain/holds.js';
+import { approvalHoldPrefix } from '../domain/legacy-holds.js';
 import type { Order } from '../domain/order.js';
 import { approvalsCategory } from './approvals.js';
 import { keyOfAll, statesOf } from './keys/candidates.js';

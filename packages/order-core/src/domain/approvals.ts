@@ -1,6 +1,7 @@
 import { cancel } from './cancellation.js';
-import { approvalHoldPrefix, endHolds, pendingApprovalsOf } from './holds.js';
-import type { Order, OrderEvent, Origin } from './state.js';
+import { endHolds, held, pendingApprovalsOf } from './holds.js';
+import { readHold } from './legacy-holds.js';
+import type { Hold, Order, OrderEvent, Origin } from './state.js';
 
 // A new order gets one hold for each service that must approve it. An answer counts only while the hold of its service is open. So a
 // second answer changes nothing, and neither does one that arrives after the order was cancelled or an admin skipped the approval.
@@ -9,32 +10,21 @@ import type { Order, OrderEvent, Origin } from './state.js';
 export const withApprovals = (events: readonly OrderEvent[], approvers: readonly string[]): readonly OrderEvent[] => {
   const [created, ...rest] = events;
   if (created?.type !== 'order.created') return events;
-  const isAwaited = (approver: string): boolean =>
-    rest.some((event) => event.type === 'order.held' && event.data.disputeId === approvalHoldPrefix + approver);
+  const given = rest.flatMap((event) => (event.type === 'order.held' ? [readHold(event)] : []));
   const holds = approvers
-    .filter((approver) => !isAwaited(approver))
-    .map((approver) => awaitApproval(created.time, approver, created.data));
+    .filter((approver) => !given.some((hold) => isApprovalBy(approver, hold)))
+    .map((approver) => held({ at: created.time, actor: 'order' }, { kind: 'approval', approver }, created.data));
   return [created, ...holds, ...rest];
 };
 
-const awaitApproval = (
-  at: string,
-  approver: string,
-  { userId, amount, currency }: Pick<Order, 'userId' | 'amount' | 'currency'>,
-): OrderEvent => ({
-  type: 'order.held',
-  time: at,
-  actor: 'order',
-  // Consumers that know nothing of approvals would take a hold without a reason for a dispute.
-  data: { userId, amount, currency, disputeId: approvalHoldPrefix + approver, reason: 'admin', approver },
-});
+const isApprovalBy = (approver: string, hold: Hold): boolean => hold.kind === 'approval' && hold.approver === approver;
 
 export interface Approval {
   readonly approver: string;
 }
 
 export const approve = ({ approver, ...origin }: Origin & Approval, order: Order): readonly OrderEvent[] =>
-  pendingApprovalsOf(order).includes(approver) ? endHolds(origin, [approvalHoldPrefix + approver], order) : [];
+  endHolds(origin, (hold) => isApprovalBy(approver, hold), order);
 
 export interface Rejection extends Approval {
   readonly detail?: string | undefined;

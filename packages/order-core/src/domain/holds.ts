@@ -1,7 +1,8 @@
-import type { EventOf, HoldReason } from '@ordermill/contracts';
+import type { HoldReason } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
+import { readHolds, type StoredHolds, toHeldFields, toReleasedFields } from './legacy-holds.js';
 import { awaitsSending, type Counted, expectChangeable } from './pieces.js';
-import { basicsOf, type Order, type OrderEvent, type Origin } from './state.js';
+import { type Basics, basicsOf, type Hold, type HoldState, type Order, type OrderEvent, type Origin } from './state.js';
 
 // Disputes, admins and pending approvals keep the pieces that have not left from being sent.
 
@@ -12,64 +13,53 @@ export interface DisputeStep {
   readonly paymentVersion: number;
 }
 
-type Holdable = Counted & Pick<Order, 'disputes'>;
+type Holdable = Counted & StoredHolds;
 
-export const isOnHold = (order: Holdable): boolean => openHolds(order).length > 0;
+const openHoldsOf = (order: Holdable): readonly HoldState[] =>
+  awaitsSending(order) ? readHolds(order).filter(({ isOpen }) => isOpen) : [];
 
-/** An admin's hold is stored as a dispute with this id, so that instances of earlier releases obey it. */
-const adminHold = 'admin';
-
-/** An approval is stored in the same way, with this prefix before the name of its service. */
-export const approvalHoldPrefix = 'approval:';
-
-const isApproval = (holdId: string): boolean => holdId.startsWith(approvalHoldPrefix);
+export const isOnHold = (order: Holdable): boolean => openHoldsOf(order).length > 0;
 
 /** The services that have not answered yet, sorted by name, because the view does not keep the order of holds. */
 export const pendingApprovalsOf = (order: Holdable): string[] =>
-  openHolds(order)
-    .filter(isApproval)
-    .map((id) => id.slice(approvalHoldPrefix.length))
+  openHoldsOf(order)
+    .flatMap((hold) => (hold.kind === 'approval' ? [hold.approver] : []))
     .toSorted();
 
-export const wasDisputed = ({ disputes = {} }: Holdable): boolean =>
-  Object.keys(disputes).some((id) => id !== adminHold && !isApproval(id));
-
-const openHolds = (order: Holdable): readonly string[] =>
-  awaitsSending(order) ? Object.entries(order.disputes ?? {}).flatMap(([id, state]) => (state === 'open' ? [id] : [])) : [];
+export const wasDisputed = (order: Holdable): boolean => readHolds(order).some(({ kind }) => kind === 'dispute');
 
 /** Of several holds, the one that is hardest to end. Approvals have no reason; `pendingApprovalsOf` lists them. */
 export const holdReasonOf = (order: Order): HoldReason | null => {
-  const holds = openHolds(order).filter((id) => !isApproval(id));
-  const disputes = holds.filter((id) => id !== adminHold);
-  if (disputes.some((id) => !order.lostDisputes?.includes(id))) return 'dispute';
+  const holds = openHoldsOf(order);
+  const disputes = holds.filter((hold) => hold.kind === 'dispute');
+  if (disputes.some(({ isLost }) => !isLost)) return 'dispute';
   if (disputes.length > 0) return 'dispute_lost';
-  return holds.length > 0 ? 'admin' : null;
+  return holds.some(({ kind }) => kind === 'admin') ? 'admin' : null;
 };
 
 export const followDispute = (
-  { type, at: time, actor, disputeId, paymentVersion }: Origin & DisputeStep,
+  { type, disputeId, paymentVersion, ...origin }: Origin & DisputeStep,
   order: Order,
 ): readonly OrderEvent[] => {
   if (!awaitsSending(order)) return [];
+  const holds = readHolds(order);
+  const known = holds.filter((hold) => hold.kind === 'dispute').find((dispute) => dispute.disputeId === disputeId);
   // A lost dispute stays lost: only an admin ends its hold, and no late event begins it again.
-  if (order.lostDisputes?.includes(disputeId)) return [];
-  const { userId, amount, currency } = order;
-  const data = { userId, amount, currency, disputeId, paymentVersion };
-  if (type === 'lose') return [{ type: 'order.held', time, actor, data: { ...data, reason: 'dispute_lost' } }];
-  const known = order.disputeVersions?.[disputeId] ?? -1;
+  if (known?.isLost) return [];
+  const dispute: Hold = { kind: 'dispute', disputeId, paymentVersion };
+  if (type === 'lose') return [held(origin, { ...dispute, isLost: true }, order)];
+  const knownVersion = known?.paymentVersion ?? -1;
   // Events without a sequence all have version 0.
-  const closes = type === 'release' && order.disputes?.[disputeId] === 'open';
-  if (paymentVersion < known || (paymentVersion === known && !closes)) return [];
-  if (type === 'hold') return [{ type: 'order.held', time, actor, data }];
-  const staysHeld = openHolds(order).some((id) => id !== disputeId);
-  return [{ type: 'order.released', time, actor, data: { ...data, ...(staysHeld && { onHold: true }) } }];
+  const closes = type === 'release' && known?.isOpen;
+  if (paymentVersion < knownVersion || (paymentVersion === knownVersion && !closes)) return [];
+  if (type === 'hold') return [held(origin, dispute, order)];
+  const staysHeld = holds.some((hold) => hold.isOpen && hold !== known);
+  return [released(origin, dispute, order, staysHeld)];
 };
 
-export const holdByAdmin = ({ at: time, actor }: Origin, order: Order): readonly OrderEvent[] => {
+export const holdByAdmin = (origin: Origin, order: Order): readonly OrderEvent[] => {
   expectChangeable(order);
-  return openHolds(order).includes(adminHold)
-    ? []
-    : [{ type: 'order.held', time, actor, data: { ...basicsOf(order), disputeId: adminHold, reason: 'admin' } }];
+  return openHoldsOf(order).some(({ kind }) => kind === 'admin') ? [] : [held(origin, { kind: 'admin' }, order)];
 };
 
 export interface Release {
@@ -86,32 +76,25 @@ export const releaseByAdmin = ({ approvals = false, ...origin }: Origin & Releas
       'payment_disputed',
       'The payment is disputed. Wait for the end of the dispute, or cancel the order.',
     );
-  const ended = openHolds(order).filter((id) => approvals || !isApproval(id));
-  return endHolds(origin, ended, order);
+  return endHolds(origin, ({ kind }) => approvals || kind !== 'approval', order);
 };
 
-/** Ends these holds, which must be open. */
-export const endHolds = ({ at: time, actor }: Origin, holdIds: readonly string[], order: Order): readonly OrderEvent[] => {
-  const openCount = openHolds(order).length;
-  return holdIds.map((disputeId, index) => {
-    const cause = isApproval(disputeId)
-      ? { approver: disputeId.slice(approvalHoldPrefix.length) }
-      : { paymentVersion: order.disputeVersions?.[disputeId] ?? 0 };
-    const staysHeld = index < openCount - 1;
-    return {
-      type: 'order.released',
-      time,
-      actor,
-      data: { ...basicsOf(order), disputeId, ...cause, ...(staysHeld && { onHold: true }) },
-    };
-  });
+/** Ends the open holds for which `shouldEnd` is true. */
+export const endHolds = (origin: Origin, shouldEnd: (hold: Hold) => boolean, order: Order): readonly OrderEvent[] => {
+  const open = openHoldsOf(order);
+  return open.filter(shouldEnd).map((hold, index) => released(origin, hold, order, index < open.length - 1));
 };
 
-export const afterHoldStep = (
-  { type, data }: EventOf<'order.held' | 'order.released'>,
-  { disputes, disputeVersions, lostDisputes = [] }: Order,
-): Partial<Order> => ({
-  disputes: { ...disputes, [data.disputeId]: type === 'order.held' ? 'open' : 'closed' },
-  disputeVersions: { ...disputeVersions, [data.disputeId]: data.paymentVersion ?? 0 },
-  ...(type === 'order.held' && data.reason === 'dispute_lost' && { lostDisputes: [...lostDisputes, data.disputeId] }),
+export const held = ({ at: time, actor }: Origin, hold: Hold, order: Basics): OrderEvent => ({
+  type: 'order.held',
+  time,
+  actor,
+  data: { ...basicsOf(order), ...toHeldFields(hold) },
+});
+
+const released = ({ at: time, actor }: Origin, hold: Hold, order: Order, staysHeld: boolean): OrderEvent => ({
+  type: 'order.released',
+  time,
+  actor,
+  data: { ...basicsOf(order), ...toReleasedFields(hold), ...(staysHeld && { onHold: true }) },
 });

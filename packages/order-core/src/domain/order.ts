@@ -1,7 +1,8 @@
 import { orderStatusAfter, type Shipment, type ShippingAddress } from '@ordermill/contracts';
 import { type Approval, approve, reject, type Rejection } from './approvals.js';
 import { afterItemsCancelled, cancel, cancelItems, cancelUnsent, type Cause, type ItemsToCancel } from './cancellation.js';
-import { afterHoldStep, type DisputeStep, followDispute, holdByAdmin, type Release, releaseByAdmin } from './holds.js';
+import { type DisputeStep, followDispute, holdByAdmin, type Release, releaseByAdmin } from './holds.js';
+import { afterHoldStep } from './legacy-holds.js';
 import { applyDiscount, confirm, created, type Discount, type NewOrder, type Paid, place } from './placement.js';
 import { afterReturnStep, type Arrival, cancelReturn, type NewReturn, openReturn, receiveReturn } from './returns.js';
 import {

@@ -45,11 +45,9 @@ export interface Order extends Readonly<OrderDetails>, Milestones {
   readonly voucherCode: string | null;
   readonly discount: string;
   readonly shipment?: Shipment;
-  /** Holds before the last piece was sent, by the id of the dispute, `adminHold` or the approval. Closed ones stay, because their opening may arrive later. */
+  /** These three fields store holds of every kind. Use `onHold`, `holdReason` and `pendingApprovals` of `ReadOrders.describe` instead. */
   readonly disputes?: Readonly<Record<string, 'open' | 'closed'>>;
-  /** The version of the payment at the newest known change of each dispute. */
   readonly disputeVersions?: Readonly<Record<string, number>>;
-  /** A lost dispute stays open in `disputes` until an admin releases the order. */
   readonly lostDisputes?: readonly string[];
   /** Absent for an order that was sent as a whole. `parcelsOf` covers both cases. */
   readonly parcels?: readonly Parcel[];
@@ -69,6 +67,22 @@ export interface Milestones {
   /** The version of the newest parcel or cancellation of items. */
   readonly itemsVersion?: number;
 }
+
+/** What keeps the pieces that have not left from being sent. */
+export type Hold =
+  | { readonly kind: 'admin' }
+  | { readonly kind: 'approval'; readonly approver: string }
+  | {
+      readonly kind: 'dispute';
+      readonly disputeId: string;
+      /** The version of the payment at the newest known change of the dispute. */
+      readonly paymentVersion?: number | undefined;
+      /** The hold of a lost dispute stays open until an admin releases the order. */
+      readonly isLost?: boolean;
+    };
+
+/** An order remembers the holds that have ended, because the opening of a dispute may arrive after its end. */
+export type HoldState = Hold & { readonly isOpen: boolean };
 
 export type Lines = readonly LineQuantity[];
 
@@ -96,11 +110,9 @@ export interface Origin {
 }
 
 /** The data that every event of an order begins with. */
-export const basicsOf = ({ userId, amount, currency }: Order): Pick<Order, 'userId' | 'amount' | 'currency'> => ({
-  userId,
-  amount,
-  currency,
-});
+export type Basics = Pick<Order, 'userId' | 'amount' | 'currency'>;
+
+export const basicsOf = ({ userId, amount, currency }: Basics): Basics => ({ userId, amount, currency });
 
 export const orderNotFound = (): DomainError => new DomainError('not-found', 'order_not_found', 'There is no such order.');
 
