@@ -62,23 +62,26 @@ export const voucherModule = defineService({
   },
 
   adapters: (get) => {
-    if (get(ReplacedBindings).has(VoucherRule)) checkBoundRule(get(VoucherRule));
+    const { ruleForEveryOrder } = get(VoucherPolicy);
+    if (get(ReplacedBindings).has(VoucherRule)) checkRule('The VoucherRule that wire() binds', get(VoucherRule));
+    if (ruleForEveryOrder !== undefined && get(ReplacedBindings).has(VoucherPolicy))
+      checkRule('VoucherPolicy.ruleForEveryOrder', ruleForEveryOrder);
     return {
       router: voucherRoutes(get),
       handlers: voucherSubscriptions(get),
       timers: voucherTimers(get),
       // While a team's policy fails for every sent order, new orders still need their voucher codes judged.
-      slowsDownAfterFailures: !get(ApplyVoucherPolicy).hasOwnPolicy,
+      slowsDownAfterFailures: ruleForEveryOrder !== undefined,
     };
   },
 });
 
 /** The amounts of a rule are copied into events, so a team's own rule is checked before the first voucher. */
-const checkBoundRule = (rule: VoucherRule): void => {
+const checkRule = (name: string, rule: VoucherRule): void => {
   try {
     parseRule(rule);
   } catch (error) {
     if (!(error instanceof DomainError)) throw error;
-    throw new ExplainedError(`The VoucherRule that wire() binds is invalid (${error.message})`);
+    throw new ExplainedError(`${name} is invalid (${error.message})`);
   }
 };

@@ -12,6 +12,8 @@ describe('An extension of the voucher service', () => {
   it('does not start with an invalid rule or timeout', () => {
     const rule = { threshold: '100.00', value: '-5', currency: 'EUR', timeToLive: 1_000 };
     expect(() => assemble(({ value }) => value(VoucherRule, rule))).to.throw('VoucherRule that wire() binds is invalid (value: ');
+    const policy = { ruleForEveryOrder: rule, ruleFor: () => Promise.resolve(rule) };
+    expect(() => assemble(({ value }) => value(VoucherPolicy, policy))).to.throw('ruleForEveryOrder is invalid (value: ');
     expect(() => assemble(({ value }) => value(VoucherPolicyTimeout, { ms: Infinity }))).to.throw(
       'VoucherPolicyTimeout.ms must be',
     );

@@ -104,6 +104,16 @@ describe('VoucherPolicy', () => {
     expect(await storedTypes(small)).to.deep.equal([]);
   });
 
+  it('does the same for any policy that has one rule for every order, without asking it', async () => {
+    const ruleForEveryOrder = { ...ruleAbove(50), value: '12.00' };
+    const handle = replicaWith({ ruleForEveryOrder, ruleFor: () => Promise.reject(new Error('asked')) });
+    const orderId = randomUUID();
+    for (const step of ['delivered', 60, 'sent'] as const) await handle(orderId, 80, step);
+    expect(await usableValue(orderId)).to.equal('12.00');
+    await handle(orderId, 80, 50);
+    expect(await storedTypes(orderId)).to.deep.equal(['voucher.unlocked', 'voucher.issued', 'voucher.revoked']);
+  });
+
   it('judges an order that was sent before the policy by the settings, also after a replay', async () => {
     const orderId = randomUUID();
     await byDefault()(orderId, 200, 'sent');

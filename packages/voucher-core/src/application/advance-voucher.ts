@@ -21,9 +21,9 @@ export class AdvanceVoucher {
   }
 
   /** Allows redemption once the order is delivered and can no longer be cancelled. */
-  unlock(orderId: string, order: Omit<EarningOrder, 'discount'>): Promise<VoucherState> {
+  unlock(orderId: string, order: Omit<EarningOrder, 'discount'>, rule: VoucherRule = this.rule): Promise<VoucherState> {
     const at = this.now();
-    return this.vouchers.change(orderId, (voucher) => decide({ type: 'unlock', order, rule: this.rule, at }, voucher));
+    return this.vouchers.change(orderId, (voucher) => decide({ type: 'unlock', order, rule, at }, voucher));
   }
 
   /** As `unlock`, for an order whose rule may not be known yet, so that no amount is too small. */

@@ -4,9 +4,14 @@ import type { EarningOrder, ReducedOrder, VoucherRule } from '../domain/voucher.
 import type { AdvanceVoucher } from './advance-voucher.js';
 import type { PolicyCaller, SentOrder, TermsRepository, VoucherPolicy, VoucherRepository } from './ports.js';
 
-/** Gives every order the rule of the settings. That rule is known before an order is sent, so nothing is stored about it. */
+/** Gives every order the rule of the settings. */
 export class DefaultVoucherPolicy implements VoucherPolicy {
   constructor(private readonly rule: VoucherRule) {}
+
+  /** A getter, so that a team's `{ ...policy, ruleFor }` does not copy it, and its own `ruleFor` is called. */
+  get ruleForEveryOrder(): VoucherRule {
+    return this.rule;
+  }
 
   ruleFor(): Promise<VoucherRule> {
     return Promise.resolve(this.rule);
@@ -15,7 +20,8 @@ export class DefaultVoucherPolicy implements VoucherPolicy {
 
 /** Judges the events of an order by that order's rule, in whichever order they arrive. */
 export class ApplyVoucherPolicy {
-  readonly hasOwnPolicy: boolean;
+  /** Undefined if the policy must be asked for each order. */
+  private readonly commonRule: VoucherRule | undefined;
 
   constructor(
     private readonly policy: VoucherPolicy,
@@ -25,12 +31,12 @@ export class ApplyVoucherPolicy {
     private readonly clock: Clock,
     private readonly caller: PolicyCaller,
   ) {
-    this.hasOwnPolicy = !(policy instanceof DefaultVoucherPolicy);
+    this.commonRule = policy.ruleForEveryOrder;
   }
 
   async sent(orderId: string, order: EarningOrder): Promise<void> {
-    if (!this.hasOwnPolicy) {
-      await this.advanceVoucher.issue(orderId, order);
+    if (this.commonRule) {
+      await this.advanceVoucher.issue(orderId, order, this.commonRule);
       return;
     }
     // A replayed event must not put a voucher from before the policy under a new rule.
@@ -43,19 +49,19 @@ export class ApplyVoucherPolicy {
   }
 
   async delivered(orderId: string, order: Omit<EarningOrder, 'discount'>): Promise<void> {
-    if (this.hasOwnPolicy) await this.advanceVoucher.unlockUnderAnyRule(orderId);
-    else await this.advanceVoucher.unlock(orderId, order);
+    if (this.commonRule) await this.advanceVoucher.unlock(orderId, order, this.commonRule);
+    else await this.advanceVoucher.unlockUnderAnyRule(orderId);
   }
 
   /** After a cancellation of items or a return. A stored rule also counts after its policy was removed. */
   async reduced(orderId: string, order: ReducedOrder, reason: string): Promise<void> {
-    const mayGetRule = this.hasOwnPolicy && !(await this.isSettled(orderId));
+    const mayGetRule = !this.commonRule && !(await this.isSettled(orderId));
     const reduction = { kept: order.kept, currency: order.currency, reason };
     const { rule } = mayGetRule
       ? await this.changeTerms(orderId, { type: 'note-reduction', reduction, at: this.now() })
       : await this.terms.read(orderId);
     if (rule) await this.advanceVoucher.reduce(orderId, order, reason, rule);
-    else if (rule === undefined && !mayGetRule) await this.advanceVoucher.reduce(orderId, order, reason);
+    else if (rule === undefined && !mayGetRule) await this.advanceVoucher.reduce(orderId, order, reason, this.commonRule);
   }
 
   /** Whether the order has its voucher already, or can never get one. */

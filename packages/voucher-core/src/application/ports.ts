@@ -28,6 +28,12 @@ export abstract class VoucherPolicy {
   /** A binding in another service stops its start. */
   static readonly usedBy: string = 'voucher';
 
+  /**
+   * Set this only if all orders get the same rule. `ruleFor` is then not called, and no rule is stored with an order, which saves a write. So
+   * if you change this rule, it also judges the returns of orders that were sent before the change.
+   */
+  declare readonly ruleForEveryOrder?: VoucherRule | undefined;
+
   /** Resolves with undefined for no voucher. It may be called more than once for an order, so it must have no side effects. */
   abstract ruleFor(order: SentOrder): Promise<VoucherRule | undefined>;
 }
@@ -68,7 +74,7 @@ export abstract class RedemptionRepository {
   abstract change(orderId: string, decide: (redemption: RedemptionState) => readonly RedemptionEvent[]): Promise<RedemptionState>;
 }
 
-/** Stores the terms of each order under a team's own policy. */
+/** Stores the terms of each order for which the policy is asked. */
 export abstract class TermsRepository {
   abstract read(orderId: string): Promise<Terms>;
   /** `decide` is pure: it runs again after a conflict with another change of the terms. */

@@ -7,7 +7,7 @@ export interface Reduction extends ReducedOrder {
 }
 
 /**
- * The terms on which one order earns a voucher under a team's own policy. They are stored because a policy can change its answer, and
+ * The terms on which one order earns a voucher, if the policy is asked for each order. They are stored because a policy can change its answer, and
  * because a return can arrive before the `order.sent` for which the policy is asked.
  */
 export interface Terms {
