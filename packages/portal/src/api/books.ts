@@ -15,7 +15,7 @@ const here = () => ({ timeZone: new Intl.DateTimeFormat().resolvedOptions().time
 export const casesQuery = read<PaymentCaseList>('/api/payments/cases', { limit: '500' });
 
 export const totalsQuery = ({ from, to }: Period) =>
-  read<{ readonly data: readonly PaymentTotal[] }>('/api/payments/totals', { from, to, ...here() });
+  read<{ readonly data: readonly Required<PaymentTotal>[] }>('/api/payments/totals', { from, to, ...here() });
 
 export const ledgerQuery = ({ from, to }: Period, cursor: string | undefined) =>
   read<Page<LedgerEntry>>('/api/payments/ledger', { from, to, ...here(), limit: '100', cursor });

@@ -12,11 +12,7 @@ export const partlySentQuery = infiniteQueryOptions({
   getNextPageParam: ({ nextCursor }: Page<OrderResponse>) => nextCursor,
   queryFn: ({ pageParam: cursor, signal }): Promise<Page<OrderResponse>> => {
     const filter = { all: 'true', fulfilment: 'partial', onHold: 'false', sort: 'oldest', limit: '100', cursor };
-    return request<Page<OrderResponse>>(withQuery('/api/orders', filter), { signal }).catch((error: unknown) => {
-      // A replica of 0.2.0 does not know this filter. No order is partly sent while one of those still runs.
-      if (error instanceof ApiProblem && error.status === 400) return { data: [], nextCursor: null };
-      throw error;
-    });
+    return request<Page<OrderResponse>>(withQuery('/api/orders', filter), { signal });
   },
   staleTime: 0,
   refetchInterval: 5_000,
@@ -33,7 +29,7 @@ const explainingChange =
   };
 
 /**
- * Sends all pieces that are left. A whole order goes through `send`, which also works with a timer and beside replicas of 0.2.0. Does not
+ * Sends all pieces that are left. A whole order goes through `send`, which also works with a timer. Does not
  * reload the lists, because many orders may follow.
  */
 export const sendRest = async (client: QueryClient, order: OrderResponse, shipment: Partial<Shipment>): Promise<void> => {

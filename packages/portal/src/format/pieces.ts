@@ -1,11 +1,9 @@
-// Counts the pieces of an order. A replica of 0.2.0 answers without kinds and counts, so each of them has a default.
 import type { LineQuantity, OrderResponse } from '@ordermill/contracts';
-import { isDiscount } from './money.js';
 
 type Item = OrderResponse['items'][number];
 type WithItems = Pick<OrderResponse, 'items'>;
 
-export const isGoods = (item: Item): boolean => (item.kind ?? 'goods') === 'goods' && !isDiscount(item);
+export const isGoods = (item: Item): boolean => item.kind === 'goods';
 
 export const linesBy = ({ items }: WithItems, count: (item: Item, line: number) => number): readonly LineQuantity[] =>
   items.map((item, line) => ({ line, quantity: count(item, line) })).filter(({ quantity }) => quantity > 0);

@@ -22,20 +22,12 @@ describe('The pieces of an order', () => {
     expect(hasLostGoods({ status: 'delivered', items: tea })).to.equal(false);
   });
 
-  it('are all left to send, except discounts, if a replica of 0.2.0 answers', () => {
-    const old = [
-      { name: 'Offer', price: '-1.00', quantity: 1 },
-      { name: 'Mug', price: '9.00', quantity: 2 },
-    ];
-    expect(piecesLeft({ items: old })).to.deep.equal([{ line: 1, quantity: 2 }]);
-  });
-
   it('are the whole order if no goods would remain and none were sent, whatever happens to the postage', () => {
     const [shipping, mugs] = [
       { line: 0, quantity: 1 },
       { line: 1, quantity: 2 },
     ];
-    const unsent = { items: [items[0], { name: 'Mug', price: '9.00', quantity: 3, cancelled: 1 }] } as OrderResponse;
+    const unsent = { items: [items[0], { name: 'Mug', price: '9.00', quantity: 3, kind: 'goods', cancelled: 1 }] } as OrderResponse;
     expect(isWholeOrder(unsent, [mugs])).to.equal(true);
     expect(isWholeOrder(unsent, [shipping, { ...mugs, quantity: 1 }])).to.equal(false);
     expect(isWholeOrder({ items, fulfilment: 'partial' }, [mugs])).to.equal(false);

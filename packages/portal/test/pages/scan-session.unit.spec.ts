@@ -10,7 +10,7 @@ const orderOf = (number: string, more: Partial<OrderResponse> = {}): OrderRespon
     amount: '90.00',
     discount: '0.00',
     currency: 'EUR',
-    items: [{ name: 'Mug', price: '9.00', quantity: 10, cancelled: more.cancellations ? 3 : 0 }],
+    items: [{ name: 'Mug', price: '9.00', quantity: 10, kind: 'goods', cancelled: more.cancellations ? 3 : 0 }],
     ...more,
   }) as OrderResponse;
 
@@ -87,7 +87,7 @@ describe('Scanning', () => {
         expect(await scanAll([code], false, others)).to.deep.equal({ sent: ['cccc'], refusals: [] });
     });
 
-  it('takes a slip of 0.2.0, which has only the number, unless pieces were cancelled or have left', async () => {
+  it('takes the number alone, unless pieces were cancelled or have left', async () => {
     const others = [
       orderOf('CCCC3333', { addressVersion: 5 }),
       orderOf('DDDD4444', { cancellations, reference: 'WEB-7' }),

@@ -14,8 +14,4 @@ describe('Money by day', () => {
       net: '760.10',
     });
   });
-
-  it('adds up the totals of an earlier release too', () => {
-    expect(sumDays([day], 'EUR')).to.deep.equal({ payments: '839.30', refunds: '-9.20', chargebacks: '-100.00', net: '730.10' });
-  });
 });

@@ -1,4 +1,4 @@
-// The code of a packing slip is the order's number, `V` and the version of the order that was printed: `CBF837C7V3`. Slips of 0.2.0 have
+// The code of a packing slip is the order's number, `V` and the version of the order that was printed: `CBF837C7V3`. Staff can also enter
 // only the number.
 import type { OrderResponse } from '@ordermill/contracts';
 import { orderName } from '../../format/words.js';

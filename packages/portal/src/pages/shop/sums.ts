@@ -17,19 +17,12 @@ export type SumName = keyof typeof sumNames;
 /** Signed amounts, which add up to `net`. */
 export type Sums = Readonly<Record<SumName | 'net', string>>;
 
-export const sumDays = (totals: readonly PaymentTotal[], currency: string): Sums => {
-  const days = totals.map(splitNet);
+export const sumDays = (totals: readonly Required<PaymentTotal>[], currency: string): Sums => {
+  const days = totals.map(({ ledger, net }) => ({ ...ledger, net }));
   const sum = (name: keyof Sums): string =>
     signedSum(
       days.map((day) => day[name]),
       currency,
     );
   return { payments: sum('payments'), refunds: sum('refunds'), chargebacks: sum('chargebacks'), net: sum('net') };
-};
-
-/** A replica of 0.3.0 answers without `ledger`. Its `refunded` includes a part of the chargebacks, and the rest is what `net` lacks. */
-const splitNet = ({ ledger, received, refunded, net, currency }: PaymentTotal): Sums => {
-  if (ledger) return { ...ledger, net };
-  const chargebacks = signedSum([net, `-${received}`, refunded], currency);
-  return { payments: received, refunds: `-${refunded}`, chargebacks, net };
 };

@@ -90,7 +90,7 @@ export const TotalsPanel = ({ now }: { readonly now: number }): ReactNode => {
 };
 
 /** The one with the most payments first. */
-const currenciesOf = (totals: readonly PaymentTotal[]): readonly string[] => {
+const currenciesOf = (totals: readonly Required<PaymentTotal>[]): readonly string[] => {
   const counts = new Map<string, number>();
   for (const { currency, count } of totals) counts.set(currency, (counts.get(currency) ?? 0) + count);
   return [...counts].toSorted(([, a], [, b]) => b - a).map(([currency]) => currency);
@@ -98,7 +98,7 @@ const currenciesOf = (totals: readonly PaymentTotal[]): readonly string[] => {
 
 interface FiguresProps {
   readonly title: string;
-  readonly totals: readonly PaymentTotal[];
+  readonly totals: readonly Required<PaymentTotal>[];
   readonly currency: string;
 }
 
@@ -185,7 +185,7 @@ const Chart = ({ totals, period, currency }: Omit<FiguresProps, 'title'> & { rea
 };
 
 /** A phone has no room for the columns, so it lists the parts below the day. */
-const DayTable = ({ totals }: { readonly totals: readonly PaymentTotal[] }): ReactNode => {
+const DayTable = ({ totals }: { readonly totals: readonly Required<PaymentTotal>[] }): ReactNode => {
   const isNarrow = useIsNarrow();
   return (
     <details>
@@ -213,7 +213,7 @@ const DayTable = ({ totals }: { readonly totals: readonly PaymentTotal[] }): Rea
   );
 };
 
-const DayRow = ({ total, isNarrow }: { readonly total: PaymentTotal; readonly isNarrow: boolean }): ReactNode => {
+const DayRow = ({ total, isNarrow }: { readonly total: Required<PaymentTotal>; readonly isNarrow: boolean }): ReactNode => {
   const { day, count, currency } = total;
   const sums = sumDays([total], currency);
   return (
