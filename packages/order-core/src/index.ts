@@ -14,7 +14,7 @@ export {
   type ReleaseOrderInput,
 } from './application/manage-order.js';
 export { PlaceOrder, type PlaceOrderInput } from './application/place-order.js';
-export { OrderQueries, OrderRepository, PaymentSummaries } from './application/ports.js';
+export { OrderQueries, OrderRepository, PaymentSummaries, Timeline } from './application/ports.js';
 export { type ListOrdersInput, type ReadOrderInput, ReadOrders } from './application/read-orders.js';
 export type { NumberedRequest, OrderRequest } from './application/requests.js';
 export { decide, evolve, type Order, type OrderCommand, type OrderEvent, type OrderState } from './domain/order.js';

@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { approvalCatalog, approvalSubscriptions, PostgresApprovalAnswers } from './adapters/approvals.js';
 import { orderRoutes } from './adapters/http.js';
 import { OrderKeys } from './adapters/keys/order-keys.js';
+import { ForwardedTimeline } from './adapters/legacy.js';
 import { LiveUpdates } from './adapters/live/live-updates.js';
 import { Orders1764000100000 } from './adapters/migrations/1764000100000-orders.js';
 import { OrdersOfEveryone1764000100001 } from './adapters/migrations/1764000100001-orders-of-everyone.js';
@@ -14,6 +15,7 @@ import { KeysOfStoredOrders1764000100004, OrderKeys1764000100003 } from './adapt
 import { LostDisputes1764000100005 } from './adapters/migrations/1764000100005-lost-disputes.js';
 import { Parcels1764000100006 } from './adapters/migrations/1764000100006-parcels.js';
 import { OpenReturns1764000100007 } from './adapters/migrations/1764000100007-open-returns.js';
+import { NoSearchIndexes1764000100008 } from './adapters/migrations/1764000100008-no-search-indexes.js';
 import { otherStreams } from './adapters/operations.js';
 import { orderStreams } from './adapters/order-view.js';
 import { noteEvents, PostgresNotes } from './adapters/postgres-notes.js';
@@ -26,7 +28,7 @@ import { CancelOrder } from './application/cancel-order.js';
 import { FulfilOrder } from './application/fulfil-order.js';
 import { ManageOrder } from './application/manage-order.js';
 import { PlaceOrder } from './application/place-order.js';
-import { Notes, OrderQueries, OrderRepository, PaymentSummaries } from './application/ports.js';
+import { Notes, OrderQueries, OrderRepository, PaymentSummaries, Timeline } from './application/ports.js';
 import { ReadOrders } from './application/read-orders.js';
 import { Approvers, FulfilmentDelays, ShopRules } from './domain/rules.js';
 
@@ -59,6 +61,7 @@ export const orderModule = defineService<OrderSettings>({
     LostDisputes1764000100005,
     Parcels1764000100006,
     OpenReturns1764000100007,
+    NoSearchIndexes1764000100008,
   ],
   otherStreams,
 
@@ -78,6 +81,7 @@ export const orderModule = defineService<OrderSettings>({
     provide(OrderQueries, PostgresOrderQueries, Database, OrderKeys);
     provide(PaymentSummaries, PostgresPaymentSummaries, Database);
     provide(Notes, PostgresNotes, PostgresUnitOfWork);
+    provide(Timeline, ForwardedTimeline, PostgresTimeline);
     use(OrderKeys, Database, PaymentSummaries);
     use(PostgresTimeline, PostgresUnitOfWork);
     use(PostgresApprovalAnswers, PostgresUnitOfWork);
@@ -87,7 +91,7 @@ export const orderModule = defineService<OrderSettings>({
     use(ManageOrder, OrderRepository, Notes, Clock, PaymentSummaries);
     use(CancelOrder, OrderRepository, Clock, ShopRules, PaymentSummaries, Warnings);
     use(FulfilOrder, AdvanceOrder);
-    use(ReadOrders, OrderQueries, PostgresTimeline, Notes, PaymentSummaries, Warnings);
+    use(ReadOrders, OrderQueries, Timeline, Notes, PaymentSummaries, Warnings);
   },
 
   adapters: (get) => {

@@ -14,7 +14,7 @@ const scope = `
   import { createEventing, type DatabaseClient, type Eventing } from '@ordermill/eventing';
   import { fromPg } from '@ordermill/eventing/pg';
   import { Clock, IdGenerator } from '@ordermill/kernel';
-  import { CancelOrder, FulfilOrder, ManageOrder, orderModule, PlaceOrder, ReadOrders } from '@ordermill/order-core';
+  import { CancelOrder, FulfilOrder, ManageOrder, orderModule, PlaceOrder, ReadOrders, Timeline } from '@ordermill/order-core';
   import { PaymentGateway, paymentModule, PaymentProviders, RefundPayment, SyncPayment } from '@ordermill/payment-core';
   import type { GatewayCheckout, GatewayRefund, PageState, PaymentPages, RefundOutcome } from '@ordermill/payment-core';
   import { gatewaySuite } from '@ordermill/payment-core/testing';

@@ -6,6 +6,7 @@ import { approvalHoldPrefix } from '../domain/legacy-holds.js';
 import type { Order } from '../domain/order.js';
 import { approvalsCategory } from './approvals.js';
 import { keyOfAll, statesOf } from './keys/candidates.js';
+import { formerPersonalColumns } from './legacy.js';
 import { withMilestones } from './milestones.js';
 import { fromRow, type OrderRow } from './order-view.js';
 import { notesCategory } from './postgres-notes.js';
@@ -33,9 +34,7 @@ export const orderData: PersonalData = {
       shipment: 'null',
       parcels: `${erased('parcels')}::jsonb`,
       returns: `${erased('returns', `'order.return-opened'`)}::jsonb`,
-      search_reference: 'null',
-      search_email: 'null',
-      search_name: 'null',
+      ...Object.fromEntries(formerPersonalColumns.map((column) => [column, 'null'])),
     }).flatMap(([column, value]) => (columns.includes(column) ? [`${column} = ${value}`] : []));
     return [
       `update orders set ${changes.join(', ')} where user_id = ${userId} and id::text = any(${orderIds})`,

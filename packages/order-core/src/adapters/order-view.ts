@@ -4,10 +4,9 @@ import { EntitySchema } from 'typeorm';
 import { evolve, type Order, type OrderEvent, type OrderState } from '../domain/order.js';
 import { isPartlySent } from '../domain/pieces.js';
 import { givenDetails } from '../domain/placement.js';
-import { type SearchColumns, searchColumnsOf } from './search.js';
 
-/** `partlySent` is true or null, because instances of earlier releases leave it null. */
-export type OrderRow = ViewRow<Order> & SearchColumns & { readonly partlySent?: true | null };
+/** `partlySent` is true or null, and never false. */
+export type OrderRow = ViewRow<Order> & { readonly partlySent?: true | null };
 
 export const orderView = new EntitySchema<OrderRow>({
   name: 'order',
@@ -38,9 +37,6 @@ export const orderView = new EntitySchema<OrderRow>({
     cancellations: { type: 'jsonb', nullable: true },
     returns: { type: 'jsonb', nullable: true },
     partlySent: { type: 'boolean', name: 'partly_sent', nullable: true },
-    searchReference: { type: 'text', name: 'search_reference', nullable: true },
-    searchEmail: { type: 'text', name: 'search_email', nullable: true },
-    searchName: { type: 'text', name: 'search_name', nullable: true },
   },
 });
 
@@ -49,7 +45,7 @@ export const orderStreams: Projected<OrderState, OrderEvent, OrderRow> = {
   initial: undefined,
   evolve,
   view: orderView,
-  toRow: (order) => order && Object.assign(searchColumnsOf(order), toViewRow(order), { partlySent: isPartlySent(order) || null }),
+  toRow: (order) => order && Object.assign(toViewRow(order), { partlySent: isPartlySent(order) || null }),
 };
 
 /** The order without its milestones, which `withMilestones` adds. */

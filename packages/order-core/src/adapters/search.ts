@@ -1,22 +1,6 @@
 import { compactCode, orderNumberIn, uuidParam, withoutOrderLabel } from '@ordermill/contracts';
 import type { Order } from '../domain/order.js';
 
-/** Only instances of earlier releases search these columns. */
-export interface SearchColumns {
-  readonly searchReference: string | null;
-  readonly searchEmail: string | null;
-  readonly searchName: string | null;
-}
-
-export const searchColumnsOf = ({ reference, customer, shippingAddress }: Order): SearchColumns => {
-  const name = customer?.name ?? shippingAddress?.name;
-  return {
-    searchReference: reference ? fold(reference) : null,
-    searchEmail: customer?.email ? fold(customer.email) : null,
-    searchName: name ? fold(name) : null,
-  };
-};
-
 /** The keys by which a search finds an order. The first character of a key says what it is. */
 export const searchKeysOf = (
   {

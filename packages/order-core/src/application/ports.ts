@@ -30,7 +30,14 @@ export abstract class OrderQueries {
   abstract list(userId: string | undefined, query: OrderListQuery): Promise<Page<Order>>;
 }
 
-/** The events of all services about an order. */
+/**
+ * Reads the events of all services about an order, for its history. The service records those events whichever adapter is bound.
+ *
+ * @example
+ * const withoutHistories = extendService(orderModule, {
+ *   wire: ({ value }) => value(Timeline, { read: async () => [] }),
+ * });
+ */
 export abstract class Timeline {
   abstract read(orderId: string): Promise<readonly HistoryEntry[]>;
 }

@@ -21,7 +21,7 @@ export type PaymentEvent = {
 
 export interface ItemRefund {
   readonly reason: string;
-  /** Of the cancellation or return. Releases up to 0.3.0 did not publish it. */
+  /** Of the cancellation or return, if the event names it. */
   readonly number: number | undefined;
   readonly minor: number;
 }

@@ -87,7 +87,7 @@ export const givenDetails = ({ customer, shippingAddress, reference, metadata }:
   ...(metadata && { metadata }),
 });
 
-/** Leaves out `company` and `phone` without a value, as earlier releases did. */
+/** Leaves out `company` and `phone` without a value, because they are optional in events. */
 export const givenAddress = (address: ShippingAddress): ShippingAddress => {
   if (address.company !== null && address.phone !== null) return address;
   const { company, phone, ...rest } = address;

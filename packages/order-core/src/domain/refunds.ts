@@ -1,5 +1,6 @@
 import { type EventData, maximumAmount, type OrderProgress } from '@ordermill/contracts';
 import { defaultRefundOf, DomainError, formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
+import { sumUnassignedRefunds } from './legacy-refunds.js';
 import type { PaymentSummary } from './payment.js';
 import { type Line, linesOf, tally } from './pieces.js';
 import { type GrossLine, netAmountsOf, sumOf } from './shares.js';
@@ -81,9 +82,7 @@ export const withRealRefunds = (
   const minorOf = (amount: string | null | undefined): number => parseMoney(amount ?? 0, currency).minor;
   const received =
     payment?.status === 'confirmed' || payment?.status === 'refunded' ? minorOf(payment.moved.received) : chargeOf(order);
-  // Refunds of earlier releases do not say what they were for, so their money is shared out with what is left.
-  const unassigned = sumOf(settled.filter(({ number }) => number === undefined).map(({ minor }) => minor));
-  let available = Math.max(0, received - minorOf(payment?.moved.refunded)) + unassigned;
+  let available = Math.max(0, received - minorOf(payment?.moved.refunded)) + sumUnassignedRefunds(settled);
 
   const requests = [
     ...cancellations.map((part) => ({ part, reason: 'items_cancelled', time: part.createdAt })),

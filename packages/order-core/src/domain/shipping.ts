@@ -52,7 +52,7 @@ export const deliver = (command: Origin & WithShipment, order: Order): readonly 
   if (isPartlySent(order)) return [];
   const replaced = replaceShipment(command, order);
   if (order.status !== 'sent') return replaced;
-  // An order that was sent as a whole gets no events of parcels, so that 0.2.0 can still read it.
+  // An order that was sent as a whole has no stored parcels, so it gets only `order.delivered`.
   const underWay = (order.parcels ?? []).filter(({ deliveredAt }) => deliveredAt === null);
   return [...replaced, ...underWay.map((parcel) => parcelDelivered(command, parcel, order)), delivered(command, order)];
 };

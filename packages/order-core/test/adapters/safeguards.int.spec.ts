@@ -17,6 +17,7 @@ import {
   PaymentSummaries,
   PlaceOrder,
   PostgresTimeline,
+  Timeline,
   ReadOrders,
   ShopRules,
 } from '../../src/index.js';
@@ -103,6 +104,15 @@ describe('The order service with classes of a team', () => {
 
     const numbering = start(({ value }) => value(IdGenerator, { next: () => 'ORDER-1' }));
     expect(String(await failure(numbering(PlaceOrder).execute(money)))).to.match(/must be a UUID.*IdGenerator/);
+  });
+
+  it('reads histories from the Timeline that is bound, or else from a replaced PostgresTimeline', async () => {
+    const { id } = await start(() => {})(PlaceOrder).execute(money);
+    const timeline = sinon.createStubInstance(PostgresTimeline, { read: Promise.resolve([]) });
+    const countEvents = async (get: ReturnType<typeof start>) => (await get(ReadOrders).history({ orderId: id })).data.length;
+    expect(await countEvents(start(() => {}))).to.be.above(0);
+    expect(await countEvents(start(({ value }) => value(Timeline, timeline)))).to.equal(0);
+    expect(await countEvents(start(({ value }) => value(PostgresTimeline, timeline)))).to.equal(0);
   });
 
   it('fails a handler or timer whose call of a replaced class never ends, after the deadline of its extension', async () => {

@@ -17,8 +17,8 @@ interface OrderDebt {
 
 interface CreditChange extends OrderDebt {
   /**
-   * All debts before this event, so that decisions need no older events. Leaves out paid debts, because an order uses credit only once. This is a
-   * property, not an event of its own: older versions ignore the property and read all events.
+   * All debts before this event, so that decisions need no older events. Leaves out paid debts, because an order uses credit only once. Without
+   * it, the debts follow from the events before this one.
    */
   readonly carriedOver?: readonly (OrderDebt & { readonly refundIds: readonly string[] })[];
 }
@@ -94,7 +94,7 @@ const debtsByOrder = (events: readonly CreditEvent[]): ReadonlyMap<string, Debt>
   return debts;
 };
 
-/** Includes this charge. Ignores debts in other currencies: earlier versions had a limit for each currency. */
+/** Includes this charge. Ignores debts in other currencies, because nothing is converted. */
 const isWithin = (limit: CreditLimit, { amount, currency }: Charge, debts: ReadonlyMap<string, Debt>): boolean => {
   if (currency !== limit.currency) return false;
   const total = [...debts.values()]

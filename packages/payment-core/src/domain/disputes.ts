@@ -15,6 +15,7 @@
 import type { Refund } from '@ordermill/contracts';
 import { formatMoney } from '@ordermill/kernel';
 import type { PaymentEventOf } from './events.js';
+import { mayBeCancelledByEarlierLoss, noteEarlierLoss } from './legacy-disputes.js';
 import { inMinorUnits, leftOf, onlyProvider, type StoredDispute, type StoredPayment } from './payment.js';
 
 /** A dispute opens, its terms change, or a lost one is appealed. */
@@ -38,14 +39,12 @@ export const openDispute = (payment: StoredPayment, { time, data }: PaymentEvent
 export const loseDispute = (payment: StoredPayment, { data }: PaymentEventOf<'payment.dispute-closed'>): StoredPayment => {
   const { disputeId, returned, refundedBefore, surplus } = data;
   const known = findDispute(payment, disputeId);
-  let lost = changeDispute(payment, disputeId, ({ returned: _earlier, ...dispute }) => ({
+  const lost = changeDispute(noteEarlierLoss(payment, known), disputeId, ({ returned: _earlier, ...dispute }) => ({
     ...dispute,
     status: 'lost',
     ...(returned !== undefined && { returned }),
     ...(refundedBefore !== undefined && { refundedBefore }),
   }));
-  const isOfEarlierRelease = known?.withdrawn === undefined;
-  if (isOfEarlierRelease) lost = { ...lost, mayLackGoods: true };
   if (surplus) return lost;
   // Money that comes back for what had been refunded does not make the loss smaller, so nothing more is left.
   const regained = Math.min(inMinorUnits(payment, returned) - inMinorUnits(payment, known?.returned), leftOf(payment).minor);
@@ -139,13 +138,7 @@ export const wasWonAfterLoss = ({ lateWin }: StoredPayment): boolean => lateWin 
 /** The order and its vouchers have followed the status `refunded` and do not change back, so a late win does not change the status either. */
 export const keepsRefundedStatus = ({ staysRefunded = false }: StoredPayment): boolean => staysRefunded;
 
-/** Whether an admin has closed the case of a late win whose loss an earlier release recorded, and so may have settled the order's cancellation. */
-export const hasSettledEarlierLoss = ({ mayLackGoods = false, disputes = [] }: StoredPayment): boolean =>
-  mayLackGoods && disputes.some(({ caseClosedAs }) => caseClosedAs === 'won');
-
-/** Whether the order is cancelled, or may be because a loss that an earlier release recorded took all its money. */
-const mayHaveNoGoods = ({ isCancelled = false, mayLackGoods = false, owesAll = false }: StoredPayment): boolean =>
-  isCancelled || (mayLackGoods && owesAll);
+const mayHaveNoGoods = (payment: StoredPayment): boolean => isCancellationKnown(payment) || mayBeCancelledByEarlierLoss(payment);
 
 /** Owing nothing ends the case. */
 const setOwed = (payment: StoredPayment, disputeId: string, minor: number): StoredPayment =>

@@ -2,8 +2,8 @@ import type { DomainEvent, EventOf, EventType, Refund } from '@ordermill/contrac
 import type { CardSummary } from './card.js';
 
 /**
- * Lets a merchant find an order at the payment gateway. It is stored with each attempt and page, because a repeated call must be identical: those of
- * earlier releases have none.
+ * Lets a merchant find an order at the payment gateway. It is stored with each attempt and page, because a repeated call must be identical,
+ * also if the first call had no label.
  */
 export interface OrderLabel {
   /** Without `#`. */

@@ -97,13 +97,13 @@ export interface StoredPayment extends Payment, DisputeHistory {
 }
 
 export interface StoredDispute extends Dispute {
-  /** Whether the gateway has taken the money. Releases up to 0.2.0 did not record it. */
+  /** Whether the gateway has taken the money, if that was recorded. */
   readonly withdrawn?: boolean;
   /** What the customer is still owed since this dispute was won, or partly won, after a loss. While it is set, the dispute is a case. */
   readonly owed?: string;
   /** What the ledger has as returned while the dispute is open. Refunds and cases follow only `returned`, which is set when it ends. */
   readonly returnedWhileOpen?: string;
-  /** What had been refunded of the same charge when the dispute was first lost. Releases up to 0.3.0 did not record it. */
+  /** What had been refunded of the same charge when the dispute was first lost, if that was recorded. */
   readonly refundedBefore?: string;
   /** The status that the dispute had when an admin closed its case. */
   readonly caseClosedAs?: Dispute['status'];
@@ -117,7 +117,7 @@ interface DisputeHistory {
   readonly lateWin?: { readonly disputeId: string; readonly unclaimed: number };
   /** Whether the order is known to be cancelled. */
   readonly isCancelled?: boolean;
-  /** Whether a release up to 0.2.0 recorded a loss. The order may have been cancelled because of it, which those releases did not record. */
+  /** Only `legacy-disputes.ts` sets and reads it. */
   readonly mayLackGoods?: boolean;
   /** Whether the status was `refunded` when a late win brought money back. */
   readonly staysRefunded?: boolean;

@@ -2,6 +2,7 @@ import type { EventData, Refund } from '@ordermill/contracts';
 import { formatMoney, parseMoney } from '@ordermill/kernel';
 import type { EventMetadata, PaymentEvent } from './events.js';
 import { after } from './evolve.js';
+import { withAssumedRefunds } from './legacy-refunds.js';
 import {
   failures,
   hasChargeback,
@@ -22,7 +23,6 @@ import {
   refusalsBefore,
   type ReportedDispute,
   type ReportedRefund,
-  withAssumedRefunds,
   withOwnNames,
   withUniqueIds,
 } from './report.js';
@@ -89,7 +89,7 @@ class Reconciliation {
     const loss = this.lossOf(dispute);
     if (!loss) return;
     this.closeDispute(dispute);
-    // Closing has removed the refund. An instance of 0.2.0 needs this event to do the same.
+    // Closing has removed the refund already. The log records the removal too, as it does for every other refund.
     this.resize(loss, 0);
     if (loss.surplus) this.addRefund(`${dispute.id}-won`, loss.amount, 'dispute_won');
   }

@@ -1,7 +1,8 @@
 import { type EventData, isPseudonym, manualRefund, type Refund } from '@ordermill/contracts';
 import { compareMoney, DomainError, formatMoney, type Money, parseMoney } from '@ordermill/kernel';
-import { hasSettledEarlierLoss, isCancellationKnown, lossOf, wasWonAfterLoss } from './disputes.js';
+import { isCancellationKnown, lossOf, wasWonAfterLoss } from './disputes.js';
 import type { EventMetadata, PaymentEvent, PaymentEventOf } from './events.js';
+import { hasSettledEarlierLoss } from './legacy-disputes.js';
 import { after } from './evolve.js';
 import {
   type Charge,
@@ -101,7 +102,7 @@ export const refundCancelled = (
 ): readonly PaymentEvent[] => {
   const request = { refundId, reason: 'order_cancelled' };
   const { status, currency } = payment;
-  // A lost dispute takes the place of the refund. This is recorded, in events that 0.2.0 knows, because the refund is owed after a late win.
+  // A lost dispute takes the place of the refund. The refund is requested and removed at once, because it is owed after a late win.
   const replacedRefund = (amount: string): readonly PaymentEvent[] => [
     { type: 'payment.refund-requested', ...metadata, data: { ...request, amount } },
     { type: 'payment.refund-resized', ...metadata, data: { refundId, amount: formatMoney({ minor: 0, currency }) } },
