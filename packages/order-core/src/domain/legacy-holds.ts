@@ -34,7 +34,9 @@ const parseId = (id: string): Hold => {
 export const readHold = ({ data }: EventOf<'order.held' | 'order.released'>): Hold => parseId(data.disputeId);
 
 /** The fields that describe a hold in `order.held`. */
-export const toHeldFields = (hold: Hold): Pick<EventData<'order.held'>, 'disputeId' | 'paymentVersion' | 'reason' | 'approver'> => {
+export const toHeldFields = (
+  hold: Hold,
+): Pick<EventData<'order.held'>, 'disputeId' | 'paymentVersion' | 'reason' | 'approver'> => {
   const disputeId = toId(hold);
   switch (hold.kind) {
     case 'dispute':

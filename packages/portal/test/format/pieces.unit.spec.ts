@@ -27,7 +27,9 @@ describe('The pieces of an order', () => {
       { line: 0, quantity: 1 },
       { line: 1, quantity: 2 },
     ];
-    const unsent = { items: [items[0], { name: 'Mug', price: '9.00', quantity: 3, kind: 'goods', cancelled: 1 }] } as OrderResponse;
+    const unsent = {
+      items: [items[0], { name: 'Mug', price: '9.00', quantity: 3, kind: 'goods', cancelled: 1 }],
+    } as OrderResponse;
     expect(isWholeOrder(unsent, [mugs])).to.equal(true);
     expect(isWholeOrder(unsent, [shipping, { ...mugs, quantity: 1 }])).to.equal(false);
     expect(isWholeOrder({ items, fulfilment: 'partial' }, [mugs])).to.equal(false);

@@ -35,8 +35,8 @@ describe('The refunds apart from those for pieces', () => {
 
 describe('The warning for a packer after the mug was cancelled', () => {
   const items = [
-    { name: 'Mug', price: '30.00', quantity: 1, netAmount: '30.00', cancelled: 1 },
-    { name: 'Teapot', price: '70.00', quantity: 1, netAmount: '70.00' },
+    { name: 'Mug', price: '30.00', quantity: 1, netAmount: '30.00', kind: 'goods', cancelled: 1 },
+    { name: 'Teapot', price: '70.00', quantity: 1, netAmount: '70.00', kind: 'goods' },
     { name: 'Postage', price: '4.90', quantity: 1, netAmount: '4.90', kind: 'shipping' },
   ];
   const warningOf = (refund: string, refunded: string, more: object = {}): string | undefined => {
