@@ -63,3 +63,19 @@ type Redriven = z.ZodObject<{ id: z.ZodString; status: z.ZodLiteral<'redriven'> 
 export const redriveOneResponse = present(deadLetterOperations.redriveDeadLetter.responses[200]?.body) as Redriven;
 /** @deprecated Use `deadLetterOperations.redriveDeadLetter.responses`. */
 export type RedriveOneResponse = z.infer<Redriven>;
+
+/** @deprecated Use `deriveErasureRules`. This is the list of 0.4.0, and it lacks later fields. */
+export const personalFields = {
+  /** With the texts that replace them. */
+  texts: {
+    'description|name|email|phone|company|note|returnUrl|trackingNumber|trackingUrl': 'erased',
+    brand: 'unknown',
+    lastFour: '',
+  },
+  /** Objects without further objects in them. They become null. */
+  objects: 'customer|shippingAddress|metadata|shipment',
+  /** In other events, `reference` matches a payment with the bank or the payment gateway. */
+  referenceByType: { 'order.created': 'null', 'payment.refund-paid-elsewhere': '"erased"' },
+  /** In other events, `reason` is a code and not a person's words. */
+  reasonByType: { 'order.return-opened': '"erased"' },
+} as const;

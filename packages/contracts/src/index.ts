@@ -1,5 +1,6 @@
 export * from './api/back-office.js';
 export * from './api/checkout.js';
+export * from './api/erasure.js';
 export * from './api/events.js';
 export { type ExportFormat, exportTypes } from './api/exports.js';
 export * from './api/fields.js';
@@ -18,6 +19,7 @@ export * from './api/vouchers.js';
 export { approvalEventsOf } from './events/approval.js';
 export * from './events/catalog.js';
 export * from './events/definition.js';
+export { listMarkedFields, notPersonal, personal } from './events/personal.js';
 export type { RejectionReason } from './events/voucher.js';
 export type {
   HoldReason,

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { orderId, textLike, timestamp } from '../events/fields.js';
+import { identifiesUser, personal } from '../events/personal.js';
 import { timeZoneName } from '../library/dates.js';
 import { type HistoryEntry, longestHistory } from '../library/history.js';
 import { defineOperation, exampleIds } from '../library/operation.js';
@@ -10,8 +11,8 @@ import { orderListQuery, orderResponse } from './orders.js';
 
 export const orderNote = z.object({
   orderId,
-  text: textLike('The customer asks for delivery after Monday.'),
-  author: textLike('admin'),
+  text: personal(textLike('The customer asks for delivery after Monday.'), { onlyHere: true }),
+  author: identifiesUser(textLike('admin')),
   createdAt: timestamp,
 });
 

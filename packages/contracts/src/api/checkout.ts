@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { textLike, timestamp } from '../events/fields.js';
+import { codeLike, textLike, timestamp } from '../events/fields.js';
+import { personal } from '../events/personal.js';
 import { uuidParam } from '../library/fields.js';
 import { defineOperation, exampleIds } from '../library/operation.js';
 import { orderIdParam } from './fields.js';
@@ -10,8 +11,7 @@ const isWebUrl = (url: string): boolean =>
   /^https?:\/\//i.test(url) && URL.canParse(url) && new URL(url).href.length <= longestUrl;
 
 export const checkoutBody = z.strictObject({
-  returnUrl: z
-    .string()
+  returnUrl: personal(z.string())
     .trim()
     .refine(isWebUrl, `must be an http or https URL of at most ${longestUrl} characters`)
     .transform((url) => new URL(url).href)
@@ -26,7 +26,8 @@ export const checkoutBody = z.strictObject({
   }),
 });
 
-export const checkoutResponse = z.object({ url: textLike('https://pay.example.com/checkout/a1'), expiresAt: timestamp });
+// `url` is a page of the payment provider. If nothing is left to pay, it is the return URL, which erasure cannot trace to its order.
+export const checkoutResponse = z.object({ url: codeLike('https://pay.example.com/checkout/a1'), expiresAt: timestamp });
 
 export const paymentProviderList = z.object({ data: z.array(z.object({ name: textLike('paypal'), label: textLike('PayPal') })) });
 

@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { textLike, timestamp } from '../events/fields.js';
+import { code, codeLike, textLike, timestamp } from '../events/fields.js';
+import { identifiesUser } from '../events/personal.js';
 import { dateOrTime, listQuery, pageOf, uuidParam } from '../library/fields.js';
 import { envelope, type EventEnvelope } from '../library/history.js';
 import { defineOperation, exampleIds } from '../library/operation.js';
@@ -87,16 +88,16 @@ export const replayListQuery = z.strictObject({
 /** `error` is the reason for a pause; the replay continues by itself. */
 export const replayResponse = z.object({
   id: z.uuid().meta({ examples: ['01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e'] }),
-  service: textLike('voucher'),
-  types: z.array(textLike('order.created')).readonly(),
-  subject: z.string().nullable(),
+  service: codeLike('voucher'),
+  types: z.array(codeLike('order.created')).readonly(),
+  subject: code.nullable(),
   from: z.int(),
   to: z.int(),
   status: z.enum(['waiting', 'running', 'done', 'cancelled']),
   sent: z.int(),
   total: z.int(),
-  error: z.string().nullable(),
-  actor: textLike('admin'),
+  error: code.nullable(),
+  actor: identifiesUser(textLike('admin')),
   createdAt: timestamp,
   finishedAt: timestamp.nullable(),
 });

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { decimal, textLike, timestamp } from '../events/fields.js';
-import { lineQuantity, shipment } from '../events/order.js';
+import { decimal, timestamp } from '../events/fields.js';
+import { lineQuantity, returnReason, shipment } from '../events/order.js';
 
 const count = (description: string) =>
   z
@@ -46,7 +46,7 @@ export const returnResponse = z.object({
   status: z.enum(['open', 'received', 'cancelled']),
   lines: lines.meta({ description: 'The pieces that were announced.' }),
   received: lines.meta({ description: 'The pieces that arrived.' }),
-  reason: textLike('Too small').nullable(),
+  reason: returnReason.nullable(),
   refund: decimal.nullable().meta({ description: `${realRefund} Null unless the return was received.` }),
   openedAt: timestamp,
   closedAt: timestamp.nullable(),

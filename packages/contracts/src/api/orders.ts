@@ -1,6 +1,7 @@
 import { z } from 'zod';
-import { currency, decimal, textLike, timestamp, userId } from '../events/fields.js';
-import { customer, holdReason, orderItem, paymentMode, shipment, shippingAddress } from '../events/order.js';
+import { code, codeLike, currency, decimal, textLike, timestamp, userId } from '../events/fields.js';
+import { personal } from '../events/personal.js';
+import { customer, holdReason, metadata, orderItem, paymentMode, reference, shipment, shippingAddress } from '../events/order.js';
 import { flag, listQuery, pageOf, text } from '../library/fields.js';
 import { historyEntry, longestHistory } from '../library/history.js';
 import { defineOperation, exampleIds } from '../library/operation.js';
@@ -41,15 +42,16 @@ export const placeOrderBody = z
 
 // The progress of items and orders is optional, because replicas of 0.2.0, and the responses that they stored, lack it.
 const itemResponse = orderItem.omit({ isDiscount: true, kind: true }).extend({
-  price: z
-    .string()
-    .regex(/^-?\d{1,15}(\.\d{1,4})?$/)
-    .meta({ description: 'Negative for a discount.', examples: ['207.00'] }),
-  sku: textLike('TEA-100').nullable().default(null),
+  price: code.regex(/^-?\d{1,15}(\.\d{1,4})?$/).meta({ description: 'Negative for a discount.', examples: ['207.00'] }),
+  sku: codeLike('TEA-100').nullable().default(null),
   ...itemProgress.partial().shape,
 });
 
 const optionalText = z.string().nullable().default(null);
+
+const addressResponse = personal(shippingAddress.extend({ company: optionalText, phone: optionalText }))
+  .nullable()
+  .default(null);
 
 const orderPayment = z.object({
   status: paymentStatus,
@@ -66,20 +68,19 @@ export const orderResponse = z.object({
   userId,
   amount: decimal.meta({ description: 'Before the discount.' }),
   currency,
-  description: textLike('test top up e wallet'),
+  description: personal(textLike('test top up e wallet')),
   items: z.array(itemResponse),
   status: orderStatus,
-  cancelReason: z
-    .string()
+  cancelReason: code
     .nullable()
     .meta({ description: 'The reason: `payment_declined`, `cancelled_by_user`, `cancelled_by_admin`, `rejected`, …' }),
   paymentMode,
-  voucherCode: z.string().nullable(),
+  voucherCode: code.nullable(),
   discount: decimal.meta({ examples: ['0.00'] }),
   customer: customer.nullable().default(null),
-  shippingAddress: shippingAddress.extend({ company: optionalText, phone: optionalText }).nullable().default(null),
-  reference: textLike('WEB-1042').nullable().default(null),
-  metadata: z.record(z.string(), z.string()).nullable().default(null),
+  shippingAddress: addressResponse,
+  reference: reference.nullable().default(null),
+  metadata: metadata.nullable().default(null),
   shipment: shipment.nullable().default(null),
   onHold: z
     .boolean()
@@ -93,7 +94,7 @@ export const orderResponse = z.object({
       '`dispute` ends with the dispute. `dispute_lost` and `admin` end when an admin releases the order. Null if the order only waits for approvals.',
   }),
   pendingApprovals: z
-    .array(textLike('inventory'))
+    .array(codeLike('inventory'))
     .default([])
     .meta({
       description: 'The services in `ORDER_APPROVALS` that have not answered yet. Empty once the order is cancelled.',

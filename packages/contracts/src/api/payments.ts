@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { currency, decimal, orderId, textLike, timestamp, userId } from '../events/fields.js';
+import { code, codeLike, currency, decimal, orderId, textLike, timestamp, userId } from '../events/fields.js';
+import { personal } from '../events/personal.js';
 import { listQuery, pageOf, text } from '../library/fields.js';
 import { defineOperation, exampleIds } from '../library/operation.js';
 import { amountInput, inAnyCase, orderIdParam, priceInput } from './fields.js';
@@ -9,33 +10,38 @@ export const paymentStatus = z.enum(['pending', 'confirmed', 'declined', 'refund
 /** An attempt to pay, by card or by a payment policy. */
 export const paymentAttempt = z.object({
   /** Only for cards: the idempotency key for the payment gateway. */
-  id: z.string().nullable(),
+  id: code.nullable(),
   number: z.int(),
   status: z.enum(['processing', 'succeeded', 'declined']),
-  reason: z.string().nullable(),
-  card: z.object({ brand: textLike('visa'), lastFour: textLike('4242') }).nullable(),
+  reason: code.nullable(),
+  card: z
+    .object({
+      brand: personal(textLike('visa'), { erasedAs: 'unknown' }),
+      lastFour: personal(textLike('4242'), { erasedAs: '' }),
+    })
+    .nullable(),
   createdAt: timestamp,
 });
 
 /** The `failureReason` of a refund of money that was received outside the payment gateway. An admin returns it, and records it as paid. */
 export const manualRefund = 'manual_refund';
 
-const provider = textLike('paypal')
+const provider = codeLike('paypal')
   .nullable()
   .exactOptional()
   .meta({ description: 'The payment provider that took the money. Null if none did, as for a bank transfer.' });
 
 export const refund = z.object({
-  id: textLike('01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e'),
+  id: codeLike('01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e'),
   amount: decimal,
   status: z
     .enum(['pending', 'succeeded', 'failed'])
     .meta({ description: 'A failed refund has stopped, and waits for an admin.' }),
-  reason: textLike('requested'),
-  failureReason: z.string().nullable().exactOptional().meta({
+  reason: codeLike('requested'),
+  failureReason: code.nullable().exactOptional().meta({
     description: 'Why a failed refund has stopped. `manual_refund`: return the money yourself, and record it as paid.',
   }),
-  pendingReason: z.string().nullable().exactOptional().meta({
+  pendingReason: code.nullable().exactOptional().meta({
     description:
       'Only for admins: why the payment gateway holds a pending refund. `insufficient_funds`: your balance there is too low.',
   }),
@@ -50,10 +56,13 @@ export const refund = z.object({
     .boolean()
     .exactOptional()
     .meta({ description: 'True while a chargeback keeps this pending refund from being sent.' }),
-  note: z.string().nullable().exactOptional().meta({ description: 'Only for admins.' }),
+  note: personal(z.string(), { erasedAs: null, onlyHere: true })
+    .nullable()
+    .exactOptional()
+    .meta({ description: 'Only for admins.' }),
   notedBy: userId.nullable().exactOptional().meta({ description: 'Only for admins: the author of the note.' }),
   surplus: z
-    .object({ reference: textLike('pi_3MtwBwLkdIwHu7ix'), currency })
+    .object({ reference: codeLike('pi_3MtwBwLkdIwHu7ix'), currency })
     .nullable()
     .exactOptional()
     .meta({ description: 'The charge that is returned, if it never paid the order: a second payment, or a wrong amount.' }),
@@ -62,10 +71,10 @@ export const refund = z.object({
 });
 
 export const dispute = z.object({
-  id: textLike('du_1MtJUT2eZvKYlo2C'),
+  id: codeLike('du_1MtJUT2eZvKYlo2C'),
   amount: decimal,
   status: z.enum(['open', 'won', 'lost']),
-  reason: textLike('fraudulent'),
+  reason: codeLike('fraudulent'),
   refundable: z
     .boolean()
     .exactOptional()
@@ -85,11 +94,8 @@ export const paymentResponse = z.object({
   amount: decimal,
   currency,
   status: paymentStatus,
-  reason: z.string().nullable(),
-  policy: z
-    .string()
-    .nullable()
-    .meta({ examples: ['description'] }),
+  reason: code.nullable(),
+  policy: code.nullable().meta({ examples: ['description'] }),
   attempts: z.array(paymentAttempt),
   refunds: z.array(refund),
   disputes: z.array(dispute).exactOptional(),
@@ -97,7 +103,7 @@ export const paymentResponse = z.object({
     description: 'The part of the amount that was too small to charge, or that was taken off an invoice.',
     examples: ['0.00'],
   }),
-  gatewayId: textLike('pi_3MtwBwLkdIwHu7ix')
+  gatewayId: codeLike('pi_3MtwBwLkdIwHu7ix')
     .nullable()
     .exactOptional()
     .meta({ description: 'Only for admins: the id of the payment at the payment gateway.' }),
@@ -138,7 +144,7 @@ export const surplusBody = z.strictObject({
 
 export const refundBody = z.strictObject({
   amount: amountInput.optional(),
-  note: text(2_000).trim().optional().meta({ description: 'Only admins see it. It is in no published event.' }),
+  note: personal(text(2_000)).trim().optional().meta({ description: 'Only admins see it. It is in no published event.' }),
 });
 
 /** The part of a Stripe event that is used. */

@@ -23,22 +23,6 @@ export const userErasure = z.object({ orders: z.int().meta({ description: 'Order
 /** Whether a user id is one that an erasure has put in place of the real one. */
 export const isPseudonym = (id: string): boolean => /^erased-[\da-f-]{36}$/.test(id);
 
-/** The fields of events, views and stored responses that an erasure replaces. */
-export const personalFields = {
-  /** With the texts that replace them. */
-  texts: {
-    'description|name|email|phone|company|note|returnUrl|trackingNumber|trackingUrl': 'erased',
-    brand: 'unknown',
-    lastFour: '',
-  },
-  /** Objects without further objects in them. They become null. */
-  objects: 'customer|shippingAddress|metadata|shipment',
-  /** In other events, `reference` matches a payment with the bank or the payment gateway. */
-  referenceByType: { 'order.created': 'null', 'payment.refund-paid-elsewhere': '"erased"' },
-  /** In other events, `reason` is a code and not a person's words. */
-  reasonByType: { 'order.return-opened': '"erased"' },
-} as const;
-
 export type UserExport = z.infer<typeof userExport>;
 
 const common = {

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { currency, decimal, orderId, textLike, timestamp, userId } from '../events/fields.js';
+import { codeLike, currency, decimal, orderId, timestamp, userId } from '../events/fields.js';
 import { listQuery, pageOf } from '../library/fields.js';
 import { defineOperation, exampleIds } from '../library/operation.js';
 import { compactCode, inAnyCase } from './fields.js';
@@ -7,7 +7,7 @@ import { compactCode, inAnyCase } from './fields.js';
 export const voucherStatus = z.enum(['issued', 'redeemed', 'expired', 'revoked']);
 
 export const voucherResponse = z.object({
-  code: textLike('7GKQ-M2XW-94TB'),
+  code: codeLike('7GKQ-M2XW-94TB'),
   orderId,
   amount: decimal.meta({ examples: ['5.00'] }),
   currency,

@@ -1,13 +1,14 @@
 import { z } from 'zod';
 import { defineEvent, type EventDefinition } from './definition.js';
 import { textLike } from './fields.js';
+import { personal } from './personal.js';
 
 // The order service keeps only these fields, because customers can read the history of their orders.
 const approved = z.unknown().transform(() => ({}));
 
 // A rejection without a reason must still stop the order.
 const rejected = z
-  .object({ reason: textLike('Out of stock').nullish() })
+  .object({ reason: personal(textLike('Out of stock'), { onlyHere: true }).nullish() })
   .nullish()
   .transform((data) => ({ reason: data?.reason ?? null }));
 

@@ -1,8 +1,24 @@
 import { z } from 'zod';
+import * as values from '../library/values.js';
+import { identifiesUser, notPersonal } from './personal.js';
 
-export { currency, decimal, textLike, timestamp, userId } from '../library/values.js';
+export { textLike, timestamp } from '../library/values.js';
 
-export const orderId = z
-  .string()
-  .regex(/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/, 'must be a UUID in lower case')
-  .meta({ examples: ['01a1fcaa-8b52-7417-a60b-52b7150fb667'] });
+export const decimal = notPersonal(values.decimal);
+
+export const currency = notPersonal(values.currency);
+
+export const userId = identifiesUser(values.userId);
+
+export const orderId = notPersonal(
+  z
+    .string()
+    .regex(/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/, 'must be a UUID in lower case')
+    .meta({ examples: ['01a1fcaa-8b52-7417-a60b-52b7150fb667'] }),
+);
+
+/** A text that is not personal, such as an id, a code or a name from the shop's settings. */
+export const code = notPersonal(z.string());
+
+/** As `code`, with an example for the documents. */
+export const codeLike = (example: string) => code.meta({ examples: [example] });

@@ -1,12 +1,13 @@
 import { z } from 'zod';
 import { defineEvent } from './definition.js';
-import { currency, decimal, textLike, userId } from './fields.js';
+import { code, codeLike, currency, decimal, textLike, userId } from './fields.js';
+import { personal } from './personal.js';
 
 export const orderItem = z.object({
-  name: textLike('tea'),
+  name: personal(textLike('tea')),
   price: decimal,
   quantity: z.int().positive(),
-  sku: textLike('TEA-100').nullish(),
+  sku: codeLike('TEA-100').nullish(),
   isDiscount: z
     .boolean()
     .optional()
@@ -17,36 +18,48 @@ export const orderItem = z.object({
     .meta({ description: 'Without it: goods. With `isDiscount`: the kind of the lines that get the discount first.' }),
 });
 
-export const customer = z.object({
-  id: userId,
-  email: textLike('ada@example.org').nullable(),
-  name: textLike('Ada Example').nullable(),
-});
+export const customer = personal(
+  z.object({
+    id: userId,
+    email: personal(textLike('ada@example.org')).nullable(),
+    name: personal(textLike('Ada Example')).nullable(),
+  }),
+);
 
-export const shippingAddress = z.object({
-  name: textLike('Ada Example'),
-  line1: textLike('1 Mill Lane'),
-  line2: z.string().nullable(),
-  city: textLike('Leeds'),
-  region: z.string().nullable(),
-  postalCode: textLike('LS1 1AA').nullable(),
-  country: textLike('GB'),
-  company: z.string().nullish(),
-  phone: z.string().nullish(),
-});
+export const shippingAddress = personal(
+  z.object({
+    name: personal(textLike('Ada Example')),
+    line1: textLike('1 Mill Lane'),
+    line2: z.string().nullable(),
+    city: textLike('Leeds'),
+    region: z.string().nullable(),
+    postalCode: textLike('LS1 1AA').nullable(),
+    country: textLike('GB'),
+    company: personal(z.string()).nullish(),
+    phone: personal(z.string()).nullish(),
+  }),
+);
 
-export const shipment = z.object({
-  carrier: textLike('Post').nullable(),
-  trackingNumber: textLike('PX123').nullable(),
-  trackingUrl: textLike('https://post.example.org/PX123').nullable(),
-});
+export const shipment = personal(
+  z.object({
+    carrier: personal(textLike('Post'), { erasedAs: null, onlyHere: true }).nullable(),
+    trackingNumber: personal(textLike('PX123')).nullable(),
+    trackingUrl: personal(textLike('https://post.example.org/PX123')).nullable(),
+  }),
+);
+
+// In the events of payments, `reference` matches money with the bank or the payment gateway, and `reason` is a code.
+export const reference = personal(textLike('WEB-1042'), { erasedAs: null, onlyHere: true });
+export const returnReason = personal(textLike('Too small'), { onlyHere: true });
+
+export const metadata = personal(z.record(z.string(), z.string()));
 
 /** An event has only the details that were given. */
 const details = z.object({
   customer: customer.nullish(),
   shippingAddress: shippingAddress.nullish(),
-  reference: textLike('WEB-1042').nullish(),
-  metadata: z.record(z.string(), z.string()).nullish(),
+  reference: reference.nullish(),
+  metadata: metadata.nullish(),
 });
 
 export const paymentMode = z.enum(['auto', 'manual']);
@@ -54,17 +67,19 @@ export const paymentMode = z.enum(['auto', 'manual']);
 const order = z.object({ userId, amount: decimal, currency });
 const discount = decimal.meta({ examples: ['0.00'] });
 
-const placed = order.extend({ description: textLike('test top up e wallet'), paymentMode, discount });
+const placed = order.extend({ description: personal(textLike('test top up e wallet')), paymentMode, discount });
 
 // The default is for events without `dataschema`, which count as the newest version.
-const voucherCode = z.string().nullable().default(null);
+const voucherCode = code.nullable().default(null);
 
 /** `detail` adds to the reason, for example why a voucher was rejected. */
 const cancelled = order.extend({
   discount,
   voucherCode,
-  reason: textLike('cancelled_by_user'),
-  detail: z.string().nullable().default(null),
+  reason: codeLike('cancelled_by_user'),
+  detail: personal(z.string(), { onlyHere: true, unless: { field: 'reason', is: 'voucher_rejected' } })
+    .nullable()
+    .default(null),
 });
 
 /** Orders of the first version had no voucher. */
@@ -77,9 +92,9 @@ export const holdReason = z.enum(['dispute', 'dispute_lost', 'admin']);
  * the payment's event. A dispute can open again, so the highest one counts.
  */
 const holdStep = order.extend({
-  disputeId: textLike('du_1'),
+  disputeId: codeLike('du_1'),
   paymentVersion: z.int().optional(),
-  approver: textLike('inventory')
+  approver: codeLike('inventory')
     .optional()
     .meta({ description: 'Only for an approval: the service that must approve the order.' }),
 });
@@ -144,7 +159,7 @@ export const orderEvents = {
   }),
   'order.discounted': defineEvent(
     'order.discounted',
-    placed.extend({ voucherCode: textLike('7GKQ-M2XW-94TB'), customer: customer.nullish() }),
+    placed.extend({ voucherCode: codeLike('7GKQ-M2XW-94TB'), customer: customer.nullish() }),
     {
       description: 'The voucher of the order was accepted. The amount to pay is final.',
       consumers: ['payment'],
@@ -192,7 +207,7 @@ export const orderEvents = {
     description: 'The carrier or the tracking data of a parcel were replaced.',
   }),
   'order.parcel-delivered': defineEvent('order.parcel-delivered', part, { description: 'A parcel was delivered.' }),
-  'order.return-opened': defineEvent('order.return-opened', part.extend({ reason: textLike('Too small').nullable() }), {
+  'order.return-opened': defineEvent('order.return-opened', part.extend({ reason: returnReason.nullable() }), {
     description: 'The customer is sending these pieces back.',
   }),
   'order.return-received': defineEvent('order.return-received', refundedPart, {

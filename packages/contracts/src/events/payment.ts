@@ -1,15 +1,16 @@
 import { z } from 'zod';
 import { defineEvent } from './definition.js';
-import { currency, decimal, textLike, timestamp, userId } from './fields.js';
+import { code, codeLike, currency, decimal, textLike, timestamp, userId } from './fields.js';
+import { personal } from './personal.js';
 import { paymentMode } from './order.js';
 
 const payment = z.object({ userId, amount: decimal, currency });
 
 /** The decision of a payment policy. It is stored, so that a replay does not decide again. */
 const decision = z.object({
-  policy: textLike('description'),
-  reason: textLike('the description starts with "test"'),
-  seed: z.string().nullable(),
+  policy: codeLike('description'),
+  reason: codeLike('the description starts with "test"'),
+  seed: code.nullable(),
 });
 
 // Optional fields have no version of their own, so that instances of earlier releases can read the events.
@@ -21,22 +22,22 @@ const surplus = z.boolean().exactOptional().meta({
   description: 'True for money that never paid the order, such as a second payment. No `payment.confirmed` announced it.',
 });
 
-const email = textLike('ada@example.org')
+const email = personal(textLike('ada@example.org'))
   .exactOptional()
   .meta({ description: 'The email address of the customer, for the payment gateway.' });
 
-const provider = textLike('paypal')
+const provider = codeLike('paypal')
   .exactOptional()
   .meta({ description: 'The payment provider that took the money. Only in shops that have a list of providers.' });
 
-const refundId = textLike('01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e');
+const refundId = codeLike('01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e');
 const number = z
   .int()
   .exactOptional()
   .meta({ description: 'Which cancellation or return of the order the refund is for. `reason` says which of the two.' });
 
 const dispute = payment.extend({
-  disputeId: textLike('du_1MtJUT2eZvKYlo2C'),
+  disputeId: codeLike('du_1MtJUT2eZvKYlo2C'),
   surplus,
   provider,
   returned: decimal
@@ -61,8 +62,8 @@ export const paymentEvents = {
     'payment.confirmed',
     payment.extend({
       decision,
-      attemptId: z.string().nullable().default(null),
-      reference: z.string().nullable().default(null),
+      attemptId: code.nullable().default(null),
+      reference: code.nullable().default(null),
       waived,
       provider,
     }),
@@ -80,7 +81,7 @@ export const paymentEvents = {
   /** For each `refundId`, the `payment.refunded` or `payment.refund-failed` with the highest `sequence` counts. */
   'payment.refunded': defineEvent(
     'payment.refunded',
-    payment.extend({ refundId, reason: textLike('order_cancelled'), surplus, number, provider }),
+    payment.extend({ refundId, reason: codeLike('order_cancelled'), surplus, number, provider }),
     {
       description: 'Money was returned to the customer: all of it or a part.',
       consumers: ['order', 'payment'],
@@ -91,11 +92,11 @@ export const paymentEvents = {
     'payment.refund-failed',
     z.object({
       refundId,
-      code: textLike('expired_or_canceled_card'),
+      code: codeLike('expired_or_canceled_card'),
       userId: userId.exactOptional(),
       amount: decimal.exactOptional(),
       currency: currency.exactOptional(),
-      reason: textLike('order_cancelled').exactOptional(),
+      reason: codeLike('order_cancelled').exactOptional(),
       surplus,
       number,
       provider,
@@ -109,7 +110,7 @@ export const paymentEvents = {
     },
   ),
   /** Does not wait for the payment gateway, so that the order is not sent while its refund is pending. */
-  'payment.reversed': defineEvent('payment.reversed', payment.extend({ reason: textLike('requested') }), {
+  'payment.reversed': defineEvent('payment.reversed', payment.extend({ reason: codeLike('requested') }), {
     description: 'A full refund has begun, other than that of a cancellation. The money may not have left yet.',
     consumers: ['order', 'voucher'],
   }),
@@ -117,7 +118,7 @@ export const paymentEvents = {
   'payment.disputed': defineEvent(
     'payment.disputed',
     dispute.extend({
-      reason: textLike('fraudulent'),
+      reason: codeLike('fraudulent'),
       refundable: z.boolean().exactOptional().meta({ description: 'True if refunds are still sent, as during an inquiry.' }),
       withdrawn: z
         .boolean()
@@ -144,7 +145,7 @@ export const paymentEvents = {
     }),
     { description: 'A dispute has ended. What a lost dispute took counts as refunded.', consumers: ['order'] },
   ),
-  'payment.voided': defineEvent('payment.voided', payment.extend({ reason: textLike('payment_expired') }), {
+  'payment.voided': defineEvent('payment.voided', payment.extend({ reason: codeLike('payment_expired') }), {
     description: 'The payment ended without money: the order was cancelled or not paid in time.',
     consumers: ['order'],
   }),

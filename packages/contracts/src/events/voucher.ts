@@ -1,12 +1,9 @@
 import { z } from 'zod';
 import { defineEvent } from './definition.js';
-import { currency, decimal, textLike, timestamp, userId } from './fields.js';
+import { codeLike, currency, decimal, timestamp, userId } from './fields.js';
 
 const voucher = z.object({
-  code: z
-    .string()
-    .min(1)
-    .meta({ examples: ['7GKQ-M2XW-94TB'] }),
+  code: codeLike('7GKQ-M2XW-94TB').min(1),
   userId,
   amount: decimal,
   currency,
@@ -40,7 +37,7 @@ export const voucherEvents = {
   }),
   'voucher.rejected': defineEvent(
     'voucher.rejected',
-    z.object({ code: textLike('2222-2222-2222'), userId, reason: rejectionReason }),
+    z.object({ code: codeLike('2222-2222-2222'), userId, reason: rejectionReason }),
     {
       description: 'The voucher code of an order cannot be used.',
       // Version 2 adds a rejection reason.
@@ -49,12 +46,12 @@ export const voucherEvents = {
       consumers: ['order'],
     },
   ),
-  'voucher.released': defineEvent('voucher.released', voucher.extend({ reason: textLike('order_cancelled') }), {
+  'voucher.released': defineEvent('voucher.released', voucher.extend({ reason: codeLike('order_cancelled') }), {
     description:
       'An order that used a voucher was cancelled, was fully refunded, or has no goods left. The voucher can be used again.',
     consumers: ['order'],
   }),
-  'voucher.revoked': defineEvent('voucher.revoked', voucher.extend({ reason: textLike('order_cancelled') }), {
+  'voucher.revoked': defineEvent('voucher.revoked', voucher.extend({ reason: codeLike('order_cancelled') }), {
     description:
       'The order that earned the voucher was cancelled, or too much of it was refunded. The voucher is no longer valid.',
     consumers: ['order'],

@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import {
   type ArchivedEvent,
+  deriveErasureRules,
   type EventEnvelope,
   type EventListQuery,
   type EventPage,
   isPseudonym,
-  personalFields,
 } from '@ordermill/contracts';
 import {
   type CloudEvent,
@@ -31,10 +31,10 @@ const sequenceDigits = 10;
 // Old archives contain events of Ordermill types from other sources: services reject them.
 const isFromOwner = `source = '/' || split_part(type, '.', 1)`;
 
+const personalNames = deriveErasureRules().everywhere.map(({ name }) => name);
+
 /** In JSON text: a personal field with a value. */
-const personalField = new RegExp(
-  `[{,]"(${[...Object.keys(personalFields.texts), personalFields.objects].join('|')})":(?!null|"")`,
-);
+const personalField = new RegExp(`[{,]"(${personalNames.join('|')})":(?!null|"")`);
 
 export class PostgresEventArchive extends EventArchive {
   constructor(private readonly unitOfWork: PostgresUnitOfWork) {

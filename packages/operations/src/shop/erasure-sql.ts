@@ -1,7 +1,12 @@
 import type { ServiceDatabase } from '@ordermill/console/internal';
-import { personalFields } from '@ordermill/contracts';
-import { otherStreams } from '@ordermill/order-core/operations';
+import { deriveErasureRules, type ErasureRule } from '@ordermill/contracts';
+import { groupBy } from '@ordermill/eventing/internal';
+import { internalEventData as orderEvents, otherStreams } from '@ordermill/order-core/operations';
+import { internalEventData as paymentEvents } from '@ordermill/payment-core/operations';
 import type { ErasureSql, PersonalData } from '@ordermill/service-kit';
+import { internalEventData as voucherEvents } from '@ordermill/voucher-core/operations';
+
+export const erasureRules = deriveErasureRules({ ...orderEvents, ...paymentEvents, ...voucherEvents });
 
 const jsonText = String.raw`"(?:[^"\\]|\\.)*"`;
 
@@ -15,30 +20,35 @@ const jsonObject = (depth: number): string => {
 const replaced = (json: string, names: string, value: string, by: string): string =>
   String.raw`regexp_replace(${json}, '("(?:${names})": ?)${value}', '\1${by}', 'g')`;
 
-/**
- * SQL: cases for the `reason` with which any service rejects an order, and for the `detail` of the cancellation, which repeats it. Only the
- * detail of a rejected voucher is a code.
- */
-const freeTextCases = (json: string, type: string): string => `
-  when ${type} like '%.order-rejected' then ${replaced(json, 'reason', jsonText, '"erased"')}
-  when ${type} = 'order.cancelled' and ${json} !~ '"reason": ?"voucher_rejected"' then ${replaced(json, 'detail', jsonText, '"erased"')}`;
+/** SQL: JSON text after these rules. Rules that differ only in their names share one pass over the text. */
+const applyRules = (json: string, rules: readonly ErasureRule[]): string => {
+  let result = json;
+  const passes = groupBy(rules, ({ holds, erasedAs, unless }) => JSON.stringify([holds, erasedAs, unless]));
+  for (const [first, ...others] of passes.values()) {
+    if (!first) continue;
+    const { holds, erasedAs, unless } = first;
+    const names = [first, ...others].map(({ name }) => name).join('|');
+    const erased = replaced(result, names, holds === 'object' ? jsonObject(6) : jsonText, JSON.stringify(erasedAs));
+    result = unless ? `case when ${json} ~ '"${unless.field}": ?"${unless.is}"' then ${result} else ${erased} end` : erased;
+  }
+  return result;
+};
 
-// A pseudonym replaces the user id in `userId` and `actor`. `$5` is a pattern of the user id.
+// `actor` is an attribute of every event, outside its data.
+const userIdNames = [...new Set(['actor', ...erasureRules.userIds])].join('|');
+
+// `$5` is a pattern of the user id.
 const sql: ErasureSql = {
   userId: '$1',
   pseudonym: '$2',
   orderIds: '$3',
   erased: (json, type = 'null') => {
-    const { texts, objects, referenceByType, reasonByType } = personalFields;
-    const cases = Object.entries({ reference: referenceByType, reason: reasonByType }).flatMap(([field, byType]) =>
-      Object.entries(byType).map(
-        ([name, by]) => `when ${type}::text = '${name}' then ${replaced(`${json}::text`, field, jsonText, by)}`,
-      ),
+    const text = `${json}::text`;
+    const cases = Object.entries(erasureRules.byType).map(
+      ([pattern, rules]) => `when ${type}::text like '${pattern}' then ${applyRules(text, rules)}`,
     );
-    let result = `case ${cases.join(' ')} ${freeTextCases(`${json}::text`, `${type}::text`)} else ${json}::text end`;
-    result = replaced(result, objects, jsonObject(6), 'null');
-    for (const [names, text] of Object.entries(texts)) result = replaced(result, names, jsonText, `"${text}"`);
-    return replaced(result, 'userId|actor', `"' || $5 || '"`, `"' || $2 || '"`);
+    const erased = applyRules(`case ${cases.join(' ')} else ${text} end`, erasureRules.everywhere);
+    return replaced(erased, userIdNames, `"' || $5 || '"`, `"' || $2 || '"`);
   },
 };
 

@@ -1,5 +1,5 @@
-import { type OrderNote, type OrderResponse, uuidPattern } from '@ordermill/contracts';
-import type { OperatedDatabase, PersonalData } from '@ordermill/service-kit';
+import { listMarkedFields, type OrderNote, type OrderResponse, orderResponse, uuidPattern } from '@ordermill/contracts';
+import type { ErasureSql, OperatedDatabase, PersonalData } from '@ordermill/service-kit';
 import { toResponse } from '../application/response.js';
 import { pendingApprovalsOf } from '../domain/holds.js';
 import { approvalHoldPrefix } from '../domain/legacy-holds.js';
@@ -13,6 +13,8 @@ import { notesCategory } from './postgres-notes.js';
 import { PostgresPaymentSummaries } from './postgres-payments.js';
 import { recordedCategories } from './recorded-streams.js';
 
+export { internalEventData } from './postgres-notes.js';
+
 /** The categories of the streams about an order, beside its own. */
 export const otherStreams: readonly string[] = [...recordedCategories, notesCategory, approvalsCategory];
 
@@ -25,23 +27,15 @@ export const orderData: PersonalData = {
     const columns = await database.columnsOf('orders');
     const changes = Object.entries({
       user_id: pseudonym,
-      description: `'erased'`,
-      items: `${erased('items')}::jsonb`,
-      reference: 'null',
-      customer: 'null',
-      shipping_address: 'null',
-      metadata: 'null',
-      shipment: 'null',
-      parcels: `${erased('parcels')}::jsonb`,
-      returns: `${erased('returns', `'order.return-opened'`)}::jsonb`,
+      ...erasedColumns(erased),
       ...Object.fromEntries(formerPersonalColumns.map((column) => [column, 'null'])),
     }).flatMap(([column, value]) => (columns.includes(column) ? [`${column} = ${value}`] : []));
     return [
       `update orders set ${changes.join(', ')} where user_id = ${userId} and id::text = any(${orderIds})`,
-      // A repeated request still gets its first response, so that it places no second order. An order has the fields of both events.
-      `update eventing.answers set body = ${withoutCarriers(erased(erased('body', `'order.created'`), `'order.return-opened'`))}
+      // A repeated request still gets its first response, so that it places no second order.
+      `update eventing.answers set body = ${erased('body', `'order response'`)}
        where substring(body from '"id":"([^"]+)"') = any(${orderIds})`,
-      String.raw`update eventing.answers set body = regexp_replace(body, '"text":"(?:[^"\\]|\\.)*"', '"text":"erased"')
+      String.raw`update eventing.answers set body = ${erased('body', `'note response'`)}
        where substring(body from '^\{"orderId":"([^"]+)","text":') = any(${orderIds})`,
       // The service writes the remaining keys again.
       ...((await hasKeys(database)) ? [`delete from order_keys where id = any(${orderIds}::text[]::uuid[])`] : []),
@@ -51,9 +45,18 @@ export const orderData: PersonalData = {
   beforeErase: async (database) => ((await hasKeys(database)) ? ['update order_keys_turn set turn = turn + 1'] : []),
 };
 
-/** The carrier is free text. Events lose it with their `shipment`, but the parcels in a response have it as a field of their own. */
-const withoutCarriers = (json: string): string =>
-  String.raw`regexp_replace(${json}, '"carrier":"(?:[^"\\]|\\.)*"', '"carrier":null', 'g')`;
+/** SQL: the new values of the columns with personal data. The view has a column for each such field of the response, with the same name. */
+const erasedColumns = (erased: ErasureSql['erased']): Readonly<Record<string, string>> => {
+  const values: Record<string, string> = {};
+  for (const { path, holds, mark, isCovered } of listMarkedFields(orderResponse)) {
+    if (mark?.kind !== 'personal' || isCovered) continue;
+    const column = (path[0] ?? '').replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+    const { erasedAs = 'erased' } = mark;
+    if (path.length > 1) values[column] = `${erased(column, `'order response'`)}::jsonb`;
+    else values[column] = holds === 'object' || erasedAs === null ? 'null' : `'${erasedAs}'`;
+  }
+  return values;
+};
 
 const hasKeys = async (database: OperatedDatabase): Promise<boolean> => (await database.columnsOf('order_keys')).length > 0;
 

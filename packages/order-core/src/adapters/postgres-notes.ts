@@ -1,4 +1,4 @@
-import { type DomainEvent, type HistoryEntry, longestHistory, type OrderNote } from '@ordermill/contracts';
+import { type DomainEvent, type HistoryEntry, longestHistory, type OrderNote, personal } from '@ordermill/contracts';
 import {
   type Catalog,
   defineInternalEvents,
@@ -11,7 +11,10 @@ import { Notes } from '../application/ports.js';
 /** Notes have a stream of their own: they do not change the version of the order, and earlier releases do not read it. */
 export const notesCategory = 'notes';
 
-export const noteEvents: Catalog = defineInternalEvents('/order', { 'order.noted': z.object({ note: z.string() }) });
+/** The data of the events that stay in the log of this service, by type. */
+export const internalEventData: Readonly<Record<string, z.ZodType>> = { 'order.noted': z.object({ note: personal(z.string()) }) };
+
+export const noteEvents: Catalog = defineInternalEvents('/order', internalEventData);
 
 type Noted = DomainEvent<'order.noted', { readonly note: string }>;
 

@@ -1,6 +1,8 @@
 import { endedDisputeCases, type PaymentCase, type Refund } from '@ordermill/contracts';
 import type { OperatedDatabase, PersonalData } from '@ordermill/service-kit';
 
+export { internalEventData } from './internal-events.js';
+
 /** SQL: the gateway's id of the charge that paid a row of `payments`. The log has it, whichever release stored the payment. */
 export const gatewayIdSql = `(
   select data ->> 'reference' from eventing.event_log
@@ -18,11 +20,12 @@ export const paymentData: PersonalData = {
     const notes = `refund_notes where order_id = any(${orderIds}::text[]::uuid[])`;
     // The answer about one refund has its id, and not that of the order.
     const ids = hasNotes ? `${orderIds}::text[] || array(select refund_id from ${notes})` : orderIds;
-    const withoutNotes = String.raw`regexp_replace(${erased('body')}, '"note":"(?:[^"\\]|\\.)*"', '"note":null', 'g')`;
+    // A payment contains its refunds, so its rules also cover the response about one refund.
+    const body = erased('body', `'payment response'`);
     return [
       `update payments set user_id = ${pseudonym}, attempts = ${erased('attempts')}::jsonb
        where user_id = ${userId} and order_id::text = any(${orderIds})`,
-      `update eventing.answers set body = ${withoutNotes} where substring(body from '"(?:orderId|id)":"([^"]+)"') = any(${ids})`,
+      `update eventing.answers set body = ${body} where substring(body from '"(?:orderId|id)":"([^"]+)"') = any(${ids})`,
       // The pseudonym has a stream already if the user placed orders on credit after an interruption.
       `update eventing.event_log set stream = 'credit-' || ${pseudonym}, subject = ${pseudonym},
          version = version + (select coalesce(max(version), 0) from eventing.event_log where stream = 'credit-' || ${pseudonym})

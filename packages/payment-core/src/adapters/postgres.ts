@@ -11,11 +11,11 @@ import {
   viewTimes,
 } from '@ordermill/eventing/event-sourcing';
 import { EntitySchema } from 'typeorm';
-import { z } from 'zod';
 import { type CreditRepository, PaymentQueries, type PaymentRepository } from '../application/ports.js';
 import { type Credit, type CreditEvent, evolveCredit } from '../domain/credit.js';
 import { evolve } from '../domain/evolve.js';
 import { onlyProvider, type Payment, type PaymentEvent, type PaymentState } from '../domain/payment.js';
+import { internalEventData } from './internal-events.js';
 import { timersAfter } from './payment-timers.js';
 
 type PaymentRow = ViewRow<Payment>;
@@ -102,69 +102,4 @@ const parseRow = (row: PaymentRow): Payment => ({
   ...onlyProvider(row.attempts.find(({ provider }) => provider !== undefined) ?? {}),
 });
 
-const debt = z.object({ orderId: z.string(), amount: z.string(), currency: z.string() });
-const credit = debt.extend({ carriedOver: z.array(debt.extend({ refundIds: z.array(z.string()) })).exactOptional() });
-
-const label = z.object({ orderNumber: z.string(), email: z.string().exactOptional() }).exactOptional();
-
-const provider = z.string().exactOptional();
-
-/** Events that stay in the log of this service. */
-export const internalEvents = defineInternalEvents('/payment', {
-  'payment.attempted': z.object({
-    attemptId: z.string(),
-    card: z.object({ brand: z.string(), lastFour: z.string() }),
-    label,
-    provider,
-  }),
-  'payment.attempt-failed': z.object({ attemptId: z.string(), code: z.string() }),
-  'payment.checkout-requested': z.object({
-    checkoutId: z.string(),
-    returnUrl: z.string(),
-    expiresAt: z.string(),
-    label,
-    provider,
-  }),
-  'payment.checkout-opened': z.object({ pageId: z.string(), url: z.string() }),
-  'payment.checkout-closed': z.object({ checkoutId: z.string(), reason: z.string() }),
-  'payment.surplus-received': z.object({
-    attemptId: z.string(),
-    reference: z.string(),
-    amount: z.string(),
-    currency: z.string(),
-    manual: z.literal(true).exactOptional(),
-    provider,
-  }),
-  'payment.surplus-withdrawn': z.object({
-    refundId: z.string(),
-    reference: z.string(),
-    amount: z.string(),
-    currency: z.string(),
-  }),
-  'payment.refund-requested': z.object({
-    refundId: z.string(),
-    amount: z.string(),
-    reason: z.string(),
-    surplus: z.object({ reference: z.string(), currency: z.string() }).exactOptional(),
-    manual: z.literal(true).exactOptional(),
-    number: z.int().exactOptional(),
-    provider,
-  }),
-  'payment.refund-pending': z.object({
-    refundId: z.string(),
-    refusals: z.int().exactOptional(),
-    pendingReason: z.string().nullable().exactOptional(),
-    requestId: z.string().nullable().exactOptional(),
-  }),
-  'payment.refund-resized': z.object({ refundId: z.string(), amount: z.string() }),
-  'payment.refund-paid-elsewhere': z.object({ refundId: z.string(), reference: z.string() }),
-  'payment.refund-claimed': z.object({
-    reason: z.string(),
-    number: z.int(),
-    amount: z.string(),
-    covered: z.string().exactOptional(),
-  }),
-  'payment.case-closed': z.object({ disputeId: z.string() }),
-  'credit.used': credit,
-  'credit.freed': credit.extend({ refundId: z.string().exactOptional() }),
-});
+export const internalEvents = defineInternalEvents('/payment', internalEventData);

@@ -13,7 +13,7 @@ export interface ErasureSql {
   readonly pseudonym: string;
   /** An array of texts. */
   readonly orderIds: string;
-  /** JSON as text, without personal data. What is personal also depends on `type`, the type of the event. */
+  /** JSON as text, without personal data. What is personal also depends on `type`: the type of the event, or a key of `erasedResponses`. */
   readonly erased: (json: string, type?: string) => string;
 }
 

@@ -12,11 +12,11 @@ import {
   viewTimes,
 } from '@ordermill/eventing/event-sourcing';
 import { EntitySchema } from 'typeorm';
-import { z } from 'zod';
 import { type RedemptionRepository, type TermsRepository, VoucherQueries, type VoucherRepository } from '../application/ports.js';
 import { evolveRedemption, type RedemptionEvent, type RedemptionState } from '../domain/redemption.js';
 import { evolveTerms, noTerms, type Terms, type TermsEvent } from '../domain/terms.js';
 import { evolve, type Voucher, type VoucherEvent, type VoucherState } from '../domain/voucher.js';
+import { internalEventData } from './internal-events.js';
 import { usedBySql } from './operations.js';
 
 type VoucherRow = Omit<ViewRow<Voucher>, 'expiresAt'> & { readonly expiresAt: Date };
@@ -116,17 +116,4 @@ export class PostgresVoucherUses {
 
 const fromRow = (row: VoucherRow): Voucher => ({ ...row, ...viewTimes(row), expiresAt: row.expiresAt.toISOString() });
 
-const why = z.object({ reason: z.string() });
-const rule = z.object({ threshold: z.string(), value: z.string(), currency: z.string(), timeToLive: z.number() });
-
-/** Events that stay in the log of this service. */
-export const internalEvents = defineInternalEvents('/voucher', {
-  'voucher.withheld': why,
-  'voucher.unlocked': why,
-  'voucher.reserved': z.object({ redeemedBy: z.string() }),
-  'voucher.returned': z.object({ expiresAt: z.string() }),
-  'voucher.forfeited': why,
-  'voucher.redemption-withheld': why,
-  'voucher.rule-chosen': z.object({ rule: rule.nullable() }),
-  'voucher.reduction-noted': why.extend({ kept: z.string(), currency: z.string() }),
-});
+export const internalEvents = defineInternalEvents('/voucher', internalEventData);

@@ -1,0 +1,71 @@
+import { notPersonal, paymentAttempt, personal } from '@ordermill/contracts';
+import { z } from 'zod';
+
+const code = notPersonal(z.string());
+
+const debt = z.object({ orderId: code, amount: code, currency: code });
+const credit = debt.extend({ carriedOver: z.array(debt.extend({ refundIds: z.array(code) })).exactOptional() });
+
+const label = z.object({ orderNumber: code, email: personal(z.string()).exactOptional() }).exactOptional();
+
+const provider = code.exactOptional();
+
+/** The data of the events that stay in the log of this service, by type. */
+export const internalEventData: Readonly<Record<string, z.ZodType>> = {
+  'payment.attempted': z.object({
+    attemptId: code,
+    card: paymentAttempt.shape.card.unwrap(),
+    label,
+    provider,
+  }),
+  'payment.attempt-failed': z.object({ attemptId: code, code: code }),
+  'payment.checkout-requested': z.object({
+    checkoutId: code,
+    returnUrl: personal(z.string()),
+    expiresAt: code,
+    label,
+    provider,
+  }),
+  'payment.checkout-opened': z.object({ pageId: code, url: code }),
+  'payment.checkout-closed': z.object({ checkoutId: code, reason: code }),
+  'payment.surplus-received': z.object({
+    attemptId: code,
+    reference: code,
+    amount: code,
+    currency: code,
+    manual: z.literal(true).exactOptional(),
+    provider,
+  }),
+  'payment.surplus-withdrawn': z.object({
+    refundId: code,
+    reference: code,
+    amount: code,
+    currency: code,
+  }),
+  'payment.refund-requested': z.object({
+    refundId: code,
+    amount: code,
+    reason: code,
+    surplus: z.object({ reference: code, currency: code }).exactOptional(),
+    manual: z.literal(true).exactOptional(),
+    number: z.int().exactOptional(),
+    provider,
+  }),
+  'payment.refund-pending': z.object({
+    refundId: code,
+    refusals: z.int().exactOptional(),
+    pendingReason: code.nullable().exactOptional(),
+    requestId: code.nullable().exactOptional(),
+  }),
+  'payment.refund-resized': z.object({ refundId: code, amount: code }),
+  'payment.refund-paid-elsewhere': z.object({ refundId: code, reference: personal(z.string(), { onlyHere: true }) }),
+  'payment.refund-claimed': z.object({
+    reason: code,
+    number: z.int(),
+    amount: code,
+    covered: code.exactOptional(),
+  }),
+  'payment.case-closed': z.object({ disputeId: code }),
+  'credit.used': credit,
+  'credit.freed': credit.extend({ refundId: code.exactOptional() }),
+};
