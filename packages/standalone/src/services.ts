@@ -19,25 +19,25 @@ export type Module = ServiceModule | TypeOrmService;
 export type Services = Readonly<Record<ServiceName, Service> & Record<string, Service>>;
 
 /** The built-in services that the settings enable, with those of a team in their place or beside them. */
-export const chooseModules = (env: Environment, own: readonly Module[] = []): readonly Module[] => {
+export const chooseModules = (env: Environment, own: readonly Module[] = [], caller = 'runStandalone'): readonly Module[] => {
   const builtIn = [...Object.values(modules), ...(env['WEBHOOK_URL'] ? [webhookService] : [])];
   const byName = new Map<string, Module>(builtIn.map((module) => [module.name, module]));
   for (const [index, module] of own.entries()) {
-    checkModule(module, index);
+    checkModule(module, index, caller);
     if (own.slice(0, index).some(({ name }) => name === module.name))
       throw new ExplainedError(
-        `runStandalone: services has "${module.name}" twice. To combine two extensions, pass the result of one extendService to the other`,
+        `${caller}: services has "${module.name}" twice. To combine two extensions, pass the result of one extendService to the other`,
       );
     byName.set(module.name, module);
   }
   return [...byName.values()];
 };
 
-const checkModule = (module: unknown, index: number): void => {
+const checkModule = (module: unknown, index: number, caller: string): void => {
   const { name, kind, projections } = Object(module) as Partial<TypeOrmService>;
   const isDefined = kind === 'typeorm' || (serviceNames.some((known) => known === name) && projections !== undefined);
   if (!isDefined)
-    throw new ExplainedError(`runStandalone: services[${index}] must be the result of extendService or defineTypeOrmService`);
+    throw new ExplainedError(`${caller}: services[${index}] must be the result of extendService or defineTypeOrmService`);
 };
 
 /** The names of a team's added services. */
@@ -50,7 +50,7 @@ export const checkApproversAreHere = (env: Environment, chosen: readonly Module[
   const missing = ORDER_APPROVALS.find((approver) => !chosen.some(({ name }) => name === approver));
   if (missing !== undefined)
     throw new ExplainedError(
-      `ORDER_APPROVALS: there is no service "${missing}". Correct the name, add the service to runStandalone, or set AMQP_URL if it runs elsewhere`,
+      `ORDER_APPROVALS: there is no service "${missing}". Correct the name, add the service to the option services, or set AMQP_URL if it runs elsewhere`,
     );
 };
 
@@ -58,8 +58,11 @@ export const checkApproversAreHere = (env: Environment, chosen: readonly Module[
 export const createServices = async (
   { log, ...options }: ServiceOptions,
   chosen: readonly Module[] = Object.values(modules),
+  databasePrefix = 'ordermill_',
 ): Promise<Services> => {
-  const creating = chosen.map((module) => createService(module, { ...options, log: log.child({ service: module.name }) }));
+  const creating = chosen.map((module) =>
+    createService(module, { ...options, databaseName: databasePrefix + module.name, log: log.child({ service: module.name }) }),
+  );
   try {
     const services = await Promise.all(creating);
     return Object.fromEntries(services.map((service) => [service.name, service])) as Services;

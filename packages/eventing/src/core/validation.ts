@@ -49,16 +49,18 @@ const outputOf = <Output>(result: SchemaResult<Output>): Output => {
 const pathOf = ({ path = [] }: SchemaIssue): string =>
   path.map((part) => String(typeof part === 'object' ? part.key : part)).join('.');
 
-/** Names are reserved in this namespace only. */
 const shopNamespace = 'ordermill';
-const useNamespace = 'or set the option namespace to a name of your own';
+/** Each shop of `startTestShop` has a namespace of its own, so that the shops of one process do not receive each other's events. */
+export const testShopPrefix = 'ordermill-test-shop-';
+/** Names are reserved only in the namespace of a shop. */
+const isOfShop = (namespace: string): boolean => namespace === shopNamespace || namespace.startsWith(testShopPrefix);
 
 /** Services of Ordermill. Only `/order` may publish types that begin with `order.`. */
 const ordermillServices: ReadonlySet<string> = new Set(['order', 'payment', 'voucher']);
 
 /** The service of Ordermill that a type is reserved for, or undefined. */
 export const reservedFor = (type: string, namespace = shopNamespace): string | undefined => {
-  if (namespace !== shopNamespace) return undefined;
+  if (!isOfShop(namespace)) return undefined;
   const [owner = '', ...rest] = type.split('.');
   return rest.length > 0 && ordermillServices.has(owner) ? owner : undefined;
 };
@@ -67,8 +69,10 @@ export const reservedFor = (type: string, namespace = shopNamespace): string | u
 export const checkService = (service: unknown, namespace = shopNamespace): void => {
   if (typeof service !== 'string' || !/^[a-z\d][a-z\d_-]{0,62}$/i.test(service))
     throw new InvalidValue('service: must be a name of letters, digits, "-" and "_", such as "billing"');
-  if (namespace === shopNamespace && (ordermillServices.has(service) || service === 'event-store'))
-    throw new InvalidValue(`service: "${service}" is a service of Ordermill; choose another name, ${useNamespace}`);
+  if (isOfShop(namespace) && (ordermillServices.has(service) || service === 'event-store'))
+    throw new InvalidValue(
+      `service: "${service}" is a service of Ordermill; choose another name, or set the option namespace to a name of your own`,
+    );
 };
 
 export const checkText = (field: string, value: unknown): void => {
@@ -96,7 +100,7 @@ export const checkEvent = async (
   const owner = reservedFor(type, namespace);
   if (owner)
     throw new InvalidValue(
-      `type: "${owner}." is reserved for the service ${owner} of Ordermill; choose another type, ${useNamespace}`,
+      `type: "${owner}." is reserved for the service ${owner} of Ordermill; choose another type. To test an added service with this event, use given() of startTestShop. If your service is not part of a shop, set the option namespace to a name of your own`,
     );
   const json = storableJsonOf(data);
   // Validate the data as the handler will receive it, when a Date has become a string.

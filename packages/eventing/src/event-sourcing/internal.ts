@@ -4,6 +4,7 @@ export { keepRunning, pauseBefore, Signal, withDeadline } from '../core/backgrou
 export { matchesTopic } from '../core/topics.js';
 export { LocalBus } from '../transports/in-process/local-bus.js';
 export { type HostedConsumer, hosts } from '../runtime/hosts.js';
+export { Clock as ServiceClock } from '../runtime/clock.js';
 export { withSubscribers } from '../runtime/options.js';
 export { discardHeldEvent, retryHeldEvent } from '../queue/ordered.js';
 export { countHeld, countWaitingEvents, type HeldCounts, type HeldSubject, listHeldSubjects } from '../queue/held-subjects.js';
@@ -34,7 +35,7 @@ export { forgetTries } from '../postgres/inbox.js';
 export { schemaVersions } from '../postgres/schema.js';
 export { discardRefusedEvent, listRefusedEvents, type StoredRefusal } from '../outbox/refused-events.js';
 export { readRelayProblems, readRelayStatus } from '../outbox/relay-status.js';
-export { isNestedTooDeep, maxNesting } from '../core/validation.js';
+export { isNestedTooDeep, maxNesting, testShopPrefix } from '../core/validation.js';
 export { listSchedules, runScheduleNow, type StoredSchedule } from '../cron/schedule-rows.js';
 export { firstRows } from '../postgres/sql.js';
 export {

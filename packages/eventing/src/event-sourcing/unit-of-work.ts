@@ -57,6 +57,8 @@ export class PostgresUnitOfWork extends Inbox {
   constructor(
     readonly database: Database,
     private readonly catalog: Catalog,
+    /** How far tests have moved the time. */
+    readonly offsetMs: () => number = () => 0,
   ) {
     super();
     this.service = database.service;
@@ -214,7 +216,9 @@ export class PostgresUnitOfWork extends Inbox {
     if ('cancel' in change) return void transaction.timers.set(change.cancel, null);
     const newest = transaction.events.findLast((event) => event.stream === stream.name && !event.internal);
     const metadata = { ...this.flowOf(stream), ...(newest ? { causationid: newest.id } : {}) };
-    transaction.timers.set(change.set.key, { id: newId(), metadata, ...change.set });
+    // A row has the database's time, which tests cannot move.
+    const due = new Date(change.set.due.getTime() - this.offsetMs());
+    transaction.timers.set(change.set.key, { id: newId(), metadata, ...change.set, due });
   }
 
   /** Deletes a timer when the transaction commits. If it is gone by then, the work runs again, and this resolves with false. */

@@ -90,8 +90,8 @@ export class Clock {
     if (this.member) running.delete(this.member);
   }
 
-  /** Overlapping calls run one after another. */
-  async advance(ms: number): Promise<void> {
+  /** Overlapping calls run one after another. With `untilIdle`, time then moves on for as long as work waits for a retry or a rate limit. */
+  async advance(ms: number, { untilIdle = false } = {}): Promise<void> {
     const { member, refusal } = this;
     if (refusal) throw new Error(refusal);
     if (isInHandler()) throw new Error('advance() waits for all handlers, so a handler cannot call it');
@@ -100,7 +100,7 @@ export class Clock {
     hasMoved = true;
     const advancing = Promise.all(group.map(({ turn }) => turn))
       .then(() => this.inviteOthers())
-      .then(() => advance(member, ms));
+      .then(() => advance(member, ms, untilIdle));
     const turn = Promise.allSettled([advancing]).then(() => undefined);
     for (const other of group) other.turn = turn;
     await unlessTimersAreFake('advance', advancing);
@@ -145,7 +145,7 @@ const checkGroup = async (member: Member): Promise<readonly Member[]> => {
   return (await Promise.all(checks)).flat();
 };
 
-const advance = async (member: Member, ms: number): Promise<void> => {
+const advance = async (member: Member, ms: number, untilIdle: boolean): Promise<void> => {
   const known = new Set(groupOf(member));
   const reachable = new Set(await checkGroup(member));
   /** Services can start and stop meanwhile. */
@@ -154,12 +154,17 @@ const advance = async (member: Member, ms: number): Promise<void> => {
     return groupOf(member).filter((one) => reachable.has(one) || !known.has(one));
   };
   await checkNoneOutside(group());
-  for (let left = ms; ;) {
+  let left = ms;
+  while (left > 0) {
     const { nextMs } = await untilQuiet(() => readNextDueOf(group()), 2);
-    if (left === 0) return;
     const step = Math.min(left, Math.ceil(nextMs));
     await move(group(), step);
     left -= step;
+  }
+  for (;;) {
+    const { nextMs, hasOpenWork } = await untilQuiet(() => readNextDueOf(group(), untilIdle), 2);
+    if (!hasOpenWork) return;
+    if (Number.isFinite(nextMs)) await move(group(), Math.ceil(nextMs));
   }
 };
 
@@ -174,7 +179,9 @@ const checkNoneOutside = async (group: readonly Member[]): Promise<void> => {
 };
 
 /** `nextMs` is the time until work is due. The instances of a consumer share its rate limit, so if one of them must wait, all do. */
-const readNextDueOf = async (group: readonly Member[]) => {
+const readNextDueOf = async (group: readonly Member[], looksForOpenWork = false) => {
+  // Open work is read first, because work that falls due between the two reads must show in `nextMs`.
+  const open = looksForOpenWork ? await Promise.all(group.map(({ runtime }) => runtime.hasOpenWork())) : [];
   const states = await Promise.all(group.map(({ runtime }) => runtime.lookAhead()));
   const consumers = groupBy(
     states.flatMap((state) => state.consumers),
@@ -186,7 +193,7 @@ const readNextDueOf = async (group: readonly Member[]) => {
   });
   const nextMs = Math.min(...waits);
   const isIdle = nextMs > 0 && states.every(({ isPublishing }) => !isPublishing);
-  return { isIdle, nextMs, revision: group.map(({ runtime }) => runtime.revision).join() };
+  return { isIdle, nextMs, hasOpenWork: open.includes(true), revision: group.map(({ runtime }) => runtime.revision).join() };
 };
 
 /** Moves all services `ms` beyond the one that is furthest. No claim runs meanwhile, because it would mix old and new times. */

@@ -15,7 +15,7 @@ import { type Expiry, Retention } from '../outbox/retention.js';
 import { type Sample, Sampler } from '../postgres/samples.js';
 import { type Wakeup, Wakeups, type WakeupsOptions } from '../postgres/wakeups.js';
 import { ClaimLoop } from '../queue/claim-loop.js';
-import { countWaiting, hasOpenJobs, queueTables, readWaitingMs } from '../queue/counts.js';
+import { countWaiting, hasOpenJobs, queueTables, readMsUntilDue, readWaitingMs } from '../queue/counts.js';
 import type { QueueTable } from '../queue/table.js';
 import { LocalBus } from '../transports/in-process/local-bus.js';
 import type { PostgresBus } from '../transports/postgres/bus.js';
@@ -293,7 +293,22 @@ export class Runtime {
   async lookAhead(): Promise<{ readonly isPublishing: boolean; readonly consumers: readonly NextDue[] }> {
     const isPublishing = await hasPendingEvents(this.log.database, this.log.service);
     if (isPublishing) this.relay.wake();
-    return { isPublishing, consumers: await Promise.all(this.consumers.map((consumer) => consumer.lookAhead())) };
+    const looks = this.consumers.map((consumer) => consumer.lookAhead());
+    if (this.timers) looks.push(this.lookAheadOfTimers(this.timers));
+    return { isPublishing, consumers: await Promise.all(looks) };
+  }
+
+  /** Whether this service has work that is running, is due, or will be retried without an operator. */
+  async hasOpenWork(): Promise<boolean> {
+    const consumers = this.consumers.map(({ definition }) => definition.name);
+    return !(await this.hasNoStoredWork(this.log.service, consumers));
+  }
+
+  private async lookAheadOfTimers({ store, options: { table } }: Timers): Promise<NextDue> {
+    const { database, service } = this.log;
+    const readers = [{ table, reader: store.reader.bind(store) }];
+    const dueMs = await readMsUntilDue(database, service, readers, this.options.policy.delays.length);
+    return { consumer: `${service} timers`, isBusy: false, limitedMs: 0, dueMs };
   }
 
   /** Called when the relay has filled these consumers' tables. Other instances need a wake-up too, because they may have free slots. */
@@ -346,11 +361,9 @@ export class Runtime {
   }
 
   private async isIdle(): Promise<boolean> {
-    const consumers = this.consumers.map(({ definition }) => definition.name);
     // Store the retries of paused consumers, or their events would count as pending until the delay has passed.
     for (const consumer of this.consumers) if (consumer.engine.backpressure.pause.isPaused) await consumer.storeRetries();
-    const isStoredIdle = await this.hasNoStoredWork(this.log.service, consumers);
-    return isStoredIdle && this.consumers.every(({ isIdle }) => isIdle);
+    return !(await this.hasOpenWork()) && this.consumers.every(({ isIdle }) => isIdle);
   }
 
   private async readSamples(): Promise<readonly Sample[]> {

@@ -14,11 +14,11 @@ import {
 import { LocalBus, withSubscribers } from '@ordermill/eventing/internal';
 import type { Logger } from 'pino';
 
-const namespace = 'ordermill';
+const shopNamespace = 'ordermill';
 
 /** The queues of Ordermill's services: each receives the events that it consumes, the archive receives all. */
 export const topologyOf = (catalog: Catalog): Topology => ({
-  namespace,
+  namespace: shopNamespace,
   services: { ...servicesOf(catalog), [archiveService]: ['#'] },
   formerServices: formerServicesOf(catalog),
   retryDelays: defaultRetryPolicy.delays,
@@ -40,7 +40,11 @@ export const rabbitMqBus = (
   });
 
 /** A bus without a broker, which services of `createEventing` in this process hear too. It stores dead letters in the databases of the services. */
-export const inProcessBus = (databaseOf: (service: string) => Database, log: Logger): InProcessEventBus =>
+export const inProcessBus = (
+  databaseOf: (service: string) => Database,
+  log: Logger,
+  namespace = shopNamespace,
+): InProcessEventBus =>
   new LocalBus(new PostgresDeadLetterStore(databaseOf), {
     namespace,
     onError: (err) => log.warn({ err }, 'a message was neither handled nor stored as a dead letter, retrying'),

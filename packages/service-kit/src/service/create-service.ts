@@ -1,4 +1,5 @@
 import { type Database, InProcessEventBus } from '@ordermill/eventing/event-sourcing';
+import { LocalBus } from '@ordermill/eventing/internal';
 import { checkEnvironment, ExplainedError } from '@ordermill/http-kit';
 import { retentionSettings } from '../config/settings.js';
 import { withShopQueues } from '../config/subscribers.js';
@@ -17,7 +18,8 @@ export const createService = async <Settings>(
   if (!isTypeOrmService(module)) return withDatabase(module, options, (database) => assembleService(module, database, options));
   if (!options.broker && !(options.bus instanceof InProcessEventBus))
     throw new ExplainedError(`${module.name} would receive no events from RabbitMQ. Pass its URLs as the option broker`);
-  return createTypeOrmService(module, options);
+  const namespace = options.bus instanceof LocalBus ? options.bus.namespace : undefined;
+  return createTypeOrmService(module, { ...options, namespace });
 };
 
 /** Like `createService`, for a process that has no bus of the shop. */

@@ -102,5 +102,6 @@ export const wireService = <Settings>(
       if (warnings) wiring.value(Warnings, warnings);
       module.wire(wiring, settings);
     },
+    { now: () => new Date(Date.now() + unitOfWork.offsetMs()) },
     guardKernelPort,
   );

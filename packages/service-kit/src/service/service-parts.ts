@@ -57,6 +57,11 @@ export interface Service {
   /** Finishes messages, timers and confirms in progress. */
   drain(): Promise<void>;
   close(): Promise<void>;
+  /**
+   * For `startTestShop`: moves the time of all services that run without a broker. With `untilIdle`, it moves on until no retry is waiting. Only
+   * the shop's own services have it.
+   */
+  readonly advance?: (ms: number, options: { readonly untilIdle: boolean }) => Promise<void>;
 }
 
 export const authenticationOf = ({ authenticate, env }: Pick<ServiceOptions, 'authenticate' | 'env'>): Authenticate =>

@@ -5,10 +5,11 @@ import {
   type Database,
   decodeEnvelope,
   defaultRetryPolicy,
+  type EventBus,
   IdempotentResponses,
   PostgresUnitOfWork,
 } from '@ordermill/eventing/event-sourcing';
-import { Runtime, type RuntimeOptions } from '@ordermill/eventing/internal';
+import { LocalBus, Runtime, type RuntimeOptions, ServiceClock } from '@ordermill/eventing/internal';
 import { addPoolMetrics, apiRoutes, readEnvironment, type Readiness, unlessStopping } from '@ordermill/http-kit';
 import { Rebuilder } from '../views/rebuilder.js';
 import { topologyOf } from './bus.js';
@@ -31,7 +32,8 @@ export const assembleService = async (module: ServiceModule, database: Database,
   const authenticate = authenticationOf(options);
   const settings = readEnvironment(env, module.settings);
   const catalog = { ...module.catalog, ...module.configuredEvents?.(settings) };
-  const unitOfWork = new PostgresUnitOfWork(database, catalog);
+  const clock = createClock(name, database, bus);
+  const unitOfWork = new PostgresUnitOfWork(database, catalog, () => clock.offsetMs);
   const get = wireService(module, settings, unitOfWork, bus, log);
   const adapters = module.adapters(get);
   warnAboutHiddenRoutes(adapters, log);
@@ -67,13 +69,18 @@ export const assembleService = async (module: ServiceModule, database: Database,
     listener: createListener(name, routes, ready, options),
     routes,
     ready,
-    attach: () => unlessStopping(runtime.attach(), stopping),
+    attach: async () => {
+      await retryWhileUnavailable(() => clock.join(runtime), options);
+      await unlessStopping(runtime.attach(), stopping);
+    },
     start: () => {
       runtime.start();
       rebuilder.start();
       adapters.background?.start(warn('a background task failed, retrying'));
     },
+    advance: (ms, advanceOptions) => clock.advance(ms, advanceOptions),
     drain: async () => {
+      clock.leave();
       const background = Promise.race([adapters.background?.drain(), sleep(longestConfirmMs, undefined, { ref: false })]);
       await Promise.all([runtime.drain(), rebuilder.drain(), background]);
     },
@@ -83,6 +90,12 @@ export const assembleService = async (module: ServiceModule, database: Database,
     },
   };
 };
+
+/** Without a broker, the shop's time moves when a test calls `advance` on a service that receives its events. */
+const createClock = (service: string, database: Database, bus: EventBus): ServiceClock =>
+  bus instanceof LocalBus
+    ? new ServiceClock({ service, database, namespace: bus.namespace, transport: 'process' })
+    : new ServiceClock({ service, database, namespace: '', transport: 'rabbitmq' });
 
 const warnings = {
   relay: 'the relay failed, retrying',
@@ -114,6 +127,7 @@ const runtimeOptions = (
     namespace,
     bus,
     policy,
+    offsetMs: unitOfWork.offsetMs,
     consumers: [{ name, patterns, policy, catalog, handle, defersTimeouts: true, ...throttle, ...store }],
     ...(Object.keys(timers).length > 0 && {
       timers: {

@@ -1,6 +1,6 @@
 import { newId } from '@ordermill/eventing/event-sourcing';
 import { ExplainedError } from '@ordermill/http-kit';
-import { Clock, IdGenerator, SystemClock, Warnings } from '@ordermill/kernel';
+import { Clock, IdGenerator, Warnings } from '@ordermill/kernel';
 import { Container, type ServiceIdentifier } from 'inversify';
 
 /** Stands for an instance: its class, or the abstract class of a port. */
@@ -46,8 +46,13 @@ type Bindings = ReadonlyMap<Token<unknown>, Binding>;
 type Guard = (token: Token<unknown>, instance: unknown) => unknown;
 
 /** Creates an Inversify container with Clock, IdGenerator and the bindings of `wire`. Throws if a class cannot be created from them. */
-export const createContainer = (service: string | undefined, wire: (wiring: Wiring) => void, guard?: Guard): Resolve => {
-  const bindings = collectBindings(wire, guard);
+export const createContainer = (
+  service: string | undefined,
+  wire: (wiring: Wiring) => void,
+  clock: Clock,
+  guard?: Guard,
+): Resolve => {
+  const bindings = collectBindings(wire, clock, guard);
   if (service !== undefined) checkOwners(service, bindings);
   checkComplete(bindings);
   checkNoCycle(bindings);
@@ -65,7 +70,7 @@ export const createContainer = (service: string | undefined, wire: (wiring: Wiri
 
 const idOf = <Instance>(token: Token<Instance>): ServiceIdentifier<Instance> => token as ServiceIdentifier<Instance>;
 
-const collectBindings = (wire: (wiring: Wiring) => void, guard: Guard | undefined): Bindings => {
+const collectBindings = (wire: (wiring: Wiring) => void, clock: Clock, guard: Guard | undefined): Bindings => {
   const bindings = new Map<Token<unknown>, Binding>();
   const replaced = new Set<Token<unknown>>();
   const bind = (token: Token<unknown>, binding: Binding): void => {
@@ -91,7 +96,7 @@ const collectBindings = (wire: (wiring: Wiring) => void, guard: Guard | undefine
       bind(token, { name: token.name, needs: [], create: () => instance });
     },
   };
-  wiring.value(Clock, new SystemClock());
+  wiring.value(Clock, clock);
   wiring.value(IdGenerator, { next: newId });
   wiring.value(Warnings, console);
   wiring.value(ReplacedBindings, replaced);

@@ -22,12 +22,15 @@ import { retryWhileUnavailable } from '../service/database.js';
 import { checkRoutes, type Routers } from '../service/routers.js';
 import { authenticationOf, checkReadiness, createListener, type Service, type ServiceOptions } from '../service/service-parts.js';
 import { defaultTimeoutMs } from '../service/timeouts.js';
-import { createContainer } from '../service/wiring.js';
+import { createContainer, type Wiring } from '../service/wiring.js';
 import { maxTransactionsOf, type TypeOrmService } from './definition.js';
 import { checkTables, prepareConsumers, warnAboutUndeclaredTypes } from './mistakes.js';
 import { AmbientUnitOfWork, TypeOrmUnitOfWork } from './unit-of-work.js';
 
-export type TypeOrmServiceOptions = Omit<ServiceOptions, 'bus'>;
+export interface TypeOrmServiceOptions extends Omit<ServiceOptions, 'bus'> {
+  /** Of the shop's bus in this process. */
+  readonly namespace?: string | undefined;
+}
 
 const shopEvents: EventSchemas = Object.fromEntries(Object.values(catalog).map(({ type, data }) => [type, data]));
 
@@ -57,6 +60,7 @@ export const assembleTypeOrmService = async (
     ...definition.eventingOptions,
     timeoutMs: definition.eventingOptions?.timeoutMs ?? defaultTimeoutMs,
     service: name,
+    namespace: options.namespace,
     database: unitOfWork.client,
     ...(broker && { broker, subscribers }),
     events: { ...shopEvents, ...definition.events },
@@ -73,10 +77,11 @@ export const assembleTypeOrmService = async (
     },
   });
 
-  const get = createContainer(name, (wiring) => {
+  const wire = (wiring: Wiring): void => {
     wiring.value(TypeOrmUnitOfWork, unitOfWork);
     checkNotAsync(`${name}: the result of wire()`, definition.wire?.(wiring, settings));
-  });
+  };
+  const get = createContainer(name, wire, { now: () => eventing.now() });
   const returned = definition.adapters(get, eventing) ?? {};
   // An arrow function without braces returns the result of `on`.
   const isResultOfOn = 'on' in returned && !('routes' in returned);

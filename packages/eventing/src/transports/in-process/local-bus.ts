@@ -47,6 +47,10 @@ export class LocalBus extends InProcessEventBus {
     awaitService(service, Infinity);
   }
 
+  get namespace(): string {
+    return this.local.namespace;
+  }
+
   /** Events of one subject wait for each other, which keeps their order. If an event is refused, the events behind it are refused too. */
   override publish(event: CloudEvent, again = false): Promise<void> {
     return this.publishInTurn(withoutData(event), routedMessageOf(event, this.exchange, this.local.encode), again);

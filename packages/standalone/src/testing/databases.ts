@@ -1,0 +1,79 @@
+import { chmod, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import pg from 'pg';
+import { startEmbeddedPostgres } from '../embedded-postgres.js';
+
+/** A PostgreSQL server on which a test shop may create databases. */
+export interface TestServer {
+  readonly url: string;
+  readonly release: () => Promise<void>;
+}
+
+/** The shops of one process share a temporary server, because creating one takes a second. It ends with its last shop. */
+let shared: { readonly starting: Promise<TestServer>; users: number } | undefined;
+
+/** The server at TEST_DATABASE_URL, or else a temporary one. */
+export const acquireServer = async (): Promise<TestServer> => {
+  const givenUrl = process.env['TEST_DATABASE_URL']?.trim();
+  if (givenUrl) return { url: givenUrl, release: () => Promise.resolve() };
+
+  shared ??= { starting: startTemporaryServer(), users: 0 };
+  const own = shared;
+  own.users += 1;
+  const release = async (): Promise<void> => {
+    own.users -= 1;
+    if (own.users > 0) return;
+    shared = undefined;
+    await (await own.starting).release();
+  };
+  try {
+    return { url: (await own.starting).url, release };
+  } catch (error) {
+    if (shared === own) shared = undefined;
+    throw error;
+  }
+};
+
+const startTemporaryServer = async (): Promise<TestServer> => {
+  const dataDir = await mkdtemp(join(tmpdir(), 'ordermill-test-'));
+  const remove = (): Promise<void> => rm(dataDir, { recursive: true, force: true });
+  try {
+    // PostgreSQL runs as another user if the tests run as root.
+    await chmod(dataDir, 0o711);
+    const server = await startEmbeddedPostgres({ dataDir });
+    const release = async (): Promise<void> => {
+      await server.stop();
+      await remove();
+    };
+    return { url: server.url, release };
+  } catch (error) {
+    await remove();
+    throw error;
+  }
+};
+
+/** A service waits for a server that does not answer, whereas a test should fail at once and say why. */
+export const checkServer = async (url: string): Promise<void> => {
+  try {
+    await withClient(url, (client) => client.query('select 1'));
+  } catch (cause) {
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    throw new Error(`startTestShop cannot connect to PostgreSQL: ${reason}. Correct TEST_DATABASE_URL, or unset it`, { cause });
+  }
+};
+
+export const dropDatabases = (url: string, names: readonly string[]): Promise<void> =>
+  withClient(url, async (client) => {
+    for (const name of names) await client.query(`drop database if exists ${client.escapeIdentifier(name)} with (force)`);
+  });
+
+const withClient = async (url: string, work: (client: pg.Client) => Promise<unknown>): Promise<void> => {
+  const client = new pg.Client({ connectionString: url, connectionTimeoutMillis: 10_000 });
+  await client.connect();
+  try {
+    await work(client);
+  } finally {
+    await client.end();
+  }
+};
