@@ -1,11 +1,16 @@
 // @ts-check
+import { readdirSync } from 'node:fs';
 import { withRows } from './markdown.mjs';
 import { readSource } from './source.mjs';
+
+const versionFiles = readdirSync(new URL('../../packages/eventing/src/postgres', import.meta.url))
+  .filter((name) => /^version-\d+\.sql$/.test(name))
+  .map((name) => `postgres/${name}`);
 
 /** @type {(page: string) => string} */
 export const updateTablesAndHeaders = (page) => {
   const tables = namesIn(
-    ['postgres/schema.ts', 'postgres/jobs-schema.ts', 'postgres/version-7.ts', 'event-sourcing/migrations.ts'],
+    ['postgres/schema.ts', 'postgres/jobs-schema.ts', 'postgres/version-7.ts', ...versionFiles, 'event-sourcing/migrations.ts'],
     /(?<=create table (if not exists )?)eventing\.\w+/g,
   );
   const headers = namesIn(['transports/rabbitmq/messages.ts'], /x-ordermill-[a-z-]+/g);

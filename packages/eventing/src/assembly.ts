@@ -14,7 +14,15 @@ import { Tracker } from './jobs/tracker.js';
 import type { ServiceLog } from './outbox/log.js';
 import { publishedEvents } from './outbox/retention.js';
 import { crashCounts, TransactionInbox } from './postgres/inbox.js';
-import { checkSchema, migrateDatabase, readSchemaVersion, schemaVersions } from './postgres/schema.js';
+import {
+  checkSchema,
+  type Execute,
+  explainMissingSchema,
+  migrateDatabase,
+  needsMigration,
+  readSchemaVersion,
+  schemaVersions,
+} from './postgres/schema.js';
 import { Transactions } from './postgres/transactions.js';
 import { defaultTimersTable, namedTimersTable } from './queue/timers.js';
 import { brokerUrlsOf, type EventingOptions, transportOf, withSubscribers } from './runtime/options.js';
@@ -169,14 +177,17 @@ export const listenOf = <Tx>({ listen, database }: EventingOptions<Tx, EventSche
   return listen === false || !connect ? undefined : { connect, isChosen: false };
 };
 
-/** Migrates the schema if that is allowed. Rejects when it is behind or damaged. */
+/** Migrates or restores the schema if that is allowed. Rejects when it is behind or damaged. */
 export const prepareSchema = async <Tx>(client: DatabaseClient<Tx>, mayMigrate: boolean): Promise<void> => {
   const database = withDeadlines(client);
-  const version = await readSchemaVersion((statement) => database.query(statement));
-  if (version >= schemaVersions.length) return checkSchema((statement) => database.query(statement));
-  if (!mayMigrate)
+  const run: Execute = (statement) => database.query(statement);
+  const version = await readSchemaVersion(run);
+  if (mayMigrate && (await needsMigration(run, version))) await migrateDatabase(client);
+  else if (version >= schemaVersions.length) await checkSchema(run, version);
+  else
     throw new Error(
       `The schema eventing has version ${version}, and ${schemaVersions.length} is needed. Run: npx @ordermill/eventing migrate`,
     );
-  await migrateDatabase(client);
+  // A trigger does this before the first event of each session, but seed scripts turn triggers off.
+  await run({ text: 'select eventing.repair_positions()::text as repaired' }).catch(explainMissingSchema);
 };

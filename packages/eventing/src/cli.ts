@@ -24,7 +24,7 @@ const help = `Manages the schema "eventing" of a service that uses @ordermill/ev
 Usage: npx @ordermill/eventing <command> [options]
 
 Commands
-  migrate        brings the schema to the newest version
+  migrate        brings the schema to the newest version, and restores missing functions and triggers
   status         prints the version of the schema; exits with 1 when it is behind or damaged
   sql            prints the SQL of the schema, for a migration tool of your own
   create-queues  creates the queues of this database's consumers on the RabbitMQ at AMQP_URL, so that they miss no event after a restore
@@ -102,7 +102,7 @@ const print = (line: string): void => void process.stdout.write(`${line}\n`);
 /** Rejects when the schema is damaged. */
 const checkedVersion = async (database: DatabaseClient): Promise<number> => {
   const version = await readSchemaVersion((statement) => database.query(statement));
-  if (version >= newest) await checkSchema((statement) => database.query(statement));
+  if (version >= newest) await checkSchema((statement) => database.query(statement), version);
   return version;
 };
 

@@ -50,6 +50,14 @@ describe('The command line of eventing @long', () => {
     expect(await run('status')).to.match(/^0 The schema eventing has version \d+\.\n$/);
   });
 
+  it('notices a missing function, and restores it', async () => {
+    await log.migrate();
+    await log.sql('drop function eventing.claim_lanes');
+    expect(await run('status')).to.match(/^1 .* it lacks function eventing\.claim_lanes\. .*eventing migrate\n$/);
+    expect(await run('migrate')).to.match(/^0 /);
+    expect(await run('status')).to.match(/^0 /);
+  });
+
   it('names what a damaged schema lacks, as the relay does', async () => {
     await log.migrate();
     await log.sql(

@@ -132,7 +132,8 @@ export class Database {
     await this.locked(options, async () => {
       await this.withClient(async (client) => {
         await client.query('begin');
-        const run: Execute = async <Row extends object>({ text }: Statement) => (await client.query<Row>(text)).rows;
+        const run: Execute = async <Row extends object>({ text, values = [] }: Statement) =>
+          (await client.query<Row>(text, [...values])).rows;
         await upgradeFromOneService(run, this.service);
         await migrateSchema(run);
         await claimDatabase(run, this.service);

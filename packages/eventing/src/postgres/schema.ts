@@ -1,6 +1,6 @@
 import { type DatabaseClient, readCommitted, type Statement } from '../core/database-client.js';
 import { jobsSchema } from './jobs-schema.js';
-import { functionStatements } from './sql-functions.js';
+import { functionStatements, readStatements } from './sql-functions.js';
 import { version7 } from './version-7.js';
 
 /** Runs one statement of an open transaction. */
@@ -485,6 +485,7 @@ export const schemaVersions: readonly (readonly string[])[] = [
     'create index letter_errors_redriven_at on eventing.letter_errors (redriven_at)',
   ],
   version7,
+  readStatements('version-8.sql'),
 ];
 
 /** The version of the schema in a database; 0 when there is none. */
@@ -504,15 +505,43 @@ export const readSchemaVersion = async (run: Execute): Promise<number> => {
 // Any constant: all processes must use the same.
 const migrationLock = 1_868_000_004;
 
-/** Brings the schema to the newest version in the transaction of `run`. Processes that start together wait for each other. */
+/**
+ * Brings the schema to the newest version in the transaction of `run`, and restores the functions and triggers that it has lost. Processes that
+ * start together wait for each other.
+ */
 export const migrateSchema = async (run: Execute): Promise<void> => {
   await run({ text: `select pg_advisory_xact_lock(${migrationLock})::text as locked` });
   const current = await readSchemaVersion(run);
-  if (current >= schemaVersions.length) return;
+  if (current >= schemaVersions.length) {
+    const missing = await findMissing(run);
+    if (canRestore(current, missing)) await runAtOnce(run, statementsToRestore(missing));
+    return;
+  }
   const schemas = await run({ text: `select 1 as found from pg_catalog.pg_namespace where nspname = 'eventing'` });
   // Even if the schema exists, the statement needs a right that its owner may not have.
-  for (const text of statementsAfter(current))
-    if (text !== createSchema || schemas.length === 0) await run({ text }).catch(explainFailedMigration);
+  const statements = statementsAfter(current).filter((text) => text !== createSchema || schemas.length === 0);
+  await runAtOnce(run, statements);
+};
+
+/**
+ * Runs statements in two round trips, because Prisma ends a transaction after five seconds. Most clients send only one statement at a time, and
+ * `do` takes no parameters, so the list travels in a setting. That also keeps it out of the errors of clients that quote their statement.
+ */
+const runAtOnce = async (run: Execute, statements: readonly string[]): Promise<void> => {
+  await run({
+    text: `select length(set_config('eventing.migration', $1::text, true))::text as size`,
+    values: [JSON.stringify(statements)],
+  });
+  await run({
+    text: `do $$
+           declare
+             statement text;
+           begin
+             for statement in select json_array_elements_text(current_setting('eventing.migration')::json) loop
+               execute statement;
+             end loop;
+           end $$`,
+  }).catch(explainFailedMigration);
 };
 
 const createSchema = 'create schema if not exists eventing';
@@ -531,6 +560,7 @@ export const statementsAfter = (current: number): readonly string[] => [
   ...schemaVersions.slice(current).flat(),
   ...functionStatements(),
   `insert into eventing.schema_versions (version) select generate_series(${current + 1}, ${schemaVersions.length})`,
+  ...readStatements('hand-over.sql'),
 ];
 
 const damaged = (what: string, options?: ErrorOptions): Error =>
@@ -539,28 +569,66 @@ const damaged = (what: string, options?: ErrorOptions): Error =>
     options,
   );
 
-/** Rejects when a schema of the newest version lacks a table or a trigger. */
-export const checkSchema = async (run: Execute): Promise<void> => {
+/** What a statement creates, such as `table eventing.inbox` or `trigger keep_refused`. */
+const objectCreatedBy = (statement: string): string | undefined => {
+  const [, kind, name] =
+    /^create (?:or replace |constraint )?(table|type|function|trigger) (?:if not exists )?([\w.]+)/.exec(statement) ?? [];
+  return name && `${kind} ${name}`;
+};
+
+/** The tables, types, functions and triggers of the newest version that the database lacks. */
+const findMissing = async (run: Execute): Promise<readonly string[]> => {
   const rows = await run<{ name: string }>({
-    text: `select unnest(array['table eventing.' || relname, 'trigger ' || tgname]) as name
-           from pg_catalog.pg_class join pg_catalog.pg_namespace on pg_namespace.oid = relnamespace
-           left join pg_catalog.pg_trigger on tgrelid = pg_class.oid where nspname = 'eventing'`,
+    text: `with own as (select oid from pg_catalog.pg_namespace where nspname = 'eventing')
+           select case relkind when 'c' then 'type' else 'table' end || ' eventing.' || relname::text as name
+           from pg_catalog.pg_class join own on own.oid = relnamespace
+           union all
+           select 'function eventing.' || proname::text from pg_catalog.pg_proc join own on own.oid = pronamespace
+           union all
+           select 'trigger ' || tgname::text
+           from pg_catalog.pg_trigger join pg_catalog.pg_class on pg_class.oid = tgrelid join own on own.oid = relnamespace`,
   });
-  const missing = new Set(
-    schemaVersions
-      .flat()
-      .flatMap(
-        (text) => /^create ((?:table|trigger) \S+)/.exec(text.replace(/ if not exists| constraint(?= trigger)/, ''))?.[1] ?? [],
-      ),
-  );
+  const missing = new Set([...schemaVersions.flat(), ...functionStatements()].flatMap((text) => objectCreatedBy(text) ?? []));
   for (const { name } of rows) missing.delete(name);
-  if (missing.size > 0) throw damaged(`it lacks ${[...missing].join(', ')}`);
+  return [...missing];
+};
+
+/** Functions and triggers hold no data. But this release does not know their text in a newer version of the schema. */
+const canRestore = (version: number, missing: readonly string[]): boolean =>
+  version === schemaVersions.length && missing.length > 0 && missing.every((name) => /^(function|trigger) /.test(name));
+
+const statementsToRestore = (missing: readonly string[]): readonly string[] => {
+  const triggers = schemaVersions
+    .flat()
+    .filter((text) => missing.some((name) => name.startsWith('trigger ') && name === objectCreatedBy(text)));
+  const locks = triggers.flatMap((text) => / on (eventing\.\w+)/.exec(text)?.[1] ?? []).map((table) => lockTables(table));
+  return [...functionStatements(), ...locks, ...triggers, ...readStatements('hand-over.sql')];
+};
+
+/** Whether `migrateSchema` has something to do for a database with this version. */
+export const needsMigration = async (run: Execute, version: number): Promise<boolean> =>
+  version < schemaVersions.length || canRestore(version, await findMissing(run));
+
+/** Rejects when a schema of the newest version, or of a newer one, lacks a table, a type, a function or a trigger. */
+export const checkSchema = async (run: Execute, version: number): Promise<void> => {
+  const missing = await findMissing(run);
+  if (canRestore(version, missing))
+    throw new Error(
+      `The schema eventing is damaged: it lacks ${missing.join(', ')}. To restore what is missing, run: npx @ordermill/eventing migrate`,
+    );
+  if (missing.length > 0) throw damaged(`it lacks ${missing.join(', ')}`);
 };
 
 // Some clients hide the message of PostgreSQL in the cause.
 const messagesOf = (error: unknown): string => (error instanceof Error ? `${error.message}\n${String(error.cause)}` : '');
 
 const explainFailedMigration = (cause: unknown): never => {
+  const [notOwned] = /must be owner of \w+ [\w.]+/.exec(messagesOf(cause)) ?? [];
+  if (notOwned)
+    throw new Error(
+      `This role cannot migrate the schema eventing: it ${notOwned}. As the role that ran the earlier migrations, run: npx @ordermill/eventing migrate`,
+      { cause },
+    );
   const [what] = /(relation|column|function) ".*" (already exists|does not exist)/.exec(messagesOf(cause)) ?? [];
   throw what ? damaged(`${what}, which does not fit eventing.schema_versions`, { cause }) : cause;
 };

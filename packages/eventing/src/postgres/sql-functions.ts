@@ -3,12 +3,12 @@ import { sqlFiles } from './functions/embedded.js';
 // The folder `functions` has the present text of the library's database functions, and every migration ends by installing all of them. So a change
 // to those files needs a new schema version, and the previous release must still work with the changed functions.
 
-/** Splits a file into statements, because most clients send only one at a time. A statement ends with a semicolon at the end of a line. */
-const splitStatements = (file: string): readonly string[] => {
+/** Splits a `.sql` file of this folder into statements, because most clients send only one at a time. A statement ends with a semicolon at the end of a line. */
+export const readStatements = (path: keyof typeof sqlFiles): readonly string[] => {
   const statements: string[] = [];
   let lines: string[] = [];
   let isInBody = false;
-  for (const line of file.split('\n')) {
+  for (const line of sqlFiles[path].split('\n')) {
     const isComment = line.startsWith('--');
     if (lines.length === 0 && (isComment || line === '')) continue;
     lines.push(line);
@@ -20,10 +20,17 @@ const splitStatements = (file: string): readonly string[] => {
   return statements;
 };
 
-/** The statements that create or replace the functions. These have the rights of their caller, so every role may call them. */
-export const functionStatements = (): readonly string[] =>
-  Object.values(sqlFiles).flatMap((file) => {
-    const statements = splitStatements(file);
-    const names = statements.flatMap((statement) => /^create or replace function ([\w.]+)/.exec(statement)?.[1] ?? []);
-    return [...statements, `grant execute on function ${names.join(', ')} to public`];
-  });
+/**
+ * The statements that create or replace the functions. Every role may call them, because they have the rights of their caller. The exceptions are
+ * `repair_positions`, which can do no harm, and the functions of triggers, which need no grant.
+ */
+export const functionStatements = (): readonly string[] => {
+  const paths = Object.keys(sqlFiles) as (keyof typeof sqlFiles)[];
+  return paths
+    .filter((path) => path.startsWith('functions/'))
+    .flatMap(readStatements)
+    .flatMap((statement) => {
+      const [, name] = /^create or replace function ([\w.]+)/.exec(statement) ?? [];
+      return statement.includes('() returns trigger') ? [statement] : [statement, `grant execute on function ${name} to public`];
+    });
+};

@@ -40,6 +40,11 @@ export const expiriesOfSagas = (service: string, inboxMs: number, onError?: OnEr
       ms: inboxMs,
       indexed: 'ended_at is not null',
       condition: `${canExpire} and not (has_events and ${hasOffers})`,
+      // The foreign key does this only while triggers are on. A later saga with the same subject must not get these events.
+      returning: ['consumer', 'subject'],
+      record: `delete from eventing.saga_events where ctid = any (array(
+                 select early.ctid from deleted, lateral (
+                   select ctid from eventing.saga_events where consumer = deleted.consumer and subject = deleted.subject offset 0) early))`,
     },
     {
       table: 'eventing.saga_events',

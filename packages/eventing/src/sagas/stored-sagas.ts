@@ -227,7 +227,8 @@ export const requestSagaFailure = async (
  */
 export const removeSagas = async (database: Queryable, consumer: string, force = false): Promise<boolean> => {
   const [row] = await database.query<Record<'deleted' | 'open', number | string>>({
-    text: `with deleted as (delete from eventing.sagas where consumer = $1::text returning ended_at)
+    text: `with deleted as (delete from eventing.sagas where consumer = $1::text returning ended_at),
+           early as (delete from eventing.saga_events where consumer = $1::text)
            select count(*)::integer as deleted, (count(*) - count(ended_at))::integer as open from deleted`,
     values: [consumer],
   });

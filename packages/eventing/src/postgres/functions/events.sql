@@ -7,7 +7,8 @@ language sql immutable as $$
 $$;
 
 create or replace function eventing.claim_events(reader eventing.reader, request eventing.claim_request) returns setof eventing.claimed_job
-language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 declare
   since_id uuid := request.since_id;
   job record;
@@ -38,7 +39,8 @@ end $$;
 
 -- A locked row is skipped, because the statement that has locked it is ending the claim.
 create or replace function eventing.renew_events(of_consumer text, held eventing.held_job[], lease_ms float8) returns void
-language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 declare
   job eventing.held_job;
 begin
@@ -50,7 +52,8 @@ end $$;
 
 -- This is the most frequent statement, so it deletes all jobs of a claim at once.
 create or replace function eventing.finish_events(of_consumer text, held eventing.held_job[]) returns setof eventing.held_job
-language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 declare
   same_claim record;
 begin
@@ -86,12 +89,13 @@ begin
 end $$;
 
 create or replace function eventing.defer_events(of_consumer text, changes eventing.job_change[]) returns setof boolean
-language sql as $$
+language sql set search_path = pg_catalog, pg_temp as $$
   select eventing.defer_job(change) from unnest(changes) change
 $$;
 
 create or replace function eventing.first_due_events(reader eventing.reader, since timestamptz) returns timestamptz
-language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 begin
   return (
     select due from eventing.jobs
@@ -102,7 +106,8 @@ begin
 end $$;
 
 create or replace function eventing.waiting_since_events(of_consumer text) returns timestamptz
-language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 begin
   return (
     select greatest(due, claimed_until) from eventing.jobs
@@ -112,7 +117,8 @@ end $$;
 
 -- A job with more than `max_rounds` failed deliveries is retried forever, so it counts only while it is due.
 create or replace function eventing.has_open_events(of_consumer text, is_paused boolean, max_rounds integer) returns boolean
-language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 begin
   return exists (
     select from eventing.jobs
@@ -123,7 +129,8 @@ begin
 end $$;
 
 create or replace function eventing.next_work_events(reader eventing.reader, max_rounds integer) returns timestamptz
-language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 begin
   return (
     select min(greatest(due, eventing.end_of_rate_limit(jobs)))

@@ -5,8 +5,8 @@
 -- Otherwise its `due` says when the next such job is due, if that is soon.
 create or replace function eventing.find_unsorted(of_consumer text, is_timers boolean, since timestamptz, since_id uuid)
 returns table (job_id uuid, job_due timestamptz, job_body text, job_envelope text)
-language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_bitmapscan = off set enable_sort = off
-set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_bitmapscan = off set enable_sort = off set jit = off as $$
 declare
   max_passed constant integer := 10000;
   max_jobs constant integer := 500;
@@ -42,8 +42,8 @@ end $$;
 
 -- For the poll: when the first job without a priority is due, if that is within two seconds.
 create or replace function eventing.first_due_unsorted(of_consumer text, is_timers boolean, since timestamptz) returns timestamptz
-language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_bitmapscan = off set enable_sort = off
-set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_bitmapscan = off set enable_sort = off set jit = off as $$
 begin
   if is_timers then
     return (
@@ -59,7 +59,8 @@ end $$;
 
 -- `lanes` has the priority, the group and the source of each job, by its id. A job that is locked is left to the next poll.
 create or replace function eventing.sort_jobs(of_consumer text, lanes jsonb) returns void
-language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_bitmapscan = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_bitmapscan = off set jit = off as $$
 declare
   ids uuid[] := array(select jsonb_object_keys(lanes)::uuid);
   groups text[];
@@ -80,7 +81,8 @@ end $$;
 
 -- Makes lanes due that have new jobs, in the order of the arrays. `dues` has the time of the first new job of each.
 create or replace function eventing.open_lanes(of_consumer text, groups text[], priorities smallint[], dues timestamptz[]) returns void
-language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_bitmapscan = off set enable_sort = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_bitmapscan = off set enable_sort = off set jit = off as $$
 declare
   locked_at timestamptz := (eventing.lock_lanes(of_consumer, priorities)).locked_at;
   moment timestamptz := locked_at;

@@ -8,7 +8,8 @@
 
 -- Returns JSON with the ids of the claimed jobs. The result is small, so that a client which stops reading cannot keep the lock.
 create or replace function eventing.claim_lanes(request eventing.lane_request) returns text
-language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_bitmapscan = off set enable_sort = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_bitmapscan = off set enable_sort = off set jit = off as $$
 declare
   cursors eventing.lane_cursors := eventing.lock_lanes(request.consumer, '{}');
   moment timestamptz := cursors.locked_at;
@@ -375,8 +376,8 @@ $$;
 
 -- For the poll: when the first lane is due, if that is within two seconds.
 create or replace function eventing.first_due_lanes(of_consumer text, is_timers boolean) returns timestamptz
-language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_bitmapscan = off set enable_sort = off
-set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_bitmapscan = off set enable_sort = off set jit = off as $$
 declare
   cursors eventing.lane_cursors;
 begin
@@ -394,7 +395,7 @@ end $$;
 -- that is always due makes them call this function once per second.
 create or replace function eventing.claim_from_lanes(of_consumer text, of_priorities integer[], woken text[], new_claim uuid, claim_ms float8,
   most integer, most_bytes integer, per_turn integer, most_running integer, spacing_ms float8) returns text
-language plpgsql as $$
+language plpgsql set search_path = pg_catalog, pg_temp as $$
 declare
   request eventing.lane_request;
   result text;

@@ -2,7 +2,8 @@
 -- here waits for a lock. A timer that is set again gets a new id and keeps the claim, so that it waits for the handler that is still running.
 
 create or replace function eventing.claim_named_timers(reader eventing.reader, request eventing.claim_request) returns setof eventing.claimed_job
-language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 declare
   since_id uuid := request.since_id;
   timer record;
@@ -32,7 +33,8 @@ end $$;
 
 -- The row is found by its key, so that this also extends a claim that has passed to a successor.
 create or replace function eventing.renew_named_timers(of_consumer text, held eventing.held_job[], lease_ms float8) returns void
-language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 declare
   job eventing.held_job;
   ids uuid[];
@@ -45,7 +47,8 @@ begin
 end $$;
 
 create or replace function eventing.finish_named_timers(of_consumer text, held eventing.held_job[]) returns setof eventing.held_job
-language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 declare
   job eventing.held_job;
   timer record;
@@ -63,7 +66,8 @@ begin
 end $$;
 
 create or replace function eventing.defer_named_timers(of_consumer text, changes eventing.job_change[]) returns setof boolean
-language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 declare
   change eventing.job_change;
 begin
@@ -79,7 +83,8 @@ end $$;
 
 -- Returns for each job when its successor is due, infinity if it has none, or null if the row is locked and still has the claim.
 create or replace function eventing.release_named_timers(of_consumer text, held eventing.held_job[]) returns setof timestamptz
-language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 declare
   job eventing.held_job;
   ids uuid[];
@@ -103,7 +108,8 @@ begin
 end $$;
 
 create or replace function eventing.first_due_named_timers(reader eventing.reader, since timestamptz) returns timestamptz
-language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 begin
   return (
     select due from eventing.jobs
@@ -113,7 +119,8 @@ begin
 end $$;
 
 create or replace function eventing.waiting_since_named_timers(of_consumer text) returns timestamptz
-language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 begin
   return (
     select greatest(due, claimed_until) from eventing.jobs
@@ -122,7 +129,8 @@ begin
 end $$;
 
 create or replace function eventing.has_open_named_timers(of_consumer text, is_paused boolean, max_rounds integer) returns boolean
-language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 begin
   return exists (
     select from eventing.jobs
@@ -131,7 +139,8 @@ begin
 end $$;
 
 create or replace function eventing.next_work_named_timers(reader eventing.reader, max_rounds integer) returns timestamptz
-language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 begin
   return (
     select min(greatest(due, eventing.end_of_rate_limit(jobs)))

@@ -2,7 +2,8 @@
 -- time of the next attempt, the end of a claim, or infinity while a dead letter holds the subject.
 
 create or replace function eventing.claim_ordered(reader eventing.reader, request eventing.claim_request) returns setof eventing.claimed_job
-language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 declare
   held record;
   event record;
@@ -35,7 +36,8 @@ begin
 end $$;
 
 create or replace function eventing.renew_ordered(of_consumer text, held eventing.held_job[], lease_ms float8) returns void
-language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 declare
   job eventing.held_job;
 begin
@@ -47,7 +49,8 @@ end $$;
 
 -- Deletes the first event of each subject, and the subject too if it has no other.
 create or replace function eventing.finish_ordered(of_consumer text, held eventing.held_job[]) returns setof eventing.held_job
-language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 declare
   job eventing.held_job;
   finished_position bigint;
@@ -70,7 +73,8 @@ end $$;
 
 -- Like defer_job. A subject that is held names its dead letter.
 create or replace function eventing.defer_ordered(of_consumer text, changes eventing.job_change[]) returns setof boolean
-language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 declare
   change eventing.job_change;
 begin
@@ -97,7 +101,8 @@ begin
 end $$;
 
 create or replace function eventing.first_due_ordered(reader eventing.reader, since timestamptz) returns timestamptz
-language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 begin
   return (
     select due from eventing.held_subjects
@@ -106,13 +111,15 @@ begin
 end $$;
 
 create or replace function eventing.waiting_since_ordered(of_consumer text) returns timestamptz
-language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 begin
   return (select due from eventing.held_subjects where consumer = of_consumer and due <= now() order by due limit 1);
 end $$;
 
 create or replace function eventing.has_open_ordered(of_consumer text, is_paused boolean, max_rounds integer) returns boolean
-language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 begin
   return exists (
     select from eventing.held_subjects
@@ -121,7 +128,8 @@ begin
 end $$;
 
 create or replace function eventing.next_work_ordered(reader eventing.reader, max_rounds integer) returns timestamptz
-language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 begin
   return (select min(case when claim is null then due else now() end) from eventing.held_subjects where consumer = reader.consumer);
 end $$;

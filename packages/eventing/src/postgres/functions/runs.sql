@@ -3,7 +3,7 @@
 -- of its consumer.
 
 create or replace function eventing.claim_runs(reader eventing.reader, request eventing.claim_request) returns setof eventing.claimed_job
-language plpgsql set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp set jit = off as $$
 declare
   schedule eventing.schedules;
 begin
@@ -32,7 +32,7 @@ begin
 end $$;
 
 create or replace function eventing.renew_runs(of_consumer text, held eventing.held_job[], lease_ms float8) returns void
-language plpgsql set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp set jit = off as $$
 declare
   job eventing.held_job;
 begin
@@ -44,7 +44,7 @@ begin
 end $$;
 
 create or replace function eventing.finish_runs(of_consumer text, held eventing.held_job[]) returns setof eventing.held_job
-language plpgsql set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp set jit = off as $$
 declare
   job eventing.held_job;
 begin
@@ -62,7 +62,7 @@ end $$;
 
 -- Like defer_job.
 create or replace function eventing.defer_runs(of_consumer text, changes eventing.job_change[]) returns setof boolean
-language plpgsql set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp set jit = off as $$
 declare
   change eventing.job_change;
 begin
@@ -90,7 +90,7 @@ begin
 end $$;
 
 create or replace function eventing.first_due_runs(reader eventing.reader, since timestamptz) returns timestamptz
-language plpgsql stable set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp set jit = off as $$
 begin
   return (
     select min(due) from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
@@ -106,7 +106,7 @@ language sql stable as $$
 $$;
 
 create or replace function eventing.waiting_since_runs(of_consumer text) returns timestamptz
-language plpgsql stable set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp set jit = off as $$
 begin
   return (
     select greatest(due, claimed_until) from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
@@ -115,7 +115,7 @@ begin
 end $$;
 
 create or replace function eventing.has_open_runs(of_consumer text, is_paused boolean, max_rounds integer) returns boolean
-language plpgsql stable set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp set jit = off as $$
 begin
   return exists (
     select from eventing.schedules, coalesce(retry_at, runs[1], next_run) due
@@ -124,7 +124,7 @@ begin
 end $$;
 
 create or replace function eventing.next_work_runs(reader eventing.reader, max_rounds integer) returns timestamptz
-language plpgsql stable set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp set jit = off as $$
 begin
   return (
     select min(coalesce(retry_at, runs[1], next_run)) from eventing.schedules

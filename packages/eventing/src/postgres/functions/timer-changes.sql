@@ -6,6 +6,15 @@
 --
 -- `coalesce` around a condition keeps the planner from choosing an index for it.
 
+-- Finds the timers of named consumers by their keys. If the statistics say that eventing.jobs has no timers, a plain query would read all of
+-- another index on timers instead. Only the index of the key has this order, and sorting is disabled.
+create or replace function eventing.find_timer_ids(of_keys text[]) returns uuid[]
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set enable_sort = off set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
+begin
+  return array(select id from eventing.jobs where key = any (of_keys) order by key);
+end $$;
+
 -- Locks the timer of a named consumer, and returns its id. A repeating timer gets a new id for each run, so the lock must go by the key. Only the
 -- index of the key has this order, and sorting is disabled.
 create or replace function eventing.lock_named_timer(of_service text, of_key text) returns uuid
@@ -17,7 +26,7 @@ end $$;
 -- Locks a key until the transaction ends, and deletes its timer from the given tables. Returns whether there was a timer to delete. An insert waits
 -- for every open transaction that has inserted the same key, even if that transaction has deleted its row again.
 create or replace function eventing.take_timer_key(of_service text, of_key text, from_timers boolean, from_jobs boolean) returns boolean
-language plpgsql set enable_seqscan = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp set enable_seqscan = off set jit = off as $$
 declare
   was_free boolean;
   was_deleted boolean := false;
@@ -42,7 +51,7 @@ end $$;
 -- Waits for the other transactions that have changed a key, and makes later ones wait, without locking the key's timer. A request with
 -- `ifExists: 'keep'` does so by its own insert. So transactions take turns in the order of their calls, although such a request is applied last.
 create or replace function eventing.lock_timer_requests(of_service text, of_key text) returns void
-language plpgsql set enable_seqscan = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp set enable_seqscan = off set jit = off as $$
 begin
   insert into eventing.timer_requests (key, service, id, due, type, subject)
   values (of_key, of_service, '00000000-0000-0000-0000-000000000000', '9999-12-31', '', '') on conflict do nothing;
@@ -62,7 +71,7 @@ end $$;
 
 -- Returns whether the key had a timer.
 create or replace function eventing.cancel_timer(of_service text, of_key text) returns boolean
-language plpgsql as $$
+language plpgsql set search_path = pg_catalog, pg_temp as $$
 declare
   was_requested boolean := eventing.withdraw_timer_requests(of_service, of_key);
   was_deleted boolean := eventing.take_timer_key(of_service, of_key, true, true);
@@ -75,7 +84,7 @@ end $$;
 create or replace function eventing.set_timer(
   of_service text, of_key text, of_consumer text, new_id uuid, at_ms float8, in_ms float8, offset_ms float8,
   new_type text, new_subject text, new_data text, attributes text, new_envelope text, keeps_existing boolean) returns void
-language plpgsql as $$
+language plpgsql set search_path = pg_catalog, pg_temp as $$
 declare
   timer eventing.timer_requests;
   planned_time text;
@@ -98,6 +107,10 @@ begin
 
   if keeps_existing then
     insert into eventing.timer_requests select timer.* on conflict do nothing;
+    -- Seed scripts turn triggers off. Nothing would then apply the request at the commit, so it is applied now.
+    if not eventing.is_request_trigger_on() then
+      perform eventing.apply_timer_request(timer);
+    end if;
     return;
   end if;
   perform eventing.withdraw_timer_requests(of_service, of_key);
@@ -108,10 +121,20 @@ begin
   end if;
 end $$;
 
+-- Whether the trigger on eventing.timer_requests fires in this session. It can be disabled, or be silenced by `session_replication_role`.
+create or replace function eventing.is_request_trigger_on() returns boolean
+language plpgsql stable as $$
+begin
+  return exists (
+    select from pg_trigger
+    where tgrelid = 'eventing.timer_requests'::regclass and tgname = 'on_timer_request'
+      and tgenabled::text in ('A', case current_setting('session_replication_role') when 'replica' then 'R' else 'O' end));
+end $$;
+
 -- Applies a request with `ifExists: 'keep'`. A trigger calls this when the transaction commits. A timer that still waits stays, and is locked so
 -- that its handler sees what the transaction wrote. Locking it any earlier would let constant calls keep it from ever being claimed.
 create or replace function eventing.apply_timer_request(timer eventing.timer_requests) returns void
-language plpgsql set enable_seqscan = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp set enable_seqscan = off set jit = off as $$
 declare
   named_id uuid;
 begin
@@ -153,7 +176,7 @@ begin
     claim = case when keeps_claimed then timers.claim end,
     claimed_until = case when keeps_claimed then timers.claimed_until end,
     metadata = case
-      when keeps_claimed and timers.claim is not null then excluded.metadata || jsonb_build_object('_under', timers.claim || ' ' || timers.id)
+      when keeps_claimed and timers.claim is not null then excluded.metadata || jsonb_build_object('_under', timers.claim::text || ' ' || timers.id::text)
       else excluded.metadata end;
   perform eventing.take_timer_key(timer.service, timer.key, false, true);
 end $$;
@@ -185,7 +208,7 @@ begin
   on conflict (key, service) where key is not null do update
   set consumer = excluded.consumer, id = excluded.id, event_id = excluded.event_id, due = excluded.due, type = excluded.type,
     subject = excluded.subject, body = excluded.body, rounds = 0, error = null, first_failed_at = null, postponed = null, priority = null,
-    envelope = eventing.envelope_under(excluded.envelope, jobs.claim || case when keeps_claimed then ' ' || jobs.id else '' end);
+    envelope = eventing.envelope_under(excluded.envelope, jobs.claim::text || case when keeps_claimed then ' ' || jobs.id::text else '' end);
 end $$;
 
 -- Replaces the note `under` of an envelope, or removes it if `note` is null.
@@ -207,7 +230,7 @@ $$;
 -- Replaces a run of a repeating timer with a later one, which inherits the claim. If both ids are equal, the run only moves to a later time. Does
 -- nothing if the timer was replaced, cancelled or erased.
 create or replace function eventing.replace_run(of_id uuid, next_id uuid, due_ms float8, planned_time text) returns void
-language plpgsql set enable_seqscan = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp set enable_seqscan = off set jit = off as $$
 declare
   timer record;
 begin
@@ -230,7 +253,8 @@ end $$;
 -- The timers among the given ones that are still to run. These functions take no lock.
 create or replace function eventing.find_default_timers(of_keys text[], of_ids text[])
 returns table (timer_id text, timer_key text, timer_subject text, timer_claim uuid, is_repeating boolean)
-language plpgsql stable set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
 begin
   return query
     select wanted, key, subject, claim, false
@@ -241,7 +265,8 @@ end $$;
 
 create or replace function eventing.find_named_timers(of_keys text[], of_ids text[])
 returns table (timer_id text, timer_key text, timer_subject text, timer_claim uuid, is_repeating boolean)
-language plpgsql stable set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
 declare
   row_ids uuid[] := eventing.find_timer_ids(of_keys);
 begin
@@ -256,7 +281,7 @@ end $$;
 -- `may_be_replaced`, it also counts if its successor waits under its claim. The record tells a later call that this transaction has fired it.
 create or replace function eventing.fire_default_timer(of_key text, of_id uuid, of_subject text, of_claim uuid, may_be_replaced boolean)
 returns boolean
-language plpgsql set enable_seqscan = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp set enable_seqscan = off set jit = off as $$
 declare
   timer record;
 begin
@@ -279,7 +304,7 @@ end $$;
 -- Like `fire_default_timer`. `keeps_row` leaves the row and its claim: for the next run, or so that a successor waits until the handler has ended.
 create or replace function eventing.fire_named_timer(
   of_key text, of_id uuid, of_subject text, of_claim uuid, may_be_replaced boolean, keeps_row boolean) returns boolean
-language plpgsql set enable_seqscan = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp set enable_seqscan = off set jit = off as $$
 declare
   timer record;
   row_ids uuid[];
@@ -297,8 +322,9 @@ begin
   if may_be_replaced then
     row_ids := eventing.find_timer_ids(array[of_key]);
     if exists (select from eventing.jobs where id = any (row_ids) and claim = of_claim and claimed_until is not null) then
-      -- From now on, `find_named_timers` no longer finds the timer that has fired.
-      update eventing.jobs set envelope = replace(envelope, ' ' || of_id, '') where id = any (row_ids) and strpos(envelope, ' ' || of_id) > 0;
+      -- From now on, find_named_timers no longer finds the timer that has fired.
+      update eventing.jobs set envelope = replace(envelope, ' ' || of_id::text, '')
+      where id = any (row_ids) and strpos(envelope, ' ' || of_id::text) > 0;
       return true;
     end if;
   end if;

@@ -5,7 +5,8 @@
 -- `metadata` holds the attributes of the event, and the library's own notes under names that begin with an underscore.
 
 create or replace function eventing.claim_timers(reader eventing.reader, request eventing.claim_request) returns setof eventing.claimed_job
-language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 declare
   timer record;
   bytes bigint := 0;
@@ -35,7 +36,8 @@ begin
 end $$;
 
 create or replace function eventing.renew_timers(of_consumer text, held eventing.held_job[], lease_ms float8) returns void
-language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 declare
   job eventing.held_job;
 begin
@@ -48,7 +50,8 @@ end $$;
 
 -- Like defer_job. A timer that is held waits for an operator.
 create or replace function eventing.defer_timers(of_consumer text, changes eventing.job_change[]) returns setof boolean
-language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 declare
   change eventing.job_change;
   planned timestamptz;
@@ -64,7 +67,7 @@ begin
       continue;
     end if;
 
-    -- Event-sourced services store no planned time, so it is saved before `due` changes.
+    -- Event-sourced services store no planned time, so it is saved before the column due changes.
     new_metadata := jsonb_build_object('time', to_char(planned at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')) || new_metadata;
     if stored_rounds <= change.rounds then
       new_metadata := (new_metadata - '_postponed') || jsonb_strip_nulls(jsonb_build_object('_postponed', change.state::jsonb));
@@ -86,7 +89,8 @@ end $$;
 
 -- Like release_named_timers.
 create or replace function eventing.release_timers(of_consumer text, held eventing.held_job[]) returns setof timestamptz
-language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 declare
   job eventing.held_job;
   successor_due timestamptz;
@@ -106,7 +110,8 @@ begin
 end $$;
 
 create or replace function eventing.first_due_timers(reader eventing.reader, since timestamptz) returns timestamptz
-language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 begin
   return (
     select due from eventing.timers
@@ -123,7 +128,8 @@ language sql stable as $$
 $$;
 
 create or replace function eventing.waiting_since_timers(of_consumer text) returns timestamptz
-language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 begin
   return (
     select greatest(due, claimed_until) from eventing.timers
@@ -134,7 +140,8 @@ end $$;
 
 -- A timer with more than `max_rounds` failed deliveries is retried forever, so it counts only while it is due.
 create or replace function eventing.has_open_timers(of_consumer text, is_paused boolean, max_rounds integer) returns boolean
-language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 begin
   return eventing.is_handled_live(of_consumer) and exists (
     select from eventing.timers
@@ -145,7 +152,8 @@ begin
 end $$;
 
 create or replace function eventing.next_work_timers(reader eventing.reader, max_rounds integer) returns timestamptz
-language plpgsql stable set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
 begin
   return (
     select min(due) from eventing.timers

@@ -2,9 +2,10 @@
 
 -- Removes the cancelled jobs from a JSON list of inbox records.
 create or replace function eventing.without_cancelled_jobs(of_consumer text, records json) returns json
-language plpgsql stable set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
+language plpgsql stable set search_path = pg_catalog, pg_temp
+set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
 begin
-  -- `offset 0` makes PostgreSQL look up each job, also without statistics.
+  -- OFFSET 0 makes PostgreSQL look up each job, also without statistics.
   return (
     select coalesce(json_agg(job), '[]') from json_array_elements(records) job
     where not exists (
@@ -18,7 +19,8 @@ end $$;
 -- deadlock by failing whichever has waited for `deadlock_timeout`, which is usually the request. So this function waits in short steps, and fails
 -- first if the cancelling transaction waits too. `cancelJob` marks that transaction with a shared advisory lock.
 create or replace function eventing.record_jobs(of_consumer text, new_state text, jobs json) returns text
-language plpgsql set lock_timeout = '250ms' set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
+language plpgsql set search_path = pg_catalog, pg_temp
+set lock_timeout = '250ms' set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
 declare
   max_steps constant integer := 40;
   recorded integer;
@@ -61,7 +63,8 @@ begin
   return 'done';
 end $$;
 
--- Whether one of a JSON list of topic patterns matches a type, as in core/topics.ts.
+-- Whether one of a JSON list of topic patterns matches a type, as in core/topics.ts. chr(92) is the backslash, which escapes the special
+-- characters of a word.
 create or replace function eventing.matches_patterns(patterns jsonb, type text) returns boolean
 language sql immutable as $$
   select exists (
@@ -71,7 +74,7 @@ language sql immutable as $$
         case word
           when '#' then '([.][^.]*)*'
           when '*' then '[.][^.]*'
-          else '[.]' || regexp_replace(word, '[][\\^$|?*+(){}]', '\\\&', 'g') end,
+          else '[.]' || regexp_replace(word, '[][' || repeat(chr(92), 2) || '^$|?*+(){}]', repeat(chr(92), 3) || '&', 'g') end,
         '' order by place)
       from unnest(string_to_array(pattern, '.')) with ordinality words (word, place)) || '$'))
 $$;
@@ -79,7 +82,7 @@ $$;
 -- Called when an event is published with a given id. If a consumer that receives it has recorded that id as failed, the record is deleted, so that
 -- `getJob` waits for the new run. A role that may only publish leaves the record.
 create or replace function eventing.forget_failed_job(of_source text, of_id text, of_type text) returns boolean
-language plpgsql set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
+language plpgsql set search_path = pg_catalog, pg_temp set enable_seqscan = off set jit = off set plan_cache_mode = force_generic_plan as $$
 begin
   if not (has_table_privilege('eventing.job_results', 'delete') and has_table_privilege('eventing.consumers', 'select')) then
     return false;

@@ -42,8 +42,8 @@ export const bindQueues = async (
            select $1::text, consumer, patterns, coalesce(ordered, false), ${hasBroker}
            from json_to_recordset($2::text::json) as queue (consumer text, patterns text[], ordered boolean)
            where not exists (
-             select from eventing.queues where namespace = $1::text and consumer = queue.consumer and patterns @> queue.patterns
-               and ordered = ${ordered('coalesce(queue.ordered, false)')})
+             select from eventing.queues where namespace = $1::text and consumer = queue.consumer
+               and patterns operator(pg_catalog.@>) queue.patterns and ordered = ${ordered('coalesce(queue.ordered, false)')})
            order by consumer
            on conflict (consumer) do update set namespace = excluded.namespace, ordered = ${ordered('excluded.ordered')}, revision = gen_random_uuid(),
              patterns = array(select distinct unnest(queues.patterns || excluded.patterns) order by 1)`,
