@@ -10,7 +10,7 @@ import { eventColumns } from './outbox.js';
 /** The most rows to sort for one page. When there are more, they are read in the order of their positions. */
 export const maxSorted = 5_000;
 /** The maximum number of rows that one statement scans in an index. */
-const maxPassed = 20_000;
+export const maxPassed = 20_000;
 /** A page ends with the event that reaches this size. Parsed, many small objects take 20 times as much memory. */
 const pageBytes = 1024 * 1024;
 

@@ -1,6 +1,6 @@
 import type { Queryable } from '../core/database-client.js';
 import { isPaused } from '../postgres/pauses.js';
-import { firstRows, millisecondsUntil, type Parameter, statementOf } from '../postgres/sql.js';
+import { millisecondsUntil, type Parameter, statementOf } from '../postgres/sql.js';
 import { eventsTable } from './events.js';
 import { orderedTable } from './ordered.js';
 import { type QueueTable, usualClaimMs } from './table.js';
@@ -23,73 +23,83 @@ export interface QueueCounts {
 /** The tables that every service has. Features add their own. */
 export const queueTables: readonly QueueTable[] = [eventsTable, orderedTable, namedTimersTable, defaultTimersTable];
 
-/** Reads one JSON value for each consumer, in one statement. `value` can use the consumer's name as `wanted`. */
+/**
+ * Reads one JSON value for each consumer, in one statement. `value` can use the consumer's name as `wanted`.
+ *
+ * The estimated cost of a count grows with its table, until PostgreSQL compiles the statement with JIT, which takes far longer than running it.
+ * Taking one row of a long series makes the planner divide that estimate by the length of the series. Only the first row is ever computed.
+ */
 const readForEach = async <Value>(database: Queryable, consumers: readonly string[], value: string): Promise<Value[]> => {
-  // The planner expects 100 elements and would multiply its estimate, which turns on JIT. After this condition it expects one.
   const rows = await database.query<{ value: string }>({
-    text: `select (${value})::text as value from json_array_elements_text($1::text::json) with ordinality consumers (wanted, place)
-           where place * 0 = 0 order by place`,
+    text: `select value
+           from json_array_elements_text($1::text::json) with ordinality consumers (consumer_name, place),
+             lateral (select (${value})::text as value, generate_series(1, 1000000000) from coalesce(consumer_name) wanted limit 1) first_row
+           order by place`,
     values: [JSON.stringify(consumers)],
   });
   return rows.map((row) => JSON.parse(row.value) as Value);
 };
 
 // The counts are plain statements, because the console and the command line also read the schemas of earlier releases, which lack the functions.
+// Each one reads a limited number of rows in the order of an index. `limit (select N)` hides the limit from the planner, which then follows the
+// index even without statistics.
 
 const maxJobs = 100_000;
 const maxSubjects = 5_000;
 
-/** SQL: the first rows of an ordered query. Each level divides the estimated cost by ten, which keeps even 100,000 rows below the threshold of JIT. */
-const first = (limit: number, ordered: string): string => {
-  const limited = (query: string): string => `(${firstRows(query, limit)}) job`;
-  return limited(`select * from ${limited(`select * from ${limited(ordered)}`)}`);
-};
-
 /** SQL: the events and named timers of the consumer `wanted` that are due, and the events behind a running event of an ordered subject. */
-const countWaitingJobs = (limit: number): string => {
-  const subjectLimit = Math.min(limit, maxSubjects);
-  const events = `select 1 from eventing.jobs
-    where consumer = wanted and key is null and due <= now() and (claimed_until is null or claimed_until < now()) order by due`;
-  const timers = `select 1 from eventing.jobs
-    where consumer = wanted and key is not null and due <= now() and (claimed_until is null or claimed_until < now()) order by due`;
-  const dueSubjects = 'select head, tail from eventing.held_subjects where consumer = wanted and due <= now() order by due';
-  const runningSubjects = `select head, tail, claim, error from eventing.held_subjects
-    where consumer = wanted and due > now() and due <= now() + interval '${usualClaimMs} milliseconds' order by due`;
-  return `(select count(*) from ${first(limit, events)})
-    + (select count(*) from ${first(limit, timers)})
-    + (select coalesce(sum(tail - head + 1), 0) from ${first(subjectLimit, dueSubjects)})
-    + (select coalesce(sum(tail - head), 0) from ${first(subjectLimit, runningSubjects)} where claim is not null and error is null)`;
-};
+const selectWaiting = (jobLimit: number, subjectLimit: number): string => `
+  select
+    (select count(*) from (
+       select from eventing.jobs
+       where consumer = wanted and key is null and due <= now() and (claimed_until is null or claimed_until < now())
+       order by due limit (select ${jobLimit})) due_events)
+    + (select count(*) from (
+       select from eventing.jobs
+       where consumer = wanted and key is not null and due <= now() and (claimed_until is null or claimed_until < now())
+       order by due limit (select ${jobLimit})) due_timers)
+    + (select coalesce(sum(tail - head + 1), 0) from (
+       select head, tail from eventing.held_subjects
+       where consumer = wanted and due <= now()
+       order by due limit (select ${subjectLimit})) due_subjects)
+    + (select coalesce(sum(tail - head) filter (where claim is not null and error is null), 0) from (
+       select head, tail, claim, error from eventing.held_subjects
+       where consumer = wanted and due > now() and due <= now() + interval '${usualClaimMs} milliseconds'
+       order by due limit (select ${subjectLimit})) running_subjects)`;
+
+/** SQL: the `QueueCounts` of the consumer `wanted`. */
+const selectCounts = `
+  with later as (
+    (select 1 as size, claim, error, postponed, error is not null as is_retrying from eventing.jobs
+     where consumer = wanted and key is null and due > now()
+     order by due limit (select ${maxJobs}))
+    union all
+    (select 1, claim, error, postponed, error is not null from eventing.jobs
+     where consumer = wanted and key is not null and due > now()
+     order by due limit (select ${maxJobs}))
+    union all
+    (select tail - head + 1, claim, error, postponed, false from eventing.held_subjects
+     where consumer = wanted and due > now()
+     order by due limit (select ${maxSubjects}))),
+  held as (
+    select head, tail from eventing.held_subjects
+    where consumer = wanted and error is not null
+    order by letter_id limit (select ${maxSubjects}))
+  select json_build_object('consumer', wanted, 'waiting', (${selectWaiting(maxJobs, maxSubjects)}),
+    'retrying', retrying, 'postponed', postponed, 'heldSubjects', subjects, 'heldEvents', events)
+  from
+    (select count(*) filter (where is_retrying) as retrying,
+       coalesce(sum(size) filter (where postponed is not null and error is null and claim is null), 0) as postponed
+     from later) later_counts,
+    (select count(*) as subjects, coalesce(sum(tail - head + 1), 0) as events from held) held_counts`;
 
 /** For each consumer, the number of jobs that wait for a slot. */
 export const countWaiting = (database: Queryable, consumers: readonly string[], limit = maxJobs): Promise<readonly number[]> =>
-  readForEach(database, consumers, countWaitingJobs(limit));
+  readForEach(database, consumers, selectWaiting(limit, Math.min(limit, maxSubjects)));
 
 /** One for each consumer, in one statement. */
-export const countQueues = (database: Queryable, consumers: readonly string[]): Promise<readonly QueueCounts[]> => {
-  const laterEvents = `select 1 as size, claim, error, postponed, error is not null as is_retrying from eventing.jobs
-    where consumer = wanted and key is null and due > now() order by due`;
-  const laterTimers = `select 1 as size, claim, error, postponed, error is not null as is_retrying from eventing.jobs
-    where consumer = wanted and key is not null and due > now() order by due`;
-  const laterSubjects = `select tail - head + 1 as size, claim, error, postponed, false as is_retrying from eventing.held_subjects
-    where consumer = wanted and due > now() order by due`;
-  const heldSubjects =
-    'select head, tail from eventing.held_subjects where consumer = wanted and error is not null order by letter_id';
-  return readForEach(
-    database,
-    consumers,
-    `select json_build_object('consumer', wanted, 'waiting', ${countWaitingJobs(maxJobs)},
-       'retrying', retrying, 'postponed', postponed, 'heldSubjects', subjects, 'heldEvents', events)
-     from (
-       select count(*) filter (where is_retrying) as retrying,
-         coalesce(sum(size) filter (where postponed is not null and error is null and claim is null), 0) as postponed
-       from (
-         select * from ${first(maxJobs, laterEvents)}
-         union all select * from ${first(maxJobs, laterTimers)}
-         union all select * from ${first(maxSubjects, laterSubjects)}) jobs) later,
-     (select count(*) as subjects, coalesce(sum(tail - head + 1), 0) as events from ${first(maxSubjects, heldSubjects)}) held`,
-  );
-};
+export const countQueues = (database: Queryable, consumers: readonly string[]): Promise<readonly QueueCounts[]> =>
+  readForEach(database, consumers, selectCounts);
 
 /** SQL: the name under which a table stores the rows of the consumer `wanted`. */
 const ownerIn = ({ consumerSuffix = '' }: QueueTable): string => `wanted || '${consumerSuffix}'`;

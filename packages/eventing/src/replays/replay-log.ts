@@ -1,12 +1,14 @@
 import type { Queryable } from '../core/database-client.js';
 import type { CloudEvent } from '../core/event.js';
 import { readMark } from '../outbox/log-mark.js';
-import { edgeAfter, pageAt, rowsAfter } from '../outbox/log-scan.js';
+import { maxPassed, pageAt } from '../outbox/log-scan.js';
 import { type EventRow, toCloudEvent } from '../outbox/outbox.js';
-import { isoTextOf, type Parameter, statementOf } from '../postgres/sql.js';
-import { deletedUntilOf, type ReplayPlan } from './replay-rows.js';
+import { isoTextOf } from '../postgres/sql.js';
+import type { ReplayPlan } from './replay-rows.js';
 
-// Finds the events of a replay in the log. Each statement scans a limited number of rows.
+// Finds the events of a replay in the log. Each statement scans a limited number of rows of all services after the position $1, and filters them
+// afterwards. `edge` is the position at which that scan ends, or null if the log ends first. The hidden limits and `coalesce` keep the planner on
+// the index of the positions.
 
 type Selection = Pick<ReplayPlan, 'service' | 'types' | 'since'>;
 type Survey = { -readonly [Name in Exclude<keyof ReplayPlan, 'to' | 'inboxMs'>]: ReplayPlan[Name] };
@@ -15,24 +17,26 @@ interface SurveyRow extends Record<'first' | 'last' | 'oldest' | 'edge' | 'delet
   readonly count: number | string;
 }
 
+const selectSurvey = `
+  with scanned as (
+    select position, service, internal, time, type from eventing.event_log
+    where position > $1::text::bigint order by position limit (select ${maxPassed}))
+  select count(*)::integer as count, (min(position) - 1)::text as first, max(position)::text as last, ${isoTextOf('min(time)')} as oldest,
+    (select position::text from eventing.event_log
+     where position > $1::text::bigint order by event_log.position offset (select ${maxPassed - 1}) limit 1) as edge,
+    (select ${isoTextOf('until')} from eventing.deleted_events
+     where service = $3::text and until >= $4::text::timestamptz) as deleted
+  from scanned
+  where coalesce(position <= $2::text::bigint and service = $3::text and not internal
+    and time >= (select $4::text::timestamptz) and '.' || type ~ $5::text, false)`;
+
 /** Counts the events that are committed now, and finds their first and last position. */
 export const surveyLog = async (database: Queryable, selection: Selection): Promise<Survey> => {
   const { newest } = await readMark(database);
   const plan: Survey = { ...selection, total: 0, oldest: null, deletedUntil: null, position: '0', last: '0' };
   for (let after: string | null = '0'; after !== null && (after === '0' || BigInt(after) < BigInt(newest));) {
-    const from: string = after;
-    const [row] = await database.query<SurveyRow>(
-      statementOf((parameter) => {
-        const position = parameter(from);
-        const deleted = deletedUntilOf(
-          `${parameter(selection.service)}::text`,
-          `${parameter(selection.since)}::text::timestamptz`,
-        );
-        return `select count(*)::integer as count, (min(position) - 1)::text as first, max(position)::text as last,
-                  ${isoTextOf('min(time)')} as oldest, ${edgeAfter(position)}::text as edge, ${isoTextOf(deleted)} as deleted
-                from ${rowsAfter(position)} where ${isSelected(selection, newest, parameter)}`;
-      }),
-    );
+    const values: readonly string[] = [after, newest, selection.service, selection.since, expressionOf(selection.types)];
+    const [row] = await database.query<SurveyRow>({ text: selectSurvey, values });
     if (!row) break;
     if (plan.total === 0) plan.position = row.first ?? '0';
     if (row.oldest !== null && (plan.oldest === null || row.oldest < plan.oldest)) plan.oldest = row.oldest;
@@ -50,6 +54,25 @@ export interface ReplayPage {
   readonly reached: string;
 }
 
+/** SQL. An empty page has one row, with only `edge`. `offset 0` makes PostgreSQL find the positions once. */
+const selectPage = `
+  with scanned as (
+    select position, service, internal, time, type from eventing.event_log
+    where position > $1::text::bigint order by position limit (select ${maxPassed})),
+  page as (
+    select array(
+      select position from scanned
+      where coalesce(position <= $2::text::bigint and service = $3::text and not internal
+        and time >= (select $4::text::timestamptz) and '.' || type ~ $5::text, false)
+      order by position limit $6::integer) as positions
+    offset 0)
+  select entry.*,
+    case when cardinality(positions) = 0 then (
+      select position::text from eventing.event_log
+      where position > $1::text::bigint order by event_log.position offset (select ${maxPassed - 1}) limit 1) end as edge
+  from page left join lateral (${pageAt('positions')}) entry on true
+  order by entry.position::bigint`;
+
 /** Reads at most `limit` events and about 1 MiB. A page can be empty although more events follow. */
 export const readReplayPage = async (
   database: Queryable,
@@ -57,24 +80,13 @@ export const readReplayPage = async (
   after: string,
   limit: number,
 ): Promise<ReplayPage> => {
-  const rows = await database.query<EventRow & Record<'position' | 'edge', string | null>>(
-    statementOf((parameter) => {
-      const position = parameter(after);
-      return `select case when cardinality(positions) = 0 then ${edgeAfter(position)}::text end as edge, entry.*
-              from (select array(
-                select position from ${rowsAfter(position)} where ${isSelected(plan, plan.last, parameter)}
-                order by position limit ${parameter(limit)}::integer) as positions offset 0) page
-              left join lateral (${pageAt('positions')}) entry on true order by entry.position::bigint`;
-    }),
-  );
+  const rows = await database.query<EventRow & Record<'position' | 'edge', string | null>>({
+    text: selectPage,
+    values: [after, plan.last, plan.service, plan.since, expressionOf(plan.types), limit],
+  });
   const entries = rows.flatMap((row) => (row.position === null ? [] : { position: row.position, event: toCloudEvent(row) }));
   return { entries, reached: entries.at(-1)?.position ?? rows[0]?.edge ?? plan.last };
 };
-
-/** SQL. `coalesce` keeps the planner on the index of the positions. */
-const isSelected = ({ service, types, since }: Selection, last: string, parameter: Parameter): string =>
-  `coalesce(position <= ${parameter(last)}::text::bigint and service = ${parameter(service)}::text and not internal
-     and time >= (select ${parameter(since)}::text::timestamptz) and '.' || type ~ ${parameter(expressionOf(types))}::text, false)`;
 
 const wildcards = new Map([
   ['*', '[.][^.]*'],

@@ -57,7 +57,7 @@ const read = async <Row = Replay>(database: Queryable, build: (parameter: Parame
 const rowsOf = (update: string): string => `with changed as (${update}) select * from changed`;
 
 /** SQL: up to which time retention has deleted events of a service, if that is `since` or later. */
-export const deletedUntilOf = (service: string, since: string): string =>
+const deletedUntilOf = (service: string, since: string): string =>
   `(select until from eventing.deleted_events deleted where deleted.service = ${service} and until >= ${since})`;
 
 export const storeReplay = async (database: Queryable, plan: ReplayPlan, actor: string): Promise<Replay> => {

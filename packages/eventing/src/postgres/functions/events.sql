@@ -1,4 +1,19 @@
 -- The events of consumers without `ordered`, and pending calls of onDeadLetter. They are the rows of eventing.jobs that have no key.
+--
+-- The functions share these conditions:
+--
+--   key is null
+--     The row is an event, and not the timer of a named consumer. The partial index jobs_due has exactly these rows.
+--   claimed_until is null or claimed_until < now()
+--     Nobody has claimed the job, or its worker has stopped renewing the claim.
+--   reader.only_redriven_runs is null or (type = subject and service is null)
+--     An instance that has schedules for a consumer but no handlers must leave the consumer's events to other instances. It takes only the runs of
+--     schedules that an operator has redriven from the dead letters. Such a run has the schedule's name as both its type and its subject. It has no
+--     `service`, because only the relay stores the publisher there, so a published event whose type equals its subject is not mistaken for a run.
+--   (due, id) >= (request.since, since_id)
+--     The claim continues where the reader's last claim ended, so that it does not pass the index entries of finished jobs again.
+--   due < now() + interval '2 s'
+--     The reader wakes up exactly on time for a job that is due soon. A later poll finds the others.
 
 -- The last row of every claim.
 create or replace function eventing.next_due_at(due timestamptz) returns eventing.claimed_job
@@ -115,7 +130,8 @@ begin
     order by due limit 1);
 end $$;
 
--- A job with more than `max_rounds` failed deliveries is retried forever, so it counts only while it is due.
+-- A job with more than `max_rounds` failed deliveries is retried forever, so it counts only while it is due. A job with an `error` is waiting for a
+-- retry. A job that is due later and has no error was postponed, and does not count.
 create or replace function eventing.has_open_events(of_consumer text, is_paused boolean, max_rounds integer) returns boolean
 language plpgsql stable set search_path = pg_catalog, pg_temp
 set plan_cache_mode = force_generic_plan set enable_seqscan = off set enable_sort = off set jit = off as $$
