@@ -165,7 +165,7 @@ export const findSaga = async (database: Queryable, consumer: string, subject: s
 
 /** SQL: whether the timer that offers a row of eventing.saga_events is waiting or running, and has neither failed nor been postponed. */
 export const isBeingOffered = (service: string, keyPrefix: string): string => `exists (
-  select from eventing.jobs where key = ${keyPrefix}::text || saga_events.id and service = ${service}::text and error is null and postponed is null)`;
+  select from eventing.jobs where key = ${keyPrefix}::text || saga_events.id::text and service = ${service}::text and error is null and postponed is null)`;
 
 /** Also finds a subject that only has early events. */
 export const readSaga = async (database: Queryable, consumer: string, subject: string): Promise<SagaDetails | undefined> => {

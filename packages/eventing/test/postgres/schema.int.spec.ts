@@ -37,7 +37,9 @@ describe('The schema', () => {
         create operator @> (leftarg = text[], rightarg = text[], function = contains)`);
       const shop = services.open();
       shop.consumer('work', { group: { by: 'tenant', concurrency: 1 }, trackJobs: true }).on('thing.made', writeEffect);
+      const signup = shop.saga('signup', { steps: ['waiting'] }).start('user.joined', (_, begin) => begin('waiting'));
       await shop.start();
+      expect(await signup.get('nobody')).to.equal(undefined);
       await publish(services, shop, ['a1']);
       await services.database.transaction((tx) =>
         shop.schedule(tx, { consumer: 'work', key: 'b', inMs: 0, type: 'thing.made', subject: 'b', data: { text: 'b1' } }),
