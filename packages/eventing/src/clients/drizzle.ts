@@ -10,6 +10,7 @@ import {
   refuse,
   spoilsOpenConnection,
   throwUncommitted,
+  throwUnconnected,
 } from './failures.js';
 import { PgLoan } from './pg-loan.js';
 import { abandonConnection, listenForErrors, PgSession } from './pg-session.js';
@@ -80,7 +81,7 @@ const transactions = new WeakMap<Executor, Transaction>();
 const onPool = <Tx extends Database<Tx>>(db: Database<Tx>, pool: Pool): Connecting<Tx> => {
   listenForErrors(pool);
   const withSession = async <Result>(use: (single: Database<Tx>, session: PgSession) => Promise<Result>): Promise<Result> => {
-    const client = await pool.connect();
+    const client = await pool.connect().catch(throwUnconnected);
     const session = PgSession.take(client);
     try {
       return await use(copy(sessionOf(db), { client }) as Session & Database<Tx>, session);

@@ -1,4 +1,4 @@
-import { CommitRefused, sqlStateOf, TransactionRequiredError } from '../core/database-client.js';
+import { CommitRefused, noteConnectionState, sqlStateOf, TransactionRequiredError } from '../core/database-client.js';
 
 export const ignore = (): void => undefined;
 
@@ -10,6 +10,12 @@ export const refuse = (error: Error = ended()): Promise<never> => {
   const refusal = Promise.reject(error);
   refusal.catch(ignore);
   return refusal;
+};
+
+/** Call this when the pool has given no connection, so that the failure costs no attempt. */
+export const throwUnconnected = (error: unknown): never => {
+  noteConnectionState(error, 'failed');
+  throw error;
 };
 
 export const endedByHandler = (cause?: unknown): Error =>

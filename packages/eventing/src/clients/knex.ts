@@ -1,6 +1,6 @@
 import type { Knex } from 'knex';
 import { type DatabaseClient, type Loan, type Statement, TransactionRequiredError } from '../core/database-client.js';
-import { ended, endedByHandler, ignore, refuse } from './failures.js';
+import { ended, endedByHandler, ignore, refuse, throwUnconnected } from './failures.js';
 import { PgLoan } from './pg-loan.js';
 import { PgSession } from './pg-session.js';
 
@@ -47,7 +47,7 @@ export const fromKnex = (knex: Knex): DatabaseClient<Knex.Transaction> => ({
 
 const withSession = async <Result>(knex: Knex, use: (session: PgSession) => Promise<Result>): Promise<Result> => {
   const client = knex.client as Client;
-  const connection = await client.acquireConnection();
+  const connection = await client.acquireConnection().catch(throwUnconnected);
   const session = PgSession.take(connection);
   try {
     return await use(session);

@@ -1,5 +1,12 @@
 import { CompiledQuery } from 'kysely';
-import { type DatabaseClient, isReadOnly, type Loan, type Statement, TransactionRequiredError } from '../core/database-client.js';
+import {
+  type DatabaseClient,
+  isReadOnly,
+  type Loan,
+  sqlStateOf,
+  type Statement,
+  TransactionRequiredError,
+} from '../core/database-client.js';
 import { ended, ignore, lastStatement, mayBeginTransaction, refuse, spoilsConnection, throwUncommitted } from './failures.js';
 
 interface Executor {
@@ -92,8 +99,9 @@ const transact = async <Tx extends Executor, Result>(single: Database<Tx>, work:
   try {
     return await single.transaction().execute(inTransaction);
   } catch (error) {
-    const hasRollbackFailed = failure !== undefined && failure.error !== error;
-    if (!begun || spoiled.has(begun) || hasRollbackFailed || isReadOnly(error)) await discard(single);
+    // The transaction may still be open if its ROLLBACK has failed, or if something other than the server has failed its COMMIT.
+    const mayBeOpen = failure ? failure.error !== error : sqlStateOf(error) === '';
+    if (!begun || spoiled.has(begun) || mayBeOpen || isReadOnly(error)) await discard(single);
     throw failure ? failure.error : error;
   }
 };

@@ -1,5 +1,5 @@
 import type { Client, Pool } from 'pg';
-import { isReadOnly, longestStatementMs, type Statement } from '../core/database-client.js';
+import { isReadOnly, longestStatementMs, noteConnectionState, type Statement } from '../core/database-client.js';
 import { endedByHandler, ignore, rolledBack, spoilsConnection, lastStatement, throwUncommitted } from './failures.js';
 
 const rollbackMs = 2_000;
@@ -21,7 +21,6 @@ export class PgSession {
   private isLent = false;
   private isSpoiled = false;
   private hasCommitted = false;
-  private hasQueryRolledBack = false;
   private isWaiting = false;
   private deadline: NodeJS.Timeout | undefined;
   private deadlineMs = 0;
@@ -34,18 +33,12 @@ export class PgSession {
     this.status = 'I';
     connection.prependListener('commandComplete', ({ text }: { readonly text: string }) => {
       if (text === 'COMMIT') this.hasCommitted = true;
-      if (text === 'ROLLBACK') {
-        this.hasRollback = true;
-        this.hasQueryRolledBack = true;
-      }
-      // One query can end a transaction and begin another, which the handler could then commit by itself.
-      if (this.hasQueryRolledBack && (text === 'BEGIN' || text === 'START TRANSACTION')) this.isRolledBack = true;
+      if (text === 'ROLLBACK') this.hasRollback = true;
     });
     connection.prependListener('readyForQuery', ({ status }: { readonly status: string }) => {
       if (status === 'I' && this.status !== 'I' && !this.hasCommitted) this.isRolledBack = true;
       this.status = status;
       this.hasCommitted = false;
-      this.hasQueryRolledBack = false;
     });
   }
 
@@ -162,9 +155,18 @@ export class PgSession {
 
   /** Call this when a transaction has failed. Afterwards the connection is outside a transaction, or closed. Never rejects. */
   async recover(error: unknown): Promise<void> {
-    // `isWaiting` is still set if BEGIN failed.
-    if (this.isWaiting || isReadOnly(error)) this.close();
-    if (!this.isUsable || (this.status === 'I' && this.isAnswered)) return;
+    const hasBeginFailed = this.isWaiting;
+    if ((hasBeginFailed && !this.isAnswered) || isReadOnly(error)) this.close();
+    // After a failed BEGIN, the statement shows whether the connection or a hook of the client was the cause.
+    if (hasBeginFailed || this.status !== 'I' || !this.isAnswered) await this.rollBack();
+    if (this.isUsable) noteConnectionState(error, 'working');
+    else if (this.lost) noteConnectionState(error, 'failed');
+    if (hasBeginFailed) this.close();
+  }
+
+  /** Closes the connection if it cannot roll back. Never rejects. */
+  async rollBack(): Promise<void> {
+    if (!this.isUsable) return;
     this.expectAnswer(longestStatementMs);
     await this.client.query('rollback').catch(() => this.close());
     this.answered();

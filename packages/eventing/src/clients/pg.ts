@@ -1,6 +1,6 @@
 import type { Client, Pool, PoolClient } from 'pg';
 import { type DatabaseClient, longestStatementMs, type Statement, TransactionRequiredError } from '../core/database-client.js';
-import { ignore, rolledBack } from './failures.js';
+import { ignore, rolledBack, throwUnconnected } from './failures.js';
 import { connectionOf } from './pg-connection.js';
 import { PgLoan } from './pg-loan.js';
 import { beginStatement, PgPlans, planForLargeTables, planKeyOf } from './pg-plans.js';
@@ -21,7 +21,7 @@ export const fromPg = (pool: Pool): DatabaseClient<PoolClient> => {
       }
     },
     async transaction(this: Partial<DatabaseClient<PoolClient>> | undefined, work, options) {
-      const client = await pool.connect();
+      const client = await pool.connect().catch(throwUnconnected);
       const session = PgSession.take(client);
       try {
         // A service may have replaced `queryIn`.

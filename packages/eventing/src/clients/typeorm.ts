@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Pool } from 'pg';
 import type { DataSource, EntityManager, QueryRunner } from 'typeorm';
 import { type DatabaseClient, type Loan, longestStatementMs, TransactionRequiredError } from '../core/database-client.js';
-import { endedByHandler, ignore, lastStatement, refuse, throwUncommitted } from './failures.js';
+import { endedByHandler, ignore, lastStatement, refuse, throwUncommitted, throwUnconnected } from './failures.js';
 import { PgLoan } from './pg-loan.js';
 import { abandonConnection, listenForErrors, PgSession } from './pg-session.js';
 
@@ -14,7 +14,7 @@ export const fromTypeOrm = (dataSource: DataSource): DatabaseClient<EntityManage
     const runner = dataSource.createQueryRunner() as Runner;
     const release = runner.release.bind(runner);
     try {
-      return await use(runner, PgSession.take((await runner.connect()) as object));
+      return await use(runner, PgSession.take((await runner.connect().catch(throwUnconnected)) as object));
     } finally {
       await release();
     }
@@ -31,7 +31,7 @@ export const fromTypeOrm = (dataSource: DataSource): DatabaseClient<EntityManage
       }
       return tx.query(text, [...values]);
     },
-    lend: (tx) => transactions.get(tx)?.lend() ?? { tx, close: ignore },
+    lend: (tx) => transactions.get(tx)?.lend() ?? lendForeign(tx),
     abandon: async (tx, end) => {
       const own = transactions.get(tx);
       if (own) own.session.abandon(end);
@@ -40,7 +40,22 @@ export const fromTypeOrm = (dataSource: DataSource): DatabaseClient<EntityManage
   };
 };
 
-type Runner = QueryRunner & { transactionDepth: number };
+type Runner = QueryRunner & { transactionDepth: number; readonly databaseConnection?: object };
+
+/** For a service that has replaced `transaction`, as with typeorm-transactional. TypeORM itself ends such a transaction. */
+const lendForeign = (tx: EntityManager): Loan<EntityManager> => {
+  const runner = tx.queryRunner as Runner | undefined;
+  if (!runner?.databaseConnection) return { tx, close: ignore };
+  const session = PgSession.take(runner.databaseConnection);
+  const release = runner.release.bind(runner);
+  runner.release = async () => {
+    // If a subscriber throws before ROLLBACK, TypeORM returns the open transaction to the pool, where the next user would commit it.
+    if (runner.isTransactionActive && !runner.isReleased) await session.rollBack();
+    return release();
+  };
+  // TypeORM does not notice that COMMIT rolls back after a failed statement.
+  return { tx, close: ignore, mayBeRestarted: () => session.status !== 'T' || !session.isAnswered };
+};
 
 /** The open transactions of eventing. */
 const transactions = new WeakMap<EntityManager, Transaction>();

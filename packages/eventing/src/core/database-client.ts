@@ -156,9 +156,9 @@ export const longestStatementMs = 20_000;
 
 const serializationFailure = '40001';
 
-export const noAnswer = (): DatabaseUnavailable =>
+export const noAnswer = (limitMs = longestStatementMs): DatabaseUnavailable =>
   new DatabaseUnavailable(
-    `the database did not answer within ${longestStatementMs / 1_000} seconds: a connection is silent, a row is locked, or the pool has no free connection`,
+    `the database did not answer within ${limitMs / 1_000} seconds: a connection is silent, a row is locked, or the pool has no free connection`,
   );
 
 /**
@@ -168,19 +168,19 @@ export const noAnswer = (): DatabaseUnavailable =>
  * The statements are written for READ COMMITTED. If the database has a stricter default, one that meets a concurrent change is rolled back with
  * a serialization failure. It is then repeated with growing pauses until the deadline, and sees the change.
  */
-export const withDeadlines = (database: Queryable): Queryable => ({
+export const withDeadlines = (database: Queryable, limitMs = longestStatementMs): Queryable => ({
   query: (statement) => {
     let isLate = false;
     const send = (attempt: number): Promise<never[]> =>
-      database.query<never>({ timeoutMs: longestStatementMs, ...statement }).catch(async (error: unknown) => {
+      database.query<never>({ timeoutMs: limitMs, ...statement }).catch(async (error: unknown) => {
         if (sqlStateOf(error) !== serializationFailure) throw isConnectionError(error) ? asOutage(error) : error;
         if (attempt > 0) await sleep(pauseBefore(attempt, Math.random(), { first: 1, longest: 100 }));
         if (isLate) throw error;
         return send(attempt + 1);
       });
-    return withDeadline(send(0), longestStatementMs, () => {
+    return withDeadline(send(0), limitMs, () => {
       isLate = true;
-      throw noAnswer();
+      throw noAnswer(limitMs);
     });
   },
 });
@@ -272,7 +272,7 @@ export const isLocked = (error: unknown): boolean =>
 const connectionCodes =
   /^(08|53|57P|25006)|^E[A-Z]+$|^EAI_|^P(1001|1002|1008|1017|2024|2028)$|^CONNECT(_TIMEOUT|ION_(CLOSED|DESTROYED|ENDED))$/;
 const connectionMessages =
-  /Query read timeout|Connection terminated|connection timeout|^timeout expired$|timeout exceeded when trying to connect|Client has encountered a connection error|Timeout acquiring a connection|Can't reach database server|Server has closed the connection|Raw query failed\. Code: `(08|53|57P|25006)/i;
+  /Query read timeout|Connection terminated|connection timeout|^timeout expired$|timeout exceeded when trying to connect|Client has encountered a connection error|Query runner already released|Timeout acquiring a connection|Can't reach database server|Server has closed the connection|Raw query failed\. Code: `(08|53|57P|25006)/i;
 
 /** Whether an error comes from a connection that failed. Database clients wrap each other's errors. */
 export const isConnectionError = (error: unknown): boolean => {
@@ -282,6 +282,19 @@ export const isConnectionError = (error: unknown): boolean => {
   const inner = 'driverError' in error ? error.driverError : error.cause;
   return inner !== error && isConnectionError(inner);
 };
+
+const connectionStates = new WeakMap<object, 'failed' | 'working'>();
+
+/**
+ * Lets an adapter record the state of the connection after a transaction has failed. The error alone cannot tell, because a hook of the client
+ * can throw the ECONNRESET of another system, and a login can fail with any error. The error is not wrapped, because callers expect their own.
+ */
+export const noteConnectionState = (error: unknown, state: 'failed' | 'working'): void => {
+  if (error instanceof Object) connectionStates.set(error, state);
+};
+
+/** Undefined if the adapter does not know. */
+export const connectionStateAfter = (error: unknown): 'failed' | 'working' | undefined => connectionStates.get(error as object);
 
 /** The `code` of an error, such as a SQLSTATE or ECONNRESET. Empty when it has none. */
 export const codeOf = (error: unknown): string =>

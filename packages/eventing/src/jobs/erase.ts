@@ -1,5 +1,5 @@
 import { anything, onlyFields } from '../core/checks.js';
-import { type DatabaseClient, type Queryable, withDeadlines } from '../core/database-client.js';
+import { type Queryable, type Statement, withDeadlines } from '../core/database-client.js';
 import { addExtensions, type NewExtensions } from '../core/extensions.js';
 import { checkText, InvalidValue } from '../core/validation.js';
 import { publishedEvents } from '../outbox/retention.js';
@@ -49,6 +49,8 @@ interface Filter {
 }
 
 const rowsPerStep = 2_000;
+/** The last count reads all waiting work in one statement, which takes long under a large backlog. */
+const countTimeoutMs = 600_000;
 const inBody = (extensions: string): string => `eventing.has_attributes(body, ${extensions})`;
 const isSagaRunning = 'started_at is not null and ended_at is null';
 const hasRunningSaga = (row: string): string =>
@@ -118,7 +120,7 @@ const targetsOf = (service: string): readonly (Target | 'ordered')[] => [
 ];
 
 /** Deletes what a service has stored about the matching events, in steps that each read a bounded number of rows. */
-export const eraseEvents = async <Tx>(client: DatabaseClient<Tx>, service: string, given: EraseFilter): Promise<EraseResult> => {
+export const eraseEvents = async (client: Queryable, service: string, given: EraseFilter): Promise<EraseResult> => {
   onlyFields({ subject: checkText, extensions: anything })('', given);
   const extensions = addExtensions('extensions', given.extensions);
   // A variable that is undefined by mistake must not widen the filter.
@@ -151,16 +153,25 @@ const sweep = async (database: Queryable, targets: readonly (Target | 'ordered')
  * A handler can store its next step in a table that a sweep has passed, and its own row can be gone before the sweep arrives. So the tables of work
  * are counted in one snapshot. Whatever had left them by then is in the other tables, where it stays.
  */
-const countStored = async <Tx>(client: DatabaseClient<Tx>, filter: Filter): Promise<number> => {
-  const targets = targetsOf(filter.service);
-  const work = targets.filter((target) => target === 'ordered' || target.isWork);
-  const others = targets.filter((target) => !work.includes(target));
-  const inSnapshot = await client.transaction(async (tx) => {
-    await client.queryIn(tx, { text: 'set transaction isolation level repeatable read' });
-    return sweep({ query: (statement) => client.queryIn(tx, statement) }, work, filter);
-  });
-  return inSnapshot.remaining + (await sweep(withDeadlines(client), others, filter)).remaining;
+const countStored = async (client: Queryable, filter: Filter): Promise<number> => {
+  const targets = targetsOf(filter.service).filter((target) => target !== 'ordered');
+  const work = targets.filter(({ isWork }) => isWork);
+  const others = targets.filter(({ isWork }) => !isWork);
+  const [row] = await withDeadlines(client, countTimeoutMs).query<{ count: number | string }>(countWork(work, filter));
+  return Number(row?.count) + (await sweep(withDeadlines(client), others, filter)).remaining;
 };
+
+/** One statement has one snapshot. A transaction would not do, because an adapter may join the caller's, as with typeorm-transactional. */
+const countWork = (targets: readonly Target[], filter: Filter): Statement =>
+  statementOf((parameter) => {
+    const counts = targets.map(
+      (target) => `(select count(*) from eventing.${target.table} where ${isMatch(target, filter, parameter)})`,
+    );
+    return `select (${counts.join(' + ')} + (
+              select count(*) from eventing.held_subjects
+              join (select subject_id, body from eventing.held_events) event on subject_id = id
+              where ${isOwn('consumer', filter)} and ${hasSubject(filter, parameter)} and ${hasAll(filter, parameter, inBody)}))::integer as count`;
+  });
 
 /** An id from a URL is text, although the event may have it as a number. Groups do not tell the two apart either. */
 const spellingsOf = ([name, value]: readonly [string, unknown]): readonly string[] => {
@@ -183,8 +194,11 @@ const isOwn = (owner: string, { service }: Filter): string => `substring(${owner
 const hasSubject = ({ subject }: Filter, parameter: Parameter): string =>
   subject === undefined ? 'true' : `subject = ${parameter(subject)}::text`;
 
+const isMatch = ({ scope = 'true', owner, hasExtensions }: Target, filter: Filter, parameter: Parameter): string =>
+  `${scope} and ${isOwn(owner, filter)} and ${hasSubject(filter, parameter)} and ${hasAll(filter, parameter, hasExtensions)}`;
+
 async function* eraseRows(database: Queryable, target: Target, filter: Filter): AsyncGenerator<Step> {
-  const { key, owner, scope = 'true', hasSubjectIndex, hasExtensions, release = 'true' } = target;
+  const { key, scope = 'true', hasSubjectIndex, hasExtensions, release = 'true' } = target;
   if (filter.extensions !== undefined && !hasExtensions) return;
   const [table, columns] = [`eventing.${target.table}`, Object.keys(key)];
   for (let last: readonly string[] | undefined; ;) {
@@ -194,8 +208,7 @@ async function* eraseRows(database: Queryable, target: Target, filter: Filter): 
       const narrowed = hasSubjectIndex && filter.subject !== undefined ? `${scope} and ${hasSubject(filter, parameter)}` : 'true';
       const rows = `select ctid as place, ${columns.join()} from ${table}
                     where ${narrowed} and ${values ? `(${columns.join()}) > (${values.join()})` : 'true'} order by ${columns.join()}`;
-      const matches = `${scope} and ${isOwn(owner, filter)} and ${hasSubject(filter, parameter)}
-                       and ${hasAll(filter, parameter, hasExtensions)}`;
+      const matches = isMatch(target, filter, parameter);
       return `with passed as (${firstRows(rows, rowsPerStep)}),
               matching as (select ctid as place from ${table} where ctid = any (array(select place from passed)) and coalesce(${matches}, false)),
               locked as materialized (
@@ -230,12 +243,12 @@ async function* eraseOrdered(database: Queryable, filter: Filter): AsyncGenerato
                 where ${isOwn('consumer', filter)} and ${hasSubject(filter, parameter)}),
               locked as (
                 select id, head, tail from eventing.held_subjects
-                where ${filter.deletes} and id = any (array(select id from event where is_match)) and (claim is null or due <= now())
+                where id = any (array(select id from event where is_match)) and (claim is null or due <= now())
                   and coalesce((id, head, tail) in (select id, head, tail from passed), false) and not ${hasRunningSaga('held_subjects')}
                 for update skip locked),
               skipped as (
                 select count(eventing.skip_event(consumer, source, event_id))::integer as count from event
-                where ${filter.deletes} and is_match and id not in (select id from locked) and not ${hasRunningSaga('event')}),
+                where is_match and id not in (select id from locked) and not ${hasRunningSaga('event')}),
               change as (
                 select id, position, is_match, position = head as is_first,
                   tail + count(*) filter (where not is_match) over (partition by id order by position) as new_position

@@ -5,8 +5,10 @@ import {
   codesOf,
   CommitRefused,
   ConnectionLost,
+  connectionStateAfter,
   type DatabaseClient,
   isConnectionError,
+  isOutage,
   type Loan,
   longestStatementMs,
   messageOf,
@@ -14,6 +16,7 @@ import {
   type Queryable,
   sqlStateOf,
   type Statement,
+  throwOutage,
   TransactionRequiredError,
 } from '../core/database-client.js';
 import type { Attempt } from '../engine/attempt.js';
@@ -37,9 +40,10 @@ const startsWithQueryIn = { startsWithQueryIn: true };
 /**
  * Runs the transactions of all consumers of a service, and limits their number so that the pool has connections left for other work.
  *
- * When a transaction fails, its phase decides whether the handler is to blame. A failure before the handler never counts against
- * it. A failure in or after the handler does, unless the connection turns out to be dead for a reason other than a transaction
- * timeout. A failure at COMMIT counts if the server refused the changes.
+ * When a transaction fails, its phase decides whether the handler is to blame. A failure of the library's statements before the
+ * handler never counts against it. A failure in or after the handler does, unless the connection turns out to be dead for a reason
+ * other than a transaction timeout. Around BEGIN and COMMIT, the client runs the service's hooks, such as TypeORM's subscribers. A
+ * failure there counts unless it comes from the connection, or PostgreSQL says that the transaction has committed.
  */
 export class Transactions<Tx> {
   /**
@@ -70,9 +74,13 @@ export class Transactions<Tx> {
     try {
       attempt.check();
       if (this.unended.length > 0) await this.endUnended();
-      return await transaction.run(work);
+      const result = await transaction.run(work);
+      if (transaction.isInDoubt) await this.expectCommitted(transaction);
+      return result;
     } catch (error) {
-      throw await this.judge(transaction, attempt, error);
+      if (!(await this.isDoneDespite(transaction, error))) throw await this.judge(transaction, attempt, error);
+      this.onError(error, attempt);
+      return transaction.result as Result;
     } finally {
       this.open.delete(transaction);
       const next = transaction.isGivenUp ? newMark() : mark;
@@ -105,6 +113,35 @@ export class Transactions<Tx> {
     for (const transaction of this.open) transaction.showLife();
   }
 
+  /** Asks only when the transaction has released its connection, because the pool may have no other. */
+  private async expectCommitted({ xid }: WatchedTransaction<Tx>): Promise<void> {
+    const [row] = await this.database.query<TransactionStatus>(readStatus(xid)).catch(throwOutage);
+    if (row?.status !== 'committed')
+      throw new CommitRefused('The handler has ended its transaction, or a statement in it had failed, so it was rolled back.');
+  }
+
+  /**
+   * Whether nothing is left to do although the client has rejected, as when a hook throws after COMMIT. After a lost connection, the attempt is
+   * repeated instead and the inbox decides, because after a failover the id may belong to another transaction.
+   */
+  private async isDoneDespite({ phase, isGivenUp, xid, hasHandler }: WatchedTransaction<Tx>, error: unknown): Promise<boolean> {
+    if (phase !== 'commit' || isGivenUp || isLostAtCommit(error)) return false;
+    // The inbox already had the event, so the transaction has written nothing.
+    if (xid === '0' && !hasHandler) return true;
+    const [row] = await this.database.query<TransactionStatus>(readStatus(xid)).catch((failure: unknown) => {
+      if (isOutage(failure)) throw failure;
+      return [];
+    });
+    return row?.status === 'committed';
+  }
+
+  /** Whether the service's own code has failed the BEGIN or COMMIT of a transaction in which no handler has run. */
+  private async isOfHook(error: unknown): Promise<boolean> {
+    const connection = connectionStateAfter(error);
+    if (connection === 'failed' || isLoss(error) || codesOf(error).some((code) => codesOfDatabase.test(code))) return false;
+    return connection === 'working' || this.database.query(selectOne).then(Boolean, () => false);
+  }
+
   /** Ends a failed transaction, and resolves with the error of its attempt. */
   private async judge(transaction: WatchedTransaction<Tx>, attempt: Attempt, error: unknown): Promise<unknown> {
     const { phase, silence, failure, handlerMs, loss } = transaction;
@@ -116,15 +153,16 @@ export class Transactions<Tx> {
       return silence;
     }
     if (phase === 'before') return asOutage(error);
+    if (!transaction.hasHandler && !(await this.isOfHook(error))) return asOutage(error);
     const cause = failure ? failure.error : error;
     // A client with a timeout for statements gives up on a connection that still works for the handler.
     const isSlowStatement = wasBusy && /timeout/i.test(messageOf(loss));
-    const isLost = phase === 'commit' ? !isRefusedCommit(cause) : loss !== undefined && !silence && !isSlowStatement;
+    const isLost = phase === 'commit' ? isLostAtCommit(cause) : loss !== undefined && !silence && !isSlowStatement;
     const own = isLost ? await this.findLimit(handlerMs, loss ?? cause) : cause;
     if (isLost && !own) return new ConnectionLost(handlerMs, sqlStateOf(cause) ? cause : (loss ?? cause));
     attempt.hasFailedByItself = true;
     // Drizzle has only the SQL in its message.
-    const hidesReason = phase === 'commit' && !isLost && !String(own).includes(messageOf(own));
+    const hidesReason = phase === 'commit' && !isLost && isRefusedCommit(own) && !String(own).includes(messageOf(own));
     return hidesReason ? new Error(`COMMIT failed: ${messageOf(own)}`, { cause: own }) : own;
   }
 
@@ -197,10 +235,33 @@ const isRefusedCommit = (error: unknown): boolean => {
 };
 const expiredInPrisma = 'P2028';
 
+/** Whether an error means that the connection or the server has failed. Unless the server sent the error, the adapter knows best. */
+const isLoss = (error: unknown): boolean => {
+  const state = sqlStateOf(error);
+  if (isOutage(error) || state in limits) return true;
+  const connection = state === '' ? connectionStateAfter(error) : undefined;
+  return connection ? connection === 'failed' : isConnectionError(error);
+};
+
+const isLostAtCommit = (error: unknown): boolean => !isRefusedCommit(error) && isLoss(error);
+
+/** The SQLSTATE classes with which a server refuses a login or a transaction, and Prisma's codes for a database that it cannot use. */
+const codesOfDatabase = /^(25|28|3D|40|55|XX|P1)\w{3}$/;
+
+const selectOne: Statement = { text: 'select 1 as one' };
+
 /** A transaction with a deadline for the steps before its handler, and another for those after it. */
 class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   tx!: Tx;
-  phase: 'before' | 'handler' | 'after' | 'commit' = 'before';
+  /** In `begin` and `commit`, the client is at work. In `before` and `after`, the library is. */
+  phase: 'begin' | 'before' | 'handler' | 'after' | 'commit' = 'before';
+  xid = '0';
+  /** Whether a handler was called. */
+  hasHandler = false;
+  /** What the work resolved with. */
+  result: unknown;
+  /** The handler may have rolled back, and its own connection could not tell. */
+  isInDoubt = false;
   handlerMs = 0;
   /** What has failed after the handler had begun. */
   failure: { readonly error: unknown } | undefined;
@@ -212,7 +273,6 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
   ended: Promise<void> = Promise.resolve();
   private isOpen = false;
   private probing: Promise<unknown> | undefined;
-  private xid = '0';
   private loan: Loan<Tx> | undefined;
   private deadline: NodeJS.Timeout | undefined;
   private reject: ((error: unknown) => void) | undefined;
@@ -236,6 +296,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
       // An adapter for an earlier release may pass its arguments on to a client.
       const options = this.client.lend && startsWithQueryIn;
       this.reject = reject;
+      this.phase = 'begin';
       this.ended = this.client
         .transaction((tx) => this.within(tx, work), options)
         .then(
@@ -292,6 +353,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
         reject(error);
       };
       this.phase = 'handler';
+      this.hasHandler = true;
       this.interrupt = reject;
       try {
         Promise.resolve(handler(loan ? loan.tx : tx)).then(succeed, fail);
@@ -322,8 +384,7 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
 
   private async within<Result>(tx: Tx, work: Work<Tx, Result>): Promise<Result> {
     if (this.isGivenUp) throw noAnswer();
-    this.tx = tx;
-    this.isOpen = true;
+    this.enter(tx);
     const key = Object(tx) as object;
     const ownMark = ownMarks.get(key);
     ownMarks.delete(key);
@@ -332,7 +393,9 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
       const result = await work(this);
       if (this.loan?.mayBeRestarted?.()) await this.expectNotRolledBack();
       if (this.xid !== '0') ownMarks.set(key, ownMark ?? newMark());
-      if (this.phase === 'after') this.phase = 'commit';
+      // A handler that was abandoned may still be running a statement, which must be cancelled.
+      if (this.phase !== 'handler') this.phase = 'commit';
+      this.result = result;
       return result;
     } catch (error) {
       if (this.phase === 'after') {
@@ -343,17 +406,24 @@ class WatchedTransaction<Tx> implements HandlerTransaction<Tx> {
     }
   }
 
+  private enter(tx: Tx): void {
+    this.phase = 'before';
+    this.tx = tx;
+    this.isOpen = true;
+  }
+
   /** After `rollback and chain`, COMMIT would succeed without the inbox record and the handler's earlier writes. */
   private async expectNotRolledBack(): Promise<void> {
-    // If this statement fails, the transaction cannot commit either, and the client explains why.
+    // Most adapters refuse this statement if the handler has also sent COMMIT.
     const [row] = await this.client.queryIn<TransactionStatus>(this.tx, readStatus(this.xid)).catch(() => []);
+    this.isInDoubt = !row;
     if (row?.status === 'aborted')
       throw new CommitRefused('The handler has ended its transaction and begun another. Throw to roll it back.');
   }
 
   /** Probes the connection. It counts as alive even if the handler or the client has ended the transaction. */
   private findLoss(): Promise<unknown> {
-    return this.client.queryIn(this.tx, { text: 'select 1 as one' }).then(
+    return this.client.queryIn(this.tx, selectOne).then(
       () => undefined,
       (error: unknown) =>
         error instanceof TransactionRequiredError || sqlStateOf(error) === inFailedTransaction ? undefined : error,

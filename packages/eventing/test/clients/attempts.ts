@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import pg from 'pg';
 import { listSchedules, runScheduleNow } from '../../src/cron/schedule-rows.js';
-import { type CloudEvent, createEventing, RetryAfter } from '../../src/index.js';
+import { type CloudEvent, createEventing, type DatabaseClient, RetryAfter } from '../../src/index.js';
 import { migrateDatabase } from '../../src/postgres/schema.js';
 import { listNamedTimers } from '../../src/queue/stored-timers.js';
 import { readSaga, requestSagaFailure } from '../../src/sagas/stored-sagas.js';
@@ -24,6 +24,27 @@ const tables = `create table note (id integer primary key, text text);
     if nextval('commits') = 1 then perform pg_terminate_backend(pg_backend_pid()); perform pg_sleep(30); end if; return null; end $$;
   create constraint trigger die_once after insert on fatal deferrable initially deferred for each row execute function die_once()`;
 
+type Hooks = Partial<Record<'beforeBegin' | 'beforeCommit' | 'afterCommit', () => void>>;
+
+/** Runs the service's own code around each transaction, as a plugin or an extension of its client does. */
+const withHooks = (database: DatabaseClient, hooks: Hooks): DatabaseClient => ({
+  ...database,
+  transaction: async (work, options) => {
+    hooks.beforeBegin?.();
+    const result = await database.transaction(async (tx) => {
+      const done = await work(tx);
+      hooks.beforeCommit?.();
+      return done;
+    }, options);
+    hooks.afterCommit?.();
+    return result;
+  },
+});
+
+const failInHook = (): never => {
+  throw new Error('the hook failed');
+};
+
 /** A service with a database and a role of its own. Its first failure that counts makes a dead letter. */
 const open = async (connect: Connect, admin: pg.Pool) => {
   const name = `test_${randomUUID().replaceAll('-', '')}`;
@@ -36,7 +57,8 @@ const open = async (connect: Connect, admin: pg.Pool) => {
   const service = await connect(Object.assign(url, { username: name, password: 'secret' }).href);
   const errors: string[] = [];
   const onError = (error: unknown) => void errors.push(String(error));
-  const eventing = createEventing({ service: 'notes', namespace: name, database: service.database, onError });
+  const hooks: Hooks = {};
+  const eventing = createEventing({ service: 'notes', namespace: name, database: withHooks(service.database, hooks), onError });
   const column = async (text: string) => (await server.query<[unknown]>({ text, rowMode: 'array' })).rows.flat();
   const letters = () => column('select error from eventing.dead_letters');
   return {
@@ -46,6 +68,7 @@ const open = async (connect: Connect, admin: pg.Pool) => {
     errors,
     eventing,
     column,
+    hooks,
     retry: { attempts: 1, delays: [] },
     notes: () => column('select id from note order by id'),
     dropConnections: () => endBackends(server, 'usename', name),
@@ -142,6 +165,30 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     await service.run(tx, 'rollback and chain');
     await service.insert(tx, 2);
   }, /has ended its transaction/),
+  'counts a ROLLBACK after which the handler commits another transaction': counts(async (service, tx) => {
+    await service.run(tx, 'rollback and chain');
+    await service.run(tx, 'commit');
+  }, /has ended its transaction/),
+  'counts an error of a hook before BEGIN': async ({ eventing, service, retry, outcome, hooks }) => {
+    eventing.consumer('c', { retry }).on('note.due', (_, tx) => service.insert(tx, 1));
+    await migrateDatabase(service.database);
+    hooks.beforeBegin = failInHook;
+    expect(await outcome()).to.include('the hook failed');
+  },
+  'counts an error of a hook before COMMIT': async (system) => {
+    const handler = async (): Promise<void> => void (system.hooks.beforeCommit = failInHook);
+    await counts(handler, /the hook failed/)(system);
+  },
+  'is done when a hook fails after COMMIT': async ({ eventing, service, retry, outcome, notes, errors, column, hooks }) => {
+    eventing.consumer('c', { retry }).on('note.due', async (_, tx) => {
+      await service.insert(tx, 1);
+      hooks.afterCommit = failInHook;
+    });
+    await outcome();
+    await eventing.idle();
+    expect([await notes(), await column('select error from eventing.dead_letters')]).to.deep.equal([[1], []]);
+    expect(errors).to.deep.equal(['Error: the hook failed']);
+  },
   'does not count a ROLLBACK to a savepoint': async ({ eventing, service, retry, outcome, notes }) => {
     eventing.consumer('c', { retry }).on('note.due', async (_, tx) => {
       await service.insert(tx, 1);
