@@ -12,6 +12,7 @@ import type { Sources } from './application.js';
 import { InProcessBroker } from './in-process.js';
 import { type ServiceDatabase, withoutTable } from './service-database.js';
 import { stalledQueues } from './stalled-queues.js';
+import { isJustSet } from './timers.js';
 import { unknownService } from './unknown-service.js';
 
 /** The problems that the schema `eventing` of a service shows. */
@@ -85,22 +86,40 @@ const pausedConsumers = async (database: ServiceDatabase): Promise<readonly Syst
     message: `Its events, timers and schedules are waiting, because it is paused until ${until ? `${until.toISOString().slice(0, 19).replace('T', ' ')} UTC` : 'it is resumed'}.`,
   }));
 
-/** As in `status()` of the service. A pause or a rate limit makes timers wait on purpose. */
+interface OverdueTimer {
+  readonly type: string;
+  readonly seconds: number;
+  readonly isClaimed: boolean;
+}
+
+/** A pause or a rate limit makes timers wait on purpose. While the service runs, a backlog that moves and a new timer are not late either. */
 const lateTimers = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
   const { service } = database;
-  const rows = await database.queryOptional<{ type: string; seconds: number }>({
-    text: `select type, extract(epoch from now() - due)::int as seconds from eventing.timers
-           where service = $1 and due < now() - interval '1 minute' order by due limit 1`,
-    values: [service],
+  const isRunning = (await database.instances()).length > 0;
+  const [oldest] = await database.queryOptional<OverdueTimer>({
+    text: `select type, extract(epoch from now() - due)::int as seconds, coalesce(claimed_until > now(), false) as "isClaimed"
+           from eventing.timers where service = $1 and due < now() - interval '1 minute' and not ($2 and ${isJustSet})
+           order by due limit 1`,
+    values: [service, isRunning],
   });
-  if (rows.length === 0 || (await database.pauses()).some(({ consumer }) => consumer === service)) return [];
+  if (!oldest || (await database.pauses()).some(({ consumer }) => consumer === service)) return [];
   if (await isRateLimited(database, service).catch(() => false)) return [];
-  return rows.map(({ type, seconds }) => ({
-    service,
-    code: 'timers_late',
-    severity: 'error',
-    message: `A timer of the type ${type} has been due for ${counted(seconds, 'second')}. Check that an instance is running, and that it has a handler that does not hang.`,
-  }));
+  if (isRunning && (await isBacklogMoving(database, oldest))) return [];
+  const message = `A timer of the type ${oldest.type} has been due for ${counted(oldest.seconds, 'second')}. Check that an instance is running, and that it has a handler that does not hang.`;
+  return [{ service, code: 'timers_late', severity: 'error', message }];
+};
+
+/**
+ * Timers of other types count only while the oldest timer is claimed, because otherwise they may be passing a timer that no instance handles. A
+ * timer's record has the time at which its transaction began, which for a slow handler can be a minute before its end.
+ */
+const isBacklogMoving = async (database: ServiceDatabase, { type, isClaimed }: OverdueTimer): Promise<boolean> => {
+  const rows = await database.queryOptional({
+    text: `select 1 as found from eventing.fired_timers
+           where consumer = $1 and fired_at > now() - interval '2 minutes' and (type = $2 or $3) limit 1`,
+    values: [database.service, type, isClaimed],
+  });
+  return rows.length > 0;
 };
 
 /** Only a warning: a service may publish types that no other service needs. */

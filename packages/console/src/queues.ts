@@ -10,6 +10,8 @@ interface Stored extends Pick<QueueCounts, 'waiting' | 'retrying' | 'postponed'>
   /** Publishers fill its tables, as with `broker: 'postgres'`. */
   readonly isFilled: boolean;
   readonly instances: number;
+  /** The live instances that handle its events on RabbitMQ. */
+  readonly instancesOnBroker: number;
   readonly isPaused: boolean;
 }
 
@@ -53,7 +55,7 @@ const combine = (
   stored: Stored | undefined,
 ): readonly Queue[] => {
   if (!stored) return onBroker ?? [];
-  const { waiting, retrying, postponed, letters, isFilled, instances, isPaused } = stored;
+  const { waiting, retrying, postponed, letters, isFilled, instances, instancesOnBroker, isPaused } = stored;
   const inTable = (suffix: string, role: Queue['role'], ready: number): Queue => {
     return { queue: `${consumer}${suffix}`, role, ready, consumers: role === 'events' ? instances : 0, inDatabase: true };
   };
@@ -66,10 +68,15 @@ const combine = (
     (isFilled || retrying + postponed > 0) && { ...inTable('.waiting', 'retry', retrying + postponed), postponed },
     (hasTables || letters > 0) && inTable('.dlq', 'dead letters', letters),
   ].filter((queue) => queue !== false);
-  return [
-    ...others.map((queue) => (receives && queue.role === 'events' ? { ...queue, ready: queue.ready + waiting } : queue)),
-    ...tables,
-  ].map((queue) => (isPaused && queue.role === 'events' ? { ...queue, paused: true } : queue));
+  // An instance that is busy or rate-limited cancels its subscription for a while, so RabbitMQ does not count it. One that has lost RabbitMQ reports that itself.
+  const withStored = (queue: Queue): Queue => ({
+    ...queue,
+    ready: queue.ready + waiting,
+    consumers: queue.consumers || instancesOnBroker,
+  });
+  return [...others.map((queue) => (receives && queue.role === 'events' ? withStored(queue) : queue)), ...tables].map((queue) =>
+    isPaused && queue.role === 'events' ? { ...queue, paused: true } : queue,
+  );
 };
 
 const readStored = async (database: ServiceDatabase, recorded: readonly string[]): Promise<ReadonlyMap<string, Stored>> => {
@@ -103,6 +110,8 @@ const readStored = async (database: ServiceDatabase, recorded: readonly string[]
       letters: letters.find(isOwn)?.count ?? 0,
       isFilled,
       instances: earlier && !isFilled && (recorded.length === 0 || recorded.includes(name)) ? 1 : running.length,
+      instancesOnBroker: instances.filter(({ transport, consumers }) => transport === 'rabbitmq' && consumers[name]?.length)
+        .length,
       isPaused: pauses.some(isOwn),
     };
   };

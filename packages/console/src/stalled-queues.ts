@@ -1,6 +1,7 @@
 import type { SystemProblem } from '@ordermill/contracts/library';
 import { countQueues, eventColumns, type EventRow, matchesTopic, toPublishedEvent } from '@ordermill/eventing/internal';
 import type { ServiceDatabase } from './service-database.js';
+import { isJustSet } from './timers.js';
 
 /** A consumer that has been running for a minute, and has had no reason to hold back its work. */
 interface ActiveConsumer {
@@ -42,7 +43,7 @@ const readActiveConsumers = (database: ServiceDatabase): Promise<readonly Active
   database.queryOptional({
     text: `select consumer, patterns, started_at as "startedAt", running.handles_batches as "handlesBatches",
              exists (select from eventing.jobs where consumer = known.consumer and key is null and due < minute_ago)
-             or exists (select from eventing.jobs where consumer = known.consumer and key is not null and due < minute_ago)
+             or exists (select from eventing.jobs where consumer = known.consumer and key is not null and due < minute_ago and not ${isJustSet})
              or exists (select from eventing.held_subjects where consumer = known.consumer and due < minute_ago)
              or (select count(*) filter (where waiting > 0) = 5 and (array_agg(waiting order by at desc))[1] >= max(waiting)
                  from (select at, waiting from eventing.samples

@@ -15,6 +15,11 @@ const due = `date_trunc('milliseconds', least(due, timestamptz '9999-12-31T23:59
 const columns = `key, service, consumer, type, subject, ${due} as due, rounds as failures, error, cron`;
 /** A timer whose type has no handler is retried without counting, so only its error tells. */
 export const hasFailed = '(rounds > 0 or error is not null or not isfinite(due))';
+/**
+ * SQL: a timer was set within the last minute, so it has not waited long even if it was set for a time in the past. Its id is a UUID of version 7,
+ * which begins with the milliseconds since 1970.
+ */
+export const isJustSet = `abs(('x' || translate(left(id::text, 13), '-', ''))::bit(48)::bigint / 1000.0 - extract(epoch from now())) < 60`;
 /** Two services can have a timer with the same key. */
 export const timerName = ({ key, service }: Pick<Timer, 'key' | 'service'>): string => `${key} ${service}`;
 const nameColumn = `(key || ' ' || service) collate "C"`;

@@ -1,6 +1,7 @@
 import type { SystemProblem } from '@ordermill/contracts/library';
 import { expect } from 'chai';
 import sinon from 'sinon';
+import { readProblems } from '../src/problems.js';
 import { ServiceDatabase } from '../src/service-database.js';
 import { stalledQueues } from '../src/stalled-queues.js';
 import type { TestConsole } from './support/console.js';
@@ -61,10 +62,25 @@ describe('The problems in the console', () => {
   const published = (seconds: number, type = 'order.sent'): string => `
     insert into eventing.event_log (service, id, type, schema_version, subject, time, data, metadata, internal, appended_at)
     values ('shipping', 'first', '${type}', 1, 'A-1', now(), '{}', '{"source": "/order"}', false, ${ago(seconds)})`;
+  /** An id of version 7 begins with the time at which its timer was set. */
+  const idOf = (seconds: number): string =>
+    `(lpad(to_hex((extract(epoch from ${ago(seconds)}) * 1000)::bigint), 12, '0') || '70008000000000000000')::uuid`;
+  /** The timers have been due for an hour. */
+  const timer = (setSecondsAgo: number, claimedUntil = 'null'): string => `
+    insert into eventing.timers (key, service, id, due, type, subject, metadata, claimed_until)
+    values ('a', 'shipping', ${idOf(setSecondsAgo)}, ${ago(3_600)}, 'order.due', 'A-1', '{}', ${claimedUntil})`;
+  const namedTimer = (setSecondsAgo: number): string => `
+    insert into eventing.jobs (consumer, service, key, id, due, event_id, type, subject, body, envelope)
+    values ('shipping', 'shipping', 'a', ${idOf(setSecondsAgo)}, ${ago(3_600)}, 'a', 'order.due', 'A-1', '', '{}')`;
+  const fired = (seconds: number, type = 'order.due'): string => `
+    insert into eventing.fired_timers (subject, id, consumer, key, type, fired_at)
+    values ('A-2', gen_random_uuid(), 'shipping', 'b', '${type}', ${ago(seconds)})`;
+  const running = ago(-30);
   const [added, ofShop] = [instance('rabbitmq'), instance('own')];
 
   const stalled: Record<string, readonly string[]> = {
     'an old job': [added, job(70), handled(130)],
+    'a timer that was set long ago': [added, namedTimer(70)],
     'an old subject of an ordered consumer': [
       added,
       `insert into eventing.held_subjects (consumer, source, subject, tail, due) values ('shipping', '/order', 'A-1', 1, ${ago(70)})`,
@@ -74,6 +90,7 @@ describe('The problems in the console', () => {
   };
   const healthy: Record<string, readonly string[]> = {
     'a young job': [added, job(30)],
+    'a timer that was just set in the past': [added, namedTimer(5)],
     'a long queue that moves': [added, job(3_600), samples([5, 6, 7, 8, 9]), handled(90)],
     'a queue that shrinks': [added, samples([9, 8, 7, 6, 5])],
     'a queue that was empty within the minute': [added, samples([1, 0, 1, 1, 1])],
@@ -90,12 +107,16 @@ describe('The problems in the console', () => {
     'an event from before the start': [ofShop, published(700)],
   };
 
-  const findStalls = async (statements: readonly string[]): Promise<readonly string[]> => {
-    for (const table of ['instances', 'inbox', 'event_log', 'relays'])
+  const store = async (statements: readonly string[]): Promise<void> => {
+    for (const table of ['instances', 'inbox', 'event_log', 'relays', 'timers'])
       await team.pool.query(`delete from eventing.${table} where service = 'shipping'`);
-    for (const table of ['consumers', 'jobs', 'held_subjects', 'samples', 'pauses', 'group_rates'])
+    for (const table of ['consumers', 'jobs', 'held_subjects', 'samples', 'pauses', 'group_rates', 'fired_timers'])
       await team.pool.query(`delete from eventing.${table} where consumer = 'shipping'`);
     await team.pool.query(statements.join(';'));
+  };
+
+  const findStalls = async (statements: readonly string[]): Promise<readonly string[]> => {
+    await store(statements);
     sinon.stub(database, 'relay').resolves({ service: 'shipping', leading: true, pending: 0, lagSeconds: 0 });
     return (await stalledQueues(database, [database])).map(({ service, code }) => `${service}: ${code}`);
   };
@@ -106,4 +127,21 @@ describe('The problems in the console', () => {
 
   for (const [name, statements] of Object.entries(healthy))
     it(`include no stall for ${name}`, async () => expect(await findStalls(statements)).to.deep.equal([]));
+
+  const timers: Record<string, readonly [isLate: boolean, ...statements: string[]]> = {
+    'a backlog that moves': [false, added, timer(600), fired(5)],
+    'a backlog of several types that moves': [false, added, timer(600, running), fired(5, 'order.expired')],
+    'a running timer that was just set in the past': [false, added, timer(5, running)],
+    'a backlog that has stopped moving': [true, added, timer(600), fired(130)],
+    'a timer whose handler hangs': [true, added, timer(70, running)],
+    'a timer that nobody takes while others fire': [true, added, timer(600), fired(5, 'order.expired')],
+    'a service that has just stopped': [true, timer(5), fired(5)],
+  };
+
+  for (const [name, [isLate, ...statements]] of Object.entries(timers))
+    it(`include ${isLate ? 'a' : 'no'} late timer for ${name}`, async () => {
+      await store(statements);
+      const problems = await readProblems(database, 'shop', { broker: undefined, databases: [database] });
+      expect(problems.some(({ code }) => code === 'timers_late')).to.equal(isLate);
+    });
 });
