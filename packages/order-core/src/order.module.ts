@@ -16,6 +16,7 @@ import { LostDisputes1764000100005 } from './adapters/migrations/1764000100005-l
 import { Parcels1764000100006 } from './adapters/migrations/1764000100006-parcels.js';
 import { OpenReturns1764000100007 } from './adapters/migrations/1764000100007-open-returns.js';
 import { NoSearchIndexes1764000100008 } from './adapters/migrations/1764000100008-no-search-indexes.js';
+import { BillingAddress1764000100009 } from './adapters/migrations/1764000100009-billing-address.js';
 import { otherStreams } from './adapters/operations.js';
 import { orderStreams } from './adapters/order-view.js';
 import { noteEvents, PostgresNotes } from './adapters/postgres-notes.js';
@@ -62,6 +63,7 @@ export const orderModule = defineService<OrderSettings>({
     Parcels1764000100006,
     OpenReturns1764000100007,
     NoSearchIndexes1764000100008,
+    BillingAddress1764000100009,
   ],
   otherStreams,
 

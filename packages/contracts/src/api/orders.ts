@@ -35,6 +35,7 @@ export const placeOrderBody = z
     voucherCode: text(64).trim().min(1, 'must not be empty').overwrite(cleanVoucherCode).nullable().default(null),
     customer: customerInput.nullish().meta({ description: 'The storefront must give it, and admins may.' }),
     shippingAddress: addressInput.nullish(),
+    billingAddress: addressInput.nullish(),
     reference: text(200).trim().nullish().meta({ description: 'Your own number of the order. It need not be unique.' }),
     metadata: metadataInput.nullish(),
   })
@@ -79,6 +80,7 @@ export const orderResponse = z.object({
   discount: decimal.meta({ examples: ['0.00'] }),
   customer: customer.nullable().default(null),
   shippingAddress: addressResponse,
+  billingAddress: addressResponse,
   reference: reference.nullable().default(null),
   metadata: metadata.nullable().default(null),
   shipment: shipment.nullable().default(null),
@@ -182,10 +184,11 @@ type FullOrder = z.infer<typeof orderResponse>;
 type ShopField = 'customer' | 'reference' | 'metadata' | 'shipment' | 'onHold' | 'holdReason' | 'pendingApprovals' | 'payment';
 
 /** The fields of a shop are optional here: an older replica answers without them, and so does a response that it stored. */
-export type OrderResponse = Omit<FullOrder, ShopField | 'items' | 'shippingAddress'> &
+export type OrderResponse = Omit<FullOrder, ShopField | 'items' | 'shippingAddress' | 'billingAddress'> &
   Partial<Pick<FullOrder, ShopField>> & {
     items: (Omit<z.infer<typeof orderItem>, 'isDiscount' | 'kind'> & Pick<FullOrder['items'][number], keyof ItemProgress>)[];
     shippingAddress?: z.infer<typeof shippingAddress> | null;
+    billingAddress?: z.infer<typeof shippingAddress> | null;
   };
 export type OrderPayment = z.infer<typeof orderPayment>;
 export type OrderHistory = z.infer<typeof orderHistory>;

@@ -58,6 +58,7 @@ export const metadata = personal(z.record(z.string(), z.string()));
 const details = z.object({
   customer: customer.nullish(),
   shippingAddress: shippingAddress.nullish(),
+  billingAddress: shippingAddress.nullish(),
   reference: reference.nullish(),
   metadata: metadata.nullish(),
 });

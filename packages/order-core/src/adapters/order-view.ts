@@ -28,6 +28,7 @@ export const orderView = new EntitySchema<OrderRow>({
     version: { type: 'integer' },
     customer: { type: 'jsonb', nullable: true },
     shippingAddress: { type: 'jsonb', name: 'shipping_address', nullable: true },
+    billingAddress: { type: 'jsonb', name: 'billing_address', nullable: true },
     reference: { type: 'text', nullable: true },
     metadata: { type: 'jsonb', nullable: true },
     shipment: { type: 'jsonb', nullable: true },

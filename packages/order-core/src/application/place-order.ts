@@ -27,6 +27,7 @@ export interface PlaceOrderInput {
   readonly voucherCode?: OptionalText;
   readonly customer?: { readonly id: string; readonly email?: OptionalText; readonly name?: OptionalText } | null | undefined;
   readonly shippingAddress?: AddressInput | null | undefined;
+  readonly billingAddress?: AddressInput | null | undefined;
   readonly reference?: OptionalText;
   readonly metadata?: Readonly<Record<string, string>> | null | undefined;
 }
@@ -67,7 +68,8 @@ export class PlaceOrder {
 
   async execute(input: PlaceOrderInput): Promise<Order> {
     const valid = parseInput(orderCalls.place, input);
-    const { userId, currency, description, paymentMode, voucherCode, shippingAddress, reference, metadata } = valid;
+    const { userId, currency, description, paymentMode, voucherCode, shippingAddress, billingAddress, reference, metadata } =
+      valid;
     const customer = valid.customer ?? asCustomer(userId, valid.userProfile);
     if (customer && isPseudonym(customer.id)) throw invalidField('customer.id', 'must not be the id of an erased customer');
     const price = priceOrder(valid);
@@ -80,7 +82,7 @@ export class PlaceOrder {
       voucherCode,
       ...price,
       discount: formatMoney({ minor: 0, currency }),
-      ...givenDetails({ customer, shippingAddress, reference, metadata }),
+      ...givenDetails({ customer, shippingAddress, billingAddress, reference, metadata }),
     };
     const at = this.clock.now().toISOString();
     const approvers = this.approvers?.names;

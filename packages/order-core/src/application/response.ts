@@ -35,6 +35,7 @@ export const toResponse = (
   discount: order.discount,
   customer: order.customer ?? null,
   shippingAddress: order.shippingAddress ? { company: null, phone: null, ...order.shippingAddress } : null,
+  billingAddress: order.billingAddress ? { company: null, phone: null, ...order.billingAddress } : null,
   reference: order.reference ?? null,
   metadata: order.metadata ?? null,
   shipment: order.shipment ?? null,

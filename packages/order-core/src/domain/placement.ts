@@ -80,9 +80,10 @@ export const created = ({ data, time }: EventOf<'order.created'>, id: string): O
 });
 
 /** Leaves out the details that have no value. */
-export const givenDetails = ({ customer, shippingAddress, reference, metadata }: OrderDetails): OrderDetails => ({
+export const givenDetails = ({ customer, shippingAddress, billingAddress, reference, metadata }: OrderDetails): OrderDetails => ({
   ...(customer && { customer }),
   ...(shippingAddress && { shippingAddress: givenAddress(shippingAddress) }),
+  ...(billingAddress && { billingAddress: givenAddress(billingAddress) }),
   ...(reference && { reference }),
   ...(metadata && { metadata }),
 });

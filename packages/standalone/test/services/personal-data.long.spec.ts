@@ -269,6 +269,7 @@ describe("Personal data in a merchant's shop", () => {
       paymentMode: 'manual',
       customer: { id: userId, email: 'zoelie@example.org', name: 'Zoelie {"Müller"}' },
       shippingAddress: { name: 'Zoelie', line1: '1 Zoelie Road \\', city: '} Zoelie', country: 'DE' },
+      billingAddress: { name: 'Zoelie', line1: '2 Zoelie Road', city: 'Zoelie', country: 'DE' },
       reference: 'for Zoelie',
       metadata: { Zoelie: 'gift', id: 'Zoelie', customer: '{Zoelie}' },
     };
@@ -282,6 +283,7 @@ describe("Personal data in a merchant's shop", () => {
     await post(`/api/payments/${id}/refunds`, { amount: 1, note: 'For "Zoelie"' });
     await query('payment', `insert into refund_notes values ('${id}', 'discarded', 'Not for Zoelie', 'admin')`);
     expect(await get(`/api/ops/users/${userId}`)).to.nested.include({
+      'orders[0].billingAddress.line1': '2 Zoelie Road',
       'payments[0].refunds[0].note': 'For "Zoelie"',
       'payments[0].notesOfDiscardedRefunds[0]': 'Not for Zoelie',
     });
