@@ -67,12 +67,13 @@ describe('A shop with a storefront and a warehouse @long', () => {
     const address = { name: 'Ada', line1: '1 Mill Lane', city: 'Leeds' };
     const placed = await storefront.place({
       items: [
-        { name: 'tea', sku: 'T-1', price: 3 },
+        { name: 'tea', sku: 'T-1', price: 3, metadata: { taxRate: '7' } },
         { name: 'sample', price: 0 },
       ],
       paymentMode: 'manual',
       customer: { id: 'demo', email: 'ada@example.org' },
       shippingAddress: { ...address, line2: '', country: 'gb' },
+      billingAddress: { ...address, company: 'Mill Ltd', country: 'ie' },
       reference: 'R-1',
       metadata: { gift: 'yes' },
     });
@@ -80,11 +81,20 @@ describe('A shop with a storefront and a warehouse @long', () => {
     expect(placed).to.deep.include({
       userId: 'demo',
       items: [
-        { name: 'tea', sku: 'T-1', price: '3.00', quantity: 1, ...untouched, netAmount: '3.00' },
-        { name: 'sample', sku: null, price: '0.00', quantity: 1, ...untouched, netAmount: '0.00' },
+        { name: 'tea', sku: 'T-1', metadata: { taxRate: '7' }, price: '3.00', quantity: 1, ...untouched, netAmount: '3.00' },
+        { name: 'sample', sku: null, metadata: null, price: '0.00', quantity: 1, ...untouched, netAmount: '0.00' },
       ],
       customer: { id: 'demo', email: 'ada@example.org', name: null },
       shippingAddress: { ...address, line2: null, region: null, postalCode: null, country: 'GB', company: null, phone: null },
+      billingAddress: {
+        ...address,
+        line2: null,
+        region: null,
+        postalCode: null,
+        country: 'IE',
+        company: 'Mill Ltd',
+        phone: null,
+      },
       reference: 'R-1',
       metadata: { gift: 'yes' },
       shipment: null,
@@ -93,6 +103,7 @@ describe('A shop with a storefront and a warehouse @long', () => {
       expect({ ...(await reader.order(placed.id)), payment: null }).to.deep.equal(placed);
     const { data } = await bodyOf<OrderHistory>(customer.call(`/api/orders/${placed.id}/history`));
     expect(data[0]).to.include({ type: 'order.created', actor: 'key:shop' });
+    expect(data[0]?.data).to.nested.include({ 'billingAddress.company': 'Mill Ltd', 'items[0].metadata.taxRate': '7' });
   });
 
   it('shows the warehouse only the events of the order itself', async () => {

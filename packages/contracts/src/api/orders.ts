@@ -23,6 +23,7 @@ const itemInput = z.strictObject({
       description:
         'The default is `goods`. Only goods are packed, sent and returned. With a negative price, it says which lines get the discount first.',
     }),
+  metadata: metadataInput.nullish(),
 });
 
 export const placeOrderBody = z
@@ -45,6 +46,7 @@ export const placeOrderBody = z
 const itemResponse = orderItem.omit({ isDiscount: true, kind: true }).extend({
   price: code.regex(/^-?\d{1,15}(\.\d{1,4})?$/).meta({ description: 'Negative for a discount.', examples: ['207.00'] }),
   sku: codeLike('TEA-100').nullable().default(null),
+  metadata: metadata.nullable().default(null),
   ...itemProgress.partial().shape,
 });
 

@@ -3,6 +3,8 @@ import { defineEvent } from './definition.js';
 import { code, codeLike, currency, decimal, textLike, userId } from './fields.js';
 import { personal } from './personal.js';
 
+export const metadata = personal(z.record(z.string(), z.string()));
+
 export const orderItem = z.object({
   name: personal(textLike('tea')),
   price: decimal,
@@ -16,6 +18,7 @@ export const orderItem = z.object({
     .enum(['shipping', 'fee'])
     .optional()
     .meta({ description: 'Without it: goods. With `isDiscount`: the kind of the lines that get the discount first.' }),
+  metadata: metadata.nullish(),
 });
 
 export const customer = personal(
@@ -51,8 +54,6 @@ export const shipment = personal(
 // In the events of payments, `reference` matches money with the bank or the payment gateway, and `reason` is a code.
 export const reference = personal(textLike('WEB-1042'), { erasedAs: null, onlyHere: true });
 export const returnReason = personal(textLike('Too small'), { onlyHere: true });
-
-export const metadata = personal(z.record(z.string(), z.string()));
 
 /** An event has only the details that were given. */
 const details = z.object({

@@ -49,6 +49,8 @@ describe('the body of POST /api/orders', () => {
     ...['key:shop', 'storefront:', ' ', 'a\nb'].map((id) => [{ customer: { id } }, 'customer.id'] as const),
     [{ customer: { id: 'ada', email: 'ada' } }, 'customer.email'],
     ...['UK', 'DEU', 'ß'].map((country) => [{ shippingAddress: { country } }, 'shippingAddress.country'] as const),
+    [{ billingAddress: { country: 'UK' } }, 'billingAddress.country'],
+    [{ items: [{ name: 'tea', price: 1, metadata: { taxRate: 7 } }] }, 'items.0.metadata.taxRate'],
     [{ metadata: { gift: true } }, 'metadata.gift'],
     [{ metadata: Object.fromEntries(Array.from({ length: 21 }, (_, index) => [index, ''])) }, 'metadata'],
     [JSON.parse('{"metadata": {"__proto__": "x"}}'), 'metadata'],

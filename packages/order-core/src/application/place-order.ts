@@ -45,6 +45,7 @@ interface ItemInput {
   readonly sku?: OptionalText;
   /** Default `goods`. */
   readonly kind?: 'goods' | 'shipping' | 'fee' | null | undefined;
+  readonly metadata?: Readonly<Record<string, string>> | null | undefined;
 }
 
 /**

@@ -22,6 +22,7 @@ export const toResponse = (
     price: signedPriceOf(item),
     quantity: item.quantity,
     sku: item.sku ?? null,
+    metadata: item.metadata ?? null,
     kind,
     sent,
     cancelled,

@@ -33,13 +33,13 @@ export const priceOrder = ({ currency, amount, items, mayDiscount = false }: Pri
   const priceOf = (value: string | number, path: string): Money => limited(parseMoney(value, currency, path), path);
   const stated = amount === undefined ? undefined : priceOf(amount, 'amount');
   if (stated?.minor === 0 && !mayDiscount) throw invalidField('amount', 'must be more than zero');
-  const lines = (items ?? []).map(({ name, price: signed, quantity, sku, kind }, index) => {
+  const lines = (items ?? []).map(({ name, price: signed, quantity, sku, kind, metadata }, index) => {
     const path = `items.${index}.price`;
     const price = priceOf(String(signed).replace(/^-/, ''), path);
     const isDiscount = Number(signed) < 0;
     if (isDiscount && !mayDiscount)
       throw invalidField(path, 'must not be negative: only the storefront and admins give discounts');
-    return { name, price, quantity, sku, kind, isDiscount };
+    return { name, price, quantity, sku, kind, isDiscount, metadata };
   });
   // With the limit on the sum before discounts, every sum that passes is exact.
   const sumOf = (ofDiscounts: boolean): number =>
@@ -54,13 +54,14 @@ export const priceOrder = ({ currency, amount, items, mayDiscount = false }: Pri
   if (!stated && minor === 0 && !mayDiscount) throw invalidField('items', 'must add up to more than zero');
   return {
     amount: formatMoney(stated ?? sum),
-    items: lines.map(({ name, price, quantity, sku, kind, isDiscount }) => ({
+    items: lines.map(({ name, price, quantity, sku, kind, isDiscount, metadata }) => ({
       name,
       price: formatMoney(price),
       quantity,
       ...(sku && { sku }),
       ...(isDiscount && { isDiscount }),
       ...(kind && kind !== 'goods' && { kind }),
+      ...(metadata && { metadata }),
     })),
   };
 };

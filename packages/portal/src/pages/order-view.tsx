@@ -116,7 +116,15 @@ const Cancelled = ({ reason }: { readonly reason: string }) => (
   </Text>
 );
 
-export const ItemsPanel = ({ order }: OrderProps): ReactNode => {
+/** What the storefront has added to an item, such as an engraving. */
+export const ItemMetadata = ({ item }: { readonly item: OrderProps['order']['items'][number] | undefined }): ReactNode =>
+  Object.entries(item?.metadata ?? {}).map(([name, value]) => (
+    <Text key={name} size="sm" style={{ whiteSpace: 'pre-line' }}>
+      {name}: {value}
+    </Text>
+  ));
+
+export const ItemsPanel = ({ order, withMetadata = false }: OrderProps & { readonly withMetadata?: boolean }): ReactNode => {
   const { items, currency } = order;
   const isNarrow = useIsNarrow();
   if (items.length === 0) return null;
@@ -139,6 +147,7 @@ export const ItemsPanel = ({ order }: OrderProps): ReactNode => {
                       {item.sku}
                     </Text>
                   )}
+                  {withMetadata && <ItemMetadata item={item} />}
                   {isNarrow && price}
                   <Text size="sm" fw={600}>
                     {progressText(order, item)}

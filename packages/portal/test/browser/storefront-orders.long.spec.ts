@@ -16,9 +16,10 @@ describe('The portal of a shop with a storefront and a warehouse', () => {
     await place({ amount: 9, description: 'test beans', customer: { id: '110169484474386276334'.repeat(3) } });
     const { id } = await place({
       description: 'test espresso machine',
-      items: [{ name: 'Espresso machine', sku: 'EM-9', price: '899.00' }],
+      items: [{ name: 'Espresso machine', sku: 'EM-9', price: '899.00', metadata: { engraving: 'For Özlem' } }],
       customer: { id: 'demo', name: 'Özlem <b>Example</b>', email: 'oezlem@example.org' },
       shippingAddress: { name: 'Özlem <b>Example</b>', line1: 'Mühlweg 1', postalCode: '50667', city: 'Köln', country: 'DE' },
+      billingAddress: { name: 'Example GmbH', line1: 'Domplatz 2', city: 'Köln', country: 'DE' },
       reference: 'WEB-1042',
       metadata: { giftWrap: 'yes' },
     });
@@ -30,6 +31,8 @@ describe('The portal of a shop with a storefront and a warehouse', () => {
     await judge(admin.page, 'orders-to-send', desktop);
     // Links to the customer's page lead admins to the shop.
     await admin.page.goto(`/orders/${id}`);
+    await admin.page.getByRole('region', { name: 'Customer', exact: true }).getByText('Domplatz 2').waitFor();
+    await admin.page.getByRole('table', { name: 'Items' }).getByText('engraving: For Özlem').waitFor();
     await admin.page.getByRole('button', { name: 'Mark as sent…' }).click();
     const dialog = admin.page.getByRole('dialog');
     await dialog.getByLabel('Tracking number').fill('PX123');

@@ -265,7 +265,7 @@ describe("Personal data in a merchant's shop", () => {
     };
     const userId = 'storefront:zoelie';
     const order = {
-      items: [{ name: 'Mug for Zoelie', price: 69, quantity: 3 }],
+      items: [{ name: 'Mug for Zoelie', price: 69, quantity: 3, metadata: { engraving: '"Zoelie" }' } }],
       paymentMode: 'manual',
       customer: { id: userId, email: 'zoelie@example.org', name: 'Zoelie {"Müller"}' },
       shippingAddress: { name: 'Zoelie', line1: '1 Zoelie Road \\', city: '} Zoelie', country: 'DE' },
@@ -284,6 +284,7 @@ describe("Personal data in a merchant's shop", () => {
     await query('payment', `insert into refund_notes values ('${id}', 'discarded', 'Not for Zoelie', 'admin')`);
     expect(await get(`/api/ops/users/${userId}`)).to.nested.include({
       'orders[0].billingAddress.line1': '2 Zoelie Road',
+      'orders[0].items[0].metadata.engraving': '"Zoelie" }',
       'payments[0].refunds[0].note': 'For "Zoelie"',
       'payments[0].notesOfDiscardedRefunds[0]': 'Not for Zoelie',
     });

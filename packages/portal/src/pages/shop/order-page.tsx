@@ -132,7 +132,7 @@ const Order = (view: OrderViewProps): ReactNode => {
               </>
             )}
           />
-          <ItemsPanel order={order} />
+          <ItemsPanel order={order} withMetadata />
           <NotesPanel order={order} />
           {!isNarrow && history}
         </Stack>

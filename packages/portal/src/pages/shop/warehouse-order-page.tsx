@@ -5,7 +5,7 @@ import { isInParcels, piecesLeft } from '../../format/pieces.js';
 import { Notice } from '../ops/parts.js';
 import { DeliveryPanel, Facts } from '../order-details.js';
 import { ParcelsPanel } from '../order-parts.js';
-import { LoadedOrder, OrderLabels, OrderProgress, type OrderProps, OrderStatusBadge } from '../order-view.js';
+import { ItemMetadata, LoadedOrder, OrderLabels, OrderProgress, type OrderProps, OrderStatusBadge } from '../order-view.js';
 import {
   CorrectTracking,
   DeliverOrder,
@@ -88,6 +88,7 @@ const PiecesPanel = ({ order }: OrderProps): ReactNode => {
             <Text span size="xs" c="dimmed">
               {order.items[line]?.sku}
             </Text>
+            <ItemMetadata item={order.items[line]} />
           </li>
         ))}
       </Stack>
