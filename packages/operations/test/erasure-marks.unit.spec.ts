@@ -66,11 +66,13 @@ describe('The marks of personal data', () => {
   });
 
   it('cover the names that 0.4.0 erased in any data, also for the archive, which knows no internal events', () => {
+    // oxlint-disable-next-line typescript/no-deprecated -- It is the list of 0.4.0.
+    const { texts, objects } = personalFields;
     const released = [
-      ...Object.entries(personalFields.texts).flatMap(([names, erasedAs]) =>
+      ...Object.entries(texts).flatMap(([names, erasedAs]) =>
         names.split('|').map((name) => ({ name, holds: 'text', erasedAs })),
       ),
-      ...personalFields.objects.split('|').map((name) => ({ name, holds: 'object', erasedAs: null })),
+      ...objects.split('|').map((name) => ({ name, holds: 'object', erasedAs: null })),
     ];
     expect(erasureRules.everywhere).to.include.deep.members(released);
     expect(deriveErasureRules().everywhere).to.have.deep.members(erasureRules.everywhere);

@@ -105,7 +105,7 @@ describe('VoucherPolicy', () => {
   });
 
   it('does the same for any policy that has one rule for every order, without asking it', async () => {
-    const ruleForEveryOrder = { ...ruleAbove(50), value: '12.00' };
+    const ruleForEveryOrder = { ...settings, threshold: '50.00', value: '12.00' };
     const handle = replicaWith({ ruleForEveryOrder, ruleFor: () => Promise.reject(new Error('asked')) });
     const orderId = randomUUID();
     for (const step of ['delivered', 60, 'sent'] as const) await handle(orderId, 80, step);

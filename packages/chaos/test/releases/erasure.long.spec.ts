@@ -94,7 +94,7 @@ describe('Erasure after an update', () => {
       expect(await findPersonalData()).to.deep.equal([]);
     });
 
-  it('repairs what 0.4.0 does to an order with a billing address and metadata of items, as Upgrading says', async () => {
+  it('repairs what 0.4.0 does to an order with a billing address and metadata of items, as Upgrading says @release', async () => {
     const env = { DATABASE_URL: servers.databaseUrl };
     const items = [{ name: 'Mug', price: 69, quantity: 3, metadata: { engraving: 'Zoelie' } }];
     const request = { ...details, items, billingAddress: address, paymentMode: 'manual' };

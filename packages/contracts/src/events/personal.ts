@@ -57,7 +57,7 @@ const visit = (
   isCovered: boolean,
 ): readonly MarkedField[] => {
   const mark = outer ?? marks.get(schema);
-  const { def } = (schema as z.core.$ZodTypes)._zod;
+  const def = (schema as z.ZodType).def as z.core.$ZodTypes['_zod']['def'];
   if ('innerType' in def) return visit(def.innerType, path, mark, isCovered);
   if (def.type === 'pipe') return visit(def.in instanceof z.ZodTransform ? def.out : def.in, path, mark, isCovered);
   if (def.type === 'array' && !mark) return visit(def.element, [...path, '[]'], undefined, isCovered);

@@ -18,7 +18,7 @@ export const internalEventData: Readonly<Record<string, z.ZodType>> = {
     label,
     provider,
   }),
-  'payment.attempt-failed': z.object({ attemptId: code, code: code }),
+  'payment.attempt-failed': z.object({ attemptId: code, code }),
   'payment.checkout-requested': z.object({
     checkoutId: code,
     returnUrl: personal(z.string()),
