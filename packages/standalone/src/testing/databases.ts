@@ -7,25 +7,41 @@ import { startEmbeddedPostgres } from '../embedded-postgres.js';
 /** A PostgreSQL server on which a test shop may create databases. */
 export interface TestServer {
   readonly url: string;
-  readonly release: () => Promise<void>;
+  /** Removes the shop's databases. */
+  readonly release: (databases: readonly string[]) => Promise<void>;
+}
+
+interface TemporaryServer {
+  readonly url: string;
+  readonly remove: () => Promise<void>;
 }
 
 /** The shops of one process share a temporary server, because creating one takes a second. It ends with its last shop. */
-let shared: { readonly starting: Promise<TestServer>; users: number } | undefined;
+let shared: { readonly starting: Promise<TemporaryServer>; users: number } | undefined;
 
 /** The server at TEST_DATABASE_URL, or else a temporary one. */
 export const acquireServer = async (): Promise<TestServer> => {
   const givenUrl = process.env['TEST_DATABASE_URL']?.trim();
-  if (givenUrl) return { url: givenUrl, release: () => Promise.resolve() };
+  if (!givenUrl) return acquireTemporaryServer();
+  await checkServer(givenUrl);
+  return { url: givenUrl, release: (databases) => dropDatabases(givenUrl, databases) };
+};
 
+const acquireTemporaryServer = async (): Promise<TestServer> => {
   shared ??= { starting: startTemporaryServer(), users: 0 };
   const own = shared;
   own.users += 1;
-  const release = async (): Promise<void> => {
-    own.users -= 1;
-    if (own.users > 0) return;
-    shared = undefined;
-    await (await own.starting).release();
+  const release = async (databases: readonly string[]): Promise<void> => {
+    const server = await own.starting;
+    try {
+      if (own.users > 1) await dropDatabases(server.url, databases);
+    } finally {
+      own.users -= 1;
+      if (own.users === 0) {
+        shared = undefined;
+        await server.remove();
+      }
+    }
   };
   try {
     return { url: (await own.starting).url, release };
@@ -35,26 +51,27 @@ export const acquireServer = async (): Promise<TestServer> => {
   }
 };
 
-const startTemporaryServer = async (): Promise<TestServer> => {
+const startTemporaryServer = async (): Promise<TemporaryServer> => {
   const dataDir = await mkdtemp(join(tmpdir(), 'ordermill-test-'));
-  const remove = (): Promise<void> => rm(dataDir, { recursive: true, force: true });
+  const removeFiles = (): Promise<void> => rm(dataDir, { recursive: true, force: true });
   try {
     // PostgreSQL runs as another user if the tests run as root.
     await chmod(dataDir, 0o711);
     const server = await startEmbeddedPostgres({ dataDir });
-    const release = async (): Promise<void> => {
-      await server.stop();
-      await remove();
+    const remove = async (): Promise<void> => {
+      // An orderly stop would first write the data to the disk.
+      await server.crash();
+      await removeFiles();
     };
-    return { url: server.url, release };
+    return { url: server.url, remove };
   } catch (error) {
-    await remove();
+    await removeFiles();
     throw error;
   }
 };
 
 /** A service waits for a server that does not answer, whereas a test should fail at once and say why. */
-export const checkServer = async (url: string): Promise<void> => {
+const checkServer = async (url: string): Promise<void> => {
   try {
     await withClient(url, (client) => client.query('select 1'));
   } catch (cause) {
@@ -63,7 +80,7 @@ export const checkServer = async (url: string): Promise<void> => {
   }
 };
 
-export const dropDatabases = (url: string, names: readonly string[]): Promise<void> =>
+const dropDatabases = (url: string, names: readonly string[]): Promise<void> =>
   withClient(url, async (client) => {
     for (const name of names) await client.query(`drop database if exists ${client.escapeIdentifier(name)} with (force)`);
   });

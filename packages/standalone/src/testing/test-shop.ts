@@ -16,7 +16,7 @@ import {
   type Service,
 } from '@ordermill/service-kit';
 import { checkApproversAreHere, chooseModules, createServices, type Module } from '../services.js';
-import { acquireServer, checkServer, dropDatabases } from './databases.js';
+import { acquireServer } from './databases.js';
 import { buildEvent, type GivenData, recordEvents } from './events.js';
 import { Failures } from './failures.js';
 import { Requests, type TestRequest } from './requests.js';
@@ -100,14 +100,7 @@ class RunningTestShop implements TestShop {
     const databasePrefix = `test_${id}_`;
 
     const server = await acquireServer();
-    this.cleanUps.push(server.release);
-    await checkServer(server.url);
-    this.cleanUps.push(() =>
-      dropDatabases(
-        server.url,
-        modules.map(({ name }) => databasePrefix + name),
-      ),
-    );
+    this.cleanUps.push(() => server.release(modules.map(({ name }) => databasePrefix + name)));
 
     const openBus = (): EventBus => inProcessBus((name) => this.find(name).database, log, testShopPrefix + id);
     const bus = openBus();
