@@ -104,7 +104,16 @@ const holdStep = order.extend({
 const held = holdStep.extend({
   reason: holdReason.optional().meta({ description: 'Without it: an open dispute. An approval has `admin`, and `approver`.' }),
 });
-const released = holdStep.extend({ onHold: z.boolean().optional().meta({ description: 'True if another hold remains.' }) });
+
+const sendable = z.boolean().optional().meta({
+  description:
+    'True if the order is paid, has unsent goods and has no hold after this event. A warehouse acts on the events in which it is true. It is absent in events from before 0.5.0.',
+});
+
+const released = holdStep.extend({
+  onHold: z.boolean().optional().meta({ description: 'True if another hold remains.' }),
+  sendable,
+});
 
 export const lineQuantity = z.object({
   line: z
@@ -167,8 +176,8 @@ export const orderEvents = {
       consumers: ['payment'],
     },
   ),
-  'order.confirmed': defineEvent('order.confirmed', order, {
-    description: 'The order is paid and can be sent.',
+  'order.confirmed': defineEvent('order.confirmed', order.extend({ sendable }), {
+    description: 'The order is paid. It may still be on hold, so send it only if `sendable` is true.',
     formerConsumers: ['payment'],
   }),
   'order.held': defineEvent('order.held', held, {

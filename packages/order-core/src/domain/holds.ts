@@ -1,7 +1,7 @@
 import type { HoldReason } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
 import { readHolds, type StoredHolds, toHeldFields, toReleasedFields } from './legacy-holds.js';
-import { awaitsSending, type Counted, expectChangeable } from './pieces.js';
+import { awaitsSending, type Counted, expectChangeable, hasUnsentGoods } from './pieces.js';
 import { type Basics, basicsOf, type Hold, type HoldState, type Order, type OrderEvent, type Origin } from './state.js';
 
 // Disputes, admins and pending approvals keep the pieces that have not left from being sent.
@@ -92,9 +92,9 @@ export const held = ({ at: time, actor }: Origin, hold: Hold, order: Basics): Or
   data: { ...basicsOf(order), ...toHeldFields(hold) },
 });
 
-const released = ({ at: time, actor }: Origin, hold: Hold, order: Order, staysHeld: boolean): OrderEvent => ({
-  type: 'order.released',
-  time,
-  actor,
-  data: { ...basicsOf(order), ...toReleasedFields(hold), ...(staysHeld && { onHold: true }) },
-});
+const released = ({ at: time, actor }: Origin, hold: Hold, order: Order, staysHeld: boolean): OrderEvent => {
+  const isPaid = order.status !== 'created';
+  const sendable = isPaid && hasUnsentGoods(order) && !staysHeld;
+  const data = { ...basicsOf(order), ...toReleasedFields(hold), ...(staysHeld && { onHold: true }), sendable };
+  return { type: 'order.released', time, actor, data };
+};

@@ -47,6 +47,10 @@ export const unsentPieces = ({ quantity, sent, cancelled }: Line): number => qua
 /** The goods that are still to be sent. */
 export const unsentGoodsOf = (order: Counted): LineQuantity[] => goodsOf(order, unsentPieces);
 
+/** An order without items is sent as a whole. */
+export const hasUnsentGoods = (order: Counted): boolean =>
+  order.items.length === 0 ? !wasSent(order) : unsentGoodsOf(order).length > 0;
+
 const goodsOf = (order: Counted, countOf: (line: Line) => number): LineQuantity[] =>
   linesOf(order).flatMap((line, index) =>
     line.kind === 'goods' && countOf(line) > 0 ? [{ line: index, quantity: countOf(line) }] : [],

@@ -1,6 +1,8 @@
 import type { EventOf, OrderDetails, ShippingAddress } from '@ordermill/contracts';
 import { DomainError, formatMoney, parseMoney, subtractMoney } from '@ordermill/kernel';
 import { withApprovals } from './approvals.js';
+import { isOnHold } from './holds.js';
+import { hasUnsentGoods } from './pieces.js';
 import { basicsOf, type Order, type OrderEvent, type OrderState, type Origin } from './state.js';
 
 // An order from its placement until it is paid.
@@ -36,7 +38,9 @@ export const applyDiscount = (command: Origin & Discount, order: Order): readonl
 
 export const confirm = ({ at: time, actor, paid }: Origin & { readonly paid: Paid }, order: Order): readonly OrderEvent[] => {
   expectPaid(paid, order);
-  return order.status === 'created' ? [{ type: 'order.confirmed', time, actor, data: basicsOf(order) }] : [];
+  if (order.status !== 'created') return [];
+  const sendable = hasUnsentGoods(order) && !isOnHold(order);
+  return [{ type: 'order.confirmed', time, actor, data: { ...basicsOf(order), sendable } }];
 };
 
 /** The payment of an order with a voucher waits until the voucher service has accepted the voucher. */

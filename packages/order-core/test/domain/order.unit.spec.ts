@@ -10,7 +10,7 @@ const order = { userId: 'ada', amount: '207.00', currency: 'EUR' };
 const placement = { ...order, description: 'test', items: [], paymentMode: 'auto' as const, voucherCode: null, discount: '0.00' };
 
 const created: OrderEvent = { type: 'order.created', ...stated, data: placement };
-const confirmed: OrderEvent = { type: 'order.confirmed', ...stated, data: order };
+const confirmed: OrderEvent = { type: 'order.confirmed', ...stated, data: { ...order, sendable: true } };
 const sent: OrderEvent = { type: 'order.sent', ...stated, data: { ...order, discount: '0.00' } };
 const delivered: OrderEvent = { type: 'order.delivered', ...stated, data: order };
 const cancelled: OrderEvent = {
