@@ -1,4 +1,3 @@
-import type { Role } from '@ordermill/contracts/library';
 import { DomainError } from '@ordermill/kernel';
 import type { Context, Middleware } from 'koa';
 import { HttpProblem } from './errors.js';
@@ -73,12 +72,12 @@ export const credentialOf = (authorization: string): string | undefined =>
 
 export const principalOf = (ctx: { readonly state: PrincipalState }): Principal => ctx.state.principal;
 
-/** Whether the caller has one of these roles. */
-export const hasRole = (ctx: { readonly state: PrincipalState }, ...roles: readonly Role[]): boolean =>
+/** Whether the caller has one of these roles. A role can be Ordermill's, such as `admin`, or one of your own. */
+export const hasRole = (ctx: { readonly state: PrincipalState }, ...roles: readonly string[]): boolean =>
   roles.some((role) => principalOf(ctx).roles.includes(role));
 
 /** Throws `forbidden` (403) unless the caller has one of these roles. */
-export const requireAnyRole = (ctx: { readonly state: PrincipalState }, ...roles: readonly Role[]): void => {
+export const requireAnyRole = (ctx: { readonly state: PrincipalState }, ...roles: readonly string[]): void => {
   if (!hasRole(ctx, ...roles)) throw new DomainError('forbidden', 'forbidden', `The role "${roles.join('" or "')}" is needed.`);
 };
 
