@@ -13,6 +13,7 @@ export {
   type ReceiveReturnInput,
   type ReleaseOrderInput,
 } from './application/manage-order.js';
+export { OrderPolicy, type OrderToCheck } from './application/order-policy.js';
 export { PlaceOrder, type PlaceOrderInput } from './application/place-order.js';
 export { OrderQueries, OrderRepository, PaymentSummaries, Timeline } from './application/ports.js';
 export { type ListOrdersInput, type ReadOrderInput, ReadOrders } from './application/read-orders.js';

@@ -4,6 +4,7 @@ import { Clock, IdGenerator, Warnings } from '@ordermill/kernel';
 import { approvalSettings, defineService, millisecondsSetting, shopSettings, together } from '@ordermill/service-kit';
 import { z } from 'zod';
 import { approvalCatalog, approvalSubscriptions, PostgresApprovalAnswers } from './adapters/approvals.js';
+import { GuardedOrderPolicy } from './adapters/guarded-order-policy.js';
 import { orderRoutes } from './adapters/http.js';
 import { OrderKeys } from './adapters/keys/order-keys.js';
 import { ForwardedTimeline } from './adapters/legacy.js';
@@ -28,6 +29,7 @@ import { AdvanceOrder } from './application/advance-order.js';
 import { CancelOrder } from './application/cancel-order.js';
 import { FulfilOrder } from './application/fulfil-order.js';
 import { ManageOrder } from './application/manage-order.js';
+import { OrderPolicy } from './application/order-policy.js';
 import { PlaceOrder } from './application/place-order.js';
 import { Notes, OrderQueries, OrderRepository, PaymentSummaries, Timeline } from './application/ports.js';
 import { ReadOrders } from './application/read-orders.js';
@@ -79,18 +81,21 @@ export const orderModule = defineService<OrderSettings>({
       ShopRules,
       Approvers,
       PaymentSummaries,
+      GuardedOrderPolicy,
     );
     provide(OrderQueries, PostgresOrderQueries, Database, OrderKeys);
     provide(PaymentSummaries, PostgresPaymentSummaries, Database);
     provide(Notes, PostgresNotes, PostgresUnitOfWork);
     provide(Timeline, ForwardedTimeline, PostgresTimeline);
+    use(OrderPolicy);
+    use(GuardedOrderPolicy, OrderPolicy, Warnings);
     use(OrderKeys, Database, PaymentSummaries);
     use(PostgresTimeline, PostgresUnitOfWork);
     use(PostgresApprovalAnswers, PostgresUnitOfWork);
     use(LiveUpdates, PostgresUnitOfWork);
-    use(PlaceOrder, OrderRepository, IdGenerator, Clock, Approvers);
+    use(PlaceOrder, OrderRepository, IdGenerator, Clock, Approvers, GuardedOrderPolicy);
     use(AdvanceOrder, OrderRepository, Clock, PaymentSummaries, ShopRules);
-    use(ManageOrder, OrderRepository, Notes, Clock, PaymentSummaries);
+    use(ManageOrder, OrderRepository, Notes, Clock, PaymentSummaries, GuardedOrderPolicy);
     use(CancelOrder, OrderRepository, Clock, ShopRules, PaymentSummaries, Warnings);
     use(FulfilOrder, AdvanceOrder);
     use(ReadOrders, OrderQueries, Timeline, Notes, PaymentSummaries, Warnings);

@@ -16,6 +16,7 @@ import {
   readPage,
   type TimerChange,
 } from '@ordermill/eventing/event-sourcing';
+import type { OrderPolicy } from '../application/order-policy.js';
 import { OrderQueries, OrderRepository, type PaymentSummaries, type Safeguards, Timeline } from '../application/ports.js';
 import { withApprovals } from '../domain/approvals.js';
 import { type Order, type OrderEvent, orderNotFound, type OrderState } from '../domain/order.js';
@@ -40,9 +41,10 @@ export class PostgresOrderRepository extends OrderRepository {
     rules?: ShopRules,
     approvers?: Approvers,
     payments?: PaymentSummaries,
+    policy?: OrderPolicy,
   ) {
     super();
-    this.safeguards = { approvers, rules, payments };
+    this.safeguards = { approvers, rules, payments, policy };
     this.streams = new EventSourcedRepository(unitOfWork, {
       ...orderStreams,
       timers: (event, orderId) =>

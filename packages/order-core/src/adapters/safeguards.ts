@@ -1,5 +1,7 @@
-import { ExplainedError, type Resolve } from '@ordermill/service-kit';
+import { ExplainedError, ReplacedBindings, type Resolve } from '@ordermill/service-kit';
 import { CancelOrder } from '../application/cancel-order.js';
+import { ManageOrder } from '../application/manage-order.js';
+import { OrderPolicy } from '../application/order-policy.js';
 import { PlaceOrder } from '../application/place-order.js';
 import { Approvers, ShopRules } from '../domain/rules.js';
 
@@ -13,9 +15,17 @@ export const checkSafeguards = (get: Resolve): void => {
     throw new ExplainedError(
       'Your PlaceOrder would ignore ORDER_APPROVALS. Pass Approvers from @ordermill/order-core as the fourth argument of its constructor',
     );
+  if (get(ReplacedBindings).has(OrderPolicy)) checkPolicyIsAsked(placeOrder, get(ManageOrder));
   const cancelOrder = get(CancelOrder);
   if (get(ShopRules).fulfilment === 'manual' && cancelOrder instanceof CancelOrder && !CancelOrder.keepsSafeguards(cancelOrder))
     throw new ExplainedError(
       'Your CancelOrder would ignore FULFILMENT=manual, and let customers cancel orders that were sent. Pass ShopRules and PaymentSummaries from @ordermill/order-core as the third and fourth arguments of its constructor',
     );
+};
+
+const checkPolicyIsAsked = (placeOrder: PlaceOrder, manageOrder: ManageOrder): void => {
+  const advice = 'would ignore your OrderPolicy. Pass OrderPolicy as the fifth argument of its constructor';
+  if (placeOrder instanceof PlaceOrder && !PlaceOrder.policyOf(placeOrder)) throw new ExplainedError(`Your PlaceOrder ${advice}`);
+  if (manageOrder instanceof ManageOrder && !ManageOrder.policyOf(manageOrder))
+    throw new ExplainedError(`Your ManageOrder ${advice}`);
 };

@@ -3,6 +3,7 @@ import type { Clock } from '@ordermill/kernel';
 import { decide, expectNotErased, expectVersion, type Lines, type Order, type OrderChange } from '../domain/order.js';
 import { givenAddress } from '../domain/placement.js';
 import { type MoneyState, moneyStateOf } from '../domain/refunds.js';
+import type { OrderPolicy } from './order-policy.js';
 import type { Notes, OrderRepository, PaymentSummaries } from './ports.js';
 import {
   type AddressInput,
@@ -66,11 +67,19 @@ export class ManageOrder {
     private readonly notes: Notes,
     private readonly clock: Clock,
     private readonly payments: PaymentSummaries,
+    private readonly policy?: OrderPolicy,
   ) {}
+
+  /** The policy that this instance asks. */
+  static policyOf({ policy, orders }: ManageOrder): OrderPolicy | undefined {
+    return orders.safeguards?.policy ?? policy;
+  }
 
   async changeAddress(input: ChangeAddressInput): Promise<Order> {
     const { request, body } = parseRequest(backOfficeOperations.changeOrderAddress, input);
-    return this.change(request, { type: 'change-address', shippingAddress: givenAddress(body) });
+    const shippingAddress = givenAddress(body);
+    await ManageOrder.policyOf(this)?.checkAddress(shippingAddress);
+    return this.change(request, { type: 'change-address', shippingAddress });
   }
 
   async hold(input: HoldOrderInput): Promise<Order> {

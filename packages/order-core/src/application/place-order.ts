@@ -1,9 +1,10 @@
 import { isPseudonym, orderCalls, type OrderDetails, type PaymentMode } from '@ordermill/contracts';
-import { type Clock, formatMoney, type IdGenerator, invalidField, parseInput } from '@ordermill/kernel';
+import { type Clock, DomainError, formatMoney, type IdGenerator, invalidField, parseInput } from '@ordermill/kernel';
 import { decide, type Order } from '../domain/order.js';
-import { givenDetails } from '../domain/placement.js';
+import { givenDetails, type Placement } from '../domain/placement.js';
 import { priceOrder } from '../domain/pricing.js';
 import type { Approvers } from '../domain/rules.js';
+import type { OrderPolicy, OrderToCheck } from './order-policy.js';
 import type { OrderRepository } from './ports.js';
 import type { AddressInput, OptionalText } from './requests.js';
 
@@ -60,11 +61,17 @@ export class PlaceOrder {
     private readonly ids: IdGenerator,
     private readonly clock: Clock,
     private readonly approvers?: Approvers,
+    private readonly policy?: OrderPolicy,
   ) {}
 
   /** Whether the orders that this instance places wait for `ORDER_APPROVALS`. */
   static keepsSafeguards({ approvers, orders }: PlaceOrder): boolean {
     return (approvers ?? orders.safeguards?.approvers) !== undefined;
+  }
+
+  /** The policy that this instance asks. */
+  static policyOf({ policy, orders }: PlaceOrder): OrderPolicy | undefined {
+    return orders.safeguards?.policy ?? policy;
   }
 
   async execute(input: PlaceOrderInput): Promise<Order> {
@@ -85,15 +92,39 @@ export class PlaceOrder {
       discount: formatMoney({ minor: 0, currency }),
       ...givenDetails({ customer, shippingAddress, billingAddress, reference, metadata }),
     };
+    const id = valid.orderId ?? this.ids.next();
+    const isRepeat = valid.orderId !== undefined && (await exists(this.orders, id));
+    if (!isRepeat)
+      await askPolicy(PlaceOrder.policyOf(this), placement, { id, placedBy: userId, isTrusted: valid.mayDiscount === true });
+
     const at = this.clock.now().toISOString();
     const approvers = this.approvers?.names;
-    return this.orders.start(valid.orderId ?? this.ids.next(), (order) => {
+    return this.orders.start(id, (order) => {
       if (order && (order.userId !== placement.userId || order.amount !== price.amount || order.currency !== currency))
         throw invalidField('orderId', 'is the id of an order with another customer or amount');
       return decide({ type: 'place', placement, approvers, actor: userId, at }, order);
     });
   }
 }
+
+const askPolicy = async (
+  policy: OrderPolicy | undefined,
+  { discount: _discount, ...order }: Placement,
+  request: Pick<OrderToCheck, 'id' | 'placedBy' | 'isTrusted'>,
+): Promise<void> => {
+  await policy?.checkOrder({ ...order, ...request });
+  if (order.shippingAddress) await policy?.checkAddress(order.shippingAddress);
+};
+
+const exists = async (orders: OrderRepository, orderId: string): Promise<boolean> => {
+  try {
+    await orders.change(orderId, () => []);
+    return true;
+  } catch (error) {
+    if (error instanceof DomainError && error.code === 'order_not_found') return false;
+    throw error;
+  }
+};
 
 /** So that admins see who ordered. */
 const asCustomer = (id: string, { name, email }: UserProfile = {}): OrderDetails['customer'] =>

@@ -2,12 +2,13 @@ import type { HistoryEntry, OrderListQuery, OrderNote, Page } from '@ordermill/c
 import type { Order, OrderEvent, OrderState } from '../domain/order.js';
 import type { PaymentSummary } from '../domain/payment.js';
 import type { Approvers, ShopRules } from '../domain/rules.js';
+import type { OrderPolicy } from './order-policy.js';
 
 /** Stores the events of a decision together with the view and the timers, atomically. */
 export abstract class OrderRepository {
   /**
-   * A repository that has these adds the approvals to every new order itself, and `CancelOrder` takes from here what its constructor was not
-   * given. So a subclass of a use case cannot turn a setting off by leaving out an optional argument.
+   * A repository that has these adds the approvals to every new order itself, and the use cases take from here what their constructors were
+   * not given. So a subclass of a use case cannot turn a setting off by leaving out an optional argument.
    */
   declare readonly safeguards?: Safeguards | undefined;
   /** `decide` is pure: it runs again after a conflict with another change of the order. */
@@ -22,6 +23,7 @@ export interface Safeguards {
   readonly approvers?: Approvers | undefined;
   readonly rules?: ShopRules | undefined;
   readonly payments?: PaymentSummaries | undefined;
+  readonly policy?: OrderPolicy | undefined;
 }
 
 export abstract class OrderQueries {
