@@ -1,6 +1,6 @@
 import 'reflect-metadata';
 
-export { HandlerTimeout, withDeadline } from '@ordermill/eventing/internal';
+export { HandlerTimeout, testShopPrefix, withDeadline } from '@ordermill/eventing/internal';
 export {
   apiRoutes,
   type AppMiddleware,

@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { EventData, EventType } from '@ordermill/contracts';
 import type { CloudEvent, EventBus } from '@ordermill/eventing/event-sourcing';
-import { testShopPrefix } from '@ordermill/eventing/internal';
 import { Clock } from '@ordermill/kernel';
 import {
   checkEnvironment,
@@ -14,6 +13,7 @@ import {
   logSettings,
   readEnvironment,
   type Service,
+  testShopPrefix,
 } from '@ordermill/service-kit';
 import { checkApproversAreHere, chooseModules, createServices, type Module } from '../services.js';
 import { acquireServer } from './databases.js';
