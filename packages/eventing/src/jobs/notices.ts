@@ -29,7 +29,7 @@ export const noticesTable: QueueTable = {
   consumerSuffix: noticesSuffix,
   claimMs: usualClaimMs,
   afterLastFailure: 'dead-letter',
-  maxRounds: () => delays.length,
+  maxFailedDeliveries: () => delays.length,
   toMessage: readMessage,
 };
 

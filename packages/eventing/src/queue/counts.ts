@@ -144,7 +144,7 @@ export const hasOpenJobs = async (
 ): Promise<boolean> => {
   const found = tables.map(
     (table) =>
-      `eventing.has_open_${table.functions}(${ownerIn(table)}, ${isPaused('wanted')}, ${table.maxRounds?.(delays) ?? 'null'})`,
+      `eventing.has_open_${table.functions}(${ownerIn(table)}, ${isPaused('wanted')}, ${table.maxFailedDeliveries?.(delays) ?? 'null'})`,
   );
   return (await readForEach<boolean>(database, consumers, found.join(' or '))).includes(true);
 };
@@ -162,7 +162,7 @@ export const readMsUntilDue = async (
   const statement = statementOf((parameter) => {
     const times = readers.map(
       ({ table, reader }) =>
-        `eventing.next_work_${table.functions}(${reader(parameter)}, ${table.maxRounds?.(delays) ?? 'null'}),`,
+        `eventing.next_work_${table.functions}(${reader(parameter)}, ${table.maxFailedDeliveries?.(delays) ?? 'null'}),`,
     );
     const endOfPause = `(select until from eventing.pauses where consumer = ${parameter(consumer)}::text)`;
     return `select ${millisecondsUntil('due')} as ms from greatest(least(${times.join(' ')} timestamptz 'infinity'), ${endOfPause}) due

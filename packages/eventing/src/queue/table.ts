@@ -19,7 +19,7 @@ export interface QueueTable {
   /** What happens after the last failure. A job that is held stays in its row until an operator acts. */
   readonly afterLastFailure: 'dead-letter' | 'hold' | 'dead-letter and hold';
   /** For work that is retried forever: after how many failed deliveries that begins, given the number of delays in the service's policy. */
-  readonly maxRounds?: (delays: number) => number;
+  readonly maxFailedDeliveries?: (delays: number) => number;
   /** Returns undefined when the job is not visible to the statement yet. */
   toMessage(row: ClaimedRow, context: MessageContext): Pick<Message, 'body' | 'envelope' | 'earlier'> | undefined;
   /** For `advance`: a statement that makes the stored times earlier. `earlier` returns the assignments for columns. */
@@ -54,7 +54,7 @@ export interface Job {
   readonly due: number;
   /** The key of its group, if its consumer claims from lanes. */
   readonly group?: string | undefined;
-  /** The number of deliveries that had failed when the job was claimed. */
+  /** The number of deliveries that had failed when the job was claimed. It has the name of its column. */
   readonly rounds: number;
   /** Undefined when there is nothing to handle yet. The job is then released. */
   readonly message: Message | undefined;

@@ -77,7 +77,7 @@ export const defaultTimersTable: QueueTable = {
   isSetByUsers: true,
   isFinishedByHandler: true,
   afterLastFailure: 'hold',
-  maxRounds: (delays) => delays,
+  maxFailedDeliveries: (delays) => delays,
   toMessage: ({ key, id, due, body: data, envelope }, { offsetMs }) => {
     const fields = JSON.parse(envelope) as Pick<TimerFields, 'type' | 'subject' | 'metadata'>;
     return { body: Buffer.from(bodyOfTimer({ ...fields, key, id, data, due: new Date(Number(due) / 1_000 + offsetMs) })) };

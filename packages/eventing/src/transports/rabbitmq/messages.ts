@@ -70,7 +70,7 @@ export const propertiesOfReplay = ({ exchange, routingKey, properties }: Envelop
 export interface History {
   readonly failedDeliveries: number;
   /** The number of attempts before an operator redrove the message. */
-  readonly earlierTries: number;
+  readonly earlierAttempts: number;
   readonly firstFailedAt: Date;
   /** The first failure before an operator redrove the message. */
   readonly earlierFailedAt?: Date;
@@ -121,14 +121,14 @@ export const historyOf = ({ fields, properties }: ConsumeMessage, now: Date): Hi
   if (headers['x-ordermill-reason'] !== undefined && headers['x-ordermill-failed-at'] !== undefined)
     return {
       failedDeliveries: 0,
-      earlierTries: countOf(headers['x-ordermill-tries']),
+      earlierAttempts: countOf(headers['x-ordermill-tries']),
       firstFailedAt: now,
       earlierFailedAt: pastTimeOf(earlier ?? headers['x-ordermill-first-failed-at'], now),
       ...route,
     };
   return {
     failedDeliveries: countOf(headers['x-ordermill-rounds']),
-    earlierTries: countOf(headers['x-ordermill-earlier-tries']),
+    earlierAttempts: countOf(headers['x-ordermill-earlier-tries']),
     firstFailedAt: pastTimeOf(headers['x-ordermill-first-failed-at'], now),
     ...(earlier === undefined ? {} : { earlierFailedAt: pastTimeOf(earlier, now) }),
     ...route,
@@ -144,7 +144,7 @@ export const toMessage = (message: ConsumeMessage): Message => {
   const {
     failedDeliveries,
     firstFailedAt,
-    earlierTries: tries,
+    earlierAttempts: tries,
     earlierFailedAt,
     exchange,
     routingKey,
@@ -171,7 +171,7 @@ export const toMessage = (message: ConsumeMessage): Message => {
 export const toHistory = ({ failedDeliveries, firstFailedAt = new Date(), earlier, envelope }: Message): History => ({
   failedDeliveries,
   firstFailedAt,
-  earlierTries: earlier?.tries ?? 0,
+  earlierAttempts: earlier?.tries ?? 0,
   ...(earlier && { earlierFailedAt: earlier.firstFailedAt }),
   exchange: envelope?.exchange ?? '',
   routingKey: envelope?.routingKey ?? '',
@@ -179,12 +179,12 @@ export const toHistory = ({ failedDeliveries, firstFailedAt = new Date(), earlie
 
 /** The headers of a message that is waiting for a retry. */
 export const retryHeaders = (
-  { failedDeliveries, earlierTries, firstFailedAt, earlierFailedAt, exchange, routingKey }: History,
+  { failedDeliveries, earlierAttempts, firstFailedAt, earlierFailedAt, exchange, routingKey }: History,
   { error }: Failure,
   uncounted = false,
 ): Headers => ({
   'x-ordermill-rounds': uncounted ? failedDeliveries : failedDeliveries + 1,
-  'x-ordermill-earlier-tries': earlierTries,
+  'x-ordermill-earlier-tries': earlierAttempts,
   'x-ordermill-error': truncate(error, maxBytes.error),
   'x-ordermill-first-failed-at': firstFailedAt.toISOString(),
   ...(earlierFailedAt === undefined ? {} : { 'x-ordermill-earlier-failed-at': earlierFailedAt.toISOString() }),
@@ -204,7 +204,7 @@ export const deadLetterHeaders = (history: History, failure: Failure, origin: st
   }),
   'x-ordermill-reason': failure.reason,
   'x-ordermill-stack': truncate(failure.stack, maxBytes.stack),
-  'x-ordermill-tries': history.earlierTries + failure.tries,
+  'x-ordermill-tries': history.earlierAttempts + failure.tries,
   'x-ordermill-origin': origin,
   'x-ordermill-failed-at': now.toISOString(),
 });

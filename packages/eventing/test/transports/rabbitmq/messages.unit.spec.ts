@@ -12,7 +12,7 @@ const failure = { reason: 'exhausted', error: 'Error: no', stack: 'at home', tri
 describe('Headers of a message', () => {
   it('record the first failure', () => {
     const history = historyOf(message(), now);
-    expect(history).to.deep.equal({ failedDeliveries: 0, earlierTries: 0, firstFailedAt: now, ...fields });
+    expect(history).to.deep.equal({ failedDeliveries: 0, earlierAttempts: 0, firstFailedAt: now, ...fields });
     expect(retryHeaders(history, failure)).to.deep.equal({
       'x-ordermill-rounds': 1,
       'x-ordermill-earlier-tries': 0,
@@ -32,7 +32,7 @@ describe('Headers of a message', () => {
       } as never,
       later,
     );
-    expect(again).to.deep.equal({ failedDeliveries: 1, earlierTries: 0, firstFailedAt: now, ...fields });
+    expect(again).to.deep.equal({ failedDeliveries: 1, earlierAttempts: 0, firstFailedAt: now, ...fields });
     expect(deadLetterHeaders(again, failure, 'ordermill.order', later)).to.include({
       'x-ordermill-rounds': 2,
       'x-ordermill-reason': 'exhausted',
@@ -62,7 +62,7 @@ describe('Headers of a message', () => {
     const redriven = historyOf(message(redriveHeaders(message(), { tries: 12, firstFailedAt })), now);
     expect(redriven).to.deep.equal({
       failedDeliveries: 0,
-      earlierTries: 12,
+      earlierAttempts: 12,
       firstFailedAt: now,
       earlierFailedAt: firstFailedAt,
       ...fields,
@@ -76,7 +76,7 @@ describe('Headers of a message', () => {
 
   it('treat a dead letter that was moved back with its headers like a redriven one', () => {
     const firstFailedAt = new Date('2020-01-02T03:04:05.678Z');
-    const history = { ...fields, failedDeliveries: 3, earlierTries: 9, firstFailedAt };
+    const history = { ...fields, failedDeliveries: 3, earlierAttempts: 9, firstFailedAt };
     const moved = message(deadLetterHeaders(history, failure, 'ordermill.order', now));
     const redriven = message(redriveHeaders(message(), { tries: 12, firstFailedAt }));
     expect(historyOf(moved, now)).to.deep.equal(historyOf(redriven, now));
