@@ -1,3 +1,4 @@
+export { IssueVoucher, type IssueVoucherInput } from './application/issue-voucher.js';
 export {
   RedemptionRepository,
   type SentOrder,
@@ -8,6 +9,7 @@ export {
   VoucherRepository,
 } from './application/ports.js';
 export { type ListVouchersInput, type ReadVoucherInput, ReadVouchers } from './application/read-vouchers.js';
+export type { GrantedVoucher } from './domain/grant.js';
 export { evolveRedemption, type RedemptionEvent, type RedemptionState } from './domain/redemption.js';
 export {
   decide,

@@ -1,12 +1,14 @@
 import { catalog } from '@ordermill/contracts';
 import { Database, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
-import { Clock, DomainError, Warnings } from '@ordermill/kernel';
+import { Clock, DomainError, IdGenerator, Warnings } from '@ordermill/kernel';
 import { defineService, ExplainedError, ReplacedBindings } from '@ordermill/service-kit';
 import { voucherRoutes } from './adapters/http.js';
 import { Vouchers1764000300000 } from './adapters/migrations/1764000300000-vouchers.js';
 import { LockedVouchers1764000300001 } from './adapters/migrations/1764000300001-locked-vouchers.js';
+import { KnownOrders1764000300002 } from './adapters/migrations/1764000300002-known-orders.js';
 import {
   internalEvents,
+  PostgresKnownOrders,
   PostgresRedemptionRepository,
   PostgresTermsRepository,
   PostgresVoucherQueries,
@@ -20,7 +22,9 @@ import { voucherSubscriptions, voucherTimers } from './adapters/subscriptions.js
 import { TimedPolicyCaller } from './adapters/timed-policy-caller.js';
 import { AdvanceVoucher } from './application/advance-voucher.js';
 import { ApplyVoucherPolicy, DefaultVoucherPolicy } from './application/apply-voucher-policy.js';
+import { IssueVoucher, ManageVouchers } from './application/issue-voucher.js';
 import {
+  KnownOrders,
   PolicyCaller,
   RedemptionRepository,
   TermsRepository,
@@ -40,7 +44,7 @@ export const voucherModule = defineService({
   catalog: { ...catalog, ...internalEvents },
   settings: voucherSettings,
   projections: [projectionOf(voucherStreams)],
-  migrations: [Vouchers1764000300000, LockedVouchers1764000300001],
+  migrations: [Vouchers1764000300000, LockedVouchers1764000300001, KnownOrders1764000300002],
   otherStreams: ['redemption', 'terms'],
 
   wire: ({ use, provide, value }, rule) => {
@@ -52,6 +56,7 @@ export const voucherModule = defineService({
     provide(VoucherRepository, PostgresVoucherRepository, PostgresUnitOfWork);
     provide(RedemptionRepository, PostgresRedemptionRepository, PostgresUnitOfWork);
     provide(TermsRepository, PostgresTermsRepository, PostgresUnitOfWork);
+    provide(KnownOrders, PostgresKnownOrders, PostgresUnitOfWork);
     provide(VoucherQueries, PostgresVoucherQueries, Database);
     use(AdvanceVoucher, VoucherRepository, VoucherCodes, Clock, VoucherRule);
     use(ApplyVoucherPolicy, VoucherPolicy, AdvanceVoucher, VoucherRepository, TermsRepository, Clock, PolicyCaller);
@@ -59,6 +64,8 @@ export const voucherModule = defineService({
     use(ReleaseVoucher, VoucherRepository, RedemptionRepository, VoucherQueries, Clock);
     use(PostgresVoucherUses, Database);
     use(ReadVouchers, VoucherQueries, Warnings);
+    use(IssueVoucher, VoucherRepository, KnownOrders, VoucherCodes, Clock);
+    use(ManageVouchers, VoucherRepository, ReadVouchers, VoucherCodes, IdGenerator, Clock, VoucherRule);
   },
 
   adapters: (get) => {

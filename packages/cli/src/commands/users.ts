@@ -26,14 +26,15 @@ export const addUserCommands = (program: Command, connect: () => Session): void 
 const exportUser = async (session: Session, userId: string): Promise<void> => {
   const data = await session.client.call(userOperations.exportUser, userExport, { params: { userId } });
   printResult({ ...session, json: true }, data, []);
-  if (data.orders.length === 0) warnOfUnknownUser(session);
+  if (data.orders.length === 0 && data.vouchers.length === 0) warnOfUnknownUser(session);
 };
 
 const eraseUser = async (session: Session, userId: string, isConfirmed: boolean): Promise<void> => {
   if (!isConfirmed && !(await confirm(session, `Erase the personal data of ${userId}? This cannot be undone.`))) return;
   const erased = await session.client.call(userOperations.eraseUser, userErasure, { params: { userId } });
-  printResult(session, erased, [`Erased the personal data in ${count(erased.orders, 'order')}.`]);
-  if (erased.orders === 0) warnOfUnknownUser(session);
+  const vouchers = erased.grantedVouchers ? ` and ${count(erased.grantedVouchers, 'granted voucher')}` : '';
+  printResult(session, erased, [`Erased the personal data in ${count(erased.orders, 'order')}${vouchers}.`]);
+  if (erased.orders === 0 && !erased.grantedVouchers) warnOfUnknownUser(session);
   warn(session, 'This has not touched the data that your own services and extensions store. If you have any, erase it there.');
 };
 

@@ -58,3 +58,6 @@ export const withAtMost = <Schema extends z.ZodType>(entries: number, schema: Sc
 export const maximumAmount = '99999999.99';
 
 export const orderIdParam = uuidParam.meta({ description: 'The id of the order.' });
+
+/** Whether a user id is one that an erasure has put in place of the real one. */
+export const isPseudonym = (id: string): boolean => /^erased-[\da-f-]{36}$/.test(id);

@@ -15,13 +15,22 @@ export const userExport = z.object({
     paymentResponse.extend({ notesOfDiscardedRefunds: z.array(z.string().meta({ examples: ['Sent twice.'] })).exactOptional() }),
   ),
   vouchers: z.array(voucherResponse),
-  events: z.array(archivedEvent).meta({ description: 'The history of these orders, oldest first. The `subject` is the order.' }),
+  events: z
+    .array(archivedEvent)
+    .meta({
+      description: 'The history of these orders and vouchers, oldest first. The `subject` is the order, or a granted voucher.',
+    }),
 });
 
-export const userErasure = z.object({ orders: z.int().meta({ description: 'Orders that had personal data of the user.' }) });
+export const userErasure = z.object({
+  orders: z.int().meta({ description: 'Orders that had personal data of the user.' }),
+  grantedVouchers: z
+    .int()
+    .exactOptional()
+    .meta({ description: 'Granted vouchers that had the id of the user. Absent if there were none.' }),
+});
 
-/** Whether a user id is one that an erasure has put in place of the real one. */
-export const isPseudonym = (id: string): boolean => /^erased-[\da-f-]{36}$/.test(id);
+export { isPseudonym } from './fields.js';
 
 export type UserExport = z.infer<typeof userExport>;
 

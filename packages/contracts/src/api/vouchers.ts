@@ -1,14 +1,20 @@
 import { z } from 'zod';
 import { codeLike, currency, decimal, orderId, timestamp, userId } from '../events/fields.js';
-import { listQuery, pageOf } from '../library/fields.js';
+import { listQuery, pageOf, uuidParam } from '../library/fields.js';
 import { defineOperation, exampleIds } from '../library/operation.js';
-import { compactCode, inAnyCase } from './fields.js';
+import { amountInput, compactCode, inAnyCase, isPseudonym } from './fields.js';
 
 export const voucherStatus = z.enum(['issued', 'redeemed', 'expired', 'revoked']);
 
 export const voucherResponse = z.object({
   code: codeLike('7GKQ-M2XW-94TB'),
-  orderId,
+  orderId: orderId.meta({
+    description: 'The order that earned the voucher. With `isGranted` there is no such order, and this is the id of the voucher.',
+  }),
+  isGranted: z
+    .literal(true)
+    .exactOptional()
+    .meta({ description: 'The shop gave the voucher to the customer. Absent if an order earned it.' }),
   amount: decimal.meta({ examples: ['5.00'] }),
   currency,
   status: voucherStatus,
@@ -22,6 +28,26 @@ export const voucherResponse = z.object({
   expiresAt: timestamp,
   createdAt: timestamp,
   updatedAt: timestamp,
+});
+
+export const grantedVoucherResponse = voucherResponse.extend({
+  id: orderId.meta({ description: 'The subject of the events of this voucher.' }),
+  orderId: z.null(),
+  isGranted: z.literal(true),
+  userId,
+});
+
+const customerId = userId
+  .trim()
+  .min(1, 'must not be empty')
+  .refine((id) => !isPseudonym(id), 'must not be the id of an erased customer');
+const currencyInput = z.string().trim().toUpperCase();
+
+export const grantVoucherBody = z.strictObject({
+  userId: customerId.meta({ description: 'The customer, who need not have an order yet.' }),
+  amount: amountInput,
+  currency: currencyInput.nullish().meta({ description: 'The default is `VOUCHER_CURRENCY`.' }),
+  expiresAt: timestamp.nullish().meta({ description: 'By default the voucher expires after `VOUCHER_TTL_DAYS`.' }),
 });
 
 const voucherCode = /^[\dA-Z]{4}(?:-[\dA-Z]{4}){2}$/;
@@ -42,14 +68,23 @@ export const voucherListQuery = listQuery.extend({
 });
 export const voucherPage = pageOf(voucherResponse);
 
-/** The inputs of the use case `ReadVouchers`. */
+/** The inputs of the use cases `ReadVouchers` and `IssueVoucher`. */
 export const voucherCalls = {
   find: z.strictObject({ code: voucherCodeParam, userId: userId.optional() }),
   list: voucherListQuery.extend({ userId }),
+  issue: z.strictObject({
+    id: uuidParam,
+    userId: customerId,
+    value: amountInput,
+    currency: currencyInput,
+    timeToLive: z.number(),
+  }),
 };
 
 export type VoucherStatus = z.infer<typeof voucherStatus>;
 export type VoucherResponse = z.infer<typeof voucherResponse>;
+export type GrantedVoucherResponse = z.infer<typeof grantedVoucherResponse>;
+export type GrantVoucherBody = z.infer<typeof grantVoucherBody>;
 export type VoucherListQuery = z.infer<typeof voucherListQuery>;
 
 export const voucherOperations = {
@@ -84,6 +119,47 @@ export const voucherOperations = {
       yours: { summary: 'Your voucher', params: { code: exampleIds.voucherCode }, leadsTo: 200 },
       unknown: { summary: 'An unknown code', params: { code: exampleIds.unknownVoucherCode }, leadsTo: 'voucher_not_found' },
       malformed: { summary: 'A malformed code', params: { code: 'nonsense' }, leadsTo: 'invalid_id' },
+    },
+  }),
+
+  grantVoucher: defineOperation({
+    method: 'post',
+    path: '/api/vouchers',
+    tag: 'Vouchers',
+    summary: 'Give a customer a voucher',
+    description: 'No order has earned this voucher, so it can be used at once, and no cancellation or refund revokes it.',
+    access: 'admin',
+    body: grantVoucherBody,
+    responses: { 201: { description: 'The voucher.', body: grantedVoucherResponse } },
+    examples: {
+      goodwill: { summary: 'Ten euros', body: { userId: 'ada', amount: '10.00' }, leadsTo: 201 },
+      dated: {
+        summary: 'With a currency and an expiry',
+        body: { userId: 'ada', amount: '1500', currency: 'JPY', expiresAt: '2099-12-31T23:00:00Z' },
+        leadsTo: 201,
+      },
+      past: {
+        summary: 'An expiry in the past',
+        body: { userId: 'ada', amount: '10.00', expiresAt: '2020-01-01T00:00:00Z' },
+        leadsTo: 'invalid_request',
+      },
+    },
+  }),
+
+  revokeVoucher: defineOperation({
+    method: 'post',
+    path: '/api/vouchers/{code}/revoke',
+    tag: 'Vouchers',
+    summary: 'Revoke a granted voucher',
+    description: 'Only while no order uses it. Revoking it again changes nothing.',
+    access: 'admin',
+    params: z.object({ code: voucherCodeParam }),
+    responses: { 200: { description: 'The revoked voucher.', body: grantedVoucherResponse } },
+    problems: ['voucher_not_found', 'voucher_not_revocable'],
+    examples: {
+      granted: { summary: 'A granted voucher', params: { code: exampleIds.grantedVoucherCode }, leadsTo: 200 },
+      earned: { summary: 'An earned voucher', params: { code: exampleIds.voucherCode }, leadsTo: 'voucher_not_revocable' },
+      unknown: { summary: 'An unknown code', params: { code: exampleIds.unknownVoucherCode }, leadsTo: 'voucher_not_found' },
     },
   }),
 } as const;

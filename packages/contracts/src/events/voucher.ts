@@ -9,6 +9,15 @@ const voucher = z.object({
   currency,
 });
 
+const issuedVoucher = voucher.extend({
+  expiresAt: timestamp,
+  locked: z.boolean().default(false),
+  isGranted: z.literal(true).exactOptional().meta({
+    description:
+      'The shop gave the voucher to the customer, so the subject is the id of the voucher. Absent if an order earned it.',
+  }),
+});
+
 export const rejectionReason = z.enum([
   'unknown',
   'not_yours',
@@ -21,12 +30,13 @@ export const rejectionReason = z.enum([
 
 /**
  * The subject of `redeemed`, `rejected` and `released` is the order that uses the voucher, and their amount is its discount. The subject of
- * the others is the order that earned the voucher. The order service handles all of them, for the history of the order.
+ * the others is the order that earned the voucher, or the id of a granted voucher. The order service handles all of them, for the history
+ * of the order.
  */
 export const voucherEvents = {
   /** A `locked` voucher cannot be redeemed before the order that earned it is delivered. Version 1 had no locked vouchers. */
-  'voucher.issued': defineEvent('voucher.issued', voucher.extend({ expiresAt: timestamp, locked: z.boolean().default(false) }), {
-    description: 'An order earned a voucher.',
+  'voucher.issued': defineEvent('voucher.issued', issuedVoucher, {
+    description: 'An order earned a voucher, or the shop granted one.',
     version: 2,
     upcasters: { 1: (data) => ({ ...(data as object), locked: false }) },
     consumers: ['order'],
@@ -52,8 +62,7 @@ export const voucherEvents = {
     consumers: ['order'],
   }),
   'voucher.revoked': defineEvent('voucher.revoked', voucher.extend({ reason: codeLike('order_cancelled') }), {
-    description:
-      'The order that earned the voucher was cancelled, or too much of it was refunded. The voucher is no longer valid.',
+    description: 'The order that earned the voucher was cancelled or refunded too far, or an admin revoked a granted voucher.',
     consumers: ['order'],
   }),
   'voucher.expired': defineEvent('voucher.expired', voucher, {

@@ -90,6 +90,7 @@ export const exampleIds = {
   /** Not even an event of another producer has it as its subject. */
   unknownSubject: '00000000-0000-7000-8000-00000000dead',
   voucherCode: '7GKQ-M2XW-94TB',
+  grantedVoucherCode: '5HNP-R8CD-3VYE',
   unknownVoucherCode: '2222-2222-2222',
   replay: '01a1fcac-2d4e-7a31-9b5c-7d8e9f0a1b2c',
   deadLetter: 'payment.7d9f2c14-3b6a-4e0f-9a55-1c2d3e4f5a6b',

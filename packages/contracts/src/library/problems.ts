@@ -101,6 +101,7 @@ export const problems = {
   refund_owed: { status: 409, means: 'The refund belongs to a cancellation, a full refund or a surplus payment.' },
   refund_manual: { status: 409, means: 'The payment gateway never had this money. Return it yourself, and record it as paid.' },
   refund_not_stopped: { status: 409, means: 'The refund is in progress, or has succeeded.' },
+  voucher_not_revocable: { status: 409, means: 'The voucher is in use, has expired, or was earned by an order.' },
   redrive_window_passed: { status: 409, means: 'The dead letter is too old to redrive without `force`.' },
   dead_letters_limited: {
     status: 409,

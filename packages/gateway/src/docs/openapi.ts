@@ -5,7 +5,7 @@ import { type JsonSchema, sampleOf, toJsonSchemas, version } from './schemas.js'
 const tags = [
   { name: 'Orders', description: 'Place, follow and cancel orders.' },
   { name: 'Payments', description: 'Pay orders by card, and refund payments.' },
-  { name: 'Vouchers', description: 'List the vouchers that your orders have earned.' },
+  { name: 'Vouchers', description: 'List your vouchers. Admins can also grant and revoke vouchers.' },
   {
     name: 'Events',
     description: 'Read the archive of all events, add events, and send events to a service again. For the role `admin`.',

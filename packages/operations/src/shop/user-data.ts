@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import type { ServiceDatabase, Sources } from '@ordermill/console/internal';
-import { archiveService, paymentResponse, type ServiceName, voucherResponse } from '@ordermill/contracts';
+import { archiveService, paymentResponse, type ServiceName, type userErasure, voucherResponse } from '@ordermill/contracts';
 import { eraseEvents, exportEvents } from '@ordermill/event-store-core/operations';
 import { DomainError } from '@ordermill/kernel';
 import { exportOrders, orderData } from '@ordermill/order-core/operations';
 import { paymentData, withRefundNotes } from '@ordermill/payment-core/operations';
 import type { PersonalData } from '@ordermill/service-kit';
-import { voucherData } from '@ordermill/voucher-core/operations';
+import { grantedVouchersSql, voucherData } from '@ordermill/voucher-core/operations';
 import { v5, v7 } from 'uuid';
 import type { z } from 'zod';
 import {
@@ -58,10 +58,10 @@ export const exportUser = async (userId: string, databases: readonly ServiceData
 };
 
 /**
- * Erases the personal data in the orders that the user has now. Throws `erasure_blocked` while a service could write it again. Safe to repeat:
+ * Erases the personal data in the orders and granted vouchers that the user has now. Throws `erasure_blocked` while a service could write it again. Safe to repeat:
  * after an interruption, the next call continues with the same pseudonym.
  */
-export const eraseUser = async (userId: string, actor: string, all: Sources): Promise<{ readonly orders: number }> => {
+export const eraseUser = async (userId: string, actor: string, all: Sources): Promise<z.infer<typeof userErasure>> => {
   const databases = await withoutMissing(all.databases);
   const sources = { ...all, databases };
   const archive = databaseOf(databases, archiveService);
@@ -76,17 +76,25 @@ export const eraseUser = async (userId: string, actor: string, all: Sources): Pr
   await expectNoRefusedEvents(ids, databases);
   await expectAllHandled(ids, sources);
   await expectNoNewEvents(ids, databases);
+  const rows = await databaseOf(databases, 'voucher').query<{ id: string }>({ text: grantedVouchersSql, values: [userId] });
+  const granted = new Set(rows.map(({ id }) => id));
+  const voucherIds = ids.filter((id) => granted.has(id));
+  const orderIds = ids.filter((id) => !granted.has(id));
   const pseudonym = await begin(archive, userId, actor);
-  // The order service is the last one: until then, the next call finds all orders.
-  const isLast = ({ service }: ServiceDatabase): number => Number(service === 'order');
-  for (const database of databases.toSorted((a, b) => isLast(a) - isLast(b)))
-    for (let from = 0; from < ids.length; from += ordersAtOnce)
-      await eraseIn(database, { userId, pseudonym, ids: ids.slice(from, from + ordersAtOnce) }, cores[database.service]);
+  // The service that owns the subjects comes last, so that the next call still finds all of them after an interruption.
+  const eraseSubjects = async (subjects: readonly string[], owner: ViewOwner): Promise<void> => {
+    const isLast = ({ service }: ServiceDatabase): number => Number(service === owner);
+    for (const database of databases.toSorted((a, b) => isLast(a) - isLast(b)))
+      for (let from = 0; from < subjects.length; from += ordersAtOnce)
+        await eraseIn(database, { userId, pseudonym, ids: subjects.slice(from, from + ordersAtOnce) }, cores[database.service]);
+  };
+  await eraseSubjects(voucherIds, 'voucher');
+  await eraseSubjects(orderIds, 'order');
   await expectNoRebuild(databases); // it may have read the old events
   await expectNoNewEvents(ids, databases); // a refund at the same time may have written the old data again
   await expectNoDeadLetters(userId, ids, sources); // a held event may have failed meanwhile
   await end(archive, userId);
-  return { orders: ids.length };
+  return { orders: orderIds.length, ...(voucherIds.length > 0 && { grantedVouchers: voucherIds.length }) };
 };
 
 const missingDatabase = '3D000';
@@ -119,7 +127,7 @@ const databaseOf = (databases: readonly ServiceDatabase[], service: ServiceName)
   return found;
 };
 
-/** The ids of the user's orders, and of those that can still change. */
+/** The ids of the user's orders and granted vouchers, and of the orders that can still change. */
 const readOrders = async (userId: string, databases: readonly ServiceDatabase[]) => {
   const read = viewOwners.map(async (service) => {
     const text = views[service].orders;

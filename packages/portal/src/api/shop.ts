@@ -1,8 +1,17 @@
 // The calls of the back office. Most are for admins only.
-import type { OrderNote, OrderResponse, Page, PaymentResponse, Refund, VoucherResponse } from '@ordermill/contracts';
+import type {
+  GrantedVoucherResponse,
+  GrantVoucherBody,
+  OrderNote,
+  OrderResponse,
+  Page,
+  PaymentResponse,
+  Refund,
+  VoucherResponse,
+} from '@ordermill/contracts';
 import { keepPreviousData, queryOptions, useMutation, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
-import { orderPath, ordersKey, reload, useChangeOrder } from './orders.js';
+import { orderPath, ordersKey, reload, useChangeOrder, vouchersKey } from './orders.js';
 import { paymentPath, usePaymentAction } from './payments.js';
 import { IdempotentAction, queryOf, request, withQuery } from './request.js';
 
@@ -27,6 +36,21 @@ export const heldOrdersQuery = shopOrdersQuery({ onHold: 'true', sort: 'oldest',
 export const openReturnsQuery = shopOrdersQuery({ returns: 'open', sort: 'oldest', limit: '100' });
 
 export const customerVouchersQuery = (userId: string) => read<Page<VoucherResponse>>('/api/vouchers', { userId });
+
+const useVoucherAction = <Body>(path: string) => {
+  const client = useQueryClient();
+  const [action] = useState(() => new IdempotentAction());
+  return useMutation({
+    mutationFn: (body: Body) =>
+      action.run(body, (idempotencyKey) => request<GrantedVoucherResponse>(path, { method: 'POST', body, idempotencyKey })),
+    onSettled: () =>
+      Promise.all([[...ordersKey, '/api/vouchers'], vouchersKey].map((queryKey) => client.invalidateQueries({ queryKey }))),
+  });
+};
+
+export const useGrantVoucher = () => useVoucherAction<GrantVoucherBody>('/api/vouchers');
+
+export const useRevokeVoucher = (code: string) => useVoucherAction<undefined>(`/api/vouchers/${encodeURIComponent(code)}/revoke`);
 
 export const searchOrders = async (search: string): Promise<readonly OrderResponse[]> =>
   (await request<Page<OrderResponse>>(withQuery('/api/orders', { all: 'true', search, limit: '100' }))).data;

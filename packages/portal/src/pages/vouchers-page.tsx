@@ -91,7 +91,7 @@ const Cards = (props: CardsProps) => (
 );
 
 const VoucherCard = ({ voucher }: { readonly voucher: VoucherResponse }) => {
-  const { code, orderId, amount, currency, status, usedBy } = voucher;
+  const { code, orderId, isGranted, amount, currency, status, usedBy } = voucher;
   const isReady = status === 'issued';
   return (
     <Paper role="listitem" withBorder p="lg">
@@ -103,9 +103,13 @@ const VoucherCard = ({ voucher }: { readonly voucher: VoucherResponse }) => {
       </Group>
       <Text size="sm" c="dimmed" mt="xs">
         <Validity voucher={voucher} /> · from{' '}
-        <Anchor component={Link} to={`/orders/${orderId}`} inherit underline="always">
-          {orderName({ id: orderId })}
-        </Anchor>
+        {isGranted ? (
+          'the shop'
+        ) : (
+          <Anchor component={Link} to={`/orders/${orderId}`} inherit underline="always">
+            {orderName({ id: orderId })}
+          </Anchor>
+        )}
         {usedBy && (
           <>
             {' · for '}

@@ -1,11 +1,14 @@
-import { voucherOperations, type VoucherResponse } from '@ordermill/contracts';
+import { type GrantedVoucherResponse, voucherOperations, type VoucherResponse } from '@ordermill/contracts';
 import { hasRole, mount, requireAnyRole, type Resolve } from '@ordermill/service-kit';
+import { ManageVouchers } from '../application/issue-voucher.js';
 import { ReadVouchers } from '../application/read-vouchers.js';
+import type { GrantedVoucher } from '../domain/grant.js';
 import type { Voucher } from '../domain/voucher.js';
 import { PostgresVoucherUses } from './postgres.js';
 
 export const voucherRoutes = (get: Resolve) => {
   const readVouchers = get(ReadVouchers);
+  const manageVouchers = get(ManageVouchers);
   const uses = get(PostgresVoucherUses);
   const toResponses = async (vouchers: readonly Voucher[]): Promise<VoucherResponse[]> => {
     const usedBy = await uses.of(vouchers);
@@ -25,5 +28,13 @@ export const voucherRoutes = (get: Resolve) => {
       const voucher = await readVouchers.find({ code: params.code, ...(userId !== undefined && { userId }) });
       return (await toResponses([voucher]))[0];
     },
+    grantVoucher: async ({ body, user }) => toGrantedResponse(await manageVouchers.grant(body, user.userId)),
+    revokeVoucher: async ({ params, user }) => toGrantedResponse(await manageVouchers.revoke(params.code, user.userId)),
   });
 };
+
+/** A voucher that was just granted or revoked is not in use. */
+const toGrantedResponse = ({ version: _version, ...voucher }: GrantedVoucher): GrantedVoucherResponse => ({
+  ...voucher,
+  usedBy: null,
+});

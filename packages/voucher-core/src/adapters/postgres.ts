@@ -12,14 +12,20 @@ import {
   viewTimes,
 } from '@ordermill/eventing/event-sourcing';
 import { EntitySchema } from 'typeorm';
-import { type RedemptionRepository, type TermsRepository, VoucherQueries, type VoucherRepository } from '../application/ports.js';
+import {
+  type KnownOrders,
+  type RedemptionRepository,
+  type TermsRepository,
+  VoucherQueries,
+  type VoucherRepository,
+} from '../application/ports.js';
 import { evolveRedemption, type RedemptionEvent, type RedemptionState } from '../domain/redemption.js';
 import { evolveTerms, noTerms, type Terms, type TermsEvent } from '../domain/terms.js';
 import { evolve, type Voucher, type VoucherEvent, type VoucherState } from '../domain/voucher.js';
 import { internalEventData } from './internal-events.js';
-import { usedBySql } from './operations.js';
+import { isGrantedSql, usedBySql } from './operations.js';
 
-type VoucherRow = Omit<ViewRow<Voucher>, 'expiresAt'> & { readonly expiresAt: Date };
+type VoucherRow = Omit<ViewRow<Voucher>, 'expiresAt' | 'isGranted'> & { readonly expiresAt: Date };
 
 const voucherView = new EntitySchema<VoucherRow>({
   name: 'voucher',
@@ -79,6 +85,23 @@ export class PostgresTermsRepository extends EventSourcedRepository<Terms, Terms
   }
 }
 
+const insertKnownOrders = (ids: string): string =>
+  `insert into known_orders (id) select jsonb_array_elements_text(${ids}::jsonb) order by 1 on conflict do nothing`;
+
+export class PostgresKnownOrders implements KnownOrders {
+  constructor(private readonly unitOfWork: PostgresUnitOfWork) {}
+
+  /** The insert is part of the statement that marks the event as handled, so it needs no round trip of its own. */
+  add(orderId: string): Promise<void> {
+    return this.unitOfWork.run(async (transaction) => transaction.write(insertKnownOrders, [orderId]));
+  }
+
+  async has(id: string): Promise<boolean> {
+    const rows = await this.unitOfWork.database.query({ text: 'select id from known_orders where id = $1', values: [id] });
+    return rows.length > 0;
+  }
+}
+
 export class PostgresVoucherQueries extends VoucherQueries {
   constructor(private readonly database: Database) {
     super();
@@ -86,7 +109,7 @@ export class PostgresVoucherQueries extends VoucherQueries {
 
   override async findByCode(code: string): Promise<Voucher | undefined> {
     const row = await this.database.findRow(voucherView, { code });
-    return row ? fromRow(row) : undefined;
+    return row ? (await this.toVouchers([row]))[0] : undefined;
   }
 
   override async list(userId: string, { status, ...query }: VoucherListQuery): Promise<Page<Voucher>> {
@@ -95,7 +118,17 @@ export class PostgresVoucherQueries extends VoucherQueries {
       ['status =', status],
     ] as const;
     const { rows, nextCursor } = await readPage(this.database, voucherView, 'orderId', where, query);
-    return { data: rows.map(fromRow), nextCursor };
+    return { data: await this.toVouchers(rows), nextCursor };
+  }
+
+  private async toVouchers(rows: readonly VoucherRow[]): Promise<Voucher[]> {
+    if (rows.length === 0) return [];
+    const granted = await this.database.query<{ code: string }>({
+      text: `select code from vouchers where code = any($1) and ${isGrantedSql}`,
+      values: [rows.map(({ code }) => code)],
+    });
+    const codes = new Set(granted.map(({ code }) => code));
+    return rows.map((row) => (codes.has(row.code) ? { ...fromRow(row), isGranted: true } : fromRow(row)));
   }
 }
 

@@ -3,6 +3,7 @@ import type { Handlers } from '@ordermill/eventing/event-sourcing';
 import type { Resolve, Subscriptions } from '@ordermill/service-kit';
 import { AdvanceVoucher } from '../application/advance-voucher.js';
 import { ApplyVoucherPolicy } from '../application/apply-voucher-policy.js';
+import { KnownOrders } from '../application/ports.js';
 import { RedeemVoucher, ReleaseVoucher } from '../application/redeem-voucher.js';
 
 export const voucherSubscriptions = (get: Resolve): Subscriptions<'voucher'> => {
@@ -10,12 +11,14 @@ export const voucherSubscriptions = (get: Resolve): Subscriptions<'voucher'> => 
   const advanceVoucher = get(AdvanceVoucher);
   const applyPolicy = get(ApplyVoucherPolicy);
   const releaseVoucher = get(ReleaseVoucher);
+  const knownOrders = get(KnownOrders);
   const reduce = async (orderId: string, order: EventData<'order.items-cancelled'>, reason: string): Promise<void> => {
     await applyPolicy.reduced(orderId, order, reason);
     if (order.noGoodsLeft) await releaseVoucher.execute({ orderId, reason });
   };
   return {
     'order.created': async ({ subject, data }) => {
+      await knownOrders.add(subject);
       if (data.voucherCode !== null) await redeemVoucher.execute({ orderId: subject, code: data.voucherCode, order: data });
     },
     'order.sent': ({ subject, data }) => applyPolicy.sent(subject, data),

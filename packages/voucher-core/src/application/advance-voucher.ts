@@ -17,7 +17,9 @@ export class AdvanceVoucher {
 
   issue(orderId: string, order: EarningOrder, rule: VoucherRule = this.rule): Promise<VoucherState> {
     const at = this.now();
-    return this.vouchers.start(orderId, (voucher) => decide({ type: 'issue', order, rule, code: this.nextCode(), at }, voucher));
+    return this.vouchers.start(orderId, (voucher) =>
+      decide({ type: 'issue', order, rule, code: nextCode(this.codes), at }, voucher),
+    );
   }
 
   /** Allows redemption once the order is delivered and can no longer be cancelled. */
@@ -48,16 +50,16 @@ export class AdvanceVoucher {
     return this.vouchers.change(orderId, (voucher) => decide({ type: 'expire', at }, voucher));
   }
 
-  /** Writes the code as a redemption looks it up, because nobody could use a voucher whose code is stored in lower case. */
-  private nextCode(): string {
-    const answer: unknown = this.codes.next();
-    const code = typeof answer === 'string' ? cleanVoucherCode(answer.trim()).toUpperCase() : '';
-    if (code === '' || code.length > maxCodeLength)
-      throw new TypeError(`VoucherCodes.next must return a string of 1 to ${maxCodeLength} characters, such as 7GKQ-M2XW-94TB`);
-    return code;
-  }
-
   private now(): string {
     return this.clock.now().toISOString();
   }
 }
+
+/** Writes the code as a redemption looks it up, because nobody could use a voucher whose code is stored in lower case. */
+export const nextCode = (codes: VoucherCodes): string => {
+  const answer: unknown = codes.next();
+  const code = typeof answer === 'string' ? cleanVoucherCode(answer.trim()).toUpperCase() : '';
+  if (code === '' || code.length > maxCodeLength)
+    throw new TypeError(`VoucherCodes.next must return a string of 1 to ${maxCodeLength} characters, such as 7GKQ-M2XW-94TB`);
+  return code;
+};

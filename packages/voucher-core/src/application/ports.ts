@@ -81,6 +81,12 @@ export abstract class TermsRepository {
   abstract change(orderId: string, decide: (terms: Terms) => readonly TermsEvent[]): Promise<Terms>;
 }
 
+/** The ids of the orders that the service has heard of. Vouchers and orders share one space of ids, because both are subjects of events. */
+export abstract class KnownOrders {
+  abstract add(orderId: string): Promise<void>;
+  abstract has(id: string): Promise<boolean>;
+}
+
 export abstract class VoucherQueries {
   abstract findByCode(code: string): Promise<Voucher | undefined>;
   /** Newest first. */

@@ -45,7 +45,13 @@ export const evolveTerms = (terms: Terms, event: TermsEvent): Terms =>
     : { ...terms, reductions: [...terms.reductions, event.data] };
 
 /** As for VOUCHER_TTL_DAYS, so that the expiry is always a valid date. */
-const maxTimeToLiveMs = 100_000 * 86_400_000;
+export const maxTimeToLiveMs = 100_000 * 86_400_000;
+
+export const parseTimeToLive = (timeToLive: unknown): number => {
+  if (typeof timeToLive !== 'number' || !(timeToLive >= 1 && timeToLive <= maxTimeToLiveMs))
+    throw invalidField('timeToLive', 'must be a number of milliseconds above zero, and at most 100,000 days');
+  return Math.round(timeToLive);
+};
 
 /** Checks the answer of a policy, and writes its amounts with all decimals. Throws a DomainError that names the invalid field. */
 export const parseRule = (answer: unknown): VoucherRule => {
@@ -57,12 +63,10 @@ export const parseRule = (answer: unknown): VoucherRule => {
   if (typeof value !== 'string') throw invalidField('value', 'must be a string, such as "5.00"');
   const worth = parseMoney(value, currency, 'value');
   if (worth.minor === 0) throw invalidField('value', 'must be above zero; return undefined for no voucher');
-  if (typeof timeToLive !== 'number' || !(timeToLive >= 1 && timeToLive <= maxTimeToLiveMs))
-    throw invalidField('timeToLive', 'must be a number of milliseconds above zero, and at most 100,000 days');
   return {
     threshold: formatMoney(parseMoney(threshold, currency, 'threshold')),
     value: formatMoney(worth),
     currency,
-    timeToLive: Math.round(timeToLive),
+    timeToLive: parseTimeToLive(timeToLive),
   };
 };

@@ -3,8 +3,10 @@ import { compareMoney, parseMoney, subtractMoney } from '@ordermill/kernel';
 
 export interface Voucher {
   readonly code: string;
-  /** The order that earned it. */
+  /** The order that earned it. If `isGranted`, this is the voucher's own id, which no order has. */
   readonly orderId: string;
+  /** The shop gave the voucher to the customer. Absent if an order earned it. */
+  readonly isGranted?: true;
   readonly userId: string;
   readonly amount: string;
   readonly currency: string;
@@ -126,6 +128,8 @@ export const decide = (command: VoucherCommand, voucher: VoucherState): readonly
       return voucher.forfeited ? [returned, revoked] : [returned];
     }
     case 'revoke':
+      // An order that was placed with the id of a granted voucher has no say over it.
+      if (voucher.isGranted) return [];
       if (status === 'redeemed') return voucher.forfeited ? [] : [{ type: 'voucher.forfeited', ...metadata, data: { reason } }];
       return status === 'issued' ? [{ type: 'voucher.revoked', ...metadata, data: { ...data, reason } }] : [];
     case 'expire':
@@ -156,7 +160,7 @@ const earns = ({ amount, currency, discount }: Omit<EarningOrder, 'userId'>, rul
   return compareMoney(charged, parseMoney(rule.threshold, currency)) > 0;
 };
 
-/** `id` is the id of the earning order. */
+/** `id` is the id of the earning order, or of a granted voucher. */
 export const evolve = (voucher: VoucherState, event: VoucherEvent, id: string): VoucherState => {
   const { type, time } = event;
   if (type === 'voucher.withheld') return 'withheld';

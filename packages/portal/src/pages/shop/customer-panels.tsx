@@ -15,6 +15,7 @@ import { Facts } from '../order-details.js';
 import type { OrderProps } from '../order-view.js';
 import { OrderLink } from './order-link.js';
 import { otherMetadata } from './replacements.js';
+import { GrantVoucher, RevokeVoucher } from './voucher-actions.js';
 
 export const CustomerPanel = ({ order }: OrderProps): ReactNode => (
   <Panel
@@ -39,7 +40,7 @@ export const CustomerPanel = ({ order }: OrderProps): ReactNode => (
 );
 
 export const VouchersPanel = ({ order }: OrderProps): ReactNode => (
-  <Panel title="Customer’s vouchers">
+  <Panel title="Customer’s vouchers" aside={<GrantVoucher order={order} />}>
     <Loaded query={useQuery(customerVouchersQuery(order.userId))} what="vouchers">
       {({ data, nextCursor }) => (
         <>
@@ -62,7 +63,7 @@ export const VouchersPanel = ({ order }: OrderProps): ReactNode => (
 );
 
 const Voucher = ({ voucher }: { readonly voucher: VoucherResponse }): ReactNode => {
-  const { code, amount, currency, status, expiresAt, orderId, usedBy } = voucher;
+  const { code, amount, currency, status, expiresAt, orderId, isGranted, usedBy } = voucher;
   return (
     <li>
       <Group justify="space-between" gap={4}>
@@ -71,15 +72,18 @@ const Voucher = ({ voucher }: { readonly voucher: VoucherResponse }): ReactNode 
         </Text>
         <StatusBadge badge={voucherBadge(voucher)} />
       </Group>
-      <Text size="sm" c="dimmed">
-        <Money amount={amount} currency={currency} /> from <OrderLink id={orderId} />
-        {usedBy && (
-          <>
-            , used for <OrderLink id={usedBy} />
-          </>
-        )}
-        {status === 'issued' && `, until ${dateOnly(expiresAt)}`}
-      </Text>
+      <Group justify="space-between" gap={4} mt={4}>
+        <Text size="sm" c="dimmed">
+          <Money amount={amount} currency={currency} /> from {isGranted ? 'the shop' : <OrderLink id={orderId} />}
+          {usedBy && (
+            <>
+              , used for <OrderLink id={usedBy} />
+            </>
+          )}
+          {status === 'issued' && `, until ${dateOnly(expiresAt)}`}
+        </Text>
+        {isGranted && <RevokeVoucher voucher={voucher} />}
+      </Group>
     </li>
   );
 };

@@ -70,6 +70,8 @@ export const exampleDataIn = ({ client, admin, databaseUrl }: ExampleDataOptions
       );
       return voucher?.code ?? '';
     },
+    grantedVoucherCode: async () =>
+      (await bodyOf<{ readonly code: string }>(post('/api/vouchers', { userId: 'ada', amount: '10.00' }))).code,
     replay: async () => {
       const body = JSON.stringify({ service: 'voucher', subject: exampleIds.unknownOrder });
       return (await bodyOf<ReplayResponse>(admin.call('/api/events/replays', { method: 'POST', body }))).id;

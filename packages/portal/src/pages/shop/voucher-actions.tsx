@@ -1,0 +1,49 @@
+// Vouchers that the shop gives to a customer, such as for a late delivery.
+import { isPseudonym, type VoucherResponse } from '@ordermill/contracts';
+import type { ReactNode } from 'react';
+import { useGrantVoucher, useRevokeVoucher } from '../../api/shop.js';
+import { dateOnly } from '../../format/dates.js';
+import { showMoney } from '../../format/money.js';
+import { priceProblem, readAmount } from '../../format/typed-numbers.js';
+import type { OrderProps } from '../order-view.js';
+import { FormDialog } from './form-dialog.js';
+
+export const GrantVoucher = ({ order: { userId, currency, customer } }: OrderProps): ReactNode => (
+  <FormDialog
+    label="Give voucher…"
+    isOffered={!isPseudonym(userId)}
+    button={{ size: 'xs' }}
+    title="Give a voucher"
+    fields={[{ name: 'amount', label: `Value in ${currency}`, kind: 'amount', check: (text) => priceProblem(text, currency) }]}
+    act="Give voucher"
+    failed="The voucher was not given"
+    action={useGrantVoucher()}
+    toBody={({ amount }) => ({ userId, amount: readAmount(amount, currency).value ?? amount, currency })}
+    done={({ code, expiresAt }) => `The voucher ${code} can be used until ${dateOnly(expiresAt)}.`}
+  >
+    {customer?.name ?? 'The customer'} can use it at once, for one order in {currency}. It stays valid if this order is cancelled
+    or refunded.
+  </FormDialog>
+);
+
+export const RevokeVoucher = ({ voucher }: { readonly voucher: VoucherResponse }): ReactNode => {
+  const { code, amount, currency, status } = voucher;
+  return (
+    <FormDialog
+      label="Revoke…"
+      isOffered={status === 'issued'}
+      button={{ size: 'xs' }}
+      title="Revoke this voucher?"
+      fields={[]}
+      act="Revoke voucher"
+      leave="Keep it"
+      isHarmful
+      failed="The voucher was not revoked"
+      action={useRevokeVoucher(code)}
+      toBody={() => undefined}
+      done={() => `The voucher ${code} is revoked.`}
+    >
+      The customer can then no longer use {code}, which is worth {showMoney(amount, currency)}. This cannot be undone.
+    </FormDialog>
+  );
+};
