@@ -74,5 +74,8 @@ export const sendMails = (eventing: MailEventing, database: Pick<TypeOrmUnitOfWo
       // The first parcel also has order.shipment-changed.
       if (event.data.number > 1) await send(event, context, trackingMessage(event.subject, event.data));
     })
-    .on('voucher.issued', (event, context) => send(event, context, voucherMessage(event.subject, event.data)));
+    .on('voucher.issued', async (event, context) => {
+      // A granted voucher has no order, and so no address.
+      if (!event.data.isGranted) await send(event, context, voucherMessage(event.subject, event.data));
+    });
 };

@@ -1,7 +1,8 @@
-import { Column, Entity, PrimaryColumn } from 'typeorm';
+import { Check, Column, Entity, PrimaryColumn } from 'typeorm';
 import type { Pieces } from '../domain/stock.js';
 
 @Entity('stock')
+@Check('stock_available_check', 'available >= 0')
 export class Stock {
   @PrimaryColumn('text')
   sku!: string;

@@ -54,6 +54,23 @@ describe('A project of your own', function () {
       expect(await shell('npm test', cwd)).to.match(/ [1-9]\d* passing/);
     });
 
+    it('generates a migration that compiles and that leaves nothing to generate', async () => {
+      const copy = join(directory, 'generated');
+      await shell(`mkdir '${copy}'; cp -R src package.json tsconfig.json '${copy}'; ln -s "$PWD/node_modules" '${copy}'`, cwd);
+      const edit = async (file: string, change: (text: string) => string) =>
+        writeFile(join(copy, file), change(await readFile(join(copy, file), 'utf8')));
+      await edit('src/invoices/entities.ts', (text) =>
+        text.replace("  @Column('jsonb')", "  @Column('text', { default: 'a `b`' })\n  note!: string;\n\n$&"),
+      );
+      const output = await shell('npm run db:generate -- invoices AddNote', copy);
+      const [, file, name] = /Wrote src\/invoices\/(\S+)\.ts\. Read it, and add (\w+)/.exec(output) ?? [];
+      await edit(
+        'src/invoices/index.ts',
+        (text) => `import { ${name} } from './${file}.js';\n${text.replace('migrations: [', `$&${name}, `)}`,
+      );
+      expect(await shell('npm run db:generate -- invoices', copy)).to.contain('The migrations of invoices match its entities.');
+    });
+
     it('migrates its databases, serves the portal, and answers npx ordermill status', async () => {
       const port = await freePort();
       const options = { cwd, env: { ...env, DATA_DIR: join(directory, 'data'), PORT: String(port) } };

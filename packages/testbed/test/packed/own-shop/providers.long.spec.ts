@@ -112,7 +112,7 @@ describe('A shop of your own that began with Paywell, and then got a Stripe key'
     await customer.getByLabel('Card number').waitFor();
     await customer.goBack();
     await customer.getByRole('button', { name: 'Pay with Paywell' }).click();
-    await customer.getByRole('button', { name: 'Pay 130.00 EUR' }).click();
+    await customer.getByRole('button', { name: 'Pay 30.00 EUR' }).click();
     await customer.getByRole('region', { name: 'Money' }).getByText('Charged').waitFor();
     expect(stripe.sessions.of(id).map(({ status }) => status)).to.deep.equal(['expired']);
 

@@ -61,6 +61,7 @@ describe('A shop of your own', function () {
     const { id } = JSON.parse(await readFile(orderFile, 'utf8')) as OrderResponse;
     await shop.pay(id);
     await shop.untilOrderHas(id, { status: 'delivered' });
+    expect(await eventually(() => shop.invoice(id))).to.match(/^Invoice 1 of [^]*Total: 30.00 EUR/);
     await shop.untilOrderHas(await shop.place('MUG', 2), { status: 'cancelled', cancelReason: 'rejected' });
     return id;
   };
@@ -69,7 +70,9 @@ describe('A shop of your own', function () {
     const files = (await readdir(join(cwd, 'src'), { recursive: true })).filter((file) => file.endsWith('.ts'));
     const sources = await Promise.all(files.map((file) => readFile(join(cwd, 'src', file), 'utf8')));
     const compact = (code: string) => code.replaceAll(/[\s;]/g, '');
-    const guides = (await Promise.all(['build-your-own-shop', 'add-your-own-service'].map(readGuide))).join('');
+    const guides = (
+      await Promise.all(['build-your-own-shop', 'add-your-own-service', 'refuse-orders', 'reward-customers'].map(readGuide))
+    ).join('');
     const quotes = blocksOf(guides, 'ts').filter((code) => !code.includes('subscribers'));
     expect(quotes).to.have.length.above(3);
     for (const code of quotes) expect(compact(sources.join(''))).to.include(compact(code));
@@ -119,7 +122,7 @@ describe('A shop of your own', function () {
   });
 
   describe('as separate processes on RabbitMQ', () => {
-    const others = ['gateway', 'order', 'payment', 'voucher', 'event-store', 'operations', 'mail'];
+    const others = ['gateway', 'order', 'payment', 'voucher', 'event-store', 'operations', 'invoices', 'rewards', 'mail'];
     let servers: Servers | undefined;
     let running: ShellCommand | undefined;
     let inventory: ServiceProcess | undefined;
@@ -213,6 +216,16 @@ describe('A shop of your own', function () {
         return ((await response.json()) as { refunds: string[] }).refunds;
       };
       expect((await Promise.all(pages.map(refundsAtProvider))).flat()).to.deep.equal(Array<string>(40).fill('130.00'));
+
+      const numbers = await eventually(async () => {
+        const sent = (await Promise.all(ids.map(shop.order))).filter(({ status }) => status === 'delivered');
+        return Promise.all(sent.map(async ({ id }) => Number((await shop.invoice(id)).split(' ')[1])));
+      });
+      expect(numbers).to.have.members([2, 3, 4, 5, 6, 7, 8, 9, 10, 11]);
+      await eventually(async () => {
+        const { data } = await shop.asCustomer<{ data: { orderId: string | null }[] }>('/api/vouchers');
+        expect(data.filter(({ orderId }) => orderId === null)).to.have.lengthOf(1);
+      });
     });
 
     it('reports a dead letter of the inventory service, whose redrive in the browser lets the order continue', async () => {

@@ -32,13 +32,25 @@ export const clientOf = (port: number) => {
   const order = (id: string) => asAdmin<OrderResponse>(`/api/orders/${id}`);
   return {
     asAdmin,
+    asCustomer,
+    invoice: async (id: string) => {
+      const response = await fetch(`http://localhost:${port}/api/invoices/${id}`, {
+        headers: { Authorization: 'Bearer thisisajwttoken' },
+      });
+      expect(response.status).to.equal(200);
+      return response.text();
+    },
     order,
     payment: (id: string) => asAdmin<PaymentResponse>(`/api/payments/${id}`),
     untilOrderHas: (id: string, fields: object) => eventually(async () => expect(await order(id)).to.deep.include(fields)),
     stock: (sku: string, quantity: number) => asAdmin(`/api/inventory/stock/${sku}/adjustments`, { quantity }),
     available: async (sku: string) => (await asAdmin<{ available: number }>(`/api/inventory/stock/${sku}`)).available,
     place: async (sku: string, quantity = 1) =>
-      (await asCustomer<OrderResponse>('/api/orders', { items: [{ name: 'goods', sku, price: '130.00', quantity }] })).id,
+      (
+        await asCustomer<OrderResponse>('/api/orders', {
+          items: [{ name: 'goods', sku, price: sku === 'MUG' ? '30.00' : '130.00', quantity }],
+        })
+      ).id,
     /** Pays on the page of the fake provider. Resolves with the address of that page. */
     pay: async (id: string) => {
       const page = await eventually(() => asCustomer<{ url: string }>(`/api/payments/${id}/checkout`, {}));

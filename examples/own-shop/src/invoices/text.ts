@@ -1,0 +1,33 @@
+import { formatMoney, parseMoney } from '@ordermill/kernel';
+import type { Invoice } from './entities.js';
+
+/** In percent, for an item whose metadata has no `taxRate`. */
+const standardTaxRate = '19';
+
+/** Writes an invoice as plain text. Prices include tax, which is rounded once for each rate. */
+export const formatInvoice = ({ number, issuedAt, address, currency, items }: Invoice): string => {
+  const format = (minor: number): string =>
+    `${minor < 0 ? '-' : ''}${formatMoney({ minor: Math.abs(minor), currency })} ${currency}`;
+  const lines = [`Invoice ${number} of ${issuedAt?.toISOString().slice(0, 10)}`, ''];
+  if (address) {
+    const { company, name, line1, line2, postalCode, city, country } = address;
+    lines.push(...[company, name, line1, line2, postalCode, city, country].flatMap((line) => line ?? []), '');
+  }
+
+  const totalsByRate = new Map<string, number>();
+  let total = 0;
+  for (const { name, price, quantity, isDiscount, metadata } of items) {
+    const amount = parseMoney(price, currency).minor * (isDiscount ? -quantity : quantity);
+    const rate = metadata?.taxRate ?? standardTaxRate;
+    totalsByRate.set(rate, (totalsByRate.get(rate) ?? 0) + amount);
+    total += amount;
+    lines.push(`${quantity} x ${name}: ${format(amount)}`);
+  }
+
+  lines.push('', `Total: ${format(total)}`);
+  for (const [rate, amount] of totalsByRate) {
+    const tax = Math.round((amount * Number(rate)) / (100 + Number(rate)));
+    lines.push(`Includes ${rate} % tax: ${format(tax)}`);
+  }
+  return `${lines.join('\n')}\n`;
+};

@@ -1,0 +1,64 @@
+import { randomUUID } from 'node:crypto';
+import { orderModule, PlaceOrder } from '@ordermill/order-core';
+import { startTestShop, type TestShop } from '@ordermill/standalone/testing';
+import { expect } from 'chai';
+import { invoices } from '../../src/invoices/index.js';
+
+describe('The invoice service', () => {
+  let shop: TestShop;
+  before(async () => {
+    shop = await startTestShop({ services: [invoices], env: { PAYMENT_POLICY: 'always' } });
+  });
+  after(() => shop.stop());
+
+  const readInvoice = async (orderId: string): Promise<string> => {
+    const response = await shop.fetch(`/api/invoices/${orderId}`, { user: 'ada' });
+    return response.text();
+  };
+
+  it('shows the billing address, and the tax of each rate', async () => {
+    const order = await shop.get(orderModule, PlaceOrder).execute({
+      userId: 'ada',
+      billingAddress: { name: 'Ada', company: 'Tea Ltd', line1: '1 Mill Lane', city: 'Bonn', country: 'DE' },
+      items: [
+        { name: 'Mug', price: '30.00' },
+        { name: 'Tea', price: '10.70', quantity: 2, metadata: { taxRate: '7' } },
+      ],
+    });
+    await shop.idle();
+    const invoice = await readInvoice(order.id);
+    expect(invoice).to.contain('Tea Ltd');
+    expect(invoice).to.contain('Total: 51.40 EUR\nIncludes 19 % tax: 4.79 EUR\nIncludes 7 % tax: 1.40 EUR');
+  });
+
+  it('numbers the invoices of simultaneous orders without a gap', async () => {
+    const placeOrder = shop.get(orderModule, PlaceOrder);
+    const orders = await Promise.all(Array.from({ length: 10 }, () => placeOrder.execute({ userId: 'ada', amount: '20.00' })));
+    await shop.idle();
+    const texts = await Promise.all(orders.map(({ id }) => readInvoice(id)));
+    const numbers = texts.map((text) => Number(text.split(' ')[1]));
+    const first = Math.min(...numbers);
+    expect(numbers).to.have.members(orders.map((_order, index) => first + index));
+  });
+
+  it('waits while an order is held, and keeps its number after a second hold', async () => {
+    const orderId = randomUUID();
+    const order = { userId: 'ada', amount: '20.00', currency: 'EUR' };
+    await shop.given('order.created', orderId, { ...order, description: '', paymentMode: 'auto', discount: '0.00', items: [] });
+    await shop.given('order.confirmed', orderId, { ...order, sendable: false });
+    expect(await readInvoice(orderId)).to.contain('no_invoice');
+
+    await shop.given('order.released', orderId, { ...order, disputeId: 'approval:inventory', sendable: true });
+    const invoice = await readInvoice(orderId);
+    expect(invoice).to.contain('Total: 20.00 EUR');
+    await shop.given('order.released', orderId, { ...order, disputeId: 'admin', sendable: true });
+    expect(await readInvoice(orderId)).to.equal(invoice);
+  });
+
+  it('shows an invoice to an accountant, but not to another customer', async () => {
+    const { id } = await shop.get(orderModule, PlaceOrder).execute({ userId: 'ada', amount: '20.00' });
+    await shop.idle();
+    expect(await shop.fetch(`/api/invoices/${id}`, { user: 'bob' })).to.have.property('status', 403);
+    expect(await shop.fetch(`/api/invoices/${id}`, { user: 'bob', roles: ['accountant'] })).to.have.property('status', 200);
+  });
+});
