@@ -10,17 +10,18 @@ const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 /** What an `@example` may use without declaring it. The imports come from the built packages, as they do for users. */
 const scope = `
   import { randomInt, randomUUID } from 'node:crypto';
-  import { defineEvent } from '@ordermill/contracts';
+  import { defineEvent, type ShippingAddress } from '@ordermill/contracts';
   import { createEventing, type DatabaseClient, type Eventing } from '@ordermill/eventing';
   import { fromPg } from '@ordermill/eventing/pg';
-  import { Clock, IdGenerator } from '@ordermill/kernel';
-  import { CancelOrder, FulfilOrder, ManageOrder, orderModule, PlaceOrder, ReadOrders, Timeline } from '@ordermill/order-core';
+  import { Clock, DomainError, IdGenerator } from '@ordermill/kernel';
+  import { CancelOrder, FulfilOrder, ManageOrder, orderModule, OrderPolicy, PlaceOrder, ReadOrders, Timeline } from '@ordermill/order-core';
   import { PaymentGateway, paymentModule, PaymentProviders, RefundPayment, SyncPayment } from '@ordermill/payment-core';
   import type { GatewayCheckout, GatewayRefund, PageState, PaymentPages, RefundOutcome } from '@ordermill/payment-core';
   import { gatewaySuite } from '@ordermill/payment-core/testing';
   import { defineTypeOrmService, extendService, runService, startServices, TypeOrmUnitOfWork } from '@ordermill/service-kit';
   import type { EmbeddedServices, Logger, ServiceModule, TypeOrmService } from '@ordermill/service-kit';
   import { runStandalone } from '@ordermill/standalone';
+  import { startTestShop } from '@ordermill/standalone/testing';
   import { ReadVouchers, type SentOrder, VoucherCodes, voucherModule, VoucherPolicy, VoucherRule } from '@ordermill/voucher-core';
   import { VoucherPolicyTimeout } from '@ordermill/voucher-core';
   import type Koa from 'koa';

@@ -57,10 +57,10 @@ export interface TestShop {
  * Starts the shop's services on fresh databases and without a broker. It uses the PostgreSQL server at TEST_DATABASE_URL, or starts one.
  *
  * @example
- * const shop = await startTestShop({ services: [invoices], env: { PAYMENT_POLICY: 'always' } });
+ * const shop = await startTestShop({ env: { PAYMENT_POLICY: 'always' } });
  * const order = await shop.get(orderModule, PlaceOrder).execute({ userId: 'ada', amount: '20.00' });
  * await shop.idle();
- * const response = await shop.fetch(`/api/invoices/${order.id}`, { user: 'ada' });
+ * const response = await shop.fetch(`/api/orders/${order.id}`, { user: 'ada' });
  * await shop.stop();
  */
 export const startTestShop = async ({ services = [], env = {} }: TestShopOptions = {}): Promise<TestShop> => {
