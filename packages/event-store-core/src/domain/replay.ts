@@ -11,7 +11,11 @@ export const rangeOf = ({ service, types, subject, from = 0, to }: ReplayBody, h
   const handled = typesHandledBy(service);
   if (handled.length === 0) {
     const accepting = serviceNames.filter((name) => typesHandledBy(name).length > 0);
-    throw invalidField('service', `must be one of the services that accept replays: ${accepting.join(', ')}`);
+    throw invalidField(
+      'service',
+      `must be one of the services that accept replays: ${accepting.join(', ')}. ` +
+        'To send past events to a service that you added, use "ordermill republish --to CONSUMER"',
+    );
   }
   types?.forEach((type, index) => {
     if (!handled.includes(type)) throw invalidField(`types.${index}`, `must be a type that the service ${service} handles`);

@@ -27,11 +27,11 @@ describe('rangeOf', () => {
     expect(rangeOf({ ...asked, from: head + 7 }, head)).to.deep.equal({ ...asked, from: head + 7, to: head });
   });
 
-  it('lists the services that accept replays when it refuses another', () => {
+  it('lists the services that accept replays when it refuses another, and names the command for added services', () => {
     const fault = faultOf(() => rangeOf({ service: 'webhook', subject: null }, head));
     expect(fault)
       .to.have.nested.property('errors[0].message')
-      .that.matches(/: order, payment, voucher$/);
+      .that.matches(/: order, payment, voucher\. .*ordermill republish --to/);
   });
 
   for (const [path, body] of [
