@@ -14,6 +14,7 @@ x-settings: &settings
   CARD_ENTRY:
   SHOP_NAME:
   SHOP_ADDRESS:
+  PORTAL_LINKS:
   API_KEYS:
   WEBHOOK_URL:
   LOG_LEVEL:

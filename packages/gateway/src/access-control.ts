@@ -7,6 +7,7 @@ import {
   preventDnsRebinding,
   readEnvironment,
   readShopSettings,
+  shopSettings,
   warnAboutShopSettings,
 } from '@ordermill/service-kit';
 import { GatewayDatabase, type GatewayDatabaseOptions } from './database.js';
@@ -15,6 +16,7 @@ import { RateLimits } from './rate-limits.js';
 import { authRoutes } from './sessions/routes.js';
 import { SecretCookie } from './sessions/secrets.js';
 import { Sessions, SessionStreams } from './sessions/sessions.js';
+import { describeShop } from './sessions/shop.js';
 import { beginSession, type SignInMethod, staticSignIn, withoutSignIn } from './sessions/sign-in.js';
 import { identifyUser } from './sessions/user.js';
 import { accessSettings } from './settings.js';
@@ -68,6 +70,7 @@ export const createAccessControl = (options: AccessControlOptions): RunningAcces
   };
   const signIn = signInMethod();
   const identify = identifyUser({ authenticator, sessions, cookie, signIn, publicUrl });
+  const shopFor = describeShop(shop, readEnvironment(env, shopSettings).PORTAL_LINKS ?? [], authenticator);
 
   const limitAddress: AppMiddleware = async (ctx, next) => {
     await limits?.countAddress(ctx);
@@ -104,7 +107,7 @@ export const createAccessControl = (options: AccessControlOptions): RunningAcces
     middleware: [
       ...preventDnsRebinding(env),
       limitAddress,
-      authRoutes({ sessions, cookie, signIn, identify, publicUrl, shop }),
+      authRoutes({ sessions, cookie, signIn, identify, publicUrl, shopFor }),
       authorize,
     ],
     checks: {

@@ -21,10 +21,14 @@ export const shopResponse = z.object({
   warnings: z
     .array(z.object({ setting: textLike('FULFILMENT'), message: textLike('FULFILMENT is not set, so …') }))
     .meta({ description: 'For admins: each of these settings that is unset in production.' }),
-  name: textLike('Mill Lane Tea').optional().meta({ description: 'For staff: `SHOP_NAME`, if it is set.' }),
+  name: textLike('Mill Lane Tea').optional().meta({ description: '`SHOP_NAME`, if it is set.' }),
   address: textLike('1 Mill Lane, Leeds')
     .optional()
     .meta({ description: 'For staff: `SHOP_ADDRESS`, if it is set. It can have several lines.' }),
+  links: z
+    .array(z.object({ on: z.enum(['order', 'menu']), label: textLike('Invoice'), href: textLike('/api/invoices/{orderId}') }))
+    .optional()
+    .meta({ description: 'The entries of `PORTAL_LINKS` that the signed-in user may see, if there are any.' }),
 });
 
 export type ShopSettings = z.infer<typeof shopResponse>;

@@ -1,8 +1,9 @@
 import Router from '@koa/router';
-import type { SessionResponse, ShopSettings } from '@ordermill/contracts';
+import type { SessionResponse } from '@ordermill/contracts';
 import type { PrincipalState } from '@ordermill/service-kit';
 import type { SecretCookie } from './secrets.js';
-import type { Sessions, StaffRole } from './sessions.js';
+import type { Sessions } from './sessions.js';
+import type { DescribeShop } from './shop.js';
 import type { SignInMethod } from './sign-in.js';
 import { type IdentifyUser, requireSameOrigin } from './user.js';
 
@@ -12,11 +13,11 @@ interface AuthRoutesOptions {
   readonly signIn: SignInMethod;
   readonly identify: IdentifyUser;
   readonly publicUrl: string | undefined;
-  readonly shop: ShopSettings;
+  readonly shopFor: DescribeShop;
 }
 
 /** `/auth`: the portal signs in and out here, and reads who is signed in. */
-export const authRoutes = ({ sessions, cookie, signIn, identify, publicUrl, shop }: AuthRoutesOptions) => {
+export const authRoutes = ({ sessions, cookie, signIn, identify, publicUrl, shopFor }: AuthRoutesOptions) => {
   const router = new Router<PrincipalState>({ prefix: '/auth', sensitive: true });
   router.use((ctx, next) => {
     ctx.set('Cache-Control', 'no-store');
@@ -31,7 +32,7 @@ export const authRoutes = ({ sessions, cookie, signIn, identify, publicUrl, shop
       mode,
       user: user ? { id: user.id, name: user.name, role: user.role } : null,
       accounts,
-      shop: shopFor(user?.role ?? null, shop),
+      shop: await shopFor(user),
     } satisfies SessionResponse;
   });
 
@@ -47,11 +48,4 @@ export const authRoutes = ({ sessions, cookie, signIn, identify, publicUrl, shop
   });
 
   return router.routes();
-};
-
-/** Only admins get the warnings, and only staff get the sender of packing slips, which may be a private address. */
-const shopFor = (role: StaffRole | null, shop: ShopSettings): ShopSettings => {
-  if (role === 'admin') return shop;
-  const { orderPlacement, fulfilment, cardEntry } = shop;
-  return role === 'warehouse' ? { ...shop, warnings: [] } : { orderPlacement, fulfilment, cardEntry, warnings: [] };
 };

@@ -10,6 +10,8 @@ export interface RequestUser {
   readonly id: string;
   readonly name: string;
   readonly role: StaffRole | null;
+  /** Set if the request has a bearer token. */
+  readonly roles?: readonly string[];
   /** Set if the request has a session cookie. Services get the token in place of the cookie. */
   readonly session?: { readonly id: string; readonly token: string };
 }
@@ -48,7 +50,7 @@ const userOfToken = async (authenticator: Authenticator, authorization: string):
     const principal = token === undefined ? undefined : await authenticator.authenticate(token);
     if (!principal) return undefined;
     const { userId, roles } = principal;
-    return { id: userId, name: userId, role: staffRoleOf(roles) };
+    return { id: userId, name: userId, role: staffRoleOf(roles), roles };
   } catch (error) {
     if (error instanceof DomainError && error.kind === 'unavailable') return undefined; // the service reports the error
     throw error;

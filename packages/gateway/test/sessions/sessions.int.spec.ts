@@ -47,14 +47,30 @@ describe('Sign-in with static tokens', () => {
     expect(headers).to.include({ authorization: 'Bearer admin-token' }).and.to.not.have.any.keys('cookie');
   });
 
-  it('knows the role warehouse, and gives only staff the sender of packing slips', async () => {
+  it('knows the role warehouse, and gives only staff the address on packing slips', async () => {
     const env = { AUTH_STATIC_TOKENS: 'a=demo,b=packer:warehouse', SHOP_NAME: 'Mill Lane Tea', SHOP_ADDRESS: 'Leeds' };
     const { browser } = await signedIn('packer', env);
     const shop = async () => ((await (await browser.fetch('/auth/session')).json()) as { shop: object }).shop;
     expect(await browser.user()).to.deep.equal({ id: 'packer', name: 'packer', role: 'warehouse' });
     expect(await shop()).to.include({ name: 'Mill Lane Tea', address: 'Leeds' });
     await browser.post('/auth/sign-in', { name: 'demo' });
-    expect(await shop()).to.not.have.any.keys('name', 'address');
+    expect(await shop())
+      .to.include({ name: 'Mill Lane Tea' })
+      .and.to.not.have.any.keys('address');
+  });
+
+  it('gives users only the links for their roles, and visitors none', async () => {
+    const invoice = { on: 'order', label: 'Invoice', href: '/api/invoices/{orderId}' };
+    const books = { on: 'menu', label: 'Books', href: 'https://books.example' };
+    const PORTAL_LINKS = JSON.stringify([invoice, { ...books, roles: ['warehouse', 'accountant'] }]);
+    const { browser } = await signedIn('ann', { AUTH_STATIC_TOKENS: 'a=ann:accountant,b=admin:admin', PORTAL_LINKS });
+    const links = async (headers = {}) =>
+      ((await (await browser.fetch('/auth/session', { headers })).json()) as { shop: { links?: object } }).shop.links;
+    expect(await links()).to.deep.equal([invoice, books]);
+    await browser.post('/auth/sign-in', { name: 'admin' });
+    expect(await links()).to.deep.equal([invoice]);
+    expect(await links({ Authorization: 'Bearer a' })).to.deep.equal([invoice, books]);
+    expect(await links({ Authorization: 'Bearer wrong' })).to.equal(undefined);
   });
 
   it('sets a cookie that scripts and other sites cannot use', async () => {

@@ -16,6 +16,8 @@ export const useUser = (): NonNullable<SessionResponse['user']> => {
   return user;
 };
 
+export const useShopName = (): string => useSession().shop?.name ?? 'Ordermill';
+
 export const useIsAdmin = (): boolean => useUser().role === 'admin';
 
 export const useMayPlaceOrders = (): boolean => {

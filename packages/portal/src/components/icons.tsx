@@ -51,9 +51,11 @@ export const Icon = ({ name, size = 18 }: IconProps) => (
   </svg>
 );
 
-export const Logo = () => (
+export const Logo = ({ name }: { readonly name: string }) => (
   <Group component="span" wrap="nowrap" gap={10} fw={700} fz="lg" c="var(--mantine-color-text)">
     <img src="/icon.svg" alt="" width={28} height={28} />
-    Ordermill
+    <span title={name} style={{ overflow: 'hidden', textOverflow: 'ellipsis', whiteSpace: 'nowrap' }}>
+      {name}
+    </span>
   </Group>
 );

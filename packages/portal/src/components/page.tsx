@@ -1,6 +1,7 @@
 import { Group, Paper, Title } from '@mantine/core';
 import { useDocumentTitle, useMediaQuery } from '@mantine/hooks';
 import { type ReactNode, useId } from 'react';
+import { useShopName } from '../api/session.js';
 
 /** Whether the screen is as narrow as a phone. */
 export const useIsNarrow = (): boolean => useMediaQuery('(max-width: 47.99em)', false, { getInitialValueInEffect: false });
@@ -15,7 +16,7 @@ interface PageHeaderProps {
 }
 
 export const PageHeader = ({ title, aside, above, below, actions }: PageHeaderProps) => {
-  useDocumentTitle(`${title} · Ordermill`);
+  useDocumentTitle(`${title} · ${useShopName()}`);
   return (
     <Group component="header" justify="space-between" align="flex-end" mb="lg">
       <div>

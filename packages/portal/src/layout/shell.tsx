@@ -1,8 +1,9 @@
 import { Anchor, Avatar, Badge, Button, Group, Menu, Text, Tooltip, UnstyledButton } from '@mantine/core';
 import { Suspense, useEffect, useRef, useState } from 'react';
 import { Link, Outlet, useLocation } from 'react-router';
-import { useSession, useSignOut, useUser } from '../api/session.js';
+import { useSession, useShopName, useSignOut, useUser } from '../api/session.js';
 import { Icon, type IconName, Logo } from '../components/icons.js';
+import { MenuLinks } from '../components/shop-links.js';
 import { roleName } from '../format/words.js';
 import { type ConnectionMode, useConnectionMode } from '../live/connection.js';
 import { useLiveOrders } from '../live/order-stream.js';
@@ -13,6 +14,7 @@ export const Shell = () => {
   useLiveOrders();
   const main = useFocusOnNavigation();
   const { mode } = useSession();
+  const shopName = useShopName();
   return (
     <>
       <a className={classes['skip']} href="#content">
@@ -25,11 +27,11 @@ export const Shell = () => {
           </Text>
         )}
         <div className={classes['bar']}>
-          <Anchor component={Link} to="/" underline="never">
-            <Logo />
+          <Anchor component={Link} to="/" underline="never" miw={0}>
+            <Logo name={shopName} />
           </Anchor>
           <Navigation />
-          <Group ml="auto" wrap="nowrap">
+          <Group ml="auto" wrap="nowrap" flex="none">
             <LiveIndicator />
             <AccountMenu />
           </Group>
@@ -146,6 +148,7 @@ const AccountMenu = () => {
           Signed in as <strong>{name}</strong>
           {role !== null && `, ${roleName(role).toLowerCase()}`}
         </Menu.Label>
+        <MenuLinks />
         <Menu.Item component={Link} to="/profile" leftSection={<Icon name="user" size={16} />}>
           Profile and colours
         </Menu.Item>

@@ -10,6 +10,7 @@ import { useUser } from '../api/session.js';
 import { CopyIcon } from '../components/copy-button.js';
 import { Failure, NotLoaded } from '../components/message.js';
 import { PageHeader, Panel, useIsNarrow } from '../components/page.js';
+import { OrderLinks } from '../components/shop-links.js';
 import { Money, RelativeTime, StatusBadge } from '../components/values.js';
 import { dateAndTime } from '../format/dates.js';
 import { eventDetails, eventTitle, isInTimeline, type TimelineEntry } from '../format/events.js';
@@ -81,6 +82,7 @@ export const OrderLabels = ({ order }: OrderProps): ReactNode => (
     <span>
       placed <RelativeTime value={order.createdAt} />
     </span>
+    <OrderLinks orderId={order.id} />
   </>
 );
 

@@ -2,7 +2,7 @@ import { Alert, Avatar, Button, Paper, Stack, Text, Title } from '@mantine/core'
 import { useDocumentTitle } from '@mantine/hooks';
 import { useEffect } from 'react';
 import { Navigate, useSearchParams } from 'react-router';
-import { providerSignIn, returnPath, useSession, useSignIn } from '../api/session.js';
+import { providerSignIn, returnPath, useSession, useShopName, useSignIn } from '../api/session.js';
 import { Icon, Logo } from '../components/icons.js';
 import { roleName } from '../format/words.js';
 
@@ -10,7 +10,8 @@ export const SignInPage = () => {
   const { mode, user } = useSession();
   const [parameters] = useSearchParams();
   const returnTo = returnPath(parameters.get('returnTo'));
-  useDocumentTitle('Sign in · Ordermill');
+  const shopName = useShopName();
+  useDocumentTitle(`Sign in · ${shopName}`);
   // The API reference is not part of the portal.
   const leavesPortal = user !== null && returnTo.startsWith('/docs');
   useEffect(() => {
@@ -21,7 +22,7 @@ export const SignInPage = () => {
   return (
     <Stack component="main" justify="center" align="center" mih="100dvh" p="md">
       <Paper withBorder shadow="md" p="xl" w="100%" maw={400}>
-        <Logo />
+        <Logo name={shopName} />
         <Title order={1} size="h2" mt="lg">
           Sign in
         </Title>

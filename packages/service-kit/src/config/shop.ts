@@ -2,6 +2,7 @@ import { shopResponse, type ShopSettings } from '@ordermill/contracts';
 import { type Environment, readEnvironment } from '@ordermill/http-kit';
 import type { Logger } from 'pino';
 import { z } from 'zod';
+import { portalLinksSetting } from './portal-links.js';
 
 const choice = <Value extends string>(values: readonly Value[]): z.ZodType<Value, string> =>
   z.enum(values, `must be ${values.join(' or ')}`);
@@ -15,6 +16,7 @@ export const shopSettings = z.object({
   CARD_ENTRY: choice(cardEntry.options).default('direct'),
   SHOP_NAME: z.string().max(200, 'must have at most 200 characters').optional(),
   SHOP_ADDRESS: z.string().max(1_000, 'must have at most 1,000 characters').optional(),
+  PORTAL_LINKS: portalLinksSetting.optional(),
 });
 
 const risks = [
