@@ -50,7 +50,7 @@ const useVoucherAction = <Body>(path: string) => {
 
 export const useGrantVoucher = () => useVoucherAction<GrantVoucherBody>('/api/vouchers');
 
-export const useRevokeVoucher = (code: string) => useVoucherAction<undefined>(`/api/vouchers/${encodeURIComponent(code)}/revoke`);
+export const useRevokeVoucher = (code: string) => useVoucherAction<object>(`/api/vouchers/${encodeURIComponent(code)}/revoke`);
 
 export const searchOrders = async (search: string): Promise<readonly OrderResponse[]> =>
   (await request<Page<OrderResponse>>(withQuery('/api/orders', { all: 'true', search, limit: '100' }))).data;

@@ -1,6 +1,6 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { text as readText } from 'node:stream/consumers';
-import { heldSubjectList, orderResponse, type UserExport, userExport } from '@ordermill/contracts';
+import { grantedVoucherResponse, heldSubjectList, orderResponse, type UserExport, userExport } from '@ordermill/contracts';
 import { HttpServer } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import { atEnd, cleanUp } from '../support/clean-up.js';
@@ -363,5 +363,49 @@ describe("Personal data in a merchant's shop", () => {
       .and.include('order.parcel-tracking-changed')
       .and.include('order.return-opened')
       .and.not.match(/zoelie/i);
+  });
+});
+
+describe('The granted vouchers of a customer without orders', () => {
+  after(cleanUp);
+
+  it('are exported, and erased from all databases', async () => {
+    const DATABASE_URL = await ownPostgres();
+    const { url } = await startStandalone({ DATABASE_URL });
+    const { dump, letTimePass } = inDatabases(() => DATABASE_URL, services);
+    const admin = clientOf(url, tokens.admin);
+    const post = async (path: string, key: string, body: object = {}) => {
+      const headers = { Authorization: `Bearer ${tokens.admin}`, 'Content-Type': 'application/json', 'Idempotency-Key': key };
+      const response = await fetch(url + path, { method: 'POST', headers, body: JSON.stringify(body) });
+      return grantedVoucherResponse.parse(await response.json());
+    };
+    const grant = (userId: string, key: string) => post('/api/vouchers', key, { userId, amount: '10.00' });
+    const [kept, revoked] = [await grant('zoelie', 'kept'), await grant('zoelie', 'revoked')];
+    await post(`/api/vouchers/${revoked.code}/revoke`, 'revoke');
+    const other = await grant('bob', 'other');
+
+    const exportOf = async (userId: string) => userExport.parse(await (await admin.call(`/api/ops/users/${userId}`)).json());
+    const { vouchers } = await eventually(
+      () => exportOf('zoelie'),
+      ({ events }) => events.length === 3,
+    );
+    expect(vouchers.map(({ code, isGranted, status }) => [code, isGranted, status])).to.deep.equal([
+      [kept.code, true, 'issued'],
+      [revoked.code, true, 'revoked'],
+    ]);
+    const tablesWithUser = async () => (await dump()).filter((row) => row.includes('zoelie')).map((row) => row.split(' (')[0]);
+    await eventually(tablesWithUser, (tables) => tables.includes('order eventing.event_log'));
+    expect(await tablesWithUser()).to.include('voucher eventing.answers');
+
+    const erase = async (): Promise<Response> => {
+      await letTimePass();
+      return admin.call('/api/ops/users/zoelie', { method: 'DELETE' });
+    };
+    expect(await (await eventually(erase, ({ ok }) => ok)).json()).to.deep.equal({ orders: 0, grantedVouchers: 2 });
+    expect(await tablesWithUser()).to.deep.equal([]);
+    expect(await grant('zoelie', 'kept')).to.include({ code: kept.code });
+    expect(await tablesWithUser()).to.deep.equal([]);
+    expect(await grant('bob', 'other')).to.deep.equal(other);
+    expect((await exportOf('bob')).vouchers).to.have.length(1);
   });
 });

@@ -40,7 +40,7 @@ export const RevokeVoucher = ({ voucher }: { readonly voucher: VoucherResponse }
       isHarmful
       failed="The voucher was not revoked"
       action={useRevokeVoucher(code)}
-      toBody={() => undefined}
+      toBody={() => ({})}
       done={() => `The voucher ${code} is revoked.`}
     >
       The customer can then no longer use {code}, which is worth {showMoney(amount, currency)}. This cannot be undone.
