@@ -1,5 +1,5 @@
 // Vouchers that the shop gives to a customer, such as for a late delivery.
-import { isPseudonym, type VoucherResponse } from '@ordermill/contracts';
+import type { VoucherResponse } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
 import { useGrantVoucher, useRevokeVoucher } from '../../api/shop.js';
 import { dateOnly } from '../../format/dates.js';
@@ -11,7 +11,7 @@ import { FormDialog } from './form-dialog.js';
 export const GrantVoucher = ({ order: { userId, currency, customer } }: OrderProps): ReactNode => (
   <FormDialog
     label="Give voucher…"
-    isOffered={!isPseudonym(userId)}
+    isOffered={!userId.startsWith('erased-')}
     button={{ size: 'xs' }}
     title="Give a voucher"
     fields={[{ name: 'amount', label: `Value in ${currency}`, kind: 'amount', check: (text) => priceProblem(text, currency) }]}
