@@ -18,7 +18,7 @@ begin
     from pg_catalog.pg_class where relnamespace = 'eventing'::regnamespace and relowner = migrator and relkind in ('r', 'S', 'c')
     union all
     select 'function', oid::regprocedure::text
-    from pg_catalog.pg_proc where pronamespace = 'eventing'::regnamespace and proowner = migrator and prokind = 'f'
+    from pg_catalog.pg_proc where pronamespace = 'eventing'::regnamespace and proowner = migrator and prokind = 'f' and not prosecdef
   loop
     execute pg_catalog.format('grant all on %s %s to %s', owned.kind, owned.name, schema_owner);
     -- A sequence follows its table. A role that does not inherit from the new owner would lose its own access.
@@ -32,4 +32,25 @@ begin
       raise warning 'The % % keeps its owner: %', owned.kind, owned.name, sqlerrm;
     end;
   end loop;
+end $$;
+
+-- A function that runs with the rights of its owner belongs to the owner of the log, because the owner of the schema may have no rights on tables
+-- that a third role has created. Every publish depends on the last call, so if that call fails, the migration must not commit.
+do $$
+declare
+  log_owner regrole := (select relowner from pg_catalog.pg_class where oid = 'eventing.event_log'::regclass);
+  migrator oid := (select oid from pg_catalog.pg_roles where rolname = current_user);
+  name text;
+begin
+  for name in
+    select oid::regprocedure::text from pg_catalog.pg_proc
+    where pronamespace = 'eventing'::regnamespace and proowner = migrator and proowner <> log_owner::oid and prosecdef
+  loop
+    begin
+      execute pg_catalog.format('alter function %s owner to %s', name, log_owner);
+    exception when insufficient_privilege then
+      raise warning 'The function % keeps its owner: %', name, sqlerrm;
+    end;
+  end loop;
+  perform eventing.repair_positions();
 end $$;

@@ -163,6 +163,23 @@ describe('The migration', () => {
     expect(rows).to.deep.equal([{ owner }]);
   });
 
+  it('of an administrator keeps publishing working if a third role owns the tables', async () => {
+    const owner = services.namespace;
+    const service = `${owner}_service`;
+    await services.pool.query(`create role ${owner}; create role ${service};
+      create schema eventing authorization ${service}`);
+    const { shop, database } = openAs(service);
+    await shop.prepare();
+    await services.pool.query(`alter schema eventing owner to ${owner}; grant usage on schema eventing to ${service};
+      drop function eventing.repair_positions, eventing.on_timer_request cascade`);
+    await services.open().prepare();
+    await database.transaction(async (tx) => {
+      await tx.query(`select eventing.repair_positions()`);
+      await keepTimer(shop, tx, 'first');
+    });
+    expect(await countOf(services, 'timers')).to.equal(1);
+  });
+
   it('of a role that cannot act as the owner of the schema gives the owner all privileges', async () => {
     const owner = services.namespace;
     const admin = `${owner}_admin`;
