@@ -47,6 +47,7 @@ const lendForeign = (tx: EntityManager): Loan<EntityManager> => {
   const runner = tx.queryRunner as Runner | undefined;
   if (!runner?.databaseConnection) return { tx, close: ignore };
   const session = PgSession.take(runner.databaseConnection);
+  session.hasRollback = false;
   const release = runner.release.bind(runner);
   runner.release = async () => {
     // If a subscriber throws before ROLLBACK, TypeORM returns the open transaction to the pool, where the next user would commit it.
@@ -54,7 +55,7 @@ const lendForeign = (tx: EntityManager): Loan<EntityManager> => {
     return release();
   };
   // TypeORM does not notice that COMMIT rolls back after a failed statement.
-  return { tx, close: ignore, mayBeRestarted: () => session.status !== 'T' || !session.isAnswered };
+  return { tx, close: ignore, mayBeRestarted: () => session.hasRollback || session.status !== 'T' || !session.isAnswered };
 };
 
 /** The open transactions of eventing. */

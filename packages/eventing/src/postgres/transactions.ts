@@ -135,13 +135,6 @@ export class Transactions<Tx> {
     return row?.status === 'committed';
   }
 
-  /** Whether the service's own code has failed the BEGIN or COMMIT of a transaction in which no handler has run. */
-  private async isOfHook(error: unknown): Promise<boolean> {
-    const connection = connectionStateAfter(error);
-    if (connection === 'failed' || isLoss(error) || codesOf(error).some((code) => codesOfDatabase.test(code))) return false;
-    return connection === 'working' || this.database.query(selectOne).then(Boolean, () => false);
-  }
-
   /** Ends a failed transaction, and resolves with the error of its attempt. */
   private async judge(transaction: WatchedTransaction<Tx>, attempt: Attempt, error: unknown): Promise<unknown> {
     const { phase, silence, failure, handlerMs, loss } = transaction;
@@ -153,7 +146,7 @@ export class Transactions<Tx> {
       return silence;
     }
     if (phase === 'before') return asOutage(error);
-    if (!transaction.hasHandler && !(await this.isOfHook(error))) return asOutage(error);
+    if (!transaction.hasHandler && !isOfHook(error)) return asOutage(error);
     const cause = failure ? failure.error : error;
     // A client with a timeout for statements gives up on a connection that still works for the handler.
     const isSlowStatement = wasBusy && /timeout/i.test(messageOf(loss));
@@ -245,8 +238,15 @@ const isLoss = (error: unknown): boolean => {
 
 const isLostAtCommit = (error: unknown): boolean => !isRefusedCommit(error) && isLoss(error);
 
-/** The SQLSTATE classes with which a server refuses a login or a transaction, and Prisma's codes for a database that it cannot use. */
-const codesOfDatabase = /^(25|28|3D|40|55|XX|P1)\w{3}$/;
+/**
+ * Whether the service's own code has failed the BEGIN or COMMIT of a transaction in which no handler has run. A login can fail with any error,
+ * so this needs an adapter that has seen the connection work.
+ */
+const isOfHook = (error: unknown): boolean =>
+  connectionStateAfter(error) === 'working' && !isLoss(error) && !codesOf(error).some((code) => codesOfDatabase.test(code));
+
+/** The SQLSTATE classes with which a server refuses a transaction. */
+const codesOfDatabase = /^(25|40|55|XX)\w{3}$/;
 
 const selectOne: Statement = { text: 'select 1 as one' };
 

@@ -80,6 +80,19 @@ describe('A transaction that the service also controls, on a pool of one connect
     expect(letters.join()).to.include('has ended its transaction');
   });
 
+  it('fails after a chained rollback if TypeORM ends the transaction', async () => {
+    const { letters } = await outcomeOf(replaced, {}, (tx) => tx.query('rollback and chain'));
+    expect(letters.join()).to.include('has ended its transaction');
+  });
+
+  it('costs no attempt if an adapter gets no new connection, whatever its error is', async () => {
+    let refusals = 3;
+    const refused = Object.assign(new Error('permission denied for database'), { code: '42501' });
+    const transaction: typeof own.transaction = (work) =>
+      (refusals -= 1) >= 0 ? Promise.reject(refused) : own.transaction(work);
+    expect(await outcomeOf({ ...own, transaction }, {})).to.deep.equal({ notes: 1, letters: [] });
+  });
+
   it('is done when the handler rolls back to a savepoint and then commits', async () => {
     const outcome = await outcomeOf(own, {}, (tx) => tx.query('savepoint own; rollback to own; commit'));
     expect(outcome).to.deep.equal({ notes: 1, letters: [] });
