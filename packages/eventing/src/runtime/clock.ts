@@ -13,6 +13,8 @@ interface ClockOptions {
   readonly namespace: string;
   readonly transport: 'process' | 'postgres' | 'rabbitmq';
   readonly database: Queryable;
+  /** For the shop's own services, whose orders must not expire because another service's database has the time of an earlier test. */
+  readonly movesOnlyInAdvance?: boolean;
 }
 
 /** A running service whose time can be moved. */
@@ -57,6 +59,7 @@ export class Clock {
   get offsetMs(): number {
     const { member, stored, options } = this;
     if (member && running.has(member)) return member.offsetMs;
+    if (options.movesOnlyInAdvance) return member?.offsetMs ?? 0;
     for (const other of running)
       if (other.database === options.database || other.schemaId === stored?.schemaId || hearEachOther(other, options))
         return other.offsetMs;
@@ -83,7 +86,13 @@ export class Clock {
     running.add(this.member);
     this.stored = undefined;
     hasMoved ||= this.member.offsetMs > 0;
-    if (groupOf(this.member).some(({ offsetMs }) => offsetMs !== this.offsetMs)) await move(await checkGroup(this.member), 0);
+    if (this.options.movesOnlyInAdvance || groupOf(this.member).every(({ offsetMs }) => offsetMs === this.offsetMs)) return;
+    const group = await checkGroup(this.member);
+    const protectedSchemas = new Set(group.filter((one) => one.movesOnlyInAdvance).map(({ schemaId }) => schemaId));
+    await move(
+      group.filter(({ schemaId }) => !protectedSchemas.has(schemaId)),
+      0,
+    );
   }
 
   leave(): void {

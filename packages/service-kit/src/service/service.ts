@@ -94,7 +94,7 @@ export const assembleService = async (module: ServiceModule, database: Database,
 /** Without a broker, the shop's time moves when a test calls `advance` on a service that receives its events. */
 const createClock = (service: string, database: Database, bus: EventBus): ServiceClock =>
   bus instanceof LocalBus
-    ? new ServiceClock({ service, database, namespace: bus.namespace, transport: 'process' })
+    ? new ServiceClock({ service, database, namespace: bus.namespace, transport: 'process', movesOnlyInAdvance: true })
     : new ServiceClock({ service, database, namespace: '', transport: 'rabbitmq' });
 
 const warnings = {

@@ -133,6 +133,26 @@ describe('startTestShop', () => {
     expect(await rejectionOf(publishing)).to.include('use given()');
   });
 
+  it("does not move the shop's time because another service's database has the time of an earlier test @long", async () => {
+    class FromAnEarlierTest1770000000000 {
+      async up(runner: { query(text: string): Promise<unknown> }) {
+        await runner.query(`insert into eventing.clock (offset_ms) values (${30 * dayMs})`);
+      }
+      down() {
+        return Promise.resolve();
+      }
+    }
+    const stale = defineTypeOrmService({
+      name: 'stale',
+      migrations: [FromAnEarlierTest1770000000000],
+      adapters: () => undefined,
+    });
+    const other = await startTestShop({ services: [stale], env });
+    const [ofShop, ofStale] = [orderModule, stale].map((module) => other.get(module, Clock).now().getTime() - Date.now());
+    await other.stop();
+    expect([ofShop, ofStale].map((ms = NaN) => Math.abs(Math.round(ms / dayMs)))).to.deep.equal([0, 30]);
+  });
+
   it('keeps the events and the time of two shops apart @long', async () => {
     const otherNotes = createNotes();
     const other = await startTestShop({ services: [otherNotes.module], env });
