@@ -1,3 +1,4 @@
+export { GuardedOrderPolicy } from './adapters/guarded-order-policy.js';
 export { LiveUpdates } from './adapters/live/live-updates.js';
 export { PostgresTimeline, timersAfter } from './adapters/postgres.js';
 export { CancelOrder, type CancelOrderInput } from './application/cancel-order.js';

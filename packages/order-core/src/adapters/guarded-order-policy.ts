@@ -6,7 +6,10 @@ import type { OrderPolicy, OrderToCheck } from '../application/order-policy.js';
 
 const timeoutMs = 10_000;
 
-/** Calls a team's policy, so that it can only accept or refuse. If it does anything else, nothing is stored, and the request can be repeated. */
+/**
+ * Calls the bound `OrderPolicy`, so that it can only accept or refuse. If it does anything else, nothing is stored, and the request can be
+ * repeated. You need this class only for a subclass of `PlaceOrder` or `ManageOrder` that has a repository of your own.
+ */
 export class GuardedOrderPolicy implements OrderPolicy {
   constructor(
     // A plain object may have only one of the methods.

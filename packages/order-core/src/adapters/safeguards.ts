@@ -4,6 +4,7 @@ import { ManageOrder } from '../application/manage-order.js';
 import { OrderPolicy } from '../application/order-policy.js';
 import { PlaceOrder } from '../application/place-order.js';
 import { Approvers, ShopRules } from '../domain/rules.js';
+import { GuardedOrderPolicy } from './guarded-order-policy.js';
 
 /**
  * Stops the start if a replaced use case would ignore a setting. Our repository supplies what a subclass leaves out, so this happens only if
@@ -24,8 +25,10 @@ export const checkSafeguards = (get: Resolve): void => {
 };
 
 const checkPolicyIsAsked = (placeOrder: PlaceOrder, manageOrder: ManageOrder): void => {
-  const advice = 'would ignore your OrderPolicy. Pass OrderPolicy as the fifth argument of its constructor';
-  if (placeOrder instanceof PlaceOrder && !PlaceOrder.policyOf(placeOrder)) throw new ExplainedError(`Your PlaceOrder ${advice}`);
-  if (manageOrder instanceof ManageOrder && !ManageOrder.policyOf(manageOrder))
+  const advice =
+    'would not enforce your OrderPolicy. Pass GuardedOrderPolicy from @ordermill/order-core as the fifth argument of its constructor';
+  if (placeOrder instanceof PlaceOrder && !(PlaceOrder.policyOf(placeOrder) instanceof GuardedOrderPolicy))
+    throw new ExplainedError(`Your PlaceOrder ${advice}`);
+  if (manageOrder instanceof ManageOrder && !(ManageOrder.policyOf(manageOrder) instanceof GuardedOrderPolicy))
     throw new ExplainedError(`Your ManageOrder ${advice}`);
 };

@@ -116,12 +116,17 @@ const askPolicy = async (
   if (order.shippingAddress) await policy?.checkAddress(order.shippingAddress);
 };
 
+/** A repository rejects for an order that does not exist, with an error of its own choice, so the answer comes from the decision. */
 const exists = async (orders: OrderRepository, orderId: string): Promise<boolean> => {
+  const seen = { isMissing: false };
   try {
-    await orders.change(orderId, () => []);
-    return true;
+    await orders.change(orderId, (order) => {
+      seen.isMissing = order === undefined;
+      return [];
+    });
+    return !seen.isMissing;
   } catch (error) {
-    if (error instanceof DomainError && error.code === 'order_not_found') return false;
+    if (seen.isMissing || (error instanceof DomainError && error.kind === 'not-found')) return false;
     throw error;
   }
 };

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { Clock, DomainError, IdGenerator } from '@ordermill/kernel';
-import { orderModule, OrderPolicy, OrderRepository, type OrderToCheck, PlaceOrder } from '@ordermill/order-core';
+import { Approvers, orderModule, OrderPolicy, OrderRepository, type OrderToCheck, PlaceOrder } from '@ordermill/order-core';
 import { extendService } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import { startTestShop, type TestShop } from '../../src/testing/index.js';
@@ -97,6 +97,22 @@ describe('An OrderPolicy', () => {
     const slow = post('slow', { items }, { 'Idempotency-Key': 'one' });
     expect((await Promise.race([slow, post('quick')])).status).to.equal(201);
     expect((await slow).status).to.equal(503);
+  });
+
+  it('stops the start if a use case with a repository of its own would call it unguarded @long', async () => {
+    class OwnRepository extends OrderRepository {
+      change(): never {
+        throw new Error('not used');
+      }
+    }
+    const orders = extendService(orderModule, {
+      wire: ({ value, provide }) => {
+        value(OrderPolicy, new OrderPolicy());
+        provide(OrderRepository, OwnRepository);
+        provide(PlaceOrder, OwnPlaceOrder, OrderRepository, IdGenerator, Clock, Approvers, OrderPolicy);
+      },
+    });
+    expect(await startTestShop({ services: [orders] }).catch(String)).to.include('Pass GuardedOrderPolicy');
   });
 
   it('is not asked again about an accepted order', async () => {
