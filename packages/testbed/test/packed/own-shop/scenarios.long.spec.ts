@@ -223,8 +223,8 @@ describe('A shop of your own', function () {
       });
       expect(numbers).to.have.members([2, 3, 4, 5, 6, 7, 8, 9, 10, 11]);
       await eventually(async () => {
-        const { data } = await shop.asCustomer<{ data: { orderId: string | null }[] }>('/api/vouchers');
-        expect(data.filter(({ orderId }) => orderId === null)).to.have.lengthOf(1);
+        const { data } = await shop.asCustomer<{ data: { isGranted?: boolean }[] }>('/api/vouchers');
+        expect(data.filter(({ isGranted }) => isGranted)).to.have.lengthOf(1);
       });
     });
 
