@@ -1,8 +1,10 @@
+import { type ChildProcess, spawn } from 'node:child_process';
 import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
 import { startEmbeddedPostgres } from '../embedded-postgres.js';
+import { clusterIn } from '../embedded-postgres/data-directory.js';
 
 /** A PostgreSQL server on which a test shop may create databases. */
 export interface TestServer {
@@ -53,7 +55,11 @@ const acquireTemporaryServer = async (): Promise<TestServer> => {
 
 const startTemporaryServer = async (): Promise<TemporaryServer> => {
   const dataDir = await mkdtemp(join(tmpdir(), 'ordermill-test-'));
-  const removeFiles = (): Promise<void> => rm(dataDir, { recursive: true, force: true });
+  const reaper = startReaper(dataDir);
+  const removeFiles = async (): Promise<void> => {
+    await rm(dataDir, { recursive: true, force: true });
+    reaper.kill();
+  };
   try {
     // PostgreSQL runs as another user if the tests run as root.
     await chmod(dataDir, 0o711);
@@ -68,6 +74,28 @@ const startTemporaryServer = async (): Promise<TemporaryServer> => {
     await removeFiles();
     throw error;
   }
+};
+
+const reaperScript = `
+  read -r line
+  server=$(head -n 1 "$2")
+  kill -QUIT "$server"
+  for second in 1 2 3 4 5 6 7 8 9 10; do kill -0 "$server" && sleep 1; done
+  rm -rf "$1"`;
+
+/**
+ * A test that is interrupted never calls `stop`. This shell waits for the end of its input, which comes however this process ends, and then removes
+ * the server. It is detached, so that Ctrl-C does not reach it.
+ */
+const startReaper = (dataDir: string): ChildProcess => {
+  const pidFile = join(clusterIn(join(dataDir, 'postgres')), 'postmaster.pid');
+  const reaper = spawn('sh', ['-c', reaperScript, 'reaper', dataDir, pidFile], {
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
+  return reaper.on('error', (error) =>
+    process.emitWarning(`An interrupted test will leave PostgreSQL running: ${error.message}`),
+  );
 };
 
 /** A service waits for a server that does not answer, whereas a test should fail at once and say why. */

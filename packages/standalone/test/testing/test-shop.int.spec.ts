@@ -1,8 +1,11 @@
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { chmod, mkdtemp, rmdir } from 'node:fs/promises';
+import { once } from 'node:events';
+import { chmod, mkdtemp, readdir, readFile, rmdir } from 'node:fs/promises';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { orderModule, PlaceOrder } from '@ordermill/order-core';
@@ -166,6 +169,25 @@ describe('startTestShop', () => {
     expect(notes.seen)
       .to.include.members([`order.created ${here.id}`, `order.created ${id}`])
       .and.not.to.include(`order.created ${there.id}`);
+  });
+
+  it('removes its server when the test is killed @long', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'test-shop-'));
+    await chmod(folder, 0o711);
+    const program = `import { startTestShop } from '@ordermill/standalone/testing'; await startTestShop(); console.log('started');`;
+    const cwd = fileURLToPath(new URL('.', import.meta.url));
+    const child = spawn(process.execPath, ['--input-type=module', '-e', program], {
+      cwd,
+      env: { PATH: process.env['PATH'], TMPDIR: folder },
+    });
+    await once(child.stdout, 'data');
+    const [dataDir = ''] = await readdir(folder);
+    const [, , , port] = (await readFile(join(folder, dataDir, 'postgres/cluster/postmaster.pid'), 'utf8')).split('\n');
+    child.kill('SIGKILL');
+    while ((await readdir(folder)).length > 0) await sleep(100);
+    await rmdir(folder);
+    const [error] = (await once(connect(Number(port), '127.0.0.1'), 'error')) as [NodeJS.ErrnoException];
+    expect(error.code).to.equal('ECONNREFUSED');
   });
 
   it('leaves no process, folder or handle behind without a server @long', async () => {
