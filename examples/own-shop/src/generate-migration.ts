@@ -8,7 +8,7 @@ const [serviceName, name = 'Change'] = process.argv.slice(2);
 const added = services.filter((service) => 'kind' in service);
 const service = added.find((candidate) => candidate.name === serviceName);
 if (!service || !/^[A-Z][A-Za-z]*$/.test(name)) {
-  console.error(`Pass one of ${added.map((each) => each.name).join(', ')}, and then a name such as AddWeight.`);
+  console.error(`Pass one of ${added.map((each) => each.name).join(', ')}, and then a name of only letters, such as AddWeight.`);
   process.exit(1);
 }
 

@@ -1,5 +1,5 @@
 import Router from '@koa/router';
-import { Clock, DomainError } from '@ordermill/kernel';
+import { Clock } from '@ordermill/kernel';
 import {
   defineTypeOrmService,
   parseInput,
@@ -26,7 +26,7 @@ export const invoices = defineTypeOrmService({
       .consumer('orders', { ordered: true })
       .on('order.created', async ({ subject: orderId, data }, tx) => {
         const { userId, currency, amount, description, billingAddress, shippingAddress } = data;
-        const items = data.items.length > 0 ? data.items : [{ name: description, price: amount, quantity: 1 }];
+        const items = data.items.length > 0 ? data.items : [{ name: description || 'Order', price: amount, quantity: 1 }];
         await tx.insert(Invoice, { orderId, userId, currency, items, address: billingAddress ?? shippingAddress ?? null });
       })
       .on('order.confirmed', async ({ subject, data }, tx) => {
@@ -35,6 +35,8 @@ export const invoices = defineTypeOrmService({
       .on('order.released', async ({ subject, data }, tx) => {
         if (data.sendable) await issue(tx, subject, clock.now());
       })
+      // An order of only fees is never sendable.
+      .on('order.sent', ({ subject }, tx) => issue(tx, subject, clock.now()))
       .on('order.cancelled', ({ subject }, tx) => tx.delete(Invoice, { orderId: subject, number: IsNull() }));
     return { router: invoiceRoutes(get(TypeOrmUnitOfWork)) };
   },
@@ -56,8 +58,8 @@ const invoiceRoutes = (unitOfWork: TypeOrmUnitOfWork): Router<PrincipalState> =>
   new Router<PrincipalState>().get('/api/invoices/:orderId', async (ctx) => {
     const { orderId } = parseInput(path, ctx.params);
     const invoice = await unitOfWork.manager.findOneBy(Invoice, { orderId, number: Not(IsNull()) });
-    if (!invoice) throw new DomainError('not-found', 'no_invoice', 'This order has no invoice yet.');
-    if (invoice.userId !== principalOf(ctx).userId) requireAnyRole(ctx, 'accountant', 'admin');
+    if (invoice && invoice.userId !== principalOf(ctx).userId) requireAnyRole(ctx, 'accountant', 'admin');
+    ctx.status = invoice ? 200 : 404;
     ctx.type = 'text/plain';
-    ctx.body = formatInvoice(invoice);
+    ctx.body = invoice ? formatInvoice(invoice) : 'This order has no invoice yet.';
   });

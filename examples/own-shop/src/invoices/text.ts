@@ -14,19 +14,24 @@ export const formatInvoice = ({ number, issuedAt, address, currency, items }: In
     lines.push(...[company, name, line1, line2, postalCode, city, country].flatMap((line) => line ?? []), '');
   }
 
-  const totalsByRate = new Map<string, number>();
+  const amountsByRate = new Map<string, number>();
+  let beforeDiscounts = 0;
   let total = 0;
   for (const { name, price, quantity, isDiscount, metadata } of items) {
     const amount = parseMoney(price, currency).minor * (isDiscount ? -quantity : quantity);
-    const rate = metadata?.taxRate ?? standardTaxRate;
-    totalsByRate.set(rate, (totalsByRate.get(rate) ?? 0) + amount);
-    total += amount;
     lines.push(`${quantity} x ${name}: ${format(amount)}`);
+    total += amount;
+    if (amount <= 0) continue;
+    const rate = metadata?.taxRate ?? standardTaxRate;
+    amountsByRate.set(rate, (amountsByRate.get(rate) ?? 0) + amount);
+    beforeDiscounts += amount;
   }
 
   lines.push('', `Total: ${format(total)}`);
-  for (const [rate, amount] of totalsByRate) {
-    const tax = Math.round((amount * Number(rate)) / (100 + Number(rate)));
+  for (const [rate, amount] of amountsByRate) {
+    // A discount reduces the amounts of all rates in proportion.
+    const discounted = (amount * total) / beforeDiscounts;
+    const tax = Math.round((discounted * Number(rate)) / (100 + Number(rate)));
     lines.push(`Includes ${rate} % tax: ${format(tax)}`);
   }
   return `${lines.join('\n')}\n`;

@@ -4,12 +4,15 @@ import { OrderPolicy, type OrderToCheck } from '@ordermill/order-core';
 import { priceList, standardTaxRate } from './price-list.js';
 
 const servedCountries = new Set(['AT', 'DE', 'NL']);
+const taxRates = new Set(['0', '7', '19']);
 
 const refuse = (code: string, message: string): DomainError => new DomainError('unprocessable', code, message);
 
 export class ShopOrderPolicy extends OrderPolicy {
   /** Customers buy at the prices of the list. Staff and the storefront may also give discounts, and add postage. */
   override async checkOrder({ isTrusted, currency, items }: OrderToCheck): Promise<void> {
+    if (items.some(({ metadata }) => !taxRates.has(metadata?.taxRate ?? standardTaxRate)))
+      throw refuse('unknown_tax_rate', `The metadata taxRate must be one of ${[...taxRates].join(', ')}.`);
     if (isTrusted) return;
     if (currency !== 'EUR') throw refuse('wrong_currency', 'We sell in EUR only.');
     if (items.length === 0) throw refuse('no_items', 'An order needs items.');

@@ -31,6 +31,16 @@ describe('The invoice service', () => {
     expect(invoice).to.contain('Total: 51.40 EUR\nIncludes 19 % tax: 4.79 EUR\nIncludes 7 % tax: 1.40 EUR');
   });
 
+  it('takes a discount off the tax, and issues an invoice for an order of only fees', async () => {
+    const items = [
+      { name: 'Tea tasting', price: '107.00', kind: 'fee', metadata: { taxRate: '7' } },
+      { name: 'Discount', price: '-50.00', kind: 'fee' },
+    ] as const;
+    const { id } = await shop.get(orderModule, PlaceOrder).execute({ userId: 'ada', items, mayDiscount: true });
+    await shop.advance(60_000);
+    expect(await readInvoice(id)).to.match(/Total: 57.00 EUR\nIncludes 7 % tax: 3.73 EUR\n$/);
+  });
+
   it('numbers the invoices of simultaneous orders without a gap', async () => {
     const placeOrder = shop.get(orderModule, PlaceOrder);
     const orders = await Promise.all(Array.from({ length: 10 }, () => placeOrder.execute({ userId: 'ada', amount: '20.00' })));
@@ -46,7 +56,7 @@ describe('The invoice service', () => {
     const order = { userId: 'ada', amount: '20.00', currency: 'EUR' };
     await shop.given('order.created', orderId, { ...order, description: '', paymentMode: 'auto', discount: '0.00', items: [] });
     await shop.given('order.confirmed', orderId, { ...order, sendable: false });
-    expect(await readInvoice(orderId)).to.contain('no_invoice');
+    expect(await readInvoice(orderId)).to.contain('no invoice yet');
 
     await shop.given('order.released', orderId, { ...order, disputeId: 'approval:inventory', sendable: true });
     const invoice = await readInvoice(orderId);

@@ -21,6 +21,7 @@ describe('The order policy', () => {
     wrong_price: { items: [{ ...mug, price: '0.30' }] },
     wrong_currency: { items: [mug], currency: 'SEK' },
     wrong_tax_rate: { items: [{ ...mug, metadata: { taxRate: '0' } }] },
+    unknown_tax_rate: { items: [{ ...mug, metadata: { taxRate: '5,5' } }] },
     unknown_product: { items: [{ name: 'Mug', price: '1.00' }] },
     no_items: { amount: '1.00' },
     country_not_served: { items: [mug], shippingAddress: { ...address, country: 'US' } },
