@@ -26,6 +26,7 @@ import {
   retentionSettings,
   runProcess,
   serve,
+  shopSettings,
   subscribersOf,
 } from '@ordermill/service-kit';
 import { z } from 'zod';
@@ -126,7 +127,15 @@ export const runUntil = async (
   chosen: readonly Module[],
   startSteps: StartSteps = {},
 ): Promise<void> => {
-  const own = [standaloneSettings, authSettings, accessSettings, idempotencySettings, retentionSettings, approvalSettings];
+  const own = [
+    standaloneSettings,
+    authSettings,
+    accessSettings,
+    idempotencySettings,
+    retentionSettings,
+    approvalSettings,
+    shopSettings,
+  ];
   checkEnvironment(env, [...own, ...chosen.map(({ settings }) => settings)]);
   const { HOST: host, PORT, LOG_LEVEL, DATA_DIR, DATABASE_URL, AMQP_URL } = readEnvironment(env, standaloneSettings);
   if (!AMQP_URL) checkApproversAreHere(env, chosen);

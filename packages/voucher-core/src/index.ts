@@ -1,5 +1,6 @@
 export { IssueVoucher, type IssueVoucherInput } from './application/issue-voucher.js';
 export {
+  KnownOrders,
   RedemptionRepository,
   type SentOrder,
   VoucherCodes,

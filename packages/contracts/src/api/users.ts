@@ -15,11 +15,9 @@ export const userExport = z.object({
     paymentResponse.extend({ notesOfDiscardedRefunds: z.array(z.string().meta({ examples: ['Sent twice.'] })).exactOptional() }),
   ),
   vouchers: z.array(voucherResponse),
-  events: z
-    .array(archivedEvent)
-    .meta({
-      description: 'The history of these orders and vouchers, oldest first. The `subject` is the order, or a granted voucher.',
-    }),
+  events: z.array(archivedEvent).meta({
+    description: 'The history of these orders and vouchers, oldest first. The `subject` is the order, or a granted voucher.',
+  }),
 });
 
 export const userErasure = z.object({

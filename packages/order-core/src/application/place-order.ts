@@ -94,8 +94,7 @@ export class PlaceOrder {
     };
     const id = valid.orderId ?? this.ids.next();
     const isRepeat = valid.orderId !== undefined && (await exists(this.orders, id));
-    if (!isRepeat)
-      await askPolicy(PlaceOrder.policyOf(this), placement, { id, placedBy: userId, isTrusted: valid.mayDiscount === true });
+    if (!isRepeat) await askPolicy(PlaceOrder.policyOf(this), placement, { id, placedBy: userId, isTrusted: valid.mayDiscount });
 
     const at = this.clock.now().toISOString();
     const approvers = this.approvers?.names;

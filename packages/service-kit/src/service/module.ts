@@ -12,7 +12,7 @@ import {
   type Projection,
 } from '@ordermill/eventing/event-sourcing';
 import type { PrincipalState } from '@ordermill/http-kit';
-import { Warnings } from '@ordermill/kernel';
+import { type Clock, SystemClock, Warnings } from '@ordermill/kernel';
 import type { z } from 'zod';
 import { guardKernelPort } from './kernel-ports.js';
 import type { Routers } from './routers.js';
@@ -92,6 +92,7 @@ export const wireService = <Settings>(
   unitOfWork: PostgresUnitOfWork,
   bus: EventBus,
   warnings?: Warnings,
+  clock: Clock = new SystemClock(),
 ): Resolve =>
   createContainer(
     module.name,
@@ -102,6 +103,6 @@ export const wireService = <Settings>(
       if (warnings) wiring.value(Warnings, warnings);
       module.wire(wiring, settings);
     },
-    { now: () => new Date(Date.now() + unitOfWork.offsetMs()) },
+    clock,
     guardKernelPort,
   );

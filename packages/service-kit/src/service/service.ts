@@ -34,7 +34,7 @@ export const assembleService = async (module: ServiceModule, database: Database,
   const catalog = { ...module.catalog, ...module.configuredEvents?.(settings) };
   const clock = createClock(name, database, bus);
   const unitOfWork = new PostgresUnitOfWork(database, catalog, () => clock.offsetMs);
-  const get = wireService(module, settings, unitOfWork, bus, log);
+  const get = wireService(module, settings, unitOfWork, bus, log, { now: () => clock.now() });
   const adapters = module.adapters(get);
   warnAboutHiddenRoutes(adapters, log);
   const warn = (text: string) => (err: unknown) => log.warn({ err }, text);

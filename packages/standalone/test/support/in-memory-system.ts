@@ -73,6 +73,7 @@ export class InMemorySystem {
       [vouchers.VoucherRepository, this.vouchers],
       [vouchers.RedemptionRepository, this.redemptions],
       [vouchers.VoucherQueries, queries],
+      [vouchers.KnownOrders, { add: () => Promise.resolve() }],
     ]);
   }
 
