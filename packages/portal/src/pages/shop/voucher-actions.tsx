@@ -21,8 +21,8 @@ export const GrantVoucher = ({ order: { userId, currency, customer } }: OrderPro
     toBody={({ amount }) => ({ userId, amount: readAmount(amount, currency).value ?? amount, currency })}
     done={({ code, expiresAt }) => `The voucher ${code} can be used until ${dateOnly(expiresAt)}.`}
   >
-    {customer?.name ?? 'The customer'} can use it at once, for one order in {currency}. It stays valid if this order is cancelled
-    or refunded.
+    {customer?.name ?? 'The customer'} can use it at once, for one order in {currency}; any rest is lost. It stays valid if this
+    order is cancelled or refunded.
   </FormDialog>
 );
 
