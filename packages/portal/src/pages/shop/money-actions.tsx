@@ -89,7 +89,7 @@ export const RefundOrder = ({ order, payment }: PaymentProps): ReactNode => {
         {
           name: 'amount',
           label: `Amount in ${currency}`,
-          description: `Up to ${showMoney(refundable, currency)}. A full refund cancels an order that was not sent, revokes the voucher that it earned, and gives back one that it used.`,
+          description: `Up to ${showMoney(refundable, currency)}. A full refund cancels an order that was not sent, and revokes the voucher that it earned. If the order used a voucher, the customer gets it back.`,
           kind: 'amount',
           value: refundable,
           check: (text) => priceProblem(text, currency),
