@@ -58,6 +58,7 @@ export class LaneStore extends JobStore {
   /** Groups whose waiting jobs may be able to start, and groups with a job that has returned to the queue, since the last claim. */
   private readonly freedGroups = new Set<string>();
   private readonly returnedGroups = new Set<string>();
+  private newsInFlight = 0;
   private skippedAt = -Infinity;
   private newsTimer: NodeJS.Timeout | undefined;
 
@@ -118,6 +119,10 @@ export class LaneStore extends JobStore {
     return true;
   }
 
+  override isSettling(): boolean {
+    return this.newsTimer !== undefined || this.newsInFlight > 0;
+  }
+
   private get isSkipping(): boolean {
     return performance.now() - this.skippedAt < skippingMs;
   }
@@ -129,7 +134,10 @@ export class LaneStore extends JobStore {
 
   /** The next claim reports an outage. */
   private async sendNews(): Promise<void> {
-    if (this.freedGroups.size + this.returnedGroups.size > 0) await Promise.allSettled([this.claimLanes(randomUUID(), 0, 0)]);
+    if (this.freedGroups.size + this.returnedGroups.size === 0) return;
+    this.newsInFlight += 1;
+    await Promise.allSettled([this.claimLanes(randomUUID(), 0, 0)]);
+    this.newsInFlight -= 1;
   }
 
   private async claimLanes(claim: string, limit: number, maxBytes: number): Promise<Claimed> {

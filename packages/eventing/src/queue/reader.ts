@@ -93,7 +93,7 @@ export class QueueReader implements Source {
   }
 
   get isSettling(): boolean {
-    return this.unsettled > 0;
+    return this.unsettled > 0 || this.store.isSettling?.() === true;
   }
 
   start(): void {

@@ -85,6 +85,9 @@ export class JobStore {
 
   /** Called before the first claim. */
   start?(): void;
+  /** Whether the store has writes of its own to make about jobs that have been settled. `advance` must not move the time meanwhile. */
+  isSettling?(): boolean;
+
   /** Called when the handler of a job has ended, before its outcome is stored. */
   handled?(job: Job): void;
   /** Called when a job was settled. Returns whether that may have freed other jobs. */

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import type pg from 'pg';
 import { removeConsumer } from '../../src/features.js';
@@ -182,6 +183,37 @@ describe('A timer with cron @long', () => {
         expect(await countOf(services, 'jobs')).to.equal(0);
       }),
     );
+
+  it(
+    'is not moved by advance while its group is being freed, which would hide its lane from later claims',
+    withServices(async (services) => {
+      const running = new Set<{ kind: string }>();
+      const overlaps: string[] = [];
+      const query: typeof services.database.query = async (statement) => {
+        const kind = /claim_lanes|insert into eventing\.clock/.exec(statement.text)?.[0];
+        if (!kind) return services.database.query(statement);
+        for (const other of running) if (other.kind !== kind) overlaps.push(`${kind} during ${other.kind}`);
+        const entry = { kind };
+        running.add(entry);
+        try {
+          await sleep(100);
+          return await services.database.query(statement);
+        } finally {
+          running.delete(entry);
+        }
+      };
+      const shop = services.open({ database: { ...services.database, query } });
+      // A paused consumer claims nothing, so it frees the group with a statement of its own.
+      shop.consumer('work', { group: { by: 'tenant', concurrency: 1 } }).on('due', () => shop.pause('work'));
+      await shop.start();
+      await services.database.transaction((tx) => shop.schedule(tx, { ...timer, cron: hourly() }));
+      for (let run = 0; run < 3; run += 1) {
+        await shop.advance(hour);
+        expect(overlaps).to.deep.equal([]);
+        await shop.resume('work');
+      }
+    }),
+  );
 
   it(
     "stays with ifExists: 'keep' and is erased, also during a run",
