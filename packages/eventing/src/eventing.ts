@@ -604,6 +604,7 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
         new Error('broker is empty, so events reach only services in this process. Is its environment variable set?'),
       );
     const host = hosts.get(this);
+    host?.onClock?.(this.clock);
     host?.onConsumers(this.consumers.map(({ handlers }) => handlers));
     const listen = listenOf(this.options);
     await this.prepare();

@@ -6,6 +6,8 @@ export type HostedConsumer = Pick<HandlerList<unknown>, 'name' | 'options' | 'pa
 export interface Host {
   /** Called at the beginning of `start`. If it throws, the service does not start. */
   readonly onConsumers: (consumers: readonly HostedConsumer[]) => void;
+  /** Called at the beginning of `start`. `offsetMs` follows how far tests have moved the time. */
+  readonly onClock?: (clock: { readonly offsetMs: number }) => void;
   /** Called at the end of `start`. The service publishes nothing and fires no timers until the host calls `begin`. */
   readonly deferStart: (begin: () => void) => void;
 }

@@ -1,7 +1,18 @@
 // The shop's services store times and ids in events, which are never changed. So a wrong answer of a team's adapter must fail before it is stored.
 import { inspect, types } from 'node:util';
-import { Clock, IdGenerator } from '@ordermill/kernel';
+import { Clock, IdGenerator, SystemClock } from '@ordermill/kernel';
 import type { Token } from './wiring.js';
+
+/** The default `Clock`: the time of the system, plus how far tests have moved it with `advance`. */
+export class MovableClock extends SystemClock {
+  constructor(private readonly offsetMs: () => number) {
+    super();
+  }
+
+  override now(): Date {
+    return new Date(super.now().getTime() + this.offsetMs());
+  }
+}
 
 /** Wraps a team's Clock or IdGenerator in a check of its answers. Returns any other instance as it is. */
 export const guardKernelPort = (token: Token<unknown>, instance: unknown): unknown => {

@@ -14,6 +14,7 @@ import { addPoolMetrics, apiRoutes, readEnvironment, type Readiness, unlessStopp
 import { Rebuilder } from '../views/rebuilder.js';
 import { topologyOf } from './bus.js';
 import { retryWhileUnavailable } from './database.js';
+import { MovableClock } from './kernel-ports.js';
 import { type ServiceAdapters, type ServiceModule, wireService } from './module.js';
 import { warnAboutHiddenRoutes } from './routers.js';
 import { authenticationOf, checkReadiness, createListener, type Service, type ServiceOptions } from './service-parts.js';
@@ -34,7 +35,7 @@ export const assembleService = async (module: ServiceModule, database: Database,
   const catalog = { ...module.catalog, ...module.configuredEvents?.(settings) };
   const clock = createClock(name, database, bus);
   const unitOfWork = new PostgresUnitOfWork(database, catalog, () => clock.offsetMs);
-  const get = wireService(module, settings, unitOfWork, bus, log, { now: () => clock.now() });
+  const get = wireService(module, settings, unitOfWork, bus, log, new MovableClock(unitOfWork.offsetMs));
   const adapters = module.adapters(get);
   warnAboutHiddenRoutes(adapters, log);
   const warn = (text: string) => (err: unknown) => log.warn({ err }, text);

@@ -19,6 +19,7 @@ import { approvalSettings } from '../config/service-names.js';
 import { dayMs, retentionSettings } from '../config/settings.js';
 import { checkKeys, checkNotAsync } from '../service/checks.js';
 import { retryWhileUnavailable } from '../service/database.js';
+import { MovableClock } from '../service/kernel-ports.js';
 import { checkRoutes, type Routers } from '../service/routers.js';
 import { authenticationOf, checkReadiness, createListener, type Service, type ServiceOptions } from '../service/service-parts.js';
 import { defaultTimeoutMs } from '../service/timeouts.js';
@@ -70,7 +71,11 @@ export const assembleTypeOrmService = async (
   });
   eventing.use(unitOfWork.middleware);
   let begin: (() => void) | undefined;
+  let movedTime = { offsetMs: 0 };
   hosts.set(eventing, {
+    onClock: (clock) => {
+      movedTime = clock;
+    },
     onConsumers: (consumers) => prepareConsumers(name, consumers, isApprover),
     deferStart: (start) => {
       begin = start;
@@ -81,7 +86,7 @@ export const assembleTypeOrmService = async (
     wiring.value(TypeOrmUnitOfWork, unitOfWork);
     checkNotAsync(`${name}: the result of wire()`, definition.wire?.(wiring, settings));
   };
-  const get = createContainer(name, wire, { now: () => eventing.now() });
+  const get = createContainer(name, wire, new MovableClock(() => movedTime.offsetMs));
   const returned = definition.adapters(get, eventing) ?? {};
   // An arrow function without braces returns the result of `on`.
   const isResultOfOn = 'on' in returned && !('routes' in returned);
