@@ -169,11 +169,23 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     await service.run(tx, 'rollback and chain');
     await service.run(tx, 'commit');
   }, /has ended its transaction/),
-  'counts an error of a hook before BEGIN': async ({ eventing, service, retry, outcome, hooks }) => {
+  'does not count an error before BEGIN, which a refused login would cause too': async ({
+    eventing,
+    service,
+    retry,
+    outcome,
+    notes,
+    hooks,
+  }) => {
     eventing.consumer('c', { retry }).on('note.due', (_, tx) => service.insert(tx, 1));
     await migrateDatabase(service.database);
-    hooks.beforeBegin = failInHook;
-    expect(await outcome()).to.include('the hook failed');
+    let failures = 0;
+    hooks.beforeBegin = () => {
+      if (failures === 3) return;
+      failures += 1;
+      failInHook();
+    };
+    expect([await outcome(), await notes(), failures]).to.deep.equal(['', [1], 3]);
   },
   'counts an error of a hook before COMMIT': async (system) => {
     const handler = async (): Promise<void> => void (system.hooks.beforeCommit = failInHook);
