@@ -31,7 +31,8 @@ export interface IssueVoucherInput {
  * state. Rejects with a DomainError if `id` belongs to an order, or to a voucher with other values.
  *
  * @example
- * await get(IssueVoucher).execute({ id: reward.id, userId: 'ada', value: '10.00', currency: 'EUR', timeToLive: 90 * 86_400_000 });
+ * const issueVoucher = shop.get(voucherModule, IssueVoucher);
+ * await issueVoucher.execute({ id: ticket.id, userId: 'ada', value: '10.00', currency: 'EUR', timeToLive: 90 * 86_400_000 });
  */
 export class IssueVoucher {
   constructor(
