@@ -5,7 +5,7 @@ import { signIn, skipWithoutBrowser, visit } from '../support/browser.js';
 import { apiOf } from '../support/customer.js';
 import { judge } from '../support/judge.js';
 import { closeShops, openShop } from '../support/shop.js';
-import { confirm, openTab, panel, press, timeZoneAtNoon } from '../support/staff.js';
+import { confirm, openTab, orderRow, panel, press, timeZoneAtNoon } from '../support/staff.js';
 import { startStripe, type Stripe } from '../support/stripe.js';
 
 const look = { screen: 'phone', scheme: 'light' } as const;
@@ -39,10 +39,7 @@ describe('The books in the back office', function () {
     expect(await page.getByRole('main').innerText()).not.to.match(/Answer (it|by)/);
     await judge(page, 'shop-answered', look);
     await openTab(page, 'Orders');
-    await page
-      .getByRole('row', { name: orderName(byCard) })
-      .getByText('Disputed')
-      .waitFor();
+    await orderRow(page, byCard).getByText('Disputed').waitFor();
     await page.getByLabel('To', { exact: true }).fill('2026-11-20');
     await page.getByLabel('From', { exact: true }).fill('2026-11-21');
     await page.getByText('The last day is before the first').waitFor();

@@ -7,7 +7,7 @@ import { type Look, signIn, skipWithoutBrowser, type Visit, visit } from '../sup
 import { apiOf } from '../support/customer.js';
 import { judge } from '../support/judge.js';
 import { closeShops, openDemo } from '../support/shop.js';
-import { confirm, openTab, panel, press, timeZoneAtNoon as timeZone } from '../support/staff.js';
+import { confirm, openTab, orderRow, panel, press, timeZoneAtNoon as timeZone } from '../support/staff.js';
 
 const guideFile = new URL('../../../../../docs/guides/shop/run-the-shop.md', import.meta.url);
 
@@ -177,7 +177,7 @@ for (const look of looks)
       await panel(page, 'Payment').getByText('Refund open').waitFor();
       await judge(page, 'demo-not-due-refund', look);
       await openTab(page, 'Orders');
-      const row = page.getByRole('row', { name: orderName(order) });
+      const row = orderRow(page, order);
       await row.getByText('Refund open').waitFor();
       await judge(page, 'demo-orders', look);
       await row.getByRole('link').click();
@@ -223,9 +223,11 @@ for (const look of looks)
 
       await admin().call(`/api/orders/${original.id}/returns`, { lines: [{ line: 1, quantity: 1 }] });
       await openTab(page, 'Orders');
+      // A row is also hidden while the list is loading, so only a row that was visible shows that the filter removed it.
+      await orderRow(page, replacement).waitFor();
       await page.getByRole('combobox', { name: 'Status' }).selectOption('Open return');
-      await page.getByRole('row', { name: orderName(replacement) }).waitFor({ state: 'hidden' });
-      await page.getByRole('row', { name: orderName(original) }).waitFor();
+      await orderRow(page, replacement).waitFor({ state: 'hidden' });
+      await orderRow(page, original).waitFor();
     });
 
     it('tells customer and packer the truth after a refund of 3000 for a mug', async () => {
@@ -244,7 +246,7 @@ for (const look of looks)
         await panel(buyer.page, title).getByText('Refund of €100.00').waitFor();
       expect(await buyer.page.getByRole('main').innerText()).not.to.match(/3,000|By admin/);
       await signIn(packer.page, 'packer');
-      const row = packer.page.getByRole('row', { name: orderName({ id }) });
+      const row = orderRow(packer.page, { id });
       await row.getByText('Nothing is paid').waitFor();
       await judge(packer.page, 'demo-nothing-paid-list', look);
       await row.getByRole('link').click();

@@ -7,7 +7,7 @@ import { type Screen, signIn, skipWithoutBrowser, visit } from '../support/brows
 import { apiOf } from '../support/customer.js';
 import { allScreens, judgeBothSchemes, screenshots } from '../support/judge.js';
 import { closeShops, openShop } from '../support/shop.js';
-import { confirm, openTab, panel, press, timeZoneAtNoon } from '../support/staff.js';
+import { confirm, openTab, orderRow, panel, press, timeZoneAtNoon } from '../support/staff.js';
 
 const settings = {
   FULFILMENT: 'manual',
@@ -66,8 +66,6 @@ const visitAs = async ({ url }: Shop, account: 'admin' | 'packer' | 'demo', scre
 
 const dialog = (page: Page) => page.getByRole('dialog');
 
-const rowOf = (page: Page, order: OrderResponse) => page.getByRole('row', { name: orderName(order) });
-
 const scan = async (page: Page, code: string): Promise<void> => {
   await page.getByLabel('Scan a packing slip').fill(code);
   await page.keyboard.press('Enter');
@@ -76,7 +74,7 @@ const scan = async (page: Page, code: string): Promise<void> => {
 /** Prints the slip of an order from a fresh To send, and returns the text on the paper and the code. */
 const printSlip = async (page: Page, order: OrderResponse) => {
   await page.goto('/shop/to-send');
-  await rowOf(page, order).getByRole('checkbox').check();
+  await orderRow(page, order).getByRole('checkbox').check();
   await page.evaluate(() => void (window.print = () => undefined));
   await press(page, 'Print 1 slip');
   await page.emulateMedia({ media: 'print' });
@@ -174,8 +172,8 @@ const cancelMugs = async ({ order, admin, packer }: Day): Promise<void> => {
 };
 
 const sendTwoParcels = async ({ shop, order, packer }: Day): Promise<void> => {
-  await rowOf(packer, order).getByText('Has a note').waitFor();
-  await rowOf(packer, order).getByRole('link').click();
+  await orderRow(packer, order).getByText('Has a note').waitFor();
+  await orderRow(packer, order).getByRole('link').click();
   await packer.getByText('This order has a note').waitFor();
   expect(await packer.getByRole('main').innerText()).not.to.match(/add a sample|€|Refund|Cancel|Today/);
   expect(await panel(packer, 'Left to send').getByRole('listitem').allInnerTexts()).to.deep.equal([
@@ -216,7 +214,7 @@ const deliverBothOrders = async ({ shop, order, other, packer }: Day): Promise<v
     await packer.waitForURL('**/shop/to-send');
   }
   await openTab(packer, 'On the way');
-  await rowOf(packer, order).getByText('PX2').waitFor();
+  await orderRow(packer, order).getByText('PX2').waitFor();
   await packer.getByRole('checkbox', { name: 'Choose all' }).check();
   await press(packer, 'Mark 2 as delivered…');
   await confirm(packer, 'Mark as delivered');
@@ -309,13 +307,13 @@ describe('The pages for parcels and returns', function () {
     describe(`on a ${screen}, light and dark`, () => {
       it('are accessible for the warehouse', async () => {
         const { page, leave } = await visitAs(shop, 'packer', screen);
-        await rowOf(page, unsent).getByText('Has a refund').waitFor();
-        await rowOf(page, partlySent).getByText('2 × Mug · 1 × Teapot').waitFor();
+        await orderRow(page, unsent).getByText('Has a refund').waitFor();
+        await orderRow(page, partlySent).getByText('2 × Mug · 1 × Teapot').waitFor();
         await judgeBothSchemes(page, 'parcels-to-send', screen);
         await openTab(page, 'On the way');
-        await rowOf(page, partlySent).getByText('PX1').waitFor();
+        await orderRow(page, partlySent).getByText('PX1').waitFor();
         await judgeBothSchemes(page, 'parcels-on-the-way', screen);
-        await rowOf(page, partlySent).getByRole('link').click();
+        await orderRow(page, partlySent).getByRole('link').click();
         await panel(page, 'Parcels').waitFor();
         await judgeBothSchemes(page, 'parcels-warehouse-order', screen);
         await press(page, 'Send parcel…');

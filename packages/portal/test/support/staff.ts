@@ -7,6 +7,10 @@ export const timeZoneAtNoon = `Etc/GMT${offset < 0 ? '' : '+'}${offset}`;
 
 export const panel = (page: Page, name: string) => page.getByRole('region', { name, exact: true });
 
+/** Finds the row by its link, because the row of a replacement also shows the number of the original order. */
+export const orderRow = (page: Page, { id }: { readonly id: string }) =>
+  page.getByRole('row').filter({ has: page.locator(`a[href$="/orders/${id}"]`) });
+
 export const press = (page: Page, name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
 
 export const openTab = (page: Page, name: string): Promise<void> =>
