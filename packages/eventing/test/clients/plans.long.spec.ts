@@ -1,9 +1,8 @@
-import { programOrSkip } from '@ordermill/testbed';
+import { programOrSkip, startPgbouncer } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { withServices } from '../jobs/support.js';
-import { startPgbouncer } from '../support/pgbouncer.js';
 import { subjects, writeEffect } from '../support/services.js';
 import { until } from '../support/test-log.js';
 import { divide, keptPlans, withConnection } from './kept-plans.js';

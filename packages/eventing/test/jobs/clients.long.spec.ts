@@ -1,9 +1,8 @@
-import { programOrSkip } from '@ordermill/testbed';
+import { programOrSkip, startPgbouncer } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { createEventing, PermanentError } from '../../src/index.js';
 import type { Service } from '../clients/service.js';
 import * as clients from '../support/client-services.js';
-import { startPgbouncer } from '../support/pgbouncer.js';
 import type { Services } from '../support/services.js';
 import { until } from '../support/test-log.js';
 import { withServices } from './support.js';

@@ -1,6 +1,6 @@
 import Module from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { programOrSkip } from '@ordermill/testbed';
+import { programOrSkip, startPgbouncer } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import sinon from 'sinon';
@@ -10,7 +10,6 @@ import { createEventing, type DatabaseClient, type Statement } from '../../src/i
 import { LogSignal } from '../../src/outbox/log-signal.js';
 import { TcpProxy } from '../../src/testing/index.js';
 import { onKnex } from '../support/client-services.js';
-import { startPgbouncer } from '../support/pgbouncer.js';
 import { PostgresCluster } from '../support/postgres-cluster.js';
 import { Services, subjects, transports, writeEffect } from '../support/services.js';
 import { until } from '../support/test-log.js';
