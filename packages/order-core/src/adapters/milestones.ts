@@ -12,6 +12,7 @@ export const withMilestones = async (
   const wanted = orders.filter(({ status, version }) => version > (status === 'confirmed' ? 2 : 1));
   if (wanted.length === 0) return orders;
   const rows = await database.query<{ id: string; type: string; time: Date; version: number }>({
+    name: 'read-milestones',
     // `offset 0` makes PostgreSQL look up each stream. Events after the version of the row belong to a later read.
     text: `select wanted.id, event.* from unnest($1::text[], $2::integer[]) wanted (id, version) cross join lateral (
              select type, time, version from eventing.event_log

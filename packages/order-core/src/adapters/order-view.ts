@@ -41,6 +41,13 @@ export const orderView = new EntitySchema<OrderRow>({
   },
 });
 
+const selectedColumns = Object.entries(orderView.options.columns).map(
+  ([property, column]) => `"${column.name ?? property}" as "${property}"`,
+);
+
+/** Selects the OrderRow with the id `$1`. Storefronts poll their orders, and TypeORM would build and plan its statement each time. */
+export const selectOrder = `select ${selectedColumns.join(', ')} from orders where id = $1`;
+
 export const orderStreams: Projected<OrderState, OrderEvent, OrderRow> = {
   category: 'order',
   initial: undefined,

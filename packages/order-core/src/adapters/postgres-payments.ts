@@ -13,6 +13,7 @@ export class PostgresPaymentSummaries extends PaymentSummaries {
   override async of(orders: readonly Pick<Order, 'id' | 'currency'>[]): Promise<ReadonlyMap<string, PaymentSummary>> {
     if (orders.length === 0) return new Map();
     const rows = await this.database.query<{ readonly id: string; readonly events: readonly PaymentEvent[] | null }>({
+      name: 'read-payment-summaries',
       text: `select wanted.id, (
                select json_agg(json_build_object('type', type, 'sequence', (metadata ->> 'sequence')::numeric, 'data', data) order by position)
                from eventing.event_log where stream in (${recordedStreams('wanted.id')}) and type = any($2)) as events

@@ -26,7 +26,7 @@ import { candidatesOf, needsKeys } from './keys/candidates.js';
 import type { OrderKeys } from './keys/order-keys.js';
 import { withMilestones } from './milestones.js';
 import { candidatesWithOpenReturn } from './open-returns.js';
-import { fromRow, hasFulfilment, type OrderRow, orderStreams, orderView } from './order-view.js';
+import { fromRow, hasFulfilment, type OrderRow, orderStreams, orderView, selectOrder } from './order-view.js';
 import { recordedCategories, recordedStreamOf } from './recorded-streams.js';
 
 type Decision = (order: OrderState) => readonly OrderEvent[];
@@ -122,7 +122,7 @@ export class PostgresOrderQueries extends OrderQueries {
   }
 
   override async find(orderId: string): Promise<Order | undefined> {
-    const row = await this.database.findRow(orderView, { id: orderId });
+    const [row] = await this.database.query<OrderRow>({ name: 'find-order', text: selectOrder, values: [orderId] });
     return row ? (await withMilestones(this.database, [fromRow(row)]))[0] : undefined;
   }
 

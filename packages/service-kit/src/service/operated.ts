@@ -2,7 +2,12 @@
 
 /** The database of a service. It may lack the newest migrations. */
 export interface OperatedDatabase {
-  query<Row extends object>(statement: { readonly text: string; readonly values?: readonly unknown[] }): Promise<Row[]>;
+  /** A service's own database keeps the plan of a statement with a `name`. The operations API ignores the name. */
+  query<Row extends object>(statement: {
+    readonly text: string;
+    readonly values?: readonly unknown[];
+    readonly name?: string;
+  }): Promise<Row[]>;
   /** The columns of a table; none if it does not exist. */
   columnsOf(table: string): Promise<readonly string[]>;
 }
