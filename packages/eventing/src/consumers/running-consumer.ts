@@ -111,12 +111,13 @@ export class RunningConsumer {
   }
 
   async attach(): Promise<void> {
-    const { name, patterns, policy, ordered = false, exchange, lanes } = this.definition;
+    const { name, patterns, policy, ordered = false, exchange, lanes, pauseWhenBusyMs } = this.definition;
     const subscription: Subscription = {
       service: name,
       patterns,
       process: this.receive,
       batchSize,
+      pauseWhenBusyMs,
       retryDelays: policy.delays,
       ordered,
       ...(exchange !== undefined && { exchange }),

@@ -11,7 +11,7 @@ type Queue = Pick<ConsumerDefinition, 'name' | 'patterns' | 'policy' | 'ordered'
 interface WithCatalog
   extends
     Queue,
-    Pick<ConsumerDefinition, 'defersTimeouts' | 'throttleAfter'>,
+    Pick<ConsumerDefinition, 'defersTimeouts' | 'throttleAfter' | 'pauseWhenBusyMs'>,
     Pick<ProcessorOptions, 'catalog' | 'handle' | 'decode' | 'inbox'> {}
 
 /**

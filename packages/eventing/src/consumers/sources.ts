@@ -37,6 +37,8 @@ export interface ConsumerDefinition {
   readonly ordered?: boolean;
   readonly exchange?: string | undefined;
   readonly timeoutMs?: number | undefined;
+  /** See `Subscription`. */
+  readonly pauseWhenBusyMs?: number | undefined;
   /** See `SchedulerOptions`. */
   readonly defersTimeouts?: boolean;
   readonly throttleAfter?: number;

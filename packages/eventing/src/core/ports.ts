@@ -138,6 +138,11 @@ export interface Subscription {
   readonly batchSize: number;
   /** If set, `process` gets each message as it arrives, with up to this many in flight. Otherwise it gets one batch after another. */
   readonly prefetch?: number;
+  /**
+   * How long to wait after a batch with messages of several correlation ids, so that the next batch is larger. Only RabbitMQ's bus waits,
+   * and only without `prefetch`. Default 0.
+   */
+  readonly pauseWhenBusyMs?: number | undefined;
   /** Milliseconds. Each delay has a retry queue. Default: the delays of the bus. */
   readonly retryDelays?: readonly number[];
   /** One consumer at a time receives the messages of the queue, in order. */

@@ -7,13 +7,14 @@ interface DeliveryChannelOptions {
   readonly queue: string;
   /** The maximum number of unsettled messages. */
   readonly prefetch: number;
+  /** How long an acknowledgement waits for others. Default 25 ms. */
+  readonly gatherAcksMs?: number;
   /** Whether a message may come from a series of crashes. Without it the channel starts with its full prefetch. */
   readonly isSuspect: ((message: ConsumeMessage) => boolean) | undefined;
   readonly onMessage: (message: ConsumeMessage, channel: DeliveryChannel) => void;
 }
 
 const slowMs = 10_000;
-const gatherAcksMs = 25;
 
 /**
  * Consumes a queue on one channel. Messages can only be settled on the channel that delivered them; once it is closed, settling does nothing.
@@ -77,10 +78,11 @@ export class DeliveryChannel {
     return this.options.session.model;
   }
 
-  /** RabbitMQ writes each acknowledgement to disk. So they are batched for 25 ms, up to a quarter of the prefetch. */
+  /** RabbitMQ writes each acknowledgement to disk. So they are batched for a moment, up to a quarter of the prefetch. */
   ack(message: ConsumeMessage): void {
+    const { gatherAcksMs = 25 } = this.options;
     this.unsettled.delete(message.fields.deliveryTag);
-    if (this.handled.push(message) >= this.wanted / 4) this.sendAcks();
+    if (this.handled.push(message) >= this.target / 4) this.sendAcks();
     else this.gathering ??= setTimeout(() => this.sendAcks(), gatherAcksMs).unref();
   }
 

@@ -40,7 +40,14 @@ const mostDeliveries = 10;
 /** Counts earlier deliveries. */
 const deliveriesOf = ({ properties }: ConsumeMessage): number => Number(properties.headers?.['x-delivery-count'] ?? 0);
 
-const milliseconds = { longestCopy: 5_000, afterFailure: 5_000, cancel: 3_000, slowCopy: 250, crowdedDelay: 500 };
+const milliseconds = {
+  longestCopy: 5_000,
+  afterFailure: 5_000,
+  cancel: 3_000,
+  slowCopy: 250,
+  crowdedDelay: 500,
+  acksOfBatches: 100,
+};
 /** The maximum number of messages that may wait for their copy without counting towards the prefetch. */
 const mostExcluded = 200;
 
@@ -143,6 +150,7 @@ export class RabbitMqReceiver implements Receiver {
       session,
       queue: declaration.namesOf(service).queue,
       prefetch: this.prefetch,
+      ...(this.sharesAcksOfBatches && { gatherAcksMs: milliseconds.acksOfBatches }),
       isSuspect: ordered ? undefined : (message) => this.isSuspect(message),
       onMessage: (message, from) => this.receive(message, from),
     });
@@ -157,6 +165,11 @@ export class RabbitMqReceiver implements Receiver {
       this.delivering.abort();
       await channel.close();
     }
+  }
+
+  /** Batches are often small, so several of them share an acknowledgement. */
+  private get sharesAcksOfBatches(): boolean {
+    return this.subscription.prefetch === undefined && this.subscription.ordered !== true;
   }
 
   /** A processor of single messages finds the cause of a crash itself, within half of the delivery limit. */
@@ -188,8 +201,18 @@ export class RabbitMqReceiver implements Receiver {
     while (this.buffer.length > 0 && !this.draining.signal.aborted) {
       const batch = this.buffer.splice(0, this.subscription.batchSize).filter(({ channel }) => !channel.signal.aborted);
       if (batch.length > 0) this.settle(batch, await this.process(batch));
+      const pauseMs = this.pauseAfter(batch);
+      if (pauseMs > 0) await pausedFor(pauseMs, this.draining.signal);
     }
     this.working = undefined;
+  }
+
+  /** Messages of several flows in one batch are a sign of load. A single flow never causes a pause, and neither does a backlog. */
+  private pauseAfter(batch: readonly Delivery[]): number {
+    const { pauseWhenBusyMs = 0, batchSize } = this.subscription;
+    if (pauseWhenBusyMs === 0 || this.buffer.length >= batchSize || batch.length >= batchSize) return 0;
+    const flows = new Set<unknown>(batch.map(({ message }): unknown => message.properties.correlationId));
+    return flows.size > 1 ? pauseWhenBusyMs : 0;
   }
 
   private async process(batch: readonly Delivery[]): Promise<readonly Outcome[]> {
@@ -214,7 +237,7 @@ export class RabbitMqReceiver implements Receiver {
     try {
       for (const [index, delivery] of batch.entries()) this.settleOne(delivery, outcomes[index]);
       // No other message is in flight, so there are no more acknowledgements to wait for.
-      if (this.singles.size === 0) batch[0]?.channel.sendAcks();
+      if (this.singles.size === 0 && !this.sharesAcksOfBatches) batch[0]?.channel.sendAcks();
     } catch (error) {
       this.options.onError(error);
       // A closed channel returns its unsettled messages to the queue.

@@ -8,7 +8,7 @@ import { DeliveryChannel } from '../../../src/transports/rabbitmq/delivery-chann
 const messageOf = (deliveryTag: number) => ({ fields: { deliveryTag } }) as ConsumeMessage;
 
 /** A channel that has delivered its whole prefetch, with the tags from 1. */
-const openFull = async (prefetch: number) => {
+const openFull = async (prefetch: number, isSuspect?: () => boolean) => {
   const sent: string[] = [];
   const channel = Object.assign(new EventEmitter(), {
     prefetch: () => Promise.resolve(),
@@ -20,7 +20,7 @@ const openFull = async (prefetch: number) => {
     close: () => Promise.resolve(void channel.emit('close')),
   });
   const session = { model: { createChannel: () => Promise.resolve(channel) }, lost: new Promise(() => {}) } as unknown as Session;
-  const consumer = await DeliveryChannel.open({ session, queue: 'q', prefetch, isSuspect: undefined, onMessage: () => {} });
+  const consumer = await DeliveryChannel.open({ session, queue: 'q', prefetch, isSuspect, onMessage: () => {} });
   const ack = (...tags: number[]) => {
     for (const tag of tags) consumer.ack(messageOf(tag));
   };
@@ -53,6 +53,12 @@ describe('The acknowledgements of a consumer', () => {
     expect(sent).to.deep.equal(['up to 3']);
     clock.tick(25);
     expect(sent).to.deep.equal(['up to 3', 'up to 4']);
+  });
+
+  it('leave at once while suspects of a crash arrive one by one', async () => {
+    const { sent, ack } = await openFull(200, () => true);
+    ack(1);
+    expect(sent).to.deep.equal(['up to 1']);
   });
 
   it('leave before the channel closes', async () => {

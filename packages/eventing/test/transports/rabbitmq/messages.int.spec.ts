@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import type { Processor } from '../../../src/event-sourcing/index.js';
 import type { Outcome } from '../../../src/core/ports.js';
@@ -38,6 +39,36 @@ describe('Messages on RabbitMQ', () => {
       deliveryMode: 2,
     });
     expect(JSON.parse(message?.content.toString() ?? '')).to.deep.equal(event);
+  });
+
+  it('wait after a batch of several flows with pauseWhenBusyMs, but not after one flow, and not during a stop', async () => {
+    const { bus } = open();
+    const batches: (readonly unknown[])[] = [];
+    const process: Processor = async (messages) => {
+      await sleep(10);
+      batches.push(messages.map(({ envelope }): unknown => envelope?.properties.correlationId));
+      return messages.map(() => ({ type: 'done' }));
+    };
+    const subscription = { service: 'one', patterns: ['#'], process, batchSize: 1_000, pauseWhenBusyMs: 3_600_000 };
+    const receiver = await bus.subscribe(subscription);
+    let published = 0;
+    const publish = (...flows: string[]) =>
+      Promise.all(
+        flows.map((correlationid) => {
+          published += 1;
+          return bus.publish({ ...testEvent('stock.moved', `subject ${published}`, 1), correlationid });
+        }),
+      );
+
+    while (!batches.some((flows) => flows.length > 1)) await publish('one', 'one', 'one');
+    while (!batches.some((flows) => new Set(flows).size > 1)) await publish('two', 'three');
+    await publish('last');
+    await untilWaiting(running().node.url, names().queue, 0);
+    await sleep(50);
+    await receiver.drain();
+
+    expect(batches.flat()).not.to.include('last');
+    await untilWaiting(running().node.url, names().queue, published - batches.flat().length);
   });
 
   it('are published without properties that AMQP cannot hold', async () => {
