@@ -50,6 +50,8 @@ export const eventStoreModule = defineService({
     handlers: {},
     timers: {},
     archive: get(ArchiveInbox),
+    // No order waits for the archive.
+    pauseWhenBusyMs: 250,
     background: together(get(ReplayRunner), get(UnappliedEvents)),
   }),
 });

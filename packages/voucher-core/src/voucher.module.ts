@@ -79,6 +79,8 @@ export const voucherModule = defineService({
       timers: voucherTimers(get),
       // While a team's policy fails for every sent order, new orders still need their voucher codes judged.
       slowsDownAfterFailures: ruleForEveryOrder !== undefined,
+      // An order with a voucher code waits for this service, so the pause is short.
+      pauseWhenBusyMs: 100,
     };
   },
 });

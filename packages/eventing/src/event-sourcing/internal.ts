@@ -1,6 +1,8 @@
 // For the packages that are released together with this one, and work on the same tables and queues. It may change in any release.
 // It must load without TypeORM, because @ordermill/console does not install it.
 export { keepRunning, pauseBefore, Signal, withDeadline } from '../core/background.js';
+export { connectorOf } from '../clients/pg-connection.js';
+export { WakeupsUnavailable } from '../postgres/wakeups.js';
 export { matchesTopic } from '../core/topics.js';
 export { LocalBus } from '../transports/in-process/local-bus.js';
 export { type HostedConsumer, hosts } from '../runtime/hosts.js';

@@ -23,6 +23,17 @@ export interface WakeupsOptions {
   readonly onError: (error: unknown) => void;
 }
 
+/** Work waits for a poll. The message advises on the option `listen`, and `reason` is for a host that has a setting of its own. */
+export class WakeupsUnavailable extends Error {
+  constructor(
+    readonly reason: string,
+    message: string,
+    options?: ErrorOptions,
+  ) {
+    super(message, options);
+  }
+}
+
 interface Unsent extends Wakeup {
   /** It is sent when this transaction has ended. */
   readonly after: string | undefined;
@@ -180,7 +191,7 @@ export class Wakeups {
     this.failures += 1;
     if (this.failures !== reportedFailure) return;
     const message = `The connection for wake-ups failed: ${messageOf(cause)}. Until it is back, events wait up to a second for a poll. To do without this connection, set listen: false.`;
-    this.options.onError(new Error(message, { cause }));
+    this.options.onError(new WakeupsUnavailable(messageOf(cause), message, { cause }));
   }
 
   private reportPooler(): void {
@@ -188,7 +199,7 @@ export class Wakeups {
     this.hasReportedPooler = true;
     const message =
       'listen: this URL leads to a pooler in transaction mode, so events wait up to a second for a poll. Give the URL of PostgreSQL itself.';
-    this.options.onError(new Error(message));
+    this.options.onError(new WakeupsUnavailable('the URL leads to a pooler in transaction mode', message));
   }
 }
 

@@ -38,6 +38,13 @@ export const databaseSettings = z.object({
   DATABASE_URL: z.string(postgresUrl).refine((value) => isUrlOf(value, 'postgres://', 'postgresql://'), postgresUrl),
 });
 
+export const wakeupSettings = z.object({
+  DATABASE_LISTEN_URL: z
+    .string()
+    .refine((value) => value === 'off' || isUrlOf(value, 'postgres://', 'postgresql://'), `${postgresUrl}; or it must be off`)
+    .optional(),
+});
+
 const amqpUrl = `must be the URL of a RabbitMQ server, such as amqp://localhost:5672, or several of one cluster separated by commas; ${escaping}`;
 export const brokerSettings = z.object({
   AMQP_URL: z

@@ -57,6 +57,11 @@ export interface ServiceAdapters {
    * it off if one type of events can fail for a long time while the others must continue.
    */
   readonly slowsDownAfterFailures?: boolean;
+  /**
+   * While events of several orders arrive together from RabbitMQ, the service waits this long between batches. Larger batches need much less
+   * CPU, but each event may be delayed by as much. Default 0.
+   */
+  readonly pauseWhenBusyMs?: number;
   /** Stores all events, also of unknown types, instead of handling them. */
   readonly archive?: Inbox;
   readonly background?: Background;

@@ -9,7 +9,7 @@ import {
   IdempotentResponses,
   PostgresUnitOfWork,
 } from '@ordermill/eventing/event-sourcing';
-import { LocalBus, Runtime, type RuntimeOptions, ServiceClock } from '@ordermill/eventing/internal';
+import { connectorOf, LocalBus, Runtime, type RuntimeOptions, ServiceClock } from '@ordermill/eventing/internal';
 import { addPoolMetrics, apiRoutes, readEnvironment, type Readiness, unlessStopping } from '@ordermill/http-kit';
 import { Rebuilder } from '../views/rebuilder.js';
 import { topologyOf } from './bus.js';
@@ -19,6 +19,7 @@ import { type ServiceAdapters, type ServiceModule, wireService } from './module.
 import { warnAboutHiddenRoutes } from './routers.js';
 import { authenticationOf, checkReadiness, createListener, type Service, type ServiceOptions } from './service-parts.js';
 import { withoutRepeatedTimeouts } from './timeouts.js';
+import { readListenUrl, warnAboutBackground } from './wakeups.js';
 import { dayMs, idempotencySettings, retentionSettings } from '../config/settings.js';
 
 // Events without a confirm are published again after the next start.
@@ -108,10 +109,10 @@ const warnings = {
 
 const runtimeOptions = (
   { name, catalog }: Pick<ServiceModule, 'name' | 'catalog'>,
-  { handlers, archive, timers, slowTimers, slowsDownAfterFailures = true }: ServiceAdapters,
+  { handlers, archive, timers, slowTimers, slowsDownAfterFailures = true, pauseWhenBusyMs }: ServiceAdapters,
   unitOfWork: PostgresUnitOfWork,
   inboxMs: number,
-  { bus, log }: ServiceOptions,
+  { env, bus, log }: ServiceOptions,
 ): RuntimeOptions => {
   const { namespace, services, formerServices } = topologyOf(catalog);
   const patterns = [...new Set([...(services[name] ?? []), ...publishedTypes(catalog, Object.keys(handlers))])];
@@ -123,13 +124,14 @@ const runtimeOptions = (
   const store = archive ? { inbox: archive, decode: decodeEnvelope } : { inbox: unitOfWork };
   const policy = defaultRetryPolicy;
   const throttle = slowsDownAfterFailures ? {} : { throttleAfter: Infinity };
+  const listenUrl = readListenUrl(unitOfWork.database, env);
   return {
     log: unitOfWork,
     namespace,
     bus,
     policy,
     offsetMs: unitOfWork.offsetMs,
-    consumers: [{ name, patterns, policy, catalog, handle, defersTimeouts: true, ...throttle, ...store }],
+    consumers: [{ name, patterns, policy, catalog, handle, defersTimeouts: true, pauseWhenBusyMs, ...throttle, ...store }],
     ...(Object.keys(timers).length > 0 && {
       timers: {
         inbox: unitOfWork,
@@ -145,7 +147,8 @@ const runtimeOptions = (
     ],
     longestConfirmMs,
     presence: { transport: 'own' },
-    onError: (err, part) => log.warn({ err }, warnings[part]),
+    listen: listenUrl ? { connect: connectorOf(listenUrl), isChosen: true } : undefined,
+    onError: (err, part) => warnAboutBackground(log, err, warnings[part]),
     onTimerFailure: ({ error }, { key, failedDeliveries }) => log.error({ key, failedDeliveries, error }, 'a timer failed'),
     onFailure: (outcome, event) => {
       const { reason, tries, error } = outcome.failure;

@@ -23,6 +23,7 @@ import { MovableClock } from '../service/kernel-ports.js';
 import { checkRoutes, type Routers } from '../service/routers.js';
 import { authenticationOf, checkReadiness, createListener, type Service, type ServiceOptions } from '../service/service-parts.js';
 import { defaultTimeoutMs } from '../service/timeouts.js';
+import { readListenUrl, warnAboutBackground } from '../service/wakeups.js';
 import { createContainer, type Wiring } from '../service/wiring.js';
 import { maxTransactionsOf, type TypeOrmService } from './definition.js';
 import { checkTables, prepareConsumers, warnAboutUndeclaredTypes } from './mistakes.js';
@@ -63,11 +64,12 @@ export const assembleTypeOrmService = async (
     service: name,
     namespace: options.namespace,
     database: unitOfWork.client,
+    listen: readListenUrl(database, env),
     ...(broker && { broker, subscribers }),
     events: { ...shopEvents, ...definition.events },
     maxTransactions: maxTransactionsOf(definition),
     retention: { inboxMs: Math.round(INBOX_RETENTION_DAYS * dayMs) },
-    onError: (err, context) => log.warn({ err, ...context }, 'a handler or background task failed'),
+    onError: (err, context) => warnAboutBackground(log, err, 'a handler or background task failed', context),
   });
   eventing.use(unitOfWork.middleware);
   let begin: (() => void) | undefined;
