@@ -12,6 +12,9 @@ metadata:
 spec:
   instances: 3
   storage: { size: 20Gi }
+  postgresql:
+    # The default of 100 is too low for the six replicas that values-production.yaml allows.
+    parameters: { max_connections: '400' }
   managed:
     roles:
 ${[...services, 'gateway'].map(roleOf).join('\n')}

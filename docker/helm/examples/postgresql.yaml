@@ -8,6 +8,9 @@ metadata:
 spec:
   instances: 3
   storage: { size: 20Gi }
+  postgresql:
+    # The default of 100 is too low for the six replicas that values-production.yaml allows.
+    parameters: { max_connections: '400' }
   managed:
     roles:
       - { name: ordermill_order, login: true, passwordSecret: { name: ordermill-postgresql-order } }
