@@ -20,6 +20,8 @@ const SUITES = {
   timers: '10,000 and 100,000 timers that are due at once',
   fairness: "a new tenant's wait behind 100 and 100,000 jobs of another",
   jobs: 'workers with and without group, priorityBy and trackJobs, against pg-boss',
+  shop: 'a storefront and a warehouse at the gateway, beside the last release',
+  replicas: 'the delay of an order in a quiet shop, with one and two replicas',
   lifecycle: 'from POST /api/orders to the delivered order and its voucher',
   place: 'POST /api/orders alone',
   publish: 'events to RabbitMQ, confirmed',
@@ -42,7 +44,7 @@ Usage: npm run bench -- [SUITE...] [--rounds N] [--size N] [--long] [--json FILE
   --size N     orders or messages per round (default: each suite has its own)
   --long       growth: also measure after ten times as many orders
   --json FILE  write the results to FILE
-  --write      replace the results of these suites in docs/benchmarks.md
+  --write      replace the results of these suites in docs/benchmarks.md or packages/bench/README.md
   --help       show this
 
 ${Object.entries(SUITES)
@@ -84,11 +86,13 @@ const optionsOrExit = () => {
   }
 };
 
-const writeDocument = async (update) => {
+const writeDocuments = async (update) => {
   const { formatText } = await import('../shared/format.mjs');
-  const filepath = join(root, 'docs/benchmarks.md');
-  const text = update(readFileSync(filepath, 'utf8'));
-  writeFileSync(filepath, await formatText(filepath, text));
+  for (const page of ['docs/benchmarks.md', 'packages/bench/README.md']) {
+    const filepath = join(root, page);
+    const text = update(readFileSync(filepath, 'utf8'));
+    writeFileSync(filepath, await formatText(filepath, text));
+  }
 };
 
 const main = async () => {
@@ -96,7 +100,7 @@ const main = async () => {
   if (help) return console.log(usage);
   const ignoreInterrupts = onInterrupt(130);
   await bootstrap();
-  const { runSuites, suites, updateDocument } = await import('../../packages/bench/dist/src/index.js');
+  const { hasBlock, runSuites, suites, updateDocument } = await import('../../packages/bench/dist/src/index.js');
   const stopping = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => stopping.abort());
   ignoreInterrupts();
@@ -105,7 +109,8 @@ const main = async () => {
     const report = await runSuites(chosen, { ...options, print: console.log, signal: stopping.signal });
     console.log(`\n${report.conditions}`);
     if (json) writeFileSync(json, `${JSON.stringify(report, undefined, 2)}\n`);
-    if (write) await writeDocument((text) => updateDocument(text, report));
+    const resultsFor = (text) => report.results.filter(({ suite }) => hasBlock(text, suite));
+    if (write) await writeDocuments((text) => updateDocument(text, { ...report, results: resultsFor(text) }));
     process.exit(report.results.some(({ error }) => error !== undefined) ? 1 : 0);
   } catch (error) {
     if (stopping.signal.aborted) process.exit(130);

@@ -12,11 +12,12 @@ import { place } from './suites/place.js';
 import { publish } from './suites/publish.js';
 import { relay } from './suites/relay.js';
 import { sagas } from './suites/sagas.js';
+import { replicas, shop } from './suites/shop.js';
 import { snapshot } from './suites/snapshot.js';
 import { transaction } from './suites/transaction.js';
 import { wake } from './suites/wake.js';
 
-export { updateDocument } from './report.js';
+export { hasBlock, updateDocument } from './report.js';
 export { runSuites } from './run.js';
 
 export const suites = {
@@ -28,6 +29,8 @@ export const suites = {
   timers,
   fairness,
   jobs,
+  shop,
+  replicas,
   lifecycle,
   place,
   publish,

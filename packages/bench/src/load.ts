@@ -33,7 +33,7 @@ export const placeOrders = async ({ url, orders, connections, rate = Infinity }:
 /** Waits until `count` returns at least `wanted`. Rejects when it has not grown for 2 minutes. */
 export const reaches = async (wanted: number, count: () => Promise<number>): Promise<void> => {
   const began = performance.now();
-  let [best, grownAt] = [-1, began];
+  let [best, grownAt] = [-Infinity, began];
   while (best < wanted) {
     const now = await count();
     if (now > best) [best, grownAt] = [now, performance.now()];

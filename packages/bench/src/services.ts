@@ -50,6 +50,7 @@ export const withServices = async <Name extends string, Result>(
   settings: Readonly<Record<string, string>> = {},
 ): Promise<Result> => {
   await deleteQueues(bench.brokerUrl);
+  if (!Object.hasOwn(services, 'event-store')) await discardEventsOfArchive(bench.brokerUrl);
   const running = {} as Record<Name, RunningService>;
   const processes: ServiceProcess[] = [];
   const failed = new AbortController();
@@ -85,6 +86,15 @@ export const createDatabase = async ({ databaseUrl }: Bench, name: string): Prom
   // The server ends connections when the run is interrupted.
   return { url: url.href, pool: new pg.Pool({ connectionString: url.href }).on('error', () => undefined) };
 };
+
+/**
+ * Ordermill's services bind the archive's queue, and restore it if it is deleted. They leave an existing queue as it is, so this one
+ * keeps RabbitMQ from storing every event for an archive that does not run.
+ */
+const discardEventsOfArchive = (brokerUrl: string): Promise<unknown> =>
+  withChannel(brokerUrl, (channel) =>
+    channel.assertQueue('ordermill.event-store', { messageTtl: 0, arguments: { 'x-queue-type': 'classic' } }),
+  );
 
 const deleteQueues = (brokerUrl: string): Promise<void> =>
   withChannel(brokerUrl, async (channel) => {

@@ -25,6 +25,8 @@ export interface Check {
   /** The numbers of `result`. */
   readonly shown: string;
   readonly unit: string;
+  /** What was measured. Results without it compare contenders, or belong to a suite that has only one. */
+  readonly contender?: string;
   readonly target?: string;
   readonly met: boolean;
   /** One for each round. */
@@ -36,6 +38,13 @@ export const figure = (unit: string, values: readonly number[], digits = 2): Che
   const shown = spread(values, digits);
   return { result: `${shown} ${unit}`, shown, unit, met: true, values };
 };
+
+/** The results of one contender, by their units. Numbers below 100 get one decimal. */
+export const figuresOf = (contender: string, results: Readonly<Record<string, readonly number[]>>): Check[] =>
+  Object.entries(results).map(([unit, values]) => {
+    const check = figure(unit, values, median(values) < 100 ? 1 : 0);
+    return { ...check, contender, result: `${check.result}, ${contender}` };
+  });
 
 /** Passes when the median is at least `least`. */
 export const atLeast = (least: number, unit: string, values: readonly number[]): Check => ({

@@ -1,7 +1,10 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { repository } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { checkEffects } from '../src/queues/trial.js';
-import { updateDocument } from '../src/report.js';
-import { atLeast, atMost, median, percentile, ratios, spread } from '../src/statistics.js';
+import { hasBlock, suites, updateDocument } from '../src/index.js';
+import { atLeast, atMost, figuresOf, median, percentile, ratios, spread } from '../src/statistics.js';
 
 describe('statistics of benchmarks', () => {
   it('take the middle value, or the mean of the two middle values', () => {
@@ -39,6 +42,25 @@ describe('statistics of benchmarks', () => {
       /^Before\..*- tail-delay: Monday\.\n- tail: Tuesday\..*old tail-delay.*\| 2\.00 \| × raw \|\n.*After\.$/s,
     );
     expect(updated).not.to.match(/old tail:|missed|≥/);
+  });
+
+  it('have a row for each contender, and at most four columns of results in a table', () => {
+    const figures = { a: [1], b: [2], c: [3], d: [4], e: [500] };
+    const checks = [...figuresOf('ours', figures), ...figuresOf('theirs', { b: [6] })];
+    const page = '<!-- conditions -->\n<!-- end -->\n<!-- shop -->\n<!-- end -->';
+    expect(updateDocument(page, { conditions: 'Monday.', results: [{ suite: 'shop', checks }] }))
+      .to.include('| ours | 1.0 | 2.0 | 3.0 | 4.0 |\n| theirs |  | 6.0 |  |  |\n\n| contender | e |')
+      .and.include('| ours | 500 |')
+      .and.not.include('| result |');
+  });
+
+  it('have their place on exactly one page', () => {
+    const pages = ['docs/benchmarks.md', 'packages/bench/README.md'].map((page) => readFileSync(join(repository, page), 'utf8'));
+    for (const suite of Object.keys(suites))
+      expect(
+        pages.filter((page) => hasBlock(page, suite)),
+        suite,
+      ).to.have.length(1);
   });
 
   it('count only when each message has one row, in order where that is promised', () => {

@@ -1,8 +1,10 @@
+import { join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { forEveryService, type ServiceName, serviceNames } from '@ordermill/contracts';
 import { freePorts } from './free-ports.js';
 import { planProcesses } from './plan.js';
 import { type Environment, type Exit, type Program, startProgram } from './process.js';
+import { repository } from './releases/records.js';
 
 const pollMs = 50;
 const restartMs = 500;
@@ -104,6 +106,8 @@ export interface SystemOptions {
   readonly env: Environment;
   /** More variables for the processes of one service. */
   readonly envOf?: (service: ServiceName) => Environment;
+  /** The built checkout whose programs run, such as an unpacked release. Default: this repository. */
+  readonly checkout?: string;
   readonly onUnexpectedEnd?: ServiceProcessOptions['onUnexpectedEnd'];
   readonly signal?: AbortSignal | undefined;
 }
@@ -119,7 +123,14 @@ export class System {
   ) {}
 
   /** Resolves when all processes are ready. When it rejects, none is left. */
-  static async start({ replicas = 1, env, envOf, onUnexpectedEnd, signal }: SystemOptions): Promise<System> {
+  static async start({
+    replicas = 1,
+    env,
+    envOf,
+    checkout = repository,
+    onUnexpectedEnd,
+    signal,
+  }: SystemOptions): Promise<System> {
     const ports = await freePorts((serviceNames.length + 1) * replicas + 2);
     const nextPort = (): number => ports.pop() ?? 0;
     const planned = planProcesses({
@@ -131,7 +142,10 @@ export class System {
     const processesOf = (service: string, own?: Environment): readonly ServiceProcess[] =>
       planned
         .filter((each) => each.service === service)
-        .map((each) => new ServiceProcess({ ...each, env: { ...env, ...each.env, ...own }, onUnexpectedEnd }));
+        .map((each) => {
+          const program = join(checkout, relative(repository, each.program));
+          return new ServiceProcess({ ...each, program, env: { ...env, ...each.env, ...own }, onUnexpectedEnd });
+        });
     const [gateway, operations] = [...processesOf('gateway'), ...processesOf('operations')];
     if (!gateway || !operations) throw new Error('a system needs a gateway and the operations API');
     const system = new System(

@@ -3,7 +3,7 @@ import type { Workload } from '../queues/contender.js';
 import { type ContenderName, contenderNames } from '../queues/contenders.js';
 import { measureTraffic, type Traffic, withTrial } from '../queues/trial.js';
 import { type Bench, compare, type Suite } from '../run.js';
-import { atLeast, atMost, figure, ratios } from '../statistics.js';
+import { atLeast, atMost, figuresOf, ratios } from '../statistics.js';
 
 /** V8 needs about 10,000 messages to optimize the larger libraries. The second step is shorter for a slow contender. */
 const warmUp = { first: 2_000, second: 8_000, seconds: 12 };
@@ -46,7 +46,7 @@ const throughput =
     const rateOf = (name: ContenderName): number[] => results[name]['messages/s'];
     const better = rateOf('pg-boss').map((rate, round) => Math.max(rate, rateOf('graphile-worker')[round] ?? Number.NaN));
     return [
-      ...contenderNames.map((name) => figure(`messages/s, ${name}`, rateOf(name), 0)),
+      ...contenderNames.flatMap((name) => figuresOf(name, { 'messages/s': rateOf(name) })),
       atLeast(1, '× the better of pg-boss and graphile-worker', ratios(rateOf('Ordermill'), better)),
       atLeast(1, "× the better of both, with `broker: 'postgres'`", ratios(rateOf('Ordermill on PostgreSQL'), better)),
       atLeast(1, '× graphile-worker', ratios(rateOf('Ordermill'), rateOf('graphile-worker'))),
@@ -64,8 +64,8 @@ const delay =
     const results = await race(bench, contenderNames, { handler }, { count: bench.size ?? rate * 5, rate });
     const medianRatios = (name: ContenderName): number[] => ratios(results[name]['ms p50'], results['graphile-worker']['ms p50']);
     return [
-      ...(['ms p50', 'ms p99'] as const).flatMap((unit) =>
-        contenderNames.map((name) => figure(`${unit}, ${name}`, results[name][unit], 1)),
+      ...contenderNames.flatMap((name) =>
+        figuresOf(name, { 'ms p50': results[name]['ms p50'], 'ms p99': results[name]['ms p99'] }),
       ),
       atMost(2, "× graphile-worker's p50", medianRatios('Ordermill')),
       atMost(1.7, "× graphile-worker's p50, with `broker: 'postgres'`", medianRatios('Ordermill on PostgreSQL')),
@@ -77,7 +77,7 @@ const ordered: Suite = async (bench) => {
   const names = ['Ordermill', 'pg-boss'] as const;
   const results = await race(bench, names, { handler: 'batch', ordered: true }, { count: bench.size });
   return [
-    ...names.map((name) => figure(`messages/s, ${name}`, results[name]['messages/s'], 0)),
+    ...names.flatMap((name) => figuresOf(name, { 'messages/s': results[name]['messages/s'] })),
     atLeast(1, '× pg-boss with `key_strict_fifo`', ratios(results.Ordermill['messages/s'], results['pg-boss']['messages/s'])),
   ];
 };

@@ -4,7 +4,7 @@ import type { Message, Producer, Workload } from '../queues/contender.js';
 import { loadContender } from '../queues/contenders.js';
 import { commitAll, takeEffects, type Trial, untilRows, withTrial } from '../queues/trial.js';
 import { type Bench, compare, type Suite } from '../run.js';
-import { atLeast, atMost, figure, median, ratios } from '../statistics.js';
+import { atLeast, atMost, figure, figuresOf, median, ratios } from '../statistics.js';
 import { cpuSeconds } from '../usage.js';
 
 interface Queue extends Trial {
@@ -30,10 +30,11 @@ export const fairness: Suite = (bench) =>
     });
     const count = large.toLocaleString('en-US');
     return [
-      figure('ms p50 behind 100 jobs', results.small.ms, 1),
-      figure(`ms p50 behind ${count} jobs`, results.large.ms, 1),
-      figure('ms p50 behind 100 jobs, pg-boss', results['pg-boss, small'].ms, 1),
-      figure(`ms p50 behind ${count} jobs, pg-boss`, results['pg-boss, large'].ms, 1),
+      ...figuresOf('Ordermill', { 'ms behind 100 jobs': results.small.ms, [`ms behind ${count} jobs`]: results.large.ms }),
+      ...figuresOf('pg-boss', {
+        'ms behind 100 jobs': results['pg-boss, small'].ms,
+        [`ms behind ${count} jobs`]: results['pg-boss, large'].ms,
+      }),
       atMost(2, `× the wait behind 100 jobs, with ${count}`, ratios(results.large.ms, results.small.ms)),
     ];
   });
