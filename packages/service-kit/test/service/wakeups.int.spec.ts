@@ -1,25 +1,34 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Database } from '@ordermill/eventing/event-sourcing';
+import { Database, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { Signal } from '@ordermill/eventing/internal';
 import { Arrivals, createEmptyDatabase } from '@ordermill/eventing/testing';
-import { orderModule, PlaceOrder } from '@ordermill/order-core';
-import { createLogger, defineTypeOrmService, startServices, TypeOrmUnitOfWork } from '@ordermill/service-kit';
 import { startPgbouncer } from '@ordermill/testbed';
 import { expect } from 'chai';
 import sinon from 'sinon';
+import { createLogger, defineTypeOrmService, startServices, TypeOrmUnitOfWork } from '../../src/index.js';
+import { bareService } from '../support/host.js';
+import { basics } from '../support/orders.js';
 
 type Replica = Awaited<ReturnType<typeof startServices>>;
 type Module = Parameters<typeof startServices>[0]['services'][number]['module'];
 
+const orderModule = bareService('order');
 const stock = defineTypeOrmService({ name: 'stock', adapters: () => undefined });
 
 /** How each kind of service commits an event and runs a statement. */
 const orders = {
   module: orderModule,
   type: 'order.created',
-  commit: (replica: Replica) =>
-    replica.get(orderModule, PlaceOrder).execute({ userId: 'ada', amount: '20.00', description: 'A mug' }),
+  commit: (replica: Replica) => {
+    const unitOfWork = replica.get(orderModule, PostgresUnitOfWork);
+    const id = randomUUID();
+    const data = { ...basics, description: '', paymentMode: 'auto', discount: '0.00', items: [] };
+    return unitOfWork.run(async (transaction) => {
+      const stream = await unitOfWork.stream(transaction, `order-${id}`);
+      unitOfWork.append(transaction, stream, id, [{ type: 'order.created', time: new Date().toISOString(), actor: 'ann', data }]);
+    });
+  },
   query: (replica: Replica, text: string) => replica.get(orderModule, Database).query({ text }),
 };
 const added = {
