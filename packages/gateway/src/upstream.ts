@@ -8,7 +8,7 @@ import {
 } from 'node:http';
 import { Agent as TlsAgent } from 'node:https';
 import type { Socket } from 'node:net';
-import { PassThrough } from 'node:stream';
+import { PassThrough, pipeline } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { DomainError } from '@ordermill/kernel';
 import { discardRest, HttpProblem, type Logger, type Readiness, sendProblem } from '@ordermill/service-kit';
@@ -49,7 +49,13 @@ export const createHttpUpstream = (options: HttpUpstreamOptions): Upstream => {
   proxy.on('proxyReq', (outgoing, _request, _response, { buffer }, socket) => {
     if (buffer instanceof RetryableBody) buffer.sendTo(outgoing, socket, connectMs);
   });
-  proxy.on('proxyRes', (incoming, _request, response) => passOn(incoming, response));
+  proxy.on('proxyRes', (incoming, _request, response) => {
+    removeHopByHopHeaders(incoming.headers);
+    response.writeHead(incoming.statusCode ?? 502, incoming.statusMessage, incoming.headers);
+    // A stream may have nothing to say yet. Other responses send their headers and their body in one write.
+    if (incoming.headers['content-length'] === undefined) response.flushHeaders();
+    pipeline(incoming, response, () => undefined); // if one side disconnects, this destroys the other
+  });
 
   const forward = (request: IncomingMessage, response: ServerResponse, [target, ...others]: readonly string[]): void => {
     if (target === undefined) return sendProblem(response, unreachable(name));
@@ -79,21 +85,6 @@ export const createHttpUpstream = (options: HttpUpstreamOptions): Upstream => {
     },
     ready: () => replicas.ready(),
   };
-};
-
-/**
- * Sends the response of a service to the client. If the client disconnects, the proxy ends the request to the service. `pipeline` would do
- * that too, but it creates an AbortError for every response.
- */
-const passOn = (incoming: IncomingMessage, response: ServerResponse): void => {
-  removeHopByHopHeaders(incoming.headers);
-  response.writeHead(incoming.statusCode ?? 502, incoming.statusMessage, incoming.headers);
-  // A stream may have nothing to say yet. Other responses send their headers and their body in one write.
-  if (incoming.headers['content-length'] === undefined) response.flushHeaders();
-  incoming.once('close', () => {
-    if (!incoming.readableEnded) response.destroy();
-  });
-  incoming.pipe(response);
 };
 
 const unreachable = (name: string, cause?: unknown): DomainError =>

@@ -112,6 +112,13 @@ describe('HTTP upstream', () => {
     expect(response.writableFinished).to.equal(false);
   });
 
+  it('passes on the headers of a stream that has sent nothing yet', async () => {
+    const { url } = await gatewayTo([await listening((_incoming, response) => response.writeHead(200).flushHeaders())]);
+    const response = await fetch(`${url}/api/orders/stream`);
+    await response.body?.cancel();
+    expect(response.status).to.equal(200);
+  });
+
   it('aborts the response when the service aborts it', async () => {
     const upstream: RequestListener = (_incoming, response) => {
       response.writeHead(200, { 'Content-Length': 1_000 }).write('half', () => response.destroy());
