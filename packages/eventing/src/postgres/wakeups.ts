@@ -155,8 +155,9 @@ export class Wakeups {
     const taken = [...this.unsent];
     this.unsent.clear();
     const rows = taken.map(([key, wakeup]) => ({ key, after: wakeup.after, ...this.rowOf(wakeup) }));
+    // The commit waits for a lock of the whole server. Without a timeout, its backend would keep waiting after this connection was replaced.
     const sent = await connection.query<{ key: string }>({
-      text: `select key, pg_notify(channel, payload)::text as sent
+      text: `select key, pg_notify(channel, payload)::text as sent, set_config('lock_timeout', '1s', true) as lock_timeout
              from json_to_recordset($1::text::json) as wakeup (key text, after xid8, payload text, channel text)
              where after is null or pg_visible_in_snapshot(after, pg_current_snapshot())`,
       values: [JSON.stringify(rows)],
