@@ -102,19 +102,11 @@ export class Database {
    * `store_unavailable` or `unstorable_text`, with `ConcurrencyConflict`, or else with the driver's error.
    */
   async query<Row extends object>(statement: DatabaseStatement): Promise<Row[]> {
-    let isBroken = false;
-    let client: pg.PoolClient | undefined;
     try {
-      client = await this.pool.connect();
-      client.on('error', ignore);
-      const limited = { ...statement, values: [...(statement.values ?? [])], query_timeout: longestQuery };
-      return (await client.query<Row>(limited)).rows;
+      return await queryPool<Row>(this.pool, statement);
     } catch (error) {
-      // pool.query() would close the connection after any error, a unique violation among them.
-      isBroken = !(error instanceof pg.DatabaseError && error.severity === 'ERROR') || isReadOnly(error);
-      throw client ? translateError(error) : unreachable(error);
-    } finally {
-      client?.off('error', ignore).release(isBroken);
+      if (statement.name === undefined || !hasOutdatedPlan(error)) throw error;
+      return queryPool<Row>(this.pool, { text: statement.text, values: statement.values ?? [] });
     }
   }
 
@@ -180,6 +172,27 @@ export class Database {
 
 /** The pool only listens for errors on idle connections. If a connection in use is lost, its current or next query rejects. */
 const ignore = (): void => undefined;
+
+const queryPool = async <Row extends object>(pool: pg.Pool, statement: DatabaseStatement): Promise<Row[]> => {
+  let isBroken = false;
+  let client: pg.PoolClient | undefined;
+  try {
+    client = await pool.connect();
+    client.on('error', ignore);
+    const limited = { ...statement, values: [...(statement.values ?? [])], query_timeout: longestQuery };
+    return (await client.query<Row>(limited)).rows;
+  } catch (error) {
+    // pool.query() would close the connection after any error, a unique violation among them.
+    isBroken = !(error instanceof pg.DatabaseError && error.severity === 'ERROR') || isReadOnly(error) || hasOutdatedPlan(error);
+    throw client ? translateError(error) : unreachable(error);
+  } finally {
+    client?.off('error', ignore).release(isBroken);
+  }
+};
+
+/** A column of the result has changed its type. The statement has not run, and stays unusable on the connection that prepared it. */
+const hasOutdatedPlan = (error: unknown): boolean =>
+  error instanceof pg.DatabaseError && error.code === '0A000' && error.routine === 'RevalidateCachedQuery';
 
 const withDatabase = (serverUrl: string, name: string): string => {
   const url = new URL(serverUrl);

@@ -34,6 +34,18 @@ describe('Database', () => {
     await database.close();
   });
 
+  it('answers a prepared statement after a migration has changed the type of its result', async () => {
+    const name = `test_${randomUUID().replaceAll('-', '')}`;
+    const database = await Database.open({ url: testServerUrl(), name, entities: [], migrations: [], poolSize: 1 });
+    const read = () => database.query({ name: 'read-notes', text: 'select note from notes where note <> $1', values: [''] });
+    await database.query({ text: `create table notes as select 'fragile'::text as note` });
+    await read();
+    await database.query({ text: 'alter table notes alter column note type varchar(100)' });
+    const answers = [await read(), await read()];
+    await database.close();
+    expect(answers).to.deep.equal([[{ note: 'fragile' }], [{ note: 'fragile' }]]);
+  });
+
   it('reports an outage when a migration gets no connection', async () => {
     const database = await Database.open({ url: testServerUrl(), name: 'postgres', entities: [], migrations: [] });
     const connect = sinon.stub(database.pool, 'connect').rejects(Object.assign(new Error('reset'), { code: 'ECONNRESET' }));

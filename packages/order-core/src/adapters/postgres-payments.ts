@@ -14,9 +14,12 @@ export class PostgresPaymentSummaries extends PaymentSummaries {
     if (orders.length === 0) return new Map();
     const rows = await this.database.query<{ readonly id: string; readonly events: readonly PaymentEvent[] | null }>({
       name: 'read-payment-summaries',
+      // `offset 0` makes PostgreSQL look up the streams. With the statistics of a new database, it would read the whole log in order.
       text: `select wanted.id, (
                select json_agg(json_build_object('type', type, 'sequence', (metadata ->> 'sequence')::numeric, 'data', data) order by position)
-               from eventing.event_log where stream in (${recordedStreams('wanted.id')}) and type = any($2)) as events
+               from (
+                 select * from eventing.event_log where stream in (${recordedStreams('wanted.id')}) and type = any($2) offset 0) event
+               ) as events
              from unnest($1::text[]) wanted (id)`,
       values: [orders.map(({ id }) => id), summarizedTypes],
     });
