@@ -18,7 +18,7 @@ export const readListenUrl = (database: Database, env: Environment): string | fa
 };
 
 const wakeupWarning =
-  'replicas cannot wake each other, so events may wait for a poll; DATABASE_LISTEN_URL must lead to PostgreSQL itself, or be off';
+  'replicas cannot wake each other, so events may wait for a poll; see DATABASE_LISTEN_URL in docs/scale.md#replicas';
 
 /** Logs an error of a background task. An error about wake-ups gets its own text, because its message names an option of the library. */
 export const warnAboutBackground = (log: Logger, err: unknown, text: string, context: object = {}): void => {
