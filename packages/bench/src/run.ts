@@ -1,4 +1,4 @@
-import { once } from 'node:events';
+import { once, setMaxListeners } from 'node:events';
 import { rm } from 'node:fs/promises';
 import { cpus, totalmem } from 'node:os';
 import { startServers, stopPrograms, temporaryDirectory } from '@ordermill/testbed';
@@ -42,6 +42,8 @@ export interface BenchReport {
 /** Runs suites on a private RabbitMQ and PostgreSQL, and stops all processes. A suite that fails does not end the run. */
 export const runSuites = async (suites: Readonly<Record<string, Suite>>, options: BenchOptions): Promise<BenchReport> => {
   const { print, signal } = options;
+  // Each server and each process that starts adds a listener.
+  setMaxListeners(0, signal, process);
   const directory = await temporaryDirectory('ordermill-bench-');
   print('starting RabbitMQ and PostgreSQL');
   const servers = await startServers(directory);
