@@ -101,7 +101,9 @@ describe('Cancelling an order', () => {
       const id = await reach();
       expect(await system.client.order(id)).to.include({ status: state });
       const answers = [await cancel(id), ...(await Promise.all([cancel(id), cancel(id)]))];
-      for (const answer of answers) expect(answer).to.deep.equal(answers[0]).and.to.include({ status: 200 });
+      // The refund can arrive between two answers. It changes their summary of the payment, but not the order.
+      const orders = answers.map(({ body: { payment: _summary, ...order }, ...answer }) => ({ ...answer, order }));
+      for (const order of orders) expect(order).to.deep.equal(orders[0]).and.to.include({ status: 200 });
       expect(answers[0]?.body).to.include({ status: 'cancelled', cancelReason: 'cancelled_by_user' });
 
       const settled = await historyOf(
@@ -111,6 +113,10 @@ describe('Cancelling an order', () => {
       expect(settled).to.deep.equal(history);
       const { status, refunds } = await system.client.payment(id);
       expect({ status, refunds: refunds.map(({ id: _id, createdAt: _createdAt, ...rest }) => rest) }).to.deep.equal(payment);
+      await eventually(
+        () => system.client.order(id),
+        (order) => order.payment?.status === payment.status,
+      );
       expect((await system.client.vouchersOf(id)).map((voucher) => voucher.status)).to.deep.equal(vouchers);
       const timers = await withDatabase(system.databaseUrl, 'order', (client) =>
         client.query('select from eventing.timers where subject = $1', [id]),
