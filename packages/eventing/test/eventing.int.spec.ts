@@ -326,6 +326,8 @@ for (const transport of ['within a process', 'on RabbitMQ']) {
         ['kept', 'kept'],
         ['moved', 'moved'],
       ]);
+      // A timer can still be cancelled until the transaction of its handler has committed.
+      while ((await pool.query(`select from eventing.timers where key = 'kept'`)).rowCount !== 0) await new Promise(setImmediate);
       for (const gone of ['cancelled', 'kept'])
         expect(await inTransaction(pool, (tx) => eventing.cancel(tx, gone)), gone).to.equal(false);
     });
