@@ -15,7 +15,7 @@ interface Order {
   readonly status: string;
 }
 
-const longestConfirmationMs = 60_000;
+const confirmTimeoutMs = 60_000;
 
 /** A storefront and a warehouse that call the gateway of a shop over kept connections. */
 export class ShopClients {
@@ -44,7 +44,7 @@ export class ShopClients {
     let order = await this.post(apiKeys.storefront, '/api/orders', buildOrder(number), { 'idempotency-key': randomUUID() });
     const path = `/api/orders/${order.id}`;
     while (order.status !== 'confirmed') {
-      if (performance.now() - began > longestConfirmationMs) throw new Error(`${path} is still ${order.status}`);
+      if (performance.now() - began > confirmTimeoutMs) throw new Error(`${path} is still ${order.status}`);
       await sleep(pollMs);
       order = await this.request({ method: 'GET', path, headers: { authorization: `Bearer ${apiKeys.storefront}` } });
     }
