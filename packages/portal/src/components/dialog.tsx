@@ -1,6 +1,11 @@
 import { Alert, Button, Group, Modal, type ModalProps, Skeleton, Stack } from '@mantine/core';
-import { type ReactNode, type RefObject, Suspense, useEffect, useLayoutEffect, useRef } from 'react';
+import { type ReactNode, type Ref, type RefObject, Suspense, useEffect, useLayoutEffect, useRef } from 'react';
 import { useIsNarrow } from './page.js';
+
+export interface OpenerProps {
+  /** Receives the function that starts an action, for a caller with a button or menu item of its own. The action then shows no button. */
+  readonly opener?: Ref<() => void> | undefined;
+}
 
 interface DialogProps extends Pick<ModalProps, 'opened' | 'onClose'> {
   readonly title: string;

@@ -1,8 +1,8 @@
 import { Button, type ButtonProps, Group, Textarea, TextInput } from '@mantine/core';
 import { useDisclosure } from '@mantine/hooks';
-import { type ChangeEvent, type ClipboardEvent, type ReactNode, type SyntheticEvent, useState } from 'react';
+import { type ChangeEvent, type ClipboardEvent, type ReactNode, type SyntheticEvent, useImperativeHandle, useState } from 'react';
 import { ApiProblem } from '../../api/request.js';
-import { Confirm, Dialog } from '../../components/dialog.js';
+import { Confirm, Dialog, type OpenerProps } from '../../components/dialog.js';
 import { toast } from '../../components/toasts.js';
 import { oneLine } from '../../format/address.js';
 
@@ -63,9 +63,9 @@ interface FormProps<Name extends string, Body, Answer> {
   readonly children?: ReactNode;
 }
 
-interface FormDialogProps<Name extends string, Body, Answer> extends FormProps<Name, Body, Answer> {
+interface FormDialogProps<Name extends string, Body, Answer> extends FormProps<Name, Body, Answer>, OpenerProps {
   /** The label of the button that opens the dialog. An open dialog stays when the button is no longer offered. */
-  readonly label: string;
+  readonly label?: string | undefined;
   readonly isOffered?: boolean;
   readonly button?: Pick<ButtonProps, 'variant' | 'size'>;
   readonly title: string;
@@ -75,16 +75,17 @@ interface FormDialogProps<Name extends string, Body, Answer> extends FormProps<N
 
 /** A button, and the dialog with a form that it opens. */
 export const FormDialog = <Name extends string, Body, Answer>(props: FormDialogProps<Name, Body, Answer>): ReactNode => {
-  const { label, isOffered = true, button, title, size = 'md', onOpen, ...form } = props;
+  const { opener, label, isOffered = true, button, title, size = 'md', onOpen, ...form } = props;
   const [isOpen, { open, close }] = useDisclosure();
   const ask = (): void => {
     form.action.reset();
     onOpen?.();
     open();
   };
+  useImperativeHandle(opener, () => ask);
   return (
     <>
-      {isOffered && (
+      {isOffered && !opener && (
         <Button variant="default" {...button} onClick={ask}>
           {label}
         </Button>
