@@ -16,7 +16,7 @@ import { currencyCodes, currencyLabel } from '../../format/currencies.js';
 import { isZero } from '../../format/money.js';
 import { orderName } from '../../format/words.js';
 import { type Field, FieldInput } from './form-dialog.js';
-import { addressFields } from './fulfilment-actions.js';
+import { addressFields } from './change-address.js';
 import {
   buildDraft,
   checkEntry,

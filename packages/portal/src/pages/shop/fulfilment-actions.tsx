@@ -1,8 +1,8 @@
 import { Button } from '@mantine/core';
 import { useDisclosure } from '@mantine/hooks';
-import type { OrderResponse, ParcelResponse, Shipment, ShippingAddress } from '@ordermill/contracts';
+import type { OrderResponse, ParcelResponse, Shipment } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
-import { useChangeAddress, useCorrectTracking, useSendOrder, useSendParcel } from '../../api/fulfilment.js';
+import { useCorrectTracking, useSendOrder, useSendParcel } from '../../api/fulfilment.js';
 import { useIsAdmin, useSession } from '../../api/session.js';
 import { useDeliverOrder, useHoldOrder, useReleaseOrder } from '../../api/shop.js';
 import { ConfirmDialog } from '../../components/dialog.js';
@@ -11,7 +11,7 @@ import { isInParcels, piecesLeft } from '../../format/pieces.js';
 import { awaitsOnlyApprovals, isPartlySent, orderName } from '../../format/words.js';
 import { Notice } from '../ops/parts.js';
 import type { OrderProps } from '../order-view.js';
-import { type Field, FormDialog, noteField, required, useAsOpened, withNote } from './form-dialog.js';
+import { type Field, FormDialog, noteField, useAsOpened, withNote } from './form-dialog.js';
 import { PiecesField, usePieces } from './pieces-field.js';
 import { hasOtherRefund, isNothingPaid } from './refund-suggestion.js';
 import { approverNames } from './words.js';
@@ -41,40 +41,6 @@ export const PackingNotice = ({ order }: OrderProps): ReactNode => {
       {isAdmin ? 'Check that before you pack it.' : 'Ask an admin whether that changes what you pack.'}
       {isAdmin && hasOtherRefund(order) && ' A refund alone removes no pieces from the slip, but cancelling items does.'}
     </Notice>
-  );
-};
-
-export const addressFields: readonly Field<keyof ShippingAddress>[] = [
-  { name: 'name', label: 'Name', check: required },
-  { name: 'company', label: 'Company' },
-  { name: 'line1', label: 'Street and number', check: required },
-  { name: 'line2', label: 'Second line' },
-  { name: 'postalCode', label: 'Postal code', kind: 'short' },
-  { name: 'city', label: 'City', kind: 'short', check: required },
-  { name: 'region', label: 'Region', kind: 'short' },
-  { name: 'country', label: 'Country code', kind: 'short', check: required },
-  { name: 'phone', label: 'Phone' },
-];
-
-export const ChangeAddress = ({ order: current }: OrderProps): ReactNode => {
-  const [order, onOpen] = useAsOpened(current);
-  const address: Partial<ShippingAddress> = order.shippingAddress ?? { name: order.customer?.name ?? '' };
-  return (
-    <FormDialog
-      label={current.shippingAddress ? 'Correct address…' : 'Add address…'}
-      button={{ size: 'compact-sm' }}
-      title={`Address of ${orderName(order)}`}
-      size="lg"
-      fields={addressFields.map((field) => ({ ...field, value: address[field.name] }))}
-      act="Save address"
-      failed="The address was not changed"
-      onOpen={onOpen}
-      action={useChangeAddress(order)}
-      toBody={(values) => values}
-      done={() => 'The address is saved.'}
-    >
-      If you have printed the slip or a label already, print it again. The old slip will no longer scan.
-    </FormDialog>
   );
 };
 

@@ -25,10 +25,10 @@ import {
   type OrderViewProps,
 } from '../order-view.js';
 import { CancelItems } from './cancel-items.js';
+import { ChangeAddress } from './change-address.js';
 import { CustomerPanel, VouchersPanel } from './customer-panels.js';
 import { DisputeCases, RecordOutcome } from './dispute-case.js';
 import {
-  ChangeAddress,
   CorrectTracking,
   DeliverOrder,
   HoldOrder,
