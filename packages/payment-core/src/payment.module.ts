@@ -12,6 +12,7 @@ import { CheckoutsAndDisputes1764000200002 } from './adapters/migrations/1764000
 import { BackOffice1764000200003 } from './adapters/migrations/1764000200003-back-office.js';
 import { Ledger1764000200004 } from './adapters/migrations/1764000200004-ledger.js';
 import { Corrections1764000200005 } from './adapters/migrations/1764000200005-corrections.js';
+import { Withdrawals1764000200006 } from './adapters/migrations/1764000200006-withdrawals.js';
 import {
   internalEvents,
   paymentStreams,
@@ -37,6 +38,7 @@ import { RefundPayment, ResolveStoppedRefund } from './application/refund-paymen
 import { FreeCredit, PaymentSettings, RequestPayment } from './application/request-payment.js';
 import { StartCheckout } from './application/start-checkout.js';
 import { SyncPayment } from './application/sync-payment.js';
+import { WithdrawPayment } from './application/withdraw-payment.js';
 
 export const paymentModule = defineService({
   name: 'payment',
@@ -50,6 +52,7 @@ export const paymentModule = defineService({
     BackOffice1764000200003,
     Ledger1764000200004,
     Corrections1764000200005,
+    Withdrawals1764000200006,
   ],
 
   wire: (wiring, settings) => {
@@ -69,6 +72,7 @@ export const paymentModule = defineService({
     use(PayOnPage, PaymentRepository, ProviderRouter, ProviderList, IdGenerator, Clock);
     use(StartCheckout, PayOnPage, PaymentHttpSettings);
     use(ConfirmPayment, PaymentRepository, CreditRepository, PayOnPage, Clock);
+    use(WithdrawPayment, PaymentRepository, CreditRepository, Clock, PostgresUnitOfWork);
     use(ResolveAttempt, PaymentRepository, ProviderRouter, Clock);
     use(RefundPayment, PaymentRepository, ProviderRouter, PostgresBackOffice, RefundIds, Clock, PostgresUnitOfWork);
     use(RefundItems, PaymentRepository, ProviderRouter, IdGenerator, Clock);

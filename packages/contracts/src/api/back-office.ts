@@ -91,8 +91,8 @@ export const backOfficeOperations = {
         .meta({ description: 'True also skips the pending approvals. Later answers then change nothing.' }),
     }),
     bodyOptional: true,
-    responses: { 200: { description: 'The order. It is still on hold if it waits for approvals.', ...order } },
-    problems: ['order_not_found', 'payment_disputed', 'order_not_changeable', 'order_erased'],
+    responses: { 200: { description: 'The order. It is still on hold if it waits for approvals or for money.', ...order } },
+    problems: ['order_not_found', 'payment_disputed', 'payment_not_captured', 'order_not_changeable', 'order_erased'],
     examples: { open: { summary: 'A held order', params: { id: openOrder }, leadsTo: 200 } },
   }),
 

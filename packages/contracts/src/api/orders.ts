@@ -64,6 +64,10 @@ const orderPayment = z.object({
     .exactOptional()
     .meta({ description: 'Only for an order on credit whose invoice is not paid: no money has moved.' }),
   disputed: z.boolean().exactOptional().meta({ description: 'Only while a dispute over the payment is open.' }),
+  withdrawn: z
+    .boolean()
+    .exactOptional()
+    .meta({ description: 'Only while the order is unpaid because its payment was withdrawn.' }),
 });
 
 export const orderResponse = z.object({
@@ -90,13 +94,19 @@ export const orderResponse = z.object({
     .boolean()
     .default(false)
     .meta({
-      description: 'True while a dispute, an admin or a pending approval keeps the order from being sent.',
+      description: 'True while a dispute, a withdrawn payment, an admin or a pending approval keeps the order from being sent.',
       examples: [false],
     }),
   holdReason: holdReason.nullable().default(null).meta({
     description:
-      '`dispute` ends with the dispute. `dispute_lost` and `admin` end when an admin releases the order. Null if the order only waits for approvals.',
+      '`dispute` ends with the dispute. `dispute_lost` and `admin` end when an admin releases the order. Null if the order only waits for approvals or for money.',
   }),
+  heldUntilPaid: z
+    .boolean()
+    .exactOptional()
+    .meta({
+      description: 'Only while the order is held because its payment was withdrawn. Nothing but a payment ends this hold.',
+    }),
   pendingApprovals: z
     .array(codeLike('inventory'))
     .default([])

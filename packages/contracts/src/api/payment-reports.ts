@@ -86,16 +86,19 @@ export const endedDisputeCases = {
   wonAfterLoss: 'won_after_loss',
 } as const;
 
-/** What waits for an admin: a stopped or held refund, an open dispute, or what a dispute has left after its end. */
+/** The `id` and the `reason` of the case that opens if goods have left when their payment is withdrawn. */
+export const sentUnpaidCase = 'sent_unpaid';
+
+/** What waits for an admin: a stopped or held refund, an open dispute, what a dispute has left after its end, or unpaid goods that have left. */
 export const paymentCase = z.object({
-  kind: z.enum(['refund', 'dispute']),
-  id: textLike('du_1MtJUT2eZvKYlo2C').meta({ description: 'The id of the refund or dispute.' }),
+  kind: z.enum(['refund', 'dispute', 'payment']),
+  id: textLike('du_1MtJUT2eZvKYlo2C').meta({ description: 'The id of the refund or dispute, or `sent_unpaid`.' }),
   orderId,
   amount: decimal,
   currency,
   reason: textLike('fraudulent').nullable().meta({
     description:
-      'The `failureReason` or `pendingReason` of a refund, or the `reason` of an open dispute. After a dispute has ended: `paid_twice` if the customer may have got `amount` both as a refund and as a chargeback, or `won_after_loss` if a late win has left the customer without goods and money.',
+      'The `failureReason` or `pendingReason` of a refund, or the `reason` of an open dispute. After a dispute has ended: `paid_twice` if the customer may have got `amount` both as a refund and as a chargeback, or `won_after_loss` if a late win has left the customer without goods and money. For the kind `payment`: `sent_unpaid`, because goods had left when the payment was withdrawn.',
   }),
   dueBy: timestamp.nullable().meta({ description: 'The deadline for the answer to a dispute. Null once it is answered.' }),
   answered: z.boolean().exactOptional().meta({ description: 'True for a dispute whose answer the bank is reviewing.' }),
@@ -128,7 +131,7 @@ export const paymentReportOperations = {
     tag: 'Payments',
     summary: 'Get the money received and refunded, by day',
     description:
-      'One entry for each day and currency in which money moved, oldest first. An order on credit counts when its invoice is paid. A refund counts on the day on which it succeeded, unless it has failed since. `received` and `refunded` leave out surplus payments and their refunds. `net` is the sum of the ledger, which has them.',
+      'One entry for each day and currency in which money moved, oldest first. An order on credit counts when its invoice is paid. A refund counts on the day on which it succeeded, unless it has failed since. `received` and `refunded` leave out withdrawn payments, surplus payments and their refunds. `net` is the sum of the ledger, which has them.',
     access: 'admin',
     query: paymentTotalsQuery,
     responses: { 200: { description: 'The totals.', body: paymentTotalList } },
@@ -174,7 +177,7 @@ export const paymentReportOperations = {
     method: 'get',
     path: '/api/payments/cases',
     tag: 'Payments',
-    summary: 'List the refunds and disputes that need an admin',
+    summary: 'List the refunds, disputes and unpaid orders that need an admin',
     description: 'The nearest deadline first, then the oldest.',
     access: 'admin',
     query: z.strictObject({ limit: pageLimit(500) }),
@@ -188,11 +191,15 @@ export const paymentReportOperations = {
     tag: 'Payments',
     summary: 'Close the case of a dispute',
     description:
-      'For the cases `paid_twice` and `won_after_loss`. With `outcome`, it ends an open dispute that its payment provider no longer reports. Moves no money, and changes nothing at the payment gateway. Repeating it changes nothing.',
+      'For the cases `paid_twice`, `won_after_loss` and `sent_unpaid`. With `outcome`, it ends an open dispute that its payment provider no longer reports. Moves no money, and changes nothing at the payment gateway. Repeating it changes nothing.',
     access: 'admin',
     params: z.object({
       orderId: orderIdParam,
-      disputeId: z.string().trim().max(255).meta({ description: 'The id of the dispute, which is also the id of its case.' }),
+      disputeId: z
+        .string()
+        .trim()
+        .max(255)
+        .meta({ description: 'The id of the case, which for a dispute is the id of the dispute.' }),
     }),
     body: z.strictObject({
       outcome: z

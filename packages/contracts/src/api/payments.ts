@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { code, codeLike, currency, decimal, orderId, textLike, timestamp, userId } from '../events/fields.js';
 import { personal } from '../events/personal.js';
-import { listQuery, pageOf, text } from '../library/fields.js';
+import { flag, listQuery, pageOf, text } from '../library/fields.js';
 import { defineOperation, exampleIds } from '../library/operation.js';
 import { amountInput, inAnyCase, orderIdParam, priceInput } from './fields.js';
 
@@ -21,6 +21,9 @@ export const paymentAttempt = z.object({
     })
     .nullable(),
   createdAt: timestamp,
+  withdrawnAt: timestamp
+    .exactOptional()
+    .meta({ description: 'Only for money that an admin recorded by mistake and took back. The attempt is then `declined`.' }),
 });
 
 /** The `failureReason` of a refund of money that was received outside the payment gateway. An admin returns it, and records it as paid. */
@@ -103,6 +106,10 @@ export const paymentResponse = z.object({
     description: 'The part of the amount that was too small to charge, or that was taken off an invoice.',
     examples: ['0.00'],
   }),
+  withdrawal: z
+    .object({ amount: decimal, createdAt: timestamp })
+    .exactOptional()
+    .meta({ description: 'Only while the order is unpaid because an admin took back the money that was recorded for it.' }),
   gatewayId: codeLike('pi_3MtwBwLkdIwHu7ix')
     .nullable()
     .exactOptional()
@@ -129,7 +136,7 @@ export const confirmBody = z.strictObject({
     .meta({ description: 'Identifies the money that you received, for example the id of a bank transfer.' }),
   amount: priceInput.optional().meta({
     description:
-      'How much has arrived, by default all that is due. Only an order on credit with cancelled or returned items takes less, and the rest of its invoice is then waived.',
+      'How much has arrived, by default all that is due. Only an open invoice or a withdrawn payment takes less, if items were cancelled or returned. The rest is then waived.',
   }),
   late: z
     .boolean()
@@ -158,6 +165,12 @@ export const stripeWebhookResponse = z.object({ received: z.literal(true) });
 export const paymentListQuery = listQuery.extend({
   status: inAnyCase(paymentStatus).optional(),
   userId: userId.optional().meta({ description: 'Lists the payments of this customer. For the roles storefront and admin.' }),
+  all: flag.meta({ description: 'For admins, together with `open`: the payments of all customers.' }),
+  open: inAnyCase(z.enum(['refund', 'dispute']))
+    .optional()
+    .meta({
+      description: '`refund` finds the payments with a pending or stopped refund, and `dispute` those with an open dispute.',
+    }),
 });
 export const paymentPage = pageOf(paymentResponse);
 
@@ -187,6 +200,7 @@ export const paymentOperations = {
     examples: {
       newest: { summary: 'The newest', leadsTo: 200 },
       pending: { summary: 'Unpaid', query: { status: 'pending', limit: 5 }, leadsTo: 200 },
+      disputed: { summary: 'Disputed', query: { open: 'dispute' }, leadsTo: 200 },
     },
   }),
 
@@ -320,6 +334,26 @@ export const paymentOperations = {
         params: { orderId: openOrder },
         body: { reference: ' ' },
         leadsTo: 'invalid_request',
+      },
+    },
+  }),
+
+  withdrawPayment: defineOperation({
+    method: 'post',
+    path: '/api/payments/{orderId}/confirm/withdraw',
+    tag: 'Payments',
+    summary: 'Withdraw money that was recorded by mistake',
+    description:
+      'Takes back a transfer or cash payment while it has no refund, and adds a `payment_reversal` to the ledger. The payment waits for money again, and does not expire. The order keeps its status, but its unsent goods are held until it is paid. If goods have left, a case opens. An order on credit gets its open invoice back instead. Repeating it changes nothing.',
+    access: 'admin',
+    params,
+    responses: { 200: { description: 'The payment, which waits for money.', body: paymentResponse } },
+    problems: ['payment_not_found', 'payment_not_withdrawable', 'payment_has_refund'],
+    examples: {
+      notRecorded: {
+        summary: 'An order that no admin recorded as paid',
+        params: { orderId: deliveredOrder },
+        leadsTo: 'payment_not_withdrawable',
       },
     },
   }),

@@ -90,8 +90,8 @@ const withoutVoucher = (data: unknown): object => ({ ...(data as object), vouche
 export const holdReason = z.enum(['dispute', 'dispute_lost', 'admin']);
 
 /**
- * `disputeId` names the hold; an admin's hold has `admin`, and an approval has `approval:SERVICE`. `paymentVersion` is the `sequence` of
- * the payment's event. A dispute can open again, so the highest one counts.
+ * `disputeId` names the hold; an admin's hold has `admin`, an approval has `approval:SERVICE`, and a withdrawn payment has
+ * `payment:withdrawn`. `paymentVersion` is the `sequence` of the payment's event. A dispute can open again, so the highest one counts.
  */
 const holdStep = order.extend({
   disputeId: codeLike('du_1'),
@@ -99,10 +99,16 @@ const holdStep = order.extend({
   approver: codeLike('inventory')
     .optional()
     .meta({ description: 'Only for an approval: the service that must approve the order.' }),
+  untilPaid: z.boolean().optional().meta({ description: 'True for the hold of an order whose payment was withdrawn.' }),
 });
 
 const held = holdStep.extend({
-  reason: holdReason.optional().meta({ description: 'Without it: an open dispute. An approval has `admin`, and `approver`.' }),
+  reason: holdReason
+    .optional()
+    .meta({
+      description:
+        'Without it: an open dispute. An approval has `admin` and `approver`, and a withdrawn payment has `admin` and `untilPaid`.',
+    }),
 });
 
 const sendable = z.boolean().optional().meta({
@@ -182,10 +188,11 @@ export const orderEvents = {
   }),
   'order.held': defineEvent('order.held', held, {
     description:
-      'The order cannot be sent: its payment is disputed, a dispute was lost, an admin holds it, or a service must approve it.',
+      'The order cannot be sent: its payment is disputed or withdrawn, a dispute was lost, an admin holds it, or a service must approve it.',
   }),
   'order.released': defineEvent('order.released', released, {
-    description: 'This hold has ended: the dispute was won, the service approved the order, or an admin released the order.',
+    description:
+      'This hold has ended: the dispute was won, the order was paid, the service approved the order, or an admin released the order.',
   }),
   'order.address-changed': defineEvent('order.address-changed', order.extend({ shippingAddress: shippingAddress.nullish() }), {
     description: 'The shipping address was replaced before the last piece was sent.',
@@ -193,6 +200,10 @@ export const orderEvents = {
   'order.sent': defineEvent('order.sent', sent, {
     description: 'The order, or its first parcel, was sent.',
     consumers: ['voucher'],
+  }),
+  'order.found-unpaid': defineEvent('order.found-unpaid', order, {
+    description: 'Goods had left when the payment of the order was withdrawn. The payment service opens a case.',
+    consumers: ['payment'],
   }),
   'order.shipment-changed': defineEvent('order.shipment-changed', order.extend({ shipment: shipment.nullish() }), {
     description: 'The carrier or the tracking data of a sent order, or of its first parcel, were replaced.',

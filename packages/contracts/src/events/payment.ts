@@ -74,6 +74,23 @@ export const paymentEvents = {
       consumers: ['order'],
     },
   ),
+  /** `amount` and `reference` are those of the money that never came. */
+  'payment.confirmation-withdrawn': defineEvent(
+    'payment.confirmation-withdrawn',
+    payment.extend({
+      reference: codeLike('transfer 2026-0147'),
+      onCredit: z.boolean().exactOptional().meta({ description: 'True if the order is on credit again, and so is not held.' }),
+    }),
+    {
+      description: 'An admin took back a transfer or cash payment that was recorded by mistake. The order is not paid.',
+      consumers: ['order'],
+    },
+  ),
+  /** A type of its own, because an instance that knows nothing of withdrawals would ignore a further field of `payment.confirmed`. */
+  'payment.reconfirmed': defineEvent('payment.reconfirmed', payment, {
+    description: 'Follows the `payment.confirmed` of an order whose payment had been withdrawn, and ends its hold.',
+    consumers: ['order'],
+  }),
   'payment.declined': defineEvent('payment.declined', payment.extend({ decision }), {
     description: 'A payment policy declined the payment.',
     consumers: ['order'],

@@ -11,6 +11,8 @@ import { Gauge, register } from 'prom-client';
 
 const mostShown = 50;
 
+const problemCodes = { refund: 'refund_stopped', dispute: 'dispute_open', payment: 'sent_unpaid' } as const;
+
 /** A refused key of Stripe, money without an order, stopped refunds and open disputes, the most urgent first. */
 export const paymentProblems = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
   const [refusals, unknown, cases] = await Promise.all([
@@ -23,7 +25,7 @@ export const paymentProblems = async (database: ServiceDatabase): Promise<readon
     ...(refusals.length > 0 ? [{ code: 'gateway_key_refused', message: explainKey(refusals) }] : []),
     ...(unknown.length > 0 ? [{ code: 'payment_without_order', message: explainUnknown(unknown) }] : []),
     ...cases.slice(0, mostShown).map((each) => ({
-      code: each.kind === 'refund' ? 'refund_stopped' : 'dispute_open',
+      code: problemCodes[each.kind],
       orderId: each.orderId,
       message: explainCase(each),
       // Only the bank can act on an answered dispute.
@@ -54,6 +56,8 @@ const explainCase = (found: PaymentCase): string => {
   const { kind, orderId, amount, currency, reason, dueBy, refundable, answered, pending } = found;
   const money = `${amount} ${currency} for order #${orderNumberOf(orderId)}`;
   const why = reason === null ? '' : ` (${reason})`;
+  if (kind === 'payment')
+    return `The payment of ${money} was withdrawn after goods had left. Ask the customer for the money. On the page of the order, record it or close the case.`;
   if (reason === endedDisputeCases.paidTwice)
     return `The customer may have been paid ${money} twice: by a refund and by a chargeback. If both were for the same thing, settle it with the customer. Then close the case on the page of the order.`;
   if (reason === endedDisputeCases.wonAfterLoss)
@@ -61,8 +65,8 @@ const explainCase = (found: PaymentCase): string => {
   if (kind === 'dispute') {
     if (answered) return `The payment of ${money} is disputed${why}. The dispute is answered, and the bank is reviewing it.`;
     const deadline = dueBy === null ? '' : ` by ${dueBy.slice(0, 16).replace('T', ' ')} UTC`;
-    const effect = refundable ? '. Refunds are still sent' : ', and no refund starts';
-    return `The payment of ${money} is disputed${why}. Answer at the payment gateway${deadline}. Until then the order is not sent${effect}.`;
+    const effect = refundable ? 'Refunds are still sent.' : 'No refund starts until the dispute ends.';
+    return `The payment of ${money} is disputed${why}. Answer at the payment gateway${deadline}. ${effect}`;
   }
   if (pending)
     return reason === 'insufficient_funds'
@@ -84,7 +88,7 @@ const measured = new Set<ServiceDatabase>();
 register.registerMetric(
   new Gauge({
     name: 'ordermill_payment_cases',
-    help: 'Stopped or held refunds and unanswered disputes, by kind: refund or dispute',
+    help: 'Stopped or held refunds, unanswered disputes and unpaid goods that have left, by kind: refund, dispute or payment',
     labelNames: ['kind'],
     registers: [],
     async collect() {
@@ -92,7 +96,7 @@ register.registerMetric(
       const cases = await Promise.all([...measured].map(listOpenCases)).catch(() => undefined);
       this.reset();
       if (cases?.length)
-        for (const kind of ['refund', 'dispute'])
+        for (const kind of Object.keys(problemCodes))
           this.set({ kind }, cases.flat().filter((each) => each.kind === kind && !each.answered).length);
     },
   }),

@@ -100,6 +100,7 @@ export const timersAfter = (event: OrderEvent, orderId: string, delays: Fulfilme
     case 'order.created':
     case 'order.discounted':
     case 'order.held':
+    case 'order.found-unpaid':
     case 'order.address-changed':
     case 'order.shipment-changed':
     case 'order.items-cancelled':

@@ -4,7 +4,11 @@
  */
 export const recordedCategories = ['timeline', 'recorded'] as const;
 
-const newerTypes: ReadonlySet<string> = new Set(['payment.refund-failed']);
+const newerTypes: ReadonlySet<string> = new Set([
+  'payment.refund-failed',
+  'payment.confirmation-withdrawn',
+  'payment.reconfirmed',
+]);
 
 export const recordedStreamOf = ({ type, subject }: { readonly type: string; readonly subject: string }): string =>
   `${newerTypes.has(type) ? 'recorded' : 'timeline'}-${subject}`;

@@ -13,6 +13,10 @@ export const orderSubscriptions = (get: Resolve): Handlers => {
   const handlers: Subscriptions<'order'> = {
     'payment.requested': onlyRecorded,
     'payment.confirmed': ({ subject, data }) => advanceOrder.confirm(subject, data),
+    // An order on credit is sent before it is paid.
+    'payment.confirmation-withdrawn': ({ subject, sequence, data }) =>
+      data.onCredit ? onlyRecorded() : advanceOrder.holdUntilPaid(subject, versionIn(sequence)),
+    'payment.reconfirmed': ({ subject, sequence }) => advanceOrder.releaseAsPaid(subject, versionIn(sequence)),
     'payment.declined': ({ subject }) => cancelOrder.afterFailure(subject, { reason: 'payment_declined' }),
     'payment.refunded': onlyRecorded,
     'payment.refund-failed': onlyRecorded,

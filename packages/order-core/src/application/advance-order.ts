@@ -38,6 +38,14 @@ export class AdvanceOrder {
     return this.advance(orderId, { type: 'lose', disputeId, paymentVersion });
   }
 
+  holdUntilPaid(orderId: string, paymentVersion: number): Promise<Order> {
+    return this.advance(orderId, { type: 'hold-until-paid', paymentVersion });
+  }
+
+  releaseAsPaid(orderId: string, paymentVersion: number): Promise<Order> {
+    return this.advance(orderId, { type: 'release-as-paid', paymentVersion });
+  }
+
   approve(orderId: string, approver: string): Promise<Order> {
     return this.advance(orderId, { type: 'approve', approver });
   }

@@ -1,6 +1,6 @@
 import type { OrderProgress, OrderResponse } from '@ordermill/contracts';
 import { formatMoney } from '@ordermill/kernel';
-import { holdReasonOf, isOnHold, type Order, pendingApprovalsOf } from '../domain/order.js';
+import { holdReasonOf, isHeldUntilPaid, isOnHold, type Order, pendingApprovalsOf } from '../domain/order.js';
 import type { PaymentSummary } from '../domain/payment.js';
 import { fulfilmentOf, parcelsOf } from '../domain/pieces.js';
 import { signedPriceOf } from '../domain/pricing.js';
@@ -11,7 +11,7 @@ export const toResponse = (
   order: Order,
   payment: PaymentSummary | undefined,
   hasNote: boolean | null = null,
-): Required<OrderResponse> & OrderProgress => ({
+): Required<Omit<OrderResponse, 'heldUntilPaid'>> & Pick<OrderResponse, 'heldUntilPaid'> & OrderProgress => ({
   id: order.id,
   userId: order.userId,
   amount: order.amount,
@@ -42,6 +42,7 @@ export const toResponse = (
   shipment: order.shipment ?? null,
   onHold: isOnHold(order),
   holdReason: holdReasonOf(order),
+  ...(isHeldUntilPaid(order) && { heldUntilPaid: true }),
   pendingApprovals: pendingApprovalsOf(order),
   payment: payment
     ? {
@@ -49,6 +50,7 @@ export const toResponse = (
         refunded: payment.refunded,
         ...(payment.onCredit && { onCredit: true }),
         ...(payment.disputed && { disputed: true }),
+        ...(payment.withdrawn && { withdrawn: true }),
       }
     : null,
   fulfilment: fulfilmentOf(order),

@@ -1,15 +1,21 @@
 import type { HoldReason } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
 import { readHolds, type StoredHolds, toHeldFields, toReleasedFields } from './legacy-holds.js';
-import { awaitsSending, type Counted, expectChangeable, hasUnsentGoods } from './pieces.js';
+import { awaitsSending, type Counted, expectChangeable, hasUnsentGoods, wasSent } from './pieces.js';
 import { type Basics, basicsOf, type Hold, type HoldState, type Order, type OrderEvent, type Origin } from './state.js';
 
-// Disputes, admins and pending approvals keep the pieces that have not left from being sent.
+// Disputes, withdrawn payments, admins and pending approvals keep the pieces that have not left from being sent.
 
 /** `lose` is for a lost dispute that leaves a part of the money. */
 export interface DisputeStep {
   readonly type: 'hold' | 'release' | 'lose';
   readonly disputeId: string;
+  readonly paymentVersion: number;
+}
+
+/** The payment was withdrawn, or the order was paid after that. The two may arrive in any order, so the higher version counts. */
+export interface WithdrawalStep {
+  readonly type: 'hold-until-paid' | 'release-as-paid';
   readonly paymentVersion: number;
 }
 
@@ -26,9 +32,11 @@ export const pendingApprovalsOf = (order: Holdable): string[] =>
     .flatMap((hold) => (hold.kind === 'approval' ? [hold.approver] : []))
     .toSorted();
 
+export const isHeldUntilPaid = (order: Holdable): boolean => openHoldsOf(order).some(({ kind }) => kind === 'payment');
+
 export const wasDisputed = (order: Holdable): boolean => readHolds(order).some(({ kind }) => kind === 'dispute');
 
-/** Of several holds, the one that is hardest to end. Approvals have no reason; `pendingApprovalsOf` lists them. */
+/** Of several holds, the one that is hardest to end. Approvals and a withdrawn payment have no reason; see `pendingApprovalsOf` and `isHeldUntilPaid`. */
 export const holdReasonOf = (order: Order): HoldReason | null => {
   const holds = openHoldsOf(order);
   const disputes = holds.filter((hold) => hold.kind === 'dispute');
@@ -57,6 +65,24 @@ export const followDispute = (
   return [released(origin, dispute, order, staysHeld)];
 };
 
+export const followWithdrawal = (
+  { type, paymentVersion, ...origin }: Origin & WithdrawalStep,
+  order: Order,
+): readonly OrderEvent[] => {
+  const holds = readHolds(order);
+  const known = holds.find((hold) => hold.kind === 'payment');
+  if (order.status === 'cancelled' || paymentVersion <= (known?.paymentVersion ?? -1)) return [];
+  const hold: Hold = { kind: 'payment', paymentVersion };
+  if (type === 'release-as-paid') {
+    const staysHeld = holds.some(({ kind, isOpen }) => isOpen && kind !== 'payment');
+    return awaitsSending(order) ? [released(origin, hold, order, staysHeld)] : [];
+  }
+  const events: OrderEvent[] = [];
+  if (awaitsSending(order)) events.push(held(origin, hold, order));
+  if (wasSent(order)) events.push({ type: 'order.found-unpaid', time: origin.at, actor: origin.actor, data: basicsOf(order) });
+  return events;
+};
+
 export const holdByAdmin = (origin: Origin, order: Order): readonly OrderEvent[] => {
   expectChangeable(order);
   return openHoldsOf(order).some(({ kind }) => kind === 'admin') ? [] : [held(origin, { kind: 'admin' }, order)];
@@ -76,7 +102,14 @@ export const releaseByAdmin = ({ approvals = false, ...origin }: Origin & Releas
       'payment_disputed',
       'The payment is disputed. Wait for the end of the dispute, or cancel the order.',
     );
-  return endHolds(origin, ({ kind }) => approvals || kind !== 'approval', order);
+  const events = endHolds(origin, ({ kind }) => kind !== 'payment' && (approvals || kind !== 'approval'), order);
+  if (events.length === 0 && isHeldUntilPaid(order))
+    throw new DomainError(
+      'conflict',
+      'payment_not_captured',
+      'The payment was withdrawn, so the order is held until it is paid. Record its payment, or cancel the order.',
+    );
+  return events;
 };
 
 /** Ends the open holds for which `shouldEnd` is true. */

@@ -1,7 +1,15 @@
 import { orderStatusAfter, type Shipment, type ShippingAddress } from '@ordermill/contracts';
 import { type Approval, approve, reject, type Rejection } from './approvals.js';
 import { afterItemsCancelled, cancel, cancelItems, cancelUnsent, type Cause, type ItemsToCancel } from './cancellation.js';
-import { type DisputeStep, followDispute, holdByAdmin, type Release, releaseByAdmin } from './holds.js';
+import {
+  type DisputeStep,
+  followDispute,
+  followWithdrawal,
+  holdByAdmin,
+  type Release,
+  releaseByAdmin,
+  type WithdrawalStep,
+} from './holds.js';
 import { afterHoldStep } from './legacy-holds.js';
 import { applyDiscount, confirm, created, type Discount, type NewOrder, type Paid, place } from './placement.js';
 import { afterReturnStep, type Arrival, cancelReturn, type NewReturn, openReturn, receiveReturn } from './returns.js';
@@ -28,7 +36,7 @@ import {
 
 // The commands and events of an order. The rules of each topic are in a file beside this one.
 
-export { holdReasonOf, isOnHold, pendingApprovalsOf } from './holds.js';
+export { holdReasonOf, isHeldUntilPaid, isOnHold, pendingApprovalsOf } from './holds.js';
 export type { Paid } from './placement.js';
 export {
   expectNotErased,
@@ -54,6 +62,7 @@ export type OrderStep =
   | ({ readonly type: 'discount' } & Discount)
   | { readonly type: 'confirm'; readonly paid: Paid }
   | DisputeStep
+  | WithdrawalStep
   | ({ readonly type: 'approve' } & Approval)
   | ({ readonly type: 'reject' } & Rejection)
   | { readonly type: 'send' | 'deliver'; readonly shipment?: Shipment | undefined }
@@ -83,6 +92,9 @@ export const decide = (command: OrderCommand, order: OrderState): readonly Order
     case 'release':
     case 'lose':
       return followDispute(command, order);
+    case 'hold-until-paid':
+    case 'release-as-paid':
+      return followWithdrawal(command, order);
     case 'approve':
       return approve(command, order);
     case 'reject':
@@ -145,6 +157,8 @@ const changeBy = (event: Exclude<OrderEvent, { type: 'order.created' }>, order: 
       return { status: orderStatusAfter[type], ...(data.shipment && { shipment: data.shipment }) };
     case 'order.shipment-changed':
       return data.shipment ? { shipment: data.shipment } : {};
+    case 'order.found-unpaid':
+      return {};
     case 'order.cancelled':
       return { status: orderStatusAfter[type], cancelReason: data.reason };
     case 'order.confirmed':

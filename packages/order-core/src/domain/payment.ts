@@ -5,6 +5,7 @@ import { decimalsOf, formatMoney } from '@ordermill/kernel';
 export const summarizedTypes = [
   'payment.requested',
   'payment.confirmed',
+  'payment.confirmation-withdrawn',
   'payment.declined',
   'payment.voided',
   'payment.refunded',
@@ -52,6 +53,9 @@ export const summarizePayment = (events: readonly PaymentEvent[], currency: stri
   const lostDisputes: PaymentSummary['lostDisputes'][number][] = [];
   let status: OrderPayment['status'] = 'pending';
   let confirmed: EventData<'payment.confirmed'> | undefined;
+  /** The approval on credit, which counts again if the payment of its invoice is withdrawn. */
+  let approval: typeof confirmed;
+  let withdrawn = false;
   let hasOwnChanges = false;
   const openDisputes = new Set<string>();
   const received = (): number => minorOf(confirmed?.amount) - minorOf(confirmed?.waived);
@@ -76,8 +80,13 @@ export const summarizePayment = (events: readonly PaymentEvent[], currency: stri
       const minor = type === 'payment.refunded' ? minorOf(data.amount) : 0;
       itemRefunds.set(data.refundId, { reason: data.reason, number: data.number, minor });
     }
-    if (type === 'payment.confirmed') [status, confirmed] = ['confirmed', data];
-    else if (type === 'payment.declined') status = 'declined';
+    if (type === 'payment.confirmed') {
+      [status, confirmed, withdrawn] = ['confirmed', data, false];
+      if (data.decision.policy === 'credit-limit') approval = data;
+    } else if (type === 'payment.confirmation-withdrawn') {
+      [status, confirmed, withdrawn] = [data.onCredit ? 'confirmed' : 'pending', approval, true];
+      hasOwnChanges = true;
+    } else if (type === 'payment.declined') status = 'declined';
     else if (type === 'payment.voided') status = 'voided';
     else if (type === 'payment.refunded') refunds.set(data.refundId, minorOf(data.amount));
     else if (type === 'payment.refund-failed') refunds.delete(data.refundId);
@@ -101,6 +110,7 @@ export const summarizePayment = (events: readonly PaymentEvent[], currency: stri
     refunded: formatMoney({ minor: refunded, currency }),
     ...(onCredit && { onCredit }),
     ...(openDisputes.size > 0 && { disputed: true }),
+    ...(withdrawn && { withdrawn }),
     moved: { received: ifMoved(received()), refunded: ifMoved(refunded) },
     reference: confirmed?.reference ?? null,
     lostDisputes,

@@ -30,7 +30,7 @@ const chargeOf = ({ amount, discount, currency }: Order): number =>
 export interface Refund {
   /** The amount that an admin names. Without it, the customer gets back what they paid for the pieces. */
   readonly refund?: string | number | null | undefined;
-  /** False for an order on credit whose invoice is open: there is no money to give back. */
+  /** False for an order on credit whose invoice is open, and after a withdrawn payment: there is no money to give back. */
   readonly isPaid: boolean;
   /** True while a lost dispute or a full refund has returned money, so that a small refund does not mean that the customer is due little. */
   readonly isCovered?: boolean;
@@ -38,9 +38,9 @@ export interface Refund {
 
 export type MoneyState = Omit<Refund, 'refund'>;
 
-/** A paid order never becomes unpaid, so `isPaid` is safe to use in a later decision. */
+/** A payment may be withdrawn before a later decision uses `isPaid`. The payment service then makes the refund only when the order is paid. */
 export const moneyStateOf = ({ status }: Order, payment: PaymentSummary | undefined): MoneyState => ({
-  isPaid: status !== 'created' && !payment?.onCredit,
+  isPaid: status !== 'created' && !payment?.onCredit && !payment?.withdrawn,
   isCovered: payment?.hasLoss ?? false,
 });
 
@@ -57,7 +57,7 @@ export const outcomeOf = (pieces: Lines, { refund = null, isPaid, isCovered = fa
     throw new DomainError(
       'conflict',
       'payment_not_captured',
-      'The invoice of the order is not paid, so nothing can be refunded. Give a refund of 0, and correct your invoice. When it is paid, record the transfer with the smaller amount.',
+      'The order is not paid, so nothing can be refunded. Give a refund of 0, and correct your invoice. When it is paid, record the transfer with the smaller amount.',
     );
   const earlier = sumOf([...cancellations, ...returns].map((each) => parseMoney(each.refund ?? 0, currency).minor));
   return {
@@ -80,8 +80,8 @@ export const withRealRefunds = (
   if (cancellations.length + returns.length === 0) return { cancellations: [], returns: [] };
   const settled = payment?.itemRefunds ?? [];
   const minorOf = (amount: string | null | undefined): number => parseMoney(amount ?? 0, currency).minor;
-  const received =
-    payment?.status === 'confirmed' || payment?.status === 'refunded' ? minorOf(payment.moved.received) : chargeOf(order);
+  const isDecided = payment?.status === 'confirmed' || payment?.status === 'refunded' || payment?.withdrawn;
+  const received = isDecided ? minorOf(payment.moved.received) : chargeOf(order);
   let available = Math.max(0, received - minorOf(payment?.moved.refunded)) + sumUnassignedRefunds(settled);
 
   const requests = [

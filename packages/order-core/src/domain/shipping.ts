@@ -1,6 +1,6 @@
 import { compactCode, type EventOf, type HoldReason, type Shipment, type ShippingAddress } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
-import { holdReasonOf, isOnHold, pendingApprovalsOf } from './holds.js';
+import { holdReasonOf, isHeldUntilPaid, isOnHold, pendingApprovalsOf } from './holds.js';
 import {
   expectChangeable,
   expectItems,
@@ -122,6 +122,7 @@ const expectSendable = (order: Order): void => {
   if (status === 'created') throw notSendable('The order waits for its payment. Only a confirmed order can be sent.');
   if (status === 'cancelled') throw notSendable('The order is cancelled. Only a confirmed order can be sent.');
   if (status !== 'confirmed' && !isPartlySent(order)) throw notSendable('Nothing of the order is left to send.');
+  if (isHeldUntilPaid(order)) throw notSendable('The payment was withdrawn. The order can be sent when it is paid.');
   const hold = holdReasonOf(order);
   if (hold) throw notSendable(whyHeld[hold]);
   const approvers = pendingApprovalsOf(order);

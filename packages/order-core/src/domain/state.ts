@@ -20,6 +20,7 @@ export type OrderEvent = EventOf<
   | 'order.released'
   | 'order.address-changed'
   | 'order.sent'
+  | 'order.found-unpaid'
   | 'order.shipment-changed'
   | 'order.delivered'
   | 'order.cancelled'
@@ -72,6 +73,8 @@ export interface Milestones {
 export type Hold =
   | { readonly kind: 'admin' }
   | { readonly kind: 'approval'; readonly approver: string }
+  /** The payment was withdrawn. `paymentVersion` is the version of the payment when it was last withdrawn or paid. */
+  | { readonly kind: 'payment'; readonly paymentVersion?: number | undefined }
   | {
       readonly kind: 'dispute';
       readonly disputeId: string;

@@ -1,11 +1,21 @@
-import type { LedgerEntry, LedgerQuery, Page, PaymentCaseList, PaymentTotal, PaymentTotalsQuery } from '@ordermill/contracts';
+import type {
+  LedgerEntry,
+  LedgerQuery,
+  Page,
+  PaymentCaseList,
+  PaymentListQuery,
+  PaymentTotal,
+  PaymentTotalsQuery,
+} from '@ordermill/contracts';
 import type { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import type { Table } from '@ordermill/service-kit';
 import { type RefundNote, RefundNotes } from '../application/ports.js';
 import type { ProviderNames } from '../application/providers.js';
+import type { Payment } from '../domain/payment.js';
 import { ledgerTable, readLedger } from './books/ledger.js';
 import { readTotals } from './books/totals.js';
 import { gatewayIdSql, readOpenCases } from './operations.js';
+import { listPayments } from './postgres.js';
 
 /** What only admins see of a payment. */
 export interface AdminDetails {
@@ -50,6 +60,11 @@ export class PostgresBackOffice extends RefundNotes {
       values: [orderIds],
     });
     return new Map(rows.map(({ orderId, ...details }) => [orderId, details]));
+  }
+
+  /** The payments of all customers. */
+  payments(query: PaymentListQuery): Promise<Page<Payment>> {
+    return listPayments(this.unitOfWork.database, query);
   }
 
   totals(query: PaymentTotalsQuery): Promise<readonly PaymentTotal[]> {

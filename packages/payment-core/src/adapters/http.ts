@@ -16,6 +16,7 @@ import { PayOnPage } from '../application/pay-on-page.js';
 import { ReadPayments } from '../application/read-payments.js';
 import { RecordSurplus } from '../application/record-surplus.js';
 import { type ChangedRefund, RefundPayment, ResolveStoppedRefund } from '../application/refund-payment.js';
+import { WithdrawPayment } from '../application/withdraw-payment.js';
 import { Card } from '../domain/card.js';
 import type { Payment } from '../domain/payment.js';
 import { PostgresBackOffice } from './back-office.js';
@@ -44,6 +45,7 @@ export const paymentRoutes = (get: Resolve) => {
   const payOnPage = get(PayOnPage);
   const payByCard = get(PayByCard);
   const confirmPayment = get(ConfirmPayment);
+  const withdrawPayment = get(WithdrawPayment);
   const refundPayment = get(RefundPayment);
   const resolveStoppedRefund = get(ResolveStoppedRefund);
   const recordSurplus = get(RecordSurplus);
@@ -68,9 +70,12 @@ export const paymentRoutes = (get: Resolve) => {
       paymentForAdmin(await closeCase.execute({ ...params, ...body, admin: user.userId })),
 
     listPayments: async ({ query, user, ctx }) => {
-      const { userId = user.userId, ...filter } = query;
+      const { userId = user.userId, all, ...filter } = query;
       if (userId !== user.userId) requireAnyRole(ctx, 'storefront', 'admin');
-      const { data, nextCursor } = await readPayments.list(userId, filter);
+      if (all) requireAnyRole(ctx, 'admin');
+      if (all && !filter.open)
+        throw invalidField('all', 'needs open=refund or open=dispute. To list all orders, use /api/orders');
+      const { data, nextCursor } = await (all ? backOffice.payments(query) : readPayments.list(userId, filter));
       const details = hasRole(ctx, 'admin') ? await backOffice.detailsOf(data.map(({ orderId }) => orderId)) : undefined;
       return { data: data.map((payment) => responses.payment(payment, details?.get(payment.orderId))), nextCursor };
     },
@@ -91,7 +96,8 @@ export const paymentRoutes = (get: Resolve) => {
       const { returnUrl = `${origin}/orders/${orderId}` } = body;
       if (!isStorefront && new URL(returnUrl).origin !== origin)
         throw new DomainError('forbidden', 'forbidden', `Only the storefront may name a returnUrl outside ${origin}.`);
-      const { url, expiresAt } = await payOnPage.start({ orderId, userId, isStorefront, returnUrl, provider: body.provider });
+      const isForAnyCustomer = hasRole(ctx, 'storefront', 'admin');
+      const { url, expiresAt } = await payOnPage.start({ orderId, userId, isForAnyCustomer, returnUrl, provider: body.provider });
       // The simulated gateway names only a path.
       return { url: new URL(url, origin).href, expiresAt };
     },
@@ -107,6 +113,9 @@ export const paymentRoutes = (get: Resolve) => {
 
     confirmPayment: async ({ params: { orderId }, body: { reference, amount, late }, user }) =>
       paymentForAdmin(await confirmPayment.execute({ orderId, reference, amount, late, confirmedBy: user.userId })),
+
+    withdrawPayment: async ({ params, user }) =>
+      paymentForAdmin(await withdrawPayment.execute({ ...params, admin: user.userId })),
 
     refundPayment: async ({ params: { orderId }, body: { amount, note }, user: { userId } }) => {
       const { payment, refund } = await refundPayment.execute({ orderId, amount, note, requestedBy: userId });

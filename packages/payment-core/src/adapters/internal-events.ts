@@ -65,6 +65,7 @@ export const internalEventData: Readonly<Record<string, z.ZodType>> = {
     amount: code,
     covered: code.exactOptional(),
   }),
+  'payment.case-opened': z.object({ caseId: code }),
   'payment.case-closed': z.object({ disputeId: code }),
   'credit.used': credit,
   'credit.freed': credit.extend({ refundId: code.exactOptional() }),

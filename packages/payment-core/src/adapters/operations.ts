@@ -1,4 +1,4 @@
-import { endedDisputeCases, type PaymentCase, type Refund } from '@ordermill/contracts';
+import { endedDisputeCases, type PaymentCase, type Refund, sentUnpaidCase } from '@ordermill/contracts';
 import type { OperatedDatabase, PersonalData } from '@ordermill/service-kit';
 
 export { internalEventData } from './internal-events.js';
@@ -10,8 +10,9 @@ export const gatewayIdSql = `(
 
 export const paymentData: PersonalData = {
   rows: `select *, ${gatewayIdSql} as gateway_id from payments where user_id = $1 order by created_at`,
-  // An order on credit is confirmed before it is paid.
-  orders: `select order_id::text as id, status = 'pending' or (status = 'confirmed' and policy = 'credit-limit')
+  // An order on credit is confirmed before it is paid. A withdrawn payment never expires, so it ends when an admin closes its case.
+  orders: `select order_id::text as id, (status = 'pending' and not to_jsonb(payments) @> '{"withdrawal":{"case":"closed"}}')
+             or (status = 'confirmed' and policy = 'credit-limit')
              or jsonb_path_exists(refunds, '$[*] ? (@.status == "pending" || @.status == "failed")')
              or jsonb_path_exists(to_jsonb(payments), '$.disputes[*] ? (@.status == "open" || exists(@.owed))') as open
            from payments where user_id = $1`,
@@ -69,8 +70,11 @@ export const withRefundNotes = async (
 export type OpenCase = Readonly<Pick<PaymentCase, 'kind' | 'orderId' | 'amount' | 'currency' | 'reason'>>;
 
 /** What waits for an admin, such as stopped refunds and open disputes: the nearest deadline first, then the oldest. */
-export const listOpenCases = async (database: OperatedDatabase): Promise<readonly PaymentCase[]> =>
-  (await database.columnsOf('payments')).includes('disputes') ? readOpenCases(database) : [];
+export const listOpenCases = async (database: OperatedDatabase): Promise<readonly PaymentCase[]> => {
+  const columns = await database.columnsOf('payments');
+  if (columns.includes('withdrawal')) return readOpenCases(database);
+  return columns.includes('disputes') ? sortByUrgency(await readRefundAndDisputeCases(database)) : [];
+};
 
 /**
  * SQL: the amount and reason of the case that the dispute `item` is, if any. The customer may have been paid twice in two ways:
@@ -98,7 +102,30 @@ const casesOfDispute = `
   where item ->> 'status' = 'lost' and not item @> '{"caseClosedAs":"lost"}' and greatest(beyond_payment, overlap) > 0`;
 
 /** As `listOpenCases`, for a database with all migrations. */
-export const readOpenCases = (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
+export const readOpenCases = async (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
+  sortByUrgency([...(await readRefundAndDisputeCases(database)), ...(await readUnpaidCases(database))]);
+
+const sortByUrgency = (cases: readonly PaymentCase[]): readonly PaymentCase[] => {
+  const deadlineOf = ({ dueBy }: PaymentCase): number => (dueBy === null ? Number.MAX_SAFE_INTEGER : Date.parse(dueBy));
+  return cases.toSorted(
+    (a, b) =>
+      Number(a.answered) - Number(b.answered) ||
+      deadlineOf(a) - deadlineOf(b) ||
+      Date.parse(a.createdAt) - Date.parse(b.createdAt),
+  );
+};
+
+/** A cancellation of the order voids its payment, and so ends the case. */
+const readUnpaidCases = (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
+  database.query<PaymentCase>({
+    text: `select 'payment' as kind, $1::text as id, order_id::text as "orderId", withdrawal ->> 'amount' as amount, currency,
+             $1::text as reason, null as "dueBy", false as answered, false as pending, false as refundable,
+             withdrawal ->> 'createdAt' as "createdAt"
+           from payments where withdrawal @> '{"case":"open"}' and status = 'pending' order by order_id`,
+    values: [sentUnpaidCase],
+  });
+
+const readRefundAndDisputeCases = (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
   database.query<PaymentCase>({
     // The three conditions on `payments` are those of partial indexes.
     text: `select kind, item ->> 'id' as id, order_id::text as "orderId", found.amount,
@@ -120,7 +147,7 @@ export const readOpenCases = (database: Pick<OperatedDatabase, 'query'>): Promis
              select 'dispute', item, case when item ->> 'status' = 'open' then item end, amount, why
              from jsonb_array_elements(disputes) item, lateral (${casesOfDispute}) as own (amount, why)
            ) as found (kind, item, open, amount, why)
-           order by answered, "dueBy", item ->> 'createdAt', order_id`,
+           order by order_id`,
   });
 
 /** Money that Stripe has received for an order that this shop does not have. */

@@ -69,8 +69,11 @@ export const timersAfter = (event: PaymentEvent, orderId: string, payment: Payme
     case 'payment.dispute-closed':
       return afterChange();
     case 'payment.case-closed':
+    case 'payment.case-opened':
     case 'payment.checkout-opened':
+    case 'payment.confirmation-withdrawn':
     case 'payment.declined':
+    case 'payment.reconfirmed':
     case 'payment.refund-claimed':
     case 'payment.refund-failed':
     case 'payment.refund-paid-elsewhere':

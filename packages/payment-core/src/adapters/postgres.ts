@@ -35,6 +35,7 @@ const paymentView = new EntitySchema<PaymentRow>({
     refunds: { type: 'jsonb' },
     disputes: { type: 'jsonb' },
     waived: { type: 'numeric', nullable: true },
+    withdrawal: { type: 'jsonb', nullable: true },
     createdAt: { type: 'timestamptz', name: 'created_at' },
     updatedAt: { type: 'timestamptz', name: 'updated_at' },
     version: { type: 'integer' },
@@ -85,15 +86,26 @@ export class PostgresPaymentQueries extends PaymentQueries {
     return row ? parseRow(row) : undefined;
   }
 
-  override async list(userId: string, { status, ...query }: PaymentListQuery): Promise<Page<Payment>> {
-    const where = [
-      ['user_id =', userId],
-      ['status =', status],
-    ] as const;
-    const { rows, nextCursor } = await readPage(this.database, paymentView, 'orderId', where, query);
-    return { data: rows.map(parseRow), nextCursor };
+  override async list(userId: string, query: PaymentListQuery): Promise<Page<Payment>> {
+    return listPayments(this.database, { ...query, userId });
   }
 }
+
+/** Without `userId`, it lists the payments of all customers, and needs `open` to find them by an index. */
+export const listPayments = async (
+  database: Database,
+  { userId, status, open, ...query }: PaymentListQuery,
+): Promise<Page<Payment>> => {
+  const where = [['user_id =', userId], ['status =', status], ...(open ? [(): string => hasOpen[open]] : [])] as const;
+  const { rows, nextCursor } = await readPage(database, paymentView, 'orderId', where, query);
+  return { data: rows.map(parseRow), nextCursor };
+};
+
+/** SQL conditions on `payments`. Each comparison is the condition of a partial index, or a part of one. */
+const hasOpen = {
+  refund: `(refunds @> '[{"status":"failed"}]' or refunds @> '[{"status":"pending"}]')`,
+  dispute: `disputes @> '[{"status":"open"}]'`,
+} as const;
 
 /** The view has no column for the provider, because the attempt that paid the order names it. */
 const parseRow = (row: PaymentRow): Payment => ({

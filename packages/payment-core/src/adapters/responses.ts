@@ -10,7 +10,7 @@ export class PaymentResponses {
 
   /** Copies only these properties, because a stored payment has more. */
   payment(payment: Payment, forAdmin?: AdminDetails): PaymentResponse {
-    const { orderId, amount, currency, status, reason, policy, attempts, refunds, createdAt, updatedAt } = payment;
+    const { orderId, amount, currency, status, reason, policy, attempts, refunds, withdrawal, createdAt, updatedAt } = payment;
     return {
       orderId,
       amount,
@@ -22,6 +22,7 @@ export class PaymentResponses {
       refunds: refunds.map((refund) => this.refund(refund, payment, forAdmin)),
       disputes: (payment.disputes ?? []).map((dispute) => this.dispute(dispute)),
       waived: payment.waived ?? formatMoney({ minor: 0, currency }),
+      ...(withdrawal && { withdrawal: { amount: withdrawal.amount, createdAt: withdrawal.createdAt } }),
       ...(forAdmin && { gatewayId: forAdmin.gatewayId }),
       provider: this.providerOfPayment(payment),
       createdAt,

@@ -6,6 +6,7 @@ import { CarryOutRefunds } from '../application/carry-out-refunds.js';
 import { PayOnPage } from '../application/pay-on-page.js';
 import { RefundItems } from '../application/refund-items.js';
 import { FreeCredit, RequestPayment } from '../application/request-payment.js';
+import { WithdrawPayment } from '../application/withdraw-payment.js';
 import { PostgresBackOffice } from './back-office.js';
 import { GatewayPolls, nextLeftPageRead, nextPageRead, nextReportRead } from './gateway-polls.js';
 import { attemptOf } from './payment-timers.js';
@@ -15,6 +16,7 @@ export const paymentSubscriptions = (get: Resolve): Subscriptions<'payment'> => 
   const endPayment = get(EndPayment);
   const refundItems = get(RefundItems);
   const freeCredit = get(FreeCredit);
+  const withdrawPayment = get(WithdrawPayment);
   const backOffice = get(PostgresBackOffice);
   return {
     // An order with a voucher is charged when `order.discounted` states its discount.
@@ -24,6 +26,7 @@ export const paymentSubscriptions = (get: Resolve): Subscriptions<'payment'> => 
     },
     'order.discounted': ({ subject, data }) => requestPayment.execute({ orderId: subject, order: data }),
     'order.cancelled': ({ subject, data }) => endPayment.cancel(subject, data),
+    'order.found-unpaid': ({ subject }) => withdrawPayment.openCase(subject),
     'order.items-cancelled': ({ subject, data: { number, refund, covered } }) =>
       refundItems.execute(subject, { reason: 'items_cancelled', number, amount: refund, covered }),
     'order.return-received': ({ subject, data: { number, refund, covered } }) =>

@@ -19,8 +19,8 @@ import { atProviderOf, type ProviderFilter, recordReports } from './record-repor
 interface CheckoutRequest {
   readonly orderId: string;
   readonly userId: string;
-  /** The storefront acts for any customer. */
-  readonly isStorefront: boolean;
+  /** True for the storefront and for admins. */
+  readonly isForAnyCustomer: boolean;
   readonly returnUrl: string;
   readonly provider?: string | undefined;
 }
@@ -53,13 +53,13 @@ export class PayOnPage {
 
   /** Returns the open page of an order, or opens at most one. Rejects with DomainError if the order cannot be paid. */
   async start(input: CheckoutRequest): Promise<CheckoutResponse> {
-    const { orderId, userId, isStorefront, returnUrl } = input;
+    const { orderId, userId, isForAnyCustomer, returnUrl } = input;
     const wanted = { checkoutId: this.ids.next(), returnUrl, ...this.providers.toStored(this.choose(input.provider)) };
     const request = (payment: StoredPayment, time: string): readonly PaymentEvent[] => {
-      if (payment.userId !== userId && !isStorefront) throw paymentNotFound();
+      if (payment.userId !== userId && !isForAnyCustomer) throw paymentNotFound();
       return startCheckout(payment, wanted, { time, actor: userId });
     };
-    const wait = isStorefront ? { untilKnownMs: storefrontWaitsMs } : {};
+    const wait = isForAnyCustomer ? { untilKnownMs: storefrontWaitsMs } : {};
     const started = await commitWhenPayable(this.payments, this.clock, orderId, request, wait);
     const { checkout } = started;
     if (!checkout) throw new TypeError('A payment has no checkout after it was requested');

@@ -13,6 +13,8 @@ export interface RequestedPayment {
 
 export interface PaymentFilter {
   readonly status?: PaymentStatus | undefined;
+  /** Only payments with a pending or stopped refund, or only those with an open dispute. */
+  readonly open?: 'refund' | 'dispute' | undefined;
   /** Inclusive: a date such as 2026-11-21, or a time with its offset. */
   readonly createdFrom?: string | undefined;
   /** Exclusive. */
@@ -23,7 +25,7 @@ export interface PaymentFilter {
   readonly cursor?: string | undefined;
 }
 
-const listInput = paymentListQuery.extend({ userId: text(255).min(1) });
+const listInput = paymentListQuery.omit({ all: true }).extend({ userId: text(255).min(1) });
 const findInput = listInput.pick({}).extend({ orderId: orderIdParam });
 
 export class ReadPayments {

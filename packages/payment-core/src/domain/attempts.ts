@@ -1,7 +1,7 @@
 import { isPseudonym } from '@ordermill/contracts';
 import { formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
 import type { CardSummary } from './card.js';
-import type { EventMetadata, PaymentEvent } from './events.js';
+import type { EventMetadata, PaymentEvent, PaymentEventOf } from './events.js';
 import {
   type AtProvider,
   capturesOf,
@@ -18,6 +18,7 @@ import {
 } from './payment.js';
 import { refundRest } from './refunds.js';
 import { expectNoSurplus, plainReference, referenceUsed } from './surplus.js';
+import { withWithdrawalEnded } from './withdrawal.js';
 
 /** The gateway's final answer to an attempt. */
 export type ChargeOutcome =
@@ -52,7 +53,7 @@ export const startAttempt = (
 export interface Receipt {
   /** Identifies the money where it was received, such as a bank transfer. Repeating a reference changes nothing, but is refused with another amount. */
   readonly reference: string;
-  /** How much has arrived, by default all that is due. It can be less for an invoice whose order has lost items, and the rest is then waived. */
+  /** How much has arrived, by default all that is due. It can be less for an invoice or a withdrawn payment whose order has lost items, and the rest is then waived. */
   readonly amount?: string | number | undefined;
   /** Whether to record the money even if the order is cancelled. Its refund then opens. */
   readonly late?: boolean | undefined;
@@ -69,7 +70,7 @@ export const receiveMoney = (
 ): readonly PaymentEvent[] => {
   const { orderId, userId, amount, currency, status } = payment;
   // The step cannot go without a reference, and an erased order takes none.
-  const receipt = isPseudonym(userId) && late ? 'erased' : reference;
+  const receipt = isPseudonym(userId) && (late || payment.withdrawal) ? 'erased' : reference;
   const isKnown = payment.receipt !== null && [receipt, reference].map(plainReference).includes(plainReference(payment.receipt));
   if (isKnown) {
     const { receiptAmount = amount } = payment;
@@ -79,18 +80,18 @@ export const receiveMoney = (
   expectNoSurplus(payment, reference);
   const decision = { policy: 'elsewhere', reason: `received elsewhere: ${receipt}`, seed: null };
   const data = { userId, amount, currency, decision, attemptId: null, reference: receipt };
-  const confirmed = (): PaymentEvent => ({
+  const confirmed = (): PaymentEventOf<'payment.confirmed'> => ({
     type: 'payment.confirmed',
     ...metadata,
     data: { ...data, ...waivedRest(payment, arrived) },
   });
   const wasLeftUnpaid = (status === 'voided' || status === 'declined') && !isFree(payment) && !payment.waived;
   if (!wasLeftUnpaid) {
-    if (isOnCredit(payment)) return [confirmed()];
+    if (isOnCredit(payment)) return withWithdrawalEnded(payment, confirmed());
     if (status === 'confirmed' || status === 'refunded')
       throw conflict('already_paid', 'The order is paid already. If further money has arrived, record it as a surplus.');
     expectPayable(payment);
-    return [confirmed()];
+    return withWithdrawalEnded(payment, confirmed());
   }
   if (!late)
     throw conflict(
@@ -113,10 +114,11 @@ const waivedRest = (payment: StoredPayment, arrived: Receipt['amount']): { reado
       'amount',
       `must be at most the ${formatMoney(due)} ${currency} that are due. Record a wrong transfer as a surplus`,
     );
-  if (!isOnCredit(payment) || !claims)
+  const mayLoseItemsUnpaid = isOnCredit(payment) || (payment.status === 'pending' && Boolean(payment.withdrawal));
+  if (!mayLoseItemsUnpaid || !claims)
     throw invalidField(
       'amount',
-      `must be ${formatMoney(due)} ${currency}: only an open invoice with cancelled or returned items can be settled with less. Record a wrong transfer as a surplus`,
+      `must be ${formatMoney(due)} ${currency}: only an open invoice or a withdrawn payment with cancelled or returned items can be settled with less. Record a wrong transfer as a surplus`,
     );
   return { waived: formatMoney({ minor, currency }) };
 };
@@ -150,7 +152,7 @@ export const settleAttempt = (
   }
   const { code } = outcome;
   return isWaivable(payment, code)
-    ? [waived(payment, attemptId, metadata)]
+    ? waive(payment, attemptId, metadata)
     : [{ type: 'payment.attempt-failed', ...metadata, data: { attemptId, code } }];
 };
 
@@ -183,8 +185,8 @@ export const recordCapture = (
   }
   const decision = { policy: 'card', reason: 'the card was charged', seed: null };
   const data = { userId: payment.userId, amount, currency, decision, attemptId, reference, ...provider };
-  const confirmed: PaymentEvent = { type: 'payment.confirmed', ...metadata, data };
-  if (payment.status === 'pending') return [confirmed];
+  const confirmed = { type: 'payment.confirmed', ...metadata, data } as const;
+  if (payment.status === 'pending') return withWithdrawalEnded(payment, confirmed);
   return [confirmed, ...refundRest({ ...payment, reference }, { refundId: attemptId, reason: 'order_cancelled' }, metadata)];
 };
 
@@ -197,11 +199,9 @@ const mayBeSameCharge = (one: StoredCapture, other: StoredCapture): boolean =>
 export const isWaivable = ({ status, isDiscounted = false }: StoredPayment, code: string): boolean =>
   code === 'amount_too_small' && isDiscounted && status === 'pending';
 
-export const waived = ({ userId, amount, currency }: StoredPayment, attemptId: string, metadata: EventMetadata): PaymentEvent => {
+export const waive = (payment: StoredPayment, attemptId: string, metadata: EventMetadata): readonly PaymentEvent[] => {
+  const { userId, amount, currency } = payment;
   const decision = { policy: 'waived', reason: 'the rest after the voucher is too small to charge', seed: null };
-  return {
-    type: 'payment.confirmed',
-    ...metadata,
-    data: { userId, amount, currency, decision, attemptId, reference: null, waived: amount },
-  };
+  const data = { userId, amount, currency, decision, attemptId, reference: null, waived: amount };
+  return withWithdrawalEnded(payment, { type: 'payment.confirmed', ...metadata, data });
 };

@@ -1,4 +1,4 @@
-import type { Refund } from '@ordermill/contracts';
+import { type Refund, sentUnpaidCase } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
 import type { EventMetadata, PaymentEvent } from './events.js';
 import {
@@ -14,9 +14,11 @@ import {
 } from './payment.js';
 import { reconcile } from './reconcile.js';
 import { type ChargeReport, type GatewayReport, type ReportedRefund, withUniqueIds } from './report.js';
+import { closeUnpaidCase } from './withdrawal.js';
 
-/** Closes the case that a dispute has left after its end. Throws DomainError if there is no such dispute, or if it is still open. */
+/** Closes the case of unpaid goods, or the one that a dispute has left after its end. Throws DomainError if there is no such dispute, or if it is still open. */
 export const closeCase = (payment: StoredPayment, disputeId: string, metadata: EventMetadata): readonly PaymentEvent[] => {
+  if (disputeId === sentUnpaidCase) return closeUnpaidCase(payment, metadata);
   const dispute = getDispute(payment, disputeId);
   if (dispute.status === 'open')
     throw conflict(

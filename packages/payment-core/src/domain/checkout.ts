@@ -1,4 +1,4 @@
-import { expectPayable, isWaivable, maxAttempts, recordCapture, waived } from './attempts.js';
+import { expectPayable, isWaivable, maxAttempts, recordCapture, waive } from './attempts.js';
 import type { EventMetadata, PaymentEvent } from './events.js';
 import { type AtProvider, type Capture, type Checkout, conflict, labelOf, onlyProvider, type StoredPayment } from './payment.js';
 
@@ -73,6 +73,6 @@ export const recordPage = (
       return closed('expired');
     case 'refused':
       if (!isOpening) return [];
-      return [...closed(state.code), ...(isWaivable(payment, state.code) ? [waived(payment, checkoutId, metadata)] : [])];
+      return [...closed(state.code), ...(isWaivable(payment, state.code) ? waive(payment, checkoutId, metadata) : [])];
   }
 };

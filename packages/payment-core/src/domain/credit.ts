@@ -38,6 +38,8 @@ export const evolveCredit = (before: Credit, newest: CreditEvent): Credit => ({
 
 export type CreditCommand = { readonly at: string; readonly orderId: string } & (
   | { readonly type: 'use'; readonly charge: Charge; readonly limit: CreditLimit }
+  /** The money that paid the debt never came, so the debt is back, even beyond the limit. */
+  | { readonly type: 'restore'; readonly amount: string; readonly currency: string }
   | { readonly type: 'free'; readonly refundId: string; readonly amount: string; readonly currency: string }
 );
 
@@ -50,6 +52,12 @@ export const decideCredit = (command: CreditCommand, credit: Credit): readonly C
   if (command.type === 'use') {
     const { amount, currency } = command.charge;
     return debt || !isWithin(command.limit, command.charge, debts)
+      ? []
+      : [{ type: 'credit.used', ...metadata, data: { orderId, amount, currency, ...carryOver(events, debts) } }];
+  }
+  if (command.type === 'restore') {
+    const { amount, currency } = command;
+    return debt?.owed.minor
       ? []
       : [{ type: 'credit.used', ...metadata, data: { orderId, amount, currency, ...carryOver(events, debts) } }];
   }
@@ -88,7 +96,7 @@ const debtsByOrder = (events: readonly CreditEvent[]): ReadonlyMap<string, Debt>
   for (const { type, data } of events) {
     const money = parseMoney(data.amount, data.currency);
     const { owed, refundIds } = debts.get(data.orderId) ?? { owed: money, refundIds: [] };
-    if (type === 'credit.used') debts.set(data.orderId, { owed: money, refundIds });
+    if (type === 'credit.used') debts.set(data.orderId, { owed: money, refundIds: [] });
     else debts.set(data.orderId, { owed: subtractMoney(owed, money), refundIds: [...refundIds, data.refundId ?? []].flat() });
   }
   return debts;

@@ -54,7 +54,7 @@ export const decide = (command: PaymentCommand, payment: PaymentState): readonly
   if (command.type === 'cancel') return cancel(command, payment, metadata);
   if (command.type === 'expire') {
     // A charge may still succeed, and a payment page may be paid already. If not, the payment expires after them.
-    return payment?.status === 'pending' && !openAttempt(payment) && !payment.checkout
+    return payment?.status === 'pending' && !payment.withdrawal && !openAttempt(payment) && !payment.checkout
       ? [voided(payment, 'payment_expired', metadata)]
       : [];
   }

@@ -1,10 +1,11 @@
 // Builds a payment from its events. Each event is one named step: those of refunds are in `refund-steps.ts`, and those of disputes in `disputes.ts`.
-import type { PaymentAttempt } from '@ordermill/contracts';
+import { type PaymentAttempt, sentUnpaidCase } from '@ordermill/contracts';
 import { formatMoney } from '@ordermill/kernel';
 import { endCase, loseDispute, openDispute, winDispute } from './disputes.js';
 import type { PaymentEvent, PaymentEventOf } from './events.js';
 import { leftOf, onlyProvider, type PaymentState, type StoredPayment } from './payment.js';
 import { claimRefund, leaveGateway, openRefund, payRefund, resizeRefund, resumeRefund, stopRefund } from './refund-steps.js';
+import { removeReceipt, setUnpaidCase } from './withdrawal.js';
 
 /** `id` is the id of the order. */
 export const evolve = (payment: PaymentState, event: PaymentEvent, id: string): PaymentState => {
@@ -66,6 +67,10 @@ const apply = (payment: StoredPayment, event: PaymentEvent): StoredPayment => {
       return declineAttempt(payment, event);
     case 'payment.confirmed':
       return receivePayment(payment, event);
+    case 'payment.confirmation-withdrawn':
+      return removeReceipt(payment, event);
+    case 'payment.reconfirmed':
+      return payment;
     case 'payment.surplus-received':
       return receiveSurplus(payment, event);
     case 'payment.surplus-withdrawn':
@@ -96,8 +101,10 @@ const apply = (payment: StoredPayment, event: PaymentEvent): StoredPayment => {
       return openDispute(payment, event);
     case 'payment.dispute-closed':
       return event.data.outcome === 'lost' ? loseDispute(payment, event) : winDispute(payment, event);
+    case 'payment.case-opened':
+      return setUnpaidCase(payment, 'open');
     case 'payment.case-closed':
-      return endCase(payment, event);
+      return event.data.disputeId === sentUnpaidCase ? setUnpaidCase(payment, 'closed') : endCase(payment, event);
   }
 };
 
@@ -131,7 +138,14 @@ const declineAttempt = (payment: StoredPayment, { data }: PaymentEventOf<'paymen
 const receivePayment = (payment: StoredPayment, event: PaymentEventOf<'payment.confirmed'>): StoredPayment => {
   const { decision, attemptId, reference, waived } = event.data;
   const { policy, reason } = decision;
-  const confirmed: StoredPayment = { ...payment, status: 'confirmed', policy, reason, ...(waived !== undefined && { waived }) };
+  const confirmed: StoredPayment = {
+    ...payment,
+    status: 'confirmed',
+    policy,
+    reason,
+    ...(waived !== undefined && { waived }),
+    ...(payment.withdrawal && { withdrawal: null }),
+  };
   if (attemptId === null)
     return {
       ...confirmed,

@@ -48,15 +48,24 @@ export interface Payment extends Charge, AtProvider {
   readonly disputes?: readonly StoredDispute[];
   /** The part of the amount that was too small to charge, or that was taken off an invoice. */
   readonly waived?: string | null;
+  /** Set from the withdrawal of a recorded payment until the order is paid. */
+  readonly withdrawal?: Withdrawal | null;
   readonly createdAt: string;
   readonly updatedAt: string;
   readonly version: number;
 }
 
+interface Withdrawal {
+  readonly amount: string;
+  readonly createdAt: string;
+  /** Absent unless goods had left. */
+  readonly case?: 'open' | 'closed';
+}
+
 /** A payment with the properties that only decisions need. */
 export interface StoredPayment extends Payment, DisputeHistory {
   readonly paymentMode: PaymentMode;
-  /** When the payment expires if the customer does not pay; null if a policy decides. */
+  /** When the payment expires if the customer does not pay; null if a policy decides, and after a withdrawal. */
   readonly expiresAt: string | null;
   /** The gateway's id of the captured charge. */
   readonly reference: string | null;
@@ -93,7 +102,15 @@ export interface StoredPayment extends Payment, DisputeHistory {
   /** The refunds of surpluses that an admin recorded, by id. The gateway knows nothing of that money. */
   readonly manualSurpluses?: Readonly<Record<string, 'recorded' | 'withdrawn'>>;
   /** The cancellations and returns that have asked for their refund. */
-  readonly claims?: readonly { readonly reason: string; readonly number: number; readonly amount: string }[];
+  readonly claims?: readonly Claim[];
+}
+
+interface Claim {
+  readonly reason: string;
+  readonly number: number;
+  readonly amount: string;
+  /** Whether it arrived while the payment was withdrawn, so that there was no money to refund. */
+  readonly awaitsMoney?: boolean;
 }
 
 export interface StoredDispute extends Dispute {

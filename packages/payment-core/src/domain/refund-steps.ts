@@ -19,7 +19,8 @@ import {
 export const claimRefund = (payment: StoredPayment, { data }: PaymentEventOf<'payment.refund-claimed'>): StoredPayment => {
   const { covered, ...claim } = data;
   const beyondPayment = Math.max(0, inMinorUnits(payment, claim.amount) - leftOf(payment).minor);
-  const claimed = { ...payment, claims: [...(payment.claims ?? []), claim] };
+  const stored = { ...claim, ...(payment.withdrawal && { awaitsMoney: true }) };
+  const claimed = { ...payment, claims: [...(payment.claims ?? []), stored] };
   return replaceByChargeback(claimed, beyondPayment + inMinorUnits(payment, covered));
 };
 

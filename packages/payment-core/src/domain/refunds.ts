@@ -134,7 +134,7 @@ export const refundRest = (payment: StoredPayment, request: RefundRequest, metad
  * Requests a refund from the gateway that captured the money. Money that was received elsewhere goes back by hand: an admin's own refund says that it
  * has, and a cancellation or a return asks for it.
  */
-const startRefund = (
+export const startRefund = (
   { userId, currency, reference, receipt }: StoredPayment,
   { refundId, reason, number }: RefundRequest & { readonly number?: number },
   money: Money,

@@ -1,7 +1,16 @@
 // The merchant's books. All calls are for admins, and they count days in the reader's time zone.
-import type { ExportFormat, LedgerEntry, Page, PaymentCaseList, PaymentResponse, PaymentTotal } from '@ordermill/contracts';
+import type {
+  ExportFormat,
+  LedgerEntry,
+  OrderResponse,
+  Page,
+  PaymentCaseList,
+  PaymentResponse,
+  PaymentTotal,
+} from '@ordermill/contracts';
+import { queryOptions } from '@tanstack/react-query';
 import { paymentPath, usePaymentAction } from './payments.js';
-import { withQuery } from './request.js';
+import { request, withQuery } from './request.js';
 import { read } from './shop.js';
 
 /** Both days are included. */
@@ -25,6 +34,30 @@ export const ledgerExportAddress = ({ from, to }: Period, format: ExportFormat):
 
 export const orderExportAddress = (filter: Readonly<Record<string, string | undefined>>, format: ExportFormat): string =>
   withQuery('/api/orders/export', { ...filter, ...here(), format });
+
+interface OpenPaymentFilter {
+  readonly open: 'refund' | 'dispute';
+  readonly createdFrom?: string | undefined;
+  readonly createdTo?: string | undefined;
+}
+
+/** A page of the orders with an open refund or dispute. Only the payment service knows all of them, so its list names the orders. */
+export const ordersWithOpenQuery = (filter: OpenPaymentFilter, cursor: string | undefined) => {
+  const query = { ...filter, all: 'true', cursor };
+  const polled = read<Page<OrderResponse>>('/api/payments', query);
+  return queryOptions({
+    ...polled,
+    // Each order is a request of its own.
+    refetchInterval: 30_000,
+    queryFn: async (): Promise<Page<OrderResponse>> => {
+      const { data, nextCursor } = await request<Page<PaymentResponse>>(withQuery('/api/payments', query));
+      return { data: await Promise.all(data.map(({ orderId }) => request<OrderResponse>(`/api/orders/${orderId}`))), nextCursor };
+    },
+  });
+};
+
+export const useWithdrawPayment = (orderId: string) =>
+  usePaymentAction<object, PaymentResponse>(orderId, paymentPath(orderId, 'confirm', 'withdraw'));
 
 export type DisputeOutcome = 'won' | 'lost';
 

@@ -11,6 +11,26 @@ export const isManual = ({ failureReason }: Pick<Refund, 'failureReason'>): bool
 /** Whether an admin recorded the payment, such as a bank transfer. */
 export const isPaidElsewhere = (payment: Pick<PaymentResponse, 'policy'> | undefined): boolean => payment?.policy === 'elsewhere';
 
+/** Whether the order can be paid now. After a withdrawn payment, it may be confirmed, sent or delivered already. */
+export const awaitsMoney = (
+  order: Pick<OrderResponse, 'status'>,
+  payment: Pick<PaymentResponse, 'status'> | null | undefined,
+): boolean => payment?.status === 'pending' && order.status !== 'cancelled';
+
+/** Whether an admin can take back the money that was recorded for an order. */
+export const canWithdraw = (payment: Pick<PaymentResponse, 'policy' | 'refunds'> | null | undefined): boolean =>
+  payment?.policy === 'elsewhere' && payment.refunds.every(({ surplus }) => Boolean(surplus));
+
+/** What happens if that money is withdrawn now. */
+export const withdrawalText = (order: Pick<OrderResponse, 'fulfilment'>, payment: PaymentResponse): string => {
+  const reversal = `The ledger gets a reversal of ${showMoney(refundableOf(payment), payment.currency)}, and no money moves.`;
+  if (payment.attempts.some((attempt) => isCreditApproval(attempt, payment.policy)))
+    return `${reversal} The invoice is open again.`;
+  if (order.fulfilment === 'complete') return `${reversal} The goods have left, so a case stays open until the order is paid.`;
+  if (order.fulfilment === 'partial') return `${reversal} Until the order is paid, a case stays open and the rest is not sent.`;
+  return `${reversal} The order is not sent until it is paid.`;
+};
+
 /** Whether an open dispute keeps refunds from being sent. An inquiry does not. */
 export const hasChargeback = (payment: Pick<PaymentResponse, 'disputes'> | undefined): boolean =>
   payment?.disputes?.some(({ status, refundable }) => status === 'open' && !refundable) ?? false;
@@ -27,6 +47,9 @@ export const onCredit: Badge = { text: 'On credit', tone: 'waiting' };
 export const refundOpen: Badge = { text: 'Refund open', tone: 'waiting' };
 export const disputed: Badge = { text: 'Disputed', tone: 'bad' };
 export const partlyRefunded: Badge = { text: 'Partly refunded', tone: 'neutral' };
+
+/** The values of `open` in the list of payments. */
+export const openPaymentFilters = { refund: refundOpen, dispute: disputed } as const;
 
 export const paymentBadge = (payment: Pick<PaymentResponse, 'status' | 'policy' | 'refunds' | 'disputes'>): Badge => {
   const { status, disputes = [] } = payment;

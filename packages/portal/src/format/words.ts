@@ -19,11 +19,11 @@ export const isPartlySent = ({ fulfilment }: Pick<OrderResponse, 'fulfilment'>):
 
 export const partlySent: Badge = { text: 'Partly sent', tone: 'waiting' };
 
-type Holds = Pick<OrderResponse, 'holdReason' | 'pendingApprovals'>;
+type Holds = Pick<OrderResponse, 'holdReason' | 'heldUntilPaid' | 'pendingApprovals'>;
 
 /** Whether the order is on hold only because it waits for approvals, which is normal for a new order. */
-export const awaitsOnlyApprovals = ({ holdReason, pendingApprovals = [] }: Holds): boolean =>
-  !holdReason && pendingApprovals.length > 0;
+export const awaitsOnlyApprovals = ({ holdReason, heldUntilPaid, pendingApprovals = [] }: Holds): boolean =>
+  !holdReason && !heldUntilPaid && pendingApprovals.length > 0;
 
 export const orderBadge = (order: Holds & Pick<OrderResponse, 'status' | 'onHold' | 'fulfilment'>): Badge => {
   if (awaitsOnlyApprovals(order)) return { text: 'Being checked', tone: 'waiting' };
@@ -105,6 +105,7 @@ export const eventTitles: Readonly<Record<EventType, string>> = {
   'order.address-changed': 'Address changed',
   'order.sent': 'Order sent',
   'order.shipment-changed': 'Tracking updated',
+  'order.found-unpaid': 'Goods have left unpaid',
   'order.delivered': 'Order delivered',
   'order.cancelled': 'Order cancelled',
   'order.items-cancelled': 'Items cancelled',
@@ -116,6 +117,8 @@ export const eventTitles: Readonly<Record<EventType, string>> = {
   'order.return-cancelled': 'Return cancelled',
   'payment.requested': 'Payment requested',
   'payment.confirmed': 'Payment received',
+  'payment.confirmation-withdrawn': 'Payment withdrawn',
+  'payment.reconfirmed': 'Payment settled',
   'payment.declined': 'Payment declined',
   'payment.refunded': 'Payment refunded',
   'payment.refund-failed': 'Refund failed',

@@ -29,6 +29,7 @@ export const orderEvents: StoredEvents = {
   'order.parcel-delivered': [{ stored: part }],
   'order.return-opened': [{ stored: { ...part, reason: 'Too small' } }],
   'order.return-received': [{ stored: refundedPart }],
+  'order.found-unpaid': [{ stored: { userId: 'ada', amount: '9.99', currency: 'EUR' } }],
   'order.return-cancelled': [{ stored: part }],
   'order.noted': [{ stored: { note: 'Ring twice.' } }],
   'order.delivered': [{ stored: order }],

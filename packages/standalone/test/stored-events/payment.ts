@@ -11,6 +11,8 @@ export const paymentEvents: StoredEvents = {
     { stored: { ...payment, decision }, reads: { ...payment, decision, attemptId: null, reference: null } },
     { stored: { ...payment, decision: card, attemptId: 'a1', reference: 'ch_1' } },
   ],
+  'payment.confirmation-withdrawn': [{ stored: { ...payment, reference: 'transfer 7' } }],
+  'payment.reconfirmed': [{ stored: payment }],
   'payment.declined': [{ stored: { ...payment, decision } }],
   'payment.refunded': [{ stored: { ...payment, refundId: 'r1', reason: 'order_cancelled' } }],
   'payment.reversed': [{ stored: { ...payment, reason: 'requested' } }],
@@ -25,6 +27,7 @@ export const paymentEvents: StoredEvents = {
   'payment.refund-resized': [{ stored: { refundId: 'r1', amount: '4.99' } }],
   'payment.refund-paid-elsewhere': [{ stored: { refundId: 'r1', reference: 'transfer 7' } }],
   'payment.refund-claimed': [{ stored: { reason: 'items_returned', number: 1, amount: '4.99' } }],
+  'payment.case-opened': [{ stored: { caseId: 'sent_unpaid' } }],
   'payment.case-closed': [{ stored: { disputeId: 'du_1' } }],
   'payment.checkout-requested': [
     { stored: { checkoutId: 'c1', returnUrl: 'https://shop.example/', expiresAt: '2026-01-02T03:04:05.000Z' } },

@@ -6,8 +6,8 @@ import { decimalsOf } from '@ordermill/kernel';
  * SQL: whether a row of the log may move money. The condition on `type` matches the partial index `event_log_ledger`. Only the events of this service
  * have a version; a condition on the name of the stream could make PostgreSQL read the index of all streams.
  */
-export const mayMoveMoney = `type in ('payment.confirmed', 'payment.surplus-received', 'payment.surplus-withdrawn', 'payment.refunded',
-  'payment.refund-failed', 'payment.disputed', 'payment.dispute-closed') and version is not null`;
+export const mayMoveMoney = `type in ('payment.confirmed', 'payment.confirmation-withdrawn', 'payment.surplus-received',
+  'payment.surplus-withdrawn', 'payment.refunded', 'payment.refund-failed', 'payment.disputed', 'payment.dispute-closed') and version is not null`;
 
 /** SQL: the refund or dispute that an event is about. */
 const itemOf = (event: string): string => `coalesce(${event}.data ->> 'refundId', ${event}.data ->> 'disputeId')`;
@@ -30,6 +30,8 @@ const earlierEvents = `(
 const isReceipt = (event: string): string =>
   `${event}.type = 'payment.confirmed' and ${event}.data #>> '{decision,policy}' <> 'credit-limit'`;
 
+const isWithdrawal = `event.type in ('payment.confirmation-withdrawn', 'payment.surplus-withdrawn')`;
+
 /** Earlier releases recorded a refund of an unpaid order on credit. It moved no money, and made the invoice smaller. */
 const takenOffInvoice = `case when event.data #>> '{decision,policy}' = 'elsewhere' then (
   select sum((data ->> 'amount')::numeric) from ${earlierEvents} where type = 'payment.refunded' and not data ? 'surplus') end`;
@@ -40,7 +42,7 @@ export const movement = `lateral (
     event.data ->> 'currency'
   where ${isReceipt('event')} or event.type = 'payment.surplus-received'
   union all
-  select 'payment_reversal', -(event.data ->> 'amount')::numeric, event.data ->> 'currency' where event.type = 'payment.surplus-withdrawn'
+  select 'payment_reversal', -(event.data ->> 'amount')::numeric, event.data ->> 'currency' where ${isWithdrawal}
   union all
   select case when event.data ? 'disputeId' then 'chargeback' else 'refund' end || case when change > 0 then '_reversal' else '' end,
     change, coalesce(event.data ->> 'currency', currency)
@@ -61,7 +63,7 @@ export const movement = `lateral (
  * surplus payment does not name its charge, so the surplus with the same provider and amount is taken.
  */
 export const chargeOfMovement = `case
-  when event.data ? 'manual' or event.type = 'payment.surplus-withdrawn' then null
+  when event.data ? 'manual' or ${isWithdrawal} then null
   when event.type in ('payment.confirmed', 'payment.surplus-received')
     then case when event.data ->> 'attemptId' is not null then event.data ->> 'reference' end
   else (
@@ -81,7 +83,7 @@ export const chargeOfMovement = `case
 /** SQL: what an admin entered for money that came or went outside the gateway. It is `erased`, or begins with that word, if the order was erased. */
 export const referenceOfMovement = `case
   when event.type = 'payment.confirmed' and event.data ->> 'attemptId' is null
-    or event.data ? 'manual' or event.type = 'payment.surplus-withdrawn' then event.data ->> 'reference'
+    or event.data ? 'manual' or ${isWithdrawal} then event.data ->> 'reference'
   when event.type = 'payment.refunded' then (
     select data ->> 'reference' from ${earlierEvents}
     where type = 'payment.refund-paid-elsewhere' and data ->> 'refundId' = event.data ->> 'refundId' limit 1) end`;

@@ -34,7 +34,7 @@ export const readTotals = async (
   }));
 };
 
-// `received` and `refunded` follow the current state of each refund, and `net` is the sum of the ledger. `offset 0` makes PostgreSQL look up each refund.
+// `received` and `refunded` follow the current state of each payment and refund, and `net` is the sum of the ledger. `offset 0` makes PostgreSQL look up each refund.
 const totalsByDay = `
   select width_bucket(extract(epoch from time)::float8, $1::float8[]) - 1 as index, currency,
     count(*) filter (where received > 0)::integer as count, sum(received)::text as received, sum(refunded)::text as refunded,
@@ -45,6 +45,9 @@ const totalsByDay = `
   from eventing.event_log event, lateral (
     select (data ->> 'amount')::numeric - coalesce((data ->> 'waived')::numeric, 0), 0, 0, data ->> 'currency', null
     where type = 'payment.confirmed' and data #>> '{decision,policy}' <> 'credit-limit'
+      and (data #>> '{decision,policy}' <> 'elsewhere' or not exists (
+        select from (select type from eventing.event_log where stream = event.stream and version > event.version offset 0) later
+        where later.type = 'payment.confirmation-withdrawn'))
     union all
     select 0, (refund ->> 'amount')::numeric, 0, data ->> 'currency', null
     from (select refunds, policy from payments where order_id = subject::uuid offset 0) payment, jsonb_array_elements(refunds) refund
