@@ -1,6 +1,6 @@
 import type { QueueResponse } from '@ordermill/contracts';
 import { expect } from 'chai';
-import { problemsOf, type SystemState } from '../../src/pages/ops/problems.js';
+import { describeShopWork, problemsOf, type SystemState } from '../../src/pages/ops/problems.js';
 
 const queue = (service: string, role: QueueResponse['role'], ready: number, consumers = 0): QueueResponse => ({
   service,
@@ -23,6 +23,21 @@ const titles = (change: Partial<SystemState>) => problemsOf({ ...healthy, ...cha
 describe('What needs the attention of operators', () => {
   it('is nothing in a healthy system', () => {
     expect(titles({})).to.deep.equal([]);
+  });
+
+  it('is not the work that Today lists, which takes one line, except in a console without the shop', () => {
+    const problem = { service: 'payment', severity: 'error', message: '' } as const;
+    const reported = [
+      { ...problem, code: 'refund_stopped', orderId: 'a' },
+      { ...problem, code: 'dispute_open', orderId: 'b' },
+      { ...problem, code: 'gateway_key_refused' },
+    ];
+    expect(titles({ reported, isShop: true })).to.deep.equal(['The payment service needs attention']);
+    expect(describeShopWork({ reported, isShop: true })).to.match(/^2 payment cases/);
+    const more = [...reported, { ...problem, code: 'more_payments' }];
+    expect(describeShopWork({ reported: more, isShop: true })).to.match(/^More than 2 payment cases/);
+    expect(titles({ reported, isShop: false })).to.have.length(3);
+    expect(describeShopWork({ reported, isShop: false })).to.equal(undefined);
   });
 
   it('begins with services that do not work, and ends with dead letters', () => {

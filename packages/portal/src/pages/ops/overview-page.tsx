@@ -18,11 +18,11 @@ import { useSession } from '../../api/session.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { StatusBadge } from '../../components/values.js';
 import type { Badge as Status } from '../../format/words.js';
-import { isStopped, longestLagSeconds, type Problem, problemsOf } from './problems.js';
-import { Loaded, Notice } from './parts.js';
+import { describeShopWork, isStopped, longestLagSeconds, type Problem, problemsOf } from './problems.js';
+import { Loaded, Notice, TextLink } from './parts.js';
 import { duration, numeral, serviceTitle } from './words.js';
 
-/** What needs attention, then the state of each service. */
+/** The state of each service, and then what needs attention. */
 export const OverviewPage = () => {
   const ready = useQuery(readyQuery).data;
   const queues = useQuery(queuesQuery);
@@ -31,7 +31,7 @@ export const OverviewPage = () => {
   const projections = useQuery(projectionsQuery);
   const reported = useQuery(problemsQuery);
   const isComplete = [reported, queues, relays, timers, projections].every(({ isSuccess }) => isSuccess);
-  const problems = problemsOf({
+  const state = {
     ready,
     queues: queues.data?.data,
     relays: relays.data?.data ?? [],
@@ -40,26 +40,33 @@ export const OverviewPage = () => {
     reported: reported.data?.data ?? [],
     isShop: useSession().mode !== 'none',
     unavailable: [...new Set([relays, reported].flatMap(({ data }) => data?.unavailable ?? []))],
-  });
+  };
+  const problems = problemsOf(state);
+  const shopWork = describeShopWork(state);
   return (
     <>
       <PageHeader title="Operations" below="The state of the system now. It is read again every few seconds." />
       <Stack gap="lg">
-        <Stack gap="sm" component="section" aria-label="What needs attention">
-          {problems.map((problem, index) => (
-            <ProblemNotice key={`${index} ${problem.title}`} problem={problem} />
-          ))}
-          {problems.length === 0 && isComplete && (
-            <Notice color="green" title="Nothing needs attention">
-              All services run, events are published on time, and there are no dead letters.
-            </Notice>
-          )}
-        </Stack>
         <Panel title="Services">
           <Loaded query={queues} what="queues">
             {({ data }) => <Services queues={data} />}
           </Loaded>
         </Panel>
+        <Stack gap="sm" component="section" aria-label="What needs attention">
+          {problems.map((problem, index) => (
+            <ProblemNotice key={`${index} ${problem.title}`} problem={problem} />
+          ))}
+          {problems.length === 0 && isComplete && (
+            <Notice color="green" title={shopWork === undefined ? 'Nothing needs attention' : 'Nothing needs an operator'}>
+              All services run, events are published on time, and there are no dead letters.
+            </Notice>
+          )}
+          {shopWork !== undefined && (
+            <Text size="sm">
+              {shopWork} <TextLink to="/shop">Open Today</TextLink>
+            </Text>
+          )}
+        </Stack>
         <CrashTestSection />
       </Stack>
     </>

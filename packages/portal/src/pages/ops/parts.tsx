@@ -207,12 +207,15 @@ interface SectionTabProps {
   readonly section: 'shop' | 'ops';
   /** Empty for the first page of the section. */
   readonly path: string;
+  /** For a tab that stands for several pages: whether the current page is one of them. */
+  readonly isCurrentGroup?: boolean;
   readonly children: ReactNode;
 }
 
 /** A link to a page of a section. It is marked on that page and on those below it. */
-export const SectionTab = ({ section, path, children }: SectionTabProps): ReactNode => {
+export const SectionTab = ({ section, path, isCurrentGroup, children }: SectionTabProps): ReactNode => {
   const current = useLocation().pathname.split('/')[2] ?? '';
+  const isCurrent = isCurrentGroup ?? path === current;
   return (
     <Button
       component={Link}
@@ -220,7 +223,9 @@ export const SectionTab = ({ section, path, children }: SectionTabProps): ReactN
       size="compact-md"
       fz="sm"
       flex="none"
-      {...(path === current ? { variant: 'light', 'aria-current': 'page' } : { variant: 'subtle', color: 'gray', c: 'dimmed' })}
+      {...(isCurrent
+        ? { variant: 'light', 'aria-current': isCurrentGroup ? 'true' : 'page' }
+        : { variant: 'subtle', color: 'gray', c: 'dimmed' })}
     >
       {children}
     </Button>

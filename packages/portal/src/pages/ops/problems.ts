@@ -74,7 +74,9 @@ export const problemsOf = (state: SystemState): readonly Problem[] => {
       ),
     ...deadLetters(queues),
     // The lag shows a relay that is behind earlier.
-    ...(state.reported ?? []).filter(({ code }) => code !== 'relay_behind').map((problem) => fromApi(problem, state)),
+    ...(state.reported ?? [])
+      .filter((problem) => problem.code !== 'relay_behind' && !isShopWork(problem, state))
+      .map((problem) => fromApi(problem, state)),
     ...timers
       .filter(({ failing }) => failing > 0)
       .map(({ service, failing }) => ({
@@ -92,6 +94,23 @@ export const problemsOf = (state: SystemState): readonly Problem[] => {
       ),
   ];
   return [...failedChecks(state, problems), ...problems].toSorted((a, b) => Number(b.isUrgent) - Number(a.isUrgent));
+};
+
+/** Today lists the payment cases of orders for the shop's staff. A console without the shop has no such page, so it shows each case itself. */
+const isShopWork = ({ service, code, orderId }: SystemProblem, { isShop = false }: Pick<SystemState, 'isShop'>): boolean =>
+  isShop && service === 'payment' && (orderId !== undefined || code === 'more_payments');
+
+/** One sentence for all the work that Today lists, if there is any. */
+export const describeShopWork = (state: Pick<SystemState, 'reported' | 'isShop'>): string | undefined => {
+  const work = (state.reported ?? []).filter((problem) => isShopWork(problem, state));
+  const cases = work.filter(({ orderId }) => orderId !== undefined);
+  if (cases.length === 0) return undefined;
+  const number = counted(
+    cases.length,
+    'payment case, such as a refund or a dispute, waits',
+    'payment cases, such as refunds and disputes, wait',
+  );
+  return `${cases.length < work.length ? 'More than ' : ''}${number} for the shop’s staff.`;
 };
 
 const fromApi = ({ service, code, severity, message, orderId }: SystemProblem, { isShop }: SystemState): Problem => {
@@ -144,6 +163,7 @@ const deadLetters = (queues: readonly QueueResponse[]): readonly Problem[] => {
   const count = letters.reduce((sum, { ready }) => sum + ready, 0);
   if (count === 0) return [];
   const services = namedServices(...new Set(letters.map(({ service }) => service)));
-  const text = `The ${services} could not handle them. Find the cause, then redrive them.`;
+  const them = count === 1 ? 'it' : 'them';
+  const text = `The ${services} could not handle ${them}. Find the cause, then redrive ${them}.`;
   return [notUrgent(counted(count, 'dead letter'), text, 'dead-letters')];
 };
