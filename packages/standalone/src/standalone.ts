@@ -26,6 +26,7 @@ import {
   retentionSettings,
   runProcess,
   serve,
+  type ServiceOptions,
   shopSettings,
   subscribersOf,
 } from '@ordermill/service-kit';
@@ -113,8 +114,9 @@ const migrate = async (stopping: AbortSignal, env: Environment, chosen: readonly
   }
 };
 
-/** Further work during the start. The demo uses it. */
-export interface StartSteps {
+/** What the demo changes in the start of the system. */
+export interface StartOptions {
+  readonly serviceOptions?: Pick<ServiceOptions, 'retryDelays' | 'offsetMs'>;
   /** Runs when PostgreSQL has started, before any database is opened. */
   readonly beforeServices?: (databaseUrl: string) => Promise<void>;
   /** Runs when the services have started, while the public port still answers that the system is starting. */
@@ -125,7 +127,7 @@ export const runUntil = async (
   stopping: AbortSignal,
   env: Environment,
   chosen: readonly Module[],
-  startSteps: StartSteps = {},
+  { serviceOptions, beforeServices, beforeRequests }: StartOptions = {},
 ): Promise<void> => {
   const own = [
     standaloneSettings,
@@ -186,11 +188,11 @@ export const runUntil = async (
       const server = await provideServer(DATABASE_URL, DATA_DIR, stopping, (error) => lost.abort(error));
       postgres = server;
       const databaseUrl = server.url;
-      await startSteps.beforeServices?.(databaseUrl);
+      await beforeServices?.(databaseUrl);
       print('starting the services');
       const longestLagSeconds = AMQP_URL ? lagSeconds.broker : lagSeconds.inProcess;
       const common = { env, databaseUrl, bus, broker: AMQP_URL, subscribers, log, stopping: ending, longestLagSeconds };
-      services = await createServices(common, chosen);
+      services = await createServices({ ...common, ...serviceOptions }, chosen);
       await Promise.all(all().map((service) => service.attach()));
       for (const service of all()) service.start();
       const extraNames = extraNamesOf(chosen);
@@ -217,7 +219,7 @@ export const runUntil = async (
         stopping: ending,
         accessControl,
       });
-      await startSteps.beforeRequests?.(gateway, ending);
+      await beforeRequests?.(gateway, ending);
       answerWith(gateway);
       if (auth.mode === 'static') print('accepts development tokens (AUTH_MODE=static)');
       print(`ready on http://localhost:${port}`);

@@ -1,8 +1,17 @@
-import { mkdir, readdir, rm } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { OrderResponse, Page, PaymentCaseList } from '@ordermill/contracts';
-import { freePorts, mainOf, ShellCommand, startProgram, stopPrograms, temporaryDirectory } from '@ordermill/testbed';
+import type { DeadLetterSummaryResponse, OrderResponse, Page, PaymentCaseList, VoucherResponse } from '@ordermill/contracts';
+import {
+  freePorts,
+  mainOf,
+  ShellCommand,
+  skipWithoutRabbitmq,
+  startProgram,
+  startRabbitmq,
+  stopPrograms,
+  temporaryDirectory,
+} from '@ordermill/testbed';
 import { expect } from 'chai';
 import { type Client, clientOf, eventually } from './support/client.js';
 
@@ -15,6 +24,24 @@ const findOrders = async (client: Client, filters = ''): Promise<readonly OrderR
 
 const listCases = async (admin: Client): Promise<PaymentCaseList['data']> =>
   (await read<PaymentCaseList>(admin, '/api/payments/cases')).data;
+
+const listLetters = async (admin: Client): Promise<readonly DeadLetterSummaryResponse[]> =>
+  (await read<Page<DeadLetterSummaryResponse>>(admin, '/api/ops/dead-letters')).data;
+
+/** Redrives the demo's only dead letter, and expects that to issue a voucher which can be used. */
+const redriveSample = async (admin: Client): Promise<void> => {
+  const letters = await listLetters(admin);
+  expect(letters.map(({ service, type, reason }) => [service, type, reason])).to.deep.equal([
+    ['voucher', 'order.sent', 'exhausted'],
+  ]);
+  const { id, subject } = letters[0] ?? expect.fail('no dead letter');
+  const findVouchers = async () =>
+    (await read<Page<VoucherResponse>>(admin, '/api/vouchers?userId=demo')).data.filter(({ orderId }) => orderId === subject);
+  expect(await findVouchers()).to.deep.equal([]);
+  await admin.call(`/api/ops/dead-letters/${id}/redrive`, { method: 'POST', body: '{}' });
+  const vouchers = await eventually(findVouchers, (found) => found.length > 0);
+  expect(vouchers.map(({ status }) => status)).to.deep.equal(['issued']);
+};
 
 describe('The demo', () => {
   let dataDir: string;
@@ -33,7 +60,7 @@ describe('The demo', () => {
   it('is refused with the settings of a real shop, before it creates anything', async () => {
     const settings = {
       DATABASE_URL: 'postgres://127.0.0.1:1/postgres',
-      AMQP_URL: 'amqp://127.0.0.1:1',
+      AMQP_URL: 'amqp://127.0.0.1:1/ordermill-demo,amqp://127.0.0.1:1/shop?/ordermill-demo',
       PAYMENT_GATEWAY: 'custom',
       NODE_ENV: ' Production',
     };
@@ -57,7 +84,11 @@ describe('The demo', () => {
     expect(first.stdout()).to.contain('ordermill ignores FULFILMENT in the demo');
     const me = clientOf(firstUrl, 'mytoken');
     const orders = await findOrders(me);
-    expect(new Set(orders.map(({ description }) => description)).size).to.equal(orders.length);
+    const agesInDays = orders.map(({ createdAt }) => Math.round((Date.now() - Date.parse(createdAt)) / 86_400_000));
+    expect(new Set(agesInDays).size).to.be.above(20);
+    expect([agesInDays[0], agesInDays.at(-1)]).to.deep.equal([0, 29]);
+    const asCustomer = { method: 'POST', body: '{"isBroken":true}' };
+    expect((await clientOf(firstUrl, 'thisisajwttoken').call('/api/vouchers/demo/handler', asCustomer)).status).to.equal(403);
     expect(new Set(orders.map(({ status }) => status))).to.have.all.keys(
       'created',
       'confirmed',
@@ -90,6 +121,8 @@ describe('The demo', () => {
     expect(await findOrders(admin)).to.deep.equal(orders);
     expect(await listCases(admin)).to.deep.equal(cases);
 
+    await redriveSample(admin);
+
     // The bank ends its inquiry after a full refund, also in a later process.
     const inquiry = cases.find(({ refundable }) => refundable) ?? expect.fail('no inquiry');
     await admin.call(`/api/payments/${inquiry.orderId}/refunds`, { method: 'POST', body: '{}' });
@@ -98,6 +131,29 @@ describe('The demo', () => {
       (open) => open.every(({ id }) => id !== inquiry.id),
     );
     expect(left).to.deep.equal(cases.filter((each) => each !== inquiry));
+  });
+
+  it('keeps its dead letter in RabbitMQ, in the virtual host that the guide creates', async function () {
+    skipWithoutRabbitmq(this);
+    const guide = await readFile(new URL('../../../../docs/guides/shop/try-the-demo.md', import.meta.url), 'utf8');
+    const commands = [...guide.matchAll(/^rabbitmqctl (.*)/gm)].map(([, line = '']) => line.replaceAll("'", '').split(' '));
+    const [addHost = [], permit = [], listQueues = []] = commands;
+    const broker = await startRabbitmq();
+    try {
+      await broker.rabbitmqctl(...addHost);
+      await broker.rabbitmqctl(...permit);
+      const AMQP_URL = /^AMQP_URL=(\S+)/m.exec(guide)?.[1]?.replace('localhost', `127.0.0.1:${broker.port}`) ?? '';
+      const url = await startDemo({ AMQP_URL }).says(ready);
+      const queues = await eventually(
+        () => broker.rabbitmqctl(...listQueues),
+        (listing) => /^ordermill\.voucher\.dlq\s+1$/m.test(listing),
+      );
+      for (const [name] of guide.matchAll(/ordermill\.voucher[\w.]+/g)) expect(queues).to.contain(`${name}\t`);
+      await redriveSample(clientOf(url, 'thisisanadmintoken'));
+    } finally {
+      await stopPrograms();
+      await broker.stop();
+    }
   });
 
   it('leaves a shop alone that happens to be in its folder', async () => {

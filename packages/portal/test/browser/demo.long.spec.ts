@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import type { LedgerEntry, OrderResponse, Page as ListPage } from '@ordermill/contracts';
+import type { LedgerEntry, OrderResponse, Page as ListPage, VoucherResponse } from '@ordermill/contracts';
 import { expect } from 'chai';
 import type { Locator, Page } from 'playwright-core';
 import { orderName } from '../../src/format/words.js';
@@ -11,10 +11,15 @@ import { confirm, openTab, orderRow, panel, press, timeZoneAtNoon as timeZone } 
 
 const guideFile = new URL('../../../../../docs/guides/shop/run-the-shop.md', import.meta.url);
 
+const readmeFile = new URL('../../../../../README.md', import.meta.url);
+
 const looks: readonly Look[] = [
   { screen: 'desktop', scheme: 'light' },
   { screen: 'phone', scheme: 'dark' },
 ];
+
+/** A slow browser may miss the retries, which take 11 seconds. */
+const afterFirstFailure = /the event waits for a retry|The event is a dead letter/;
 
 const workPanels = ['To send', 'On hold', 'Open returns', 'Open refunds', 'Open disputes'];
 
@@ -45,6 +50,10 @@ for (const look of looks)
     const admin = () => apiOf(url, 'thisisanadmintoken');
     const reaching = (id: string, isWanted: (order: OrderResponse) => boolean): Promise<OrderResponse> =>
       admin().until(`/api/orders?all=true&search=${id}`, isWanted);
+    const vouchersOf = async (orderId: string): Promise<readonly VoucherResponse[]> => {
+      const { data } = await admin().call<ListPage<VoucherResponse>>('/api/vouchers?userId=admin');
+      return data.filter((voucher) => voucher.orderId === orderId);
+    };
     const openSample = async (description: string): Promise<OrderResponse> => {
       const { data } = await admin().call<ListPage<OrderResponse>>('/api/orders?all=true&limit=100');
       const order = data.find((each) => each.description === description) ?? expect.fail(`no sample "${description}"`);
@@ -72,6 +81,52 @@ for (const look of looks)
           .waitFor();
       }
     };
+
+    if (look.screen === 'desktop')
+      it('follows the README from a broken handler to the redriven voucher', async () => {
+        const steps = (await readFile(readmeFile, 'utf8')).match(/^\d\. .*/gm)?.join('\n') ?? '';
+        const labels = [...steps.matchAll(/\*\*(.+?)\*\*/g)].map(([, label = '']) => label);
+        const takeNextStep = (role: 'link' | 'button' = 'button') =>
+          page.getByRole(role, { name: labels.shift() ?? expect.fail('the README has no more steps'), exact: true }).click();
+
+        await takeNextStep('link');
+        await takeNextStep();
+        await page.getByText('Broken', { exact: true }).waitFor();
+        await takeNextStep();
+        await takeNextStep();
+        await page.getByText(afterFirstFailure).waitFor();
+        await page.getByText('The event is a dead letter after 9 attempts').waitFor();
+        await judge(page, 'demo-failure', look);
+        const orderId = page.url().slice(-36);
+        expect(await vouchersOf(orderId)).to.deep.equal([]);
+
+        await takeNextStep();
+        await page.getByText('The voucher handler works now').waitFor();
+        await takeNextStep();
+        await page.getByText('The order has 1 payment and 1 voucher').waitFor();
+        expect(await vouchersOf(orderId)).to.have.length(1);
+        expect(labels).to.deep.equal([]);
+      });
+    else
+      it('shows a failing payment, which a later retry takes once', async () => {
+        await page.goto('/ops/failure');
+        await press(page, 'Break the payment handler');
+        await page.getByText('Broken', { exact: true }).waitFor();
+        await press(page, 'Place an order');
+        await page.getByText(afterFirstFailure).waitFor();
+        await press(page, 'Repair the payment handler');
+        // On a slow machine, the retries may be used up before the repair.
+        const [send, redrive] = [
+          page.getByRole('button', { name: 'Send the order' }),
+          page.getByRole('button', { name: 'Redrive' }),
+        ];
+        await page.getByRole('button', { name: 'Break the payment handler' }).waitFor();
+        await send.or(redrive).waitFor();
+        if (await redrive.isVisible()) await redrive.click();
+        await send.click();
+        await page.getByText('The order has 1 payment and 1 voucher').waitFor();
+        await judge(page, 'demo-failure', look);
+      });
 
     it('has work in every panel of Today, which the guide clears', async () => {
       for (const title of workPanels)

@@ -167,7 +167,8 @@ describe('The operations pages of the portal', () => {
 
   it('crash a copy of the system, which then delivers every order once', async () => {
     const { page } = seen;
-    await signIn(page, 'admin', '/ops');
+    // Only the demo has this page, so any other shop shows the overview instead.
+    await signIn(page, 'admin', '/ops/failure');
     await page.getByRole('button', { name: 'Crash' }).click();
     await page.getByText('20 delivered, 0 lost, 0 twice').waitFor({ timeout: 90_000 });
   });
@@ -199,8 +200,11 @@ describe('The operations pages of the portal', () => {
     );
     await page.goto('/orders');
     await page.waitForURL('**/ops');
-    await page.getByRole('navigation').getByRole('link', { name: 'Queues' }).click();
+    const navigation = page.getByRole('navigation');
+    await navigation.getByRole('link', { name: 'Queues and consumers' }).click();
     await page.getByText('Up to date').first().waitFor();
-    expect(await page.getByRole('link', { name: /Orders|Archive|Profile/ }).count()).to.equal(0);
+    await navigation.getByRole('link', { name: 'Events' }).click();
+    await navigation.getByRole('link', { name: 'Projections' }).waitFor();
+    expect(await page.getByRole('link', { name: /Orders|Archive|Profile|Try a failure/ }).count()).to.equal(0);
   });
 });

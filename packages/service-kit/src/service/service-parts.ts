@@ -36,6 +36,10 @@ export interface ServiceOptions {
   readonly log: Logger;
   /** The service is not ready while its oldest unpublished event is older, default 10. */
   readonly longestLagSeconds?: number;
+  /** For the demo: the milliseconds before each delayed retry in one of the shop's own services. Default 1, 10 and 60 seconds. */
+  readonly retryDelays?: readonly number[];
+  /** For the demo: milliseconds that one of the shop's own services adds to the time of its `Clock`. Timers keep their delays. */
+  readonly offsetMs?: () => number;
   /** Aborted when the process is asked to stop: ends the start, and the service is no longer ready. */
   readonly stopping: AbortSignal;
 }

@@ -28,14 +28,14 @@ const longestConfirmMs = 2_000;
 /** Creates one of the shop's event-sourced services on its open database. */
 export const assembleService = async (module: ServiceModule, database: Database, options: ServiceOptions): Promise<Service> => {
   const { name, projections } = module;
-  const { env, bus, log, stopping } = options;
+  const { env, bus, log, stopping, offsetMs = (): number => 0 } = options;
   const { INBOX_RETENTION_DAYS } = readEnvironment(env, retentionSettings);
   const { IDEMPOTENCY_SECRET } = readEnvironment(env, idempotencySettings);
   const authenticate = authenticationOf(options);
   const settings = readEnvironment(env, module.settings);
   const catalog = { ...module.catalog, ...module.configuredEvents?.(settings) };
   const clock = createClock(name, database, bus);
-  const unitOfWork = new PostgresUnitOfWork(database, catalog, () => clock.offsetMs);
+  const unitOfWork = new PostgresUnitOfWork(database, catalog, () => clock.offsetMs + offsetMs());
   const get = wireService(module, settings, unitOfWork, bus, log, new MovableClock(unitOfWork.offsetMs));
   const adapters = module.adapters(get);
   warnAboutHiddenRoutes(adapters, log);
@@ -112,7 +112,7 @@ const runtimeOptions = (
   { handlers, archive, timers, slowTimers, slowsDownAfterFailures = true, pauseWhenBusyMs }: ServiceAdapters,
   unitOfWork: PostgresUnitOfWork,
   inboxMs: number,
-  { env, bus, log }: ServiceOptions,
+  { env, bus, log, retryDelays = defaultRetryPolicy.delays }: ServiceOptions,
 ): RuntimeOptions => {
   const { namespace, services, formerServices } = topologyOf(catalog);
   const patterns = [...new Set([...(services[name] ?? []), ...publishedTypes(catalog, Object.keys(handlers))])];
@@ -122,7 +122,7 @@ const runtimeOptions = (
     byType({ ...Object.fromEntries(ignored.map((type) => [type, () => Promise.resolve()])), ...handlers }),
   );
   const store = archive ? { inbox: archive, decode: decodeEnvelope } : { inbox: unitOfWork };
-  const policy = defaultRetryPolicy;
+  const policy = { ...defaultRetryPolicy, delays: retryDelays };
   const throttle = slowsDownAfterFailures ? {} : { throttleAfter: Infinity };
   const listenUrl = readListenUrl(unitOfWork.database, env);
   return {

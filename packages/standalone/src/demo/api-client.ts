@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ExplainedError } from '@ordermill/service-kit';
 
-const pollMs = 100;
+const maxPauseMs = 250;
 const maxWaitMs = 120_000;
 
 /** Calls the HTTP API with one token. Every method rejects when `signal` aborts. */
@@ -30,11 +30,11 @@ export class ApiClient {
   /** Reads the path until it exists and passes the test, because the services react to each other's events a moment later. */
   async waitFor<Body>(path: string, isReached: (body: Body) => boolean = () => true): Promise<Body> {
     const deadline = performance.now() + maxWaitMs;
-    while (performance.now() < deadline) {
+    for (let pauseMs = 10; performance.now() < deadline; pauseMs = Math.min(2 * pauseMs, maxPauseMs)) {
       const response = await this.send(path, {}, [200, 404]);
       const body = (await response.json()) as Body;
       if (response.ok && isReached(body)) return body;
-      await sleep(pollMs, undefined, { signal: this.signal });
+      await sleep(pauseMs, undefined, { signal: this.signal });
     }
     throw new ExplainedError(`The sample orders were not added: ${path} did not reach the expected state`);
   }

@@ -4,37 +4,58 @@ import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { apiKeyPrefix } from '@ordermill/contracts';
-import { cleanEnvironment, type Environment, ExplainedError, runProcess } from '@ordermill/service-kit';
+import {
+  brokerSettings,
+  cleanEnvironment,
+  type Environment,
+  ExplainedError,
+  readEnvironment,
+  runProcess,
+} from '@ordermill/service-kit';
+import { voucherModule } from '@ordermill/voucher-core';
 import { chooseModules } from '../services.js';
 import { print, runUntil } from '../standalone.js';
 import { ApiClient } from './api-client.js';
 import { DemoBank } from './bank.js';
+import { BreakableHandler } from './breakable-handler.js';
+import { DemoCalendar } from './calendar.js';
 import { DemoFolder } from './folder.js';
 import { addSamples } from './samples.js';
+
+/** The usual delays without the last one, which is a minute. Ten seconds are enough to see an event wait in RabbitMQ's own pages. */
+const retryDelays = [1_000, 10_000];
 
 /** Runs a shop with sample orders, in a data folder of its own. Never resolves: the process exits. */
 export const runDemo = (): Promise<never> =>
   runProcess((stopping) => {
     const given = cleanEnvironment(process.env);
     refuseRealShop(given);
-    const folder = new DemoFolder(join(given['DATA_DIR'] ?? '.data', 'demo'));
+    // The sample dead letter waits in the broker if there is one, so each kind of demo has its own samples.
+    const folder = new DemoFolder(join(given['DATA_DIR'] ?? '.data', given['AMQP_URL'] ? 'demo-rabbitmq' : 'demo'));
     // Only this process knows the key. The samples need it, because only a storefront opens payment pages for other customers.
     const storefrontKey = `${apiKeyPrefix}${randomBytes(32).toString('base64url')}`;
     const env = buildEnvironment(given, folder, storefrontKey);
     const bank = new DemoBank();
+    const paymentHandler = new BreakableHandler(bank.paymentModule, 'order.created');
+    const voucherHandler = new BreakableHandler(voucherModule, 'order.sent');
+    const calendar = new DemoCalendar();
     let needsSamples = false;
-    return runUntil(stopping, env, chooseModules(env, [bank.paymentModule]), {
+    let serverUrl = '';
+    return runUntil(stopping, env, chooseModules(env, [paymentHandler.module, voucherHandler.module]), {
+      serviceOptions: { retryDelays, offsetMs: calendar.offsetMs },
       beforeServices: async (databaseUrl) => {
+        serverUrl = databaseUrl;
         needsSamples = await folder.prepare(databaseUrl);
       },
       beforeRequests: async (gateway, signal) => {
         if (needsSamples) {
-          print('adding the sample orders');
+          print('adding the sample orders. One of their events fails on purpose, so expect two warnings and an error');
           await withPrivateServer(gateway, (url) => {
             const clientWith = (token: string): ApiClient => new ApiClient(url, token, signal);
             const staff = { admin: clientWith(accounts.admin.token), packer: clientWith(accounts.packer.token) };
-            return addSamples({ ...staff, storefront: clientWith(storefrontKey), bank });
+            return addSamples({ ...staff, storefront: clientWith(storefrontKey), bank, voucherHandler }, calendar);
           });
+          await calendar.backdateHandling(serverUrl);
           await folder.markComplete();
         }
         print(`runs a demo: sign in as admin, packer or demo. To start afresh, stop it and delete ${folder.path}`);
@@ -44,15 +65,25 @@ export const runDemo = (): Promise<never> =>
 
 /** Sample orders must never reach real data, real consumers or real money. */
 const refuseRealShop = (env: Environment): void => {
-  const { NODE_ENV, PAYMENT_GATEWAY = 'simulated' } = env;
-  const causes = ['DATABASE_URL', 'AMQP_URL'].filter((name) => env[name] !== undefined);
+  const { NODE_ENV, DATABASE_URL, PAYMENT_GATEWAY = 'simulated' } = env;
+  const causes = DATABASE_URL === undefined ? [] : ['DATABASE_URL'];
   if (PAYMENT_GATEWAY !== 'simulated') causes.push(`PAYMENT_GATEWAY=${PAYMENT_GATEWAY}`);
   if (NODE_ENV === 'production') causes.push('NODE_ENV=production');
   if (causes.length > 0)
     throw new ExplainedError(
       `--demo adds sample orders, so it does not run with the settings of a real shop. Unset ${causes.join(' and ')}, or leave out --demo`,
     );
+  const { AMQP_URL = [] } = readEnvironment(env, brokerSettings.partial());
+  if (!AMQP_URL.every(isOfDemoHost))
+    throw new ExplainedError(
+      `--demo would take the events of a shop that shares its queues. Unset AMQP_URL, or use the virtual host ${virtualHost}, as in amqp://localhost/${virtualHost}`,
+    );
 };
+
+const virtualHost = 'ordermill-demo';
+
+/** The virtual host is the whole path of the URL. */
+const isOfDemoHost = (url: string): boolean => /^amqps?:\/\/[^/?#]*\/([^?#]*)/i.exec(url)?.[1] === virtualHost;
 
 const accounts = {
   demo: { token: 'thisisajwttoken', user: 'demo' },
@@ -65,7 +96,10 @@ const fixedSettings: Readonly<Record<string, string | undefined>> = {
   AUTH_MODE: 'static',
   FULFILMENT: 'manual',
   GATEWAY_FAILURE_RATE: '0',
+  PAYMENT_POLICY: 'description',
   ORDER_APPROVALS: undefined,
+  VOUCHER_THRESHOLD: '100.00',
+  VOUCHER_CURRENCY: 'EUR',
 };
 
 const buildEnvironment = (given: Environment, folder: DemoFolder, storefrontKey: string): Environment => {

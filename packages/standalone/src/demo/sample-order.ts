@@ -2,6 +2,7 @@ import type { OrderResponse, PaymentResponse } from '@ordermill/contracts';
 import type { ReportedDispute } from '@ordermill/payment-core';
 import type { ApiClient } from './api-client.js';
 import type { DemoBank } from './bank.js';
+import type { BreakableHandler } from './breakable-handler.js';
 
 /** Those who act in the demo. */
 export interface Actors {
@@ -9,6 +10,7 @@ export interface Actors {
   readonly admin: ApiClient;
   readonly packer: ApiClient;
   readonly bank: DemoBank;
+  readonly voucherHandler: BreakableHandler;
 }
 
 /** The steps that take a sample order to its state. Each resolves when the order shows its effect. */

@@ -1,4 +1,5 @@
-import { orderNumberOf, type OrderResponse } from '@ordermill/contracts';
+import { type DeadLetterSummaryResponse, orderNumberOf, type OrderResponse, type Page } from '@ordermill/contracts';
+import type { DemoCalendar } from './calendar.js';
 import { type Actors, SampleOrder } from './sample-order.js';
 
 // The orders of the demo. An admin can finish every one of them in the portal.
@@ -34,6 +35,7 @@ const weekMs = 7 * 24 * 3_600_000;
 interface Sample {
   /** The lists of the portal show it, so it names the state that the order illustrates. */
   readonly description: string;
+  readonly daysAgo: number;
   readonly buyer: object;
   readonly items: readonly object[];
   readonly advance: (order: SampleOrder, actors: Actors) => Promise<unknown>;
@@ -45,16 +47,17 @@ const payAndDeliver = async (order: SampleOrder): Promise<void> => {
   await order.deliver();
 };
 
-/** Oldest first. */
-const samples: readonly Sample[] = [
+const situations: readonly Sample[] = [
   {
     description: 'Delivered, and earned a voucher',
+    daysAgo: 28,
     buyer: ada,
     items: [teapot, { ...mug, quantity: 2 }],
     advance: payAndDeliver,
   },
   {
     description: 'The mug came back and was refunded',
+    daysAgo: 21,
     buyer: ben,
     items: [mug, teapot, postage, freePostage],
     advance: async (order) => {
@@ -66,6 +69,7 @@ const samples: readonly Sample[] = [
   },
   {
     description: 'The teapot is on its way back',
+    daysAgo: 12,
     buyer: ada,
     items: [teapot, tea, postage],
     advance: async (order) => {
@@ -74,7 +78,18 @@ const samples: readonly Sample[] = [
     },
   },
   {
+    description: 'Its voucher waits as a dead letter',
+    daysAgo: 11,
+    buyer: ada,
+    items: [{ ...teapot, quantity: 2 }],
+    advance: (order, { voucherHandler }) => {
+      voucherHandler.failingOrders.add(order.placed.id);
+      return payAndDeliver(order);
+    },
+  },
+  {
     description: 'Refunded, and then charged back too',
+    daysAgo: 9,
     buyer: dan,
     items: [mug, postage],
     advance: async (order) => {
@@ -86,6 +101,7 @@ const samples: readonly Sample[] = [
   },
   {
     description: 'The bank asks about the payment',
+    daysAgo: 6,
     buyer: cleo,
     items: [{ ...tea, quantity: 2 }, postage],
     advance: async (order) => {
@@ -97,6 +113,7 @@ const samples: readonly Sample[] = [
   },
   {
     description: 'The parcel was lost',
+    daysAgo: 3,
     buyer: ben,
     items: [strainer, postage],
     advance: async (order, { admin }) => {
@@ -115,6 +132,7 @@ const samples: readonly Sample[] = [
   },
   {
     description: 'On its way in two parcels',
+    daysAgo: 2,
     buyer: ada,
     items: [mug, teapot, postage],
     advance: async (order) => {
@@ -125,6 +143,7 @@ const samples: readonly Sample[] = [
   },
   {
     description: 'Cancelled, and the refund to the card failed',
+    daysAgo: 2,
     buyer: cleo,
     items: [teapot, postage],
     advance: async (order) => {
@@ -135,6 +154,7 @@ const samples: readonly Sample[] = [
   },
   {
     description: 'Paid by transfer, and then cancelled',
+    daysAgo: 1,
     buyer: dan,
     items: [{ ...mug, quantity: 2 }, postage],
     advance: async (order) => {
@@ -145,6 +165,7 @@ const samples: readonly Sample[] = [
   },
   {
     description: 'The transfer arrived twice',
+    daysAgo: 1,
     buyer: cleo,
     items: [mug, strainer, postage],
     advance: async (order) => {
@@ -158,6 +179,7 @@ const samples: readonly Sample[] = [
   },
   {
     description: 'A part of the payment was charged back',
+    daysAgo: 0,
     buyer: ben,
     items: [teapot, strainer, postage],
     advance: async (order) => {
@@ -168,6 +190,7 @@ const samples: readonly Sample[] = [
   },
   {
     description: 'Held until the address is checked',
+    daysAgo: 0,
     buyer: dan,
     items: [{ ...tea, quantity: 4 }, postage],
     advance: async (order) => {
@@ -177,6 +200,7 @@ const samples: readonly Sample[] = [
   },
   {
     description: 'The teapot is still to be sent',
+    daysAgo: 0,
     buyer: cleo,
     items: [{ ...mug, quantity: 2 }, teapot, postage, freePostage],
     advance: async (order) => {
@@ -186,6 +210,7 @@ const samples: readonly Sample[] = [
   },
   {
     description: 'The strainer was sold out',
+    daysAgo: 0,
     buyer: ada,
     items: [{ ...tea, quantity: 3 }, strainer, postage],
     advance: async (order) => {
@@ -194,15 +219,64 @@ const samples: readonly Sample[] = [
       await order.waitForRefund('succeeded');
     },
   },
-  { description: 'Paid by card', buyer: ben, items: [mug, tea, postage], advance: (order) => order.payByCard() },
-  { description: 'Waiting for a transfer', buyer: ada, items: [teapot, postage], advance: (order) => order.waitForPayment() },
+  { description: 'Paid by card', daysAgo: 0, buyer: ben, items: [mug, tea, postage], advance: (order) => order.payByCard() },
+  {
+    description: 'Waiting for a transfer',
+    daysAgo: 0,
+    buyer: ada,
+    items: [teapot, postage],
+    advance: (order) => order.waitForPayment(),
+  },
 ];
 
-/** Places the sample orders through the API, and resolves when each has reached its state. */
-export const addSamples = async (actors: Actors): Promise<void> => {
+const buyers = [ben, cleo, dan];
+const baskets = [
+  [mug, tea, postage],
+  [teapot, strainer, postage],
+  [{ ...tea, quantity: 3 }, postage],
+  [teapot, { ...mug, quantity: 2 }, tea],
+  [{ ...mug, quantity: 2 }, postage],
+];
+
+/** Orders in which nothing went wrong. They fill the chart of the last 30 days. */
+const ordinaryOrders = [29, 27, 26, 25, 23, 22, 20, 19, 18, 16, 15, 14, 13, 10, 8, 7, 5, 4].map((daysAgo, index): Sample => ({
+  description: 'Paid and delivered',
+  daysAgo,
+  buyer: buyers[index % buyers.length] ?? ben,
+  items: baskets[index % baskets.length] ?? [],
+  advance: payAndDeliver,
+}));
+
+const oldestFirst = [...situations, ...ordinaryOrders].toSorted((a, b) => b.daysAgo - a.daysAgo);
+
+/** Places the sample orders through the API, day by day, and resolves when each has reached its state. */
+export const addSamples = async (actors: Actors, calendar: DemoCalendar): Promise<void> => {
+  const { admin, voucherHandler } = actors;
+  // RabbitMQ still has the dead letters of an earlier demo whose folder was deleted.
+  await admin.post('/api/ops/dead-letters/discard', { failedBefore: new Date().toISOString() });
+
+  for (const daysAgo of new Set(oldestFirst.map((sample) => sample.daysAgo))) {
+    calendar.daysAgo = daysAgo;
+    await addDay(
+      oldestFirst.filter((sample) => sample.daysAgo === daysAgo),
+      actors,
+    );
+  }
+  calendar.daysAgo = 0;
+
+  for (const orderId of voucherHandler.failingOrders)
+    await admin.waitFor<Page<DeadLetterSummaryResponse>>(
+      `/api/ops/dead-letters?subject=${orderId}`,
+      ({ data }) => data.length > 0,
+    );
+  voucherHandler.failingOrders.clear();
+};
+
+const addDay = async (samples: readonly Sample[], actors: Actors): Promise<void> => {
   const placed: { readonly order: OrderResponse; readonly advance: Sample['advance'] }[] = [];
-  for (const [index, { description, buyer, items, advance }] of samples.entries()) {
-    const body = { ...buyer, description, items, paymentMode: 'manual', reference: `WEB-${1001 + index}` };
+  for (const sample of samples) {
+    const { description, buyer, items, advance } = sample;
+    const body = { ...buyer, description, items, paymentMode: 'manual', reference: `WEB-${1001 + oldestFirst.indexOf(sample)}` };
     placed.push({ order: await actors.storefront.post('/api/orders', body), advance });
   }
   await Promise.all(placed.map(({ order, advance }) => advance(new SampleOrder(actors, order), actors)));

@@ -1,6 +1,7 @@
 import { Anchor, Box, Group, Stack, Text, Timeline } from '@mantine/core';
 import type { DeliveryResponse, JourneyEvent, JourneyResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
 import { Link, useNavigate, useParams } from 'react-router';
 import { ApiProblem } from '../../api/request.js';
 import { journeyQuery } from '../../api/operations.js';
@@ -73,7 +74,7 @@ const Journey = ({ orderId }: { readonly orderId: string }) => {
           <Summary journey={data} />
           <Waiting journey={data} />
           <Panel title="Events">
-            <Events journey={data} />
+            <JourneyEvents journey={data} />
           </Panel>
         </>
       )}
@@ -160,7 +161,11 @@ const Waiting = ({ journey: { deadLetters, timers, firedTimers = [] } }: { reado
   </>
 );
 
-const Events = ({ journey: { events, operations, correlationId } }: { readonly journey: JourneyResponse }) => {
+export const JourneyEvents = ({
+  journey: { events, operations, correlationId },
+}: {
+  readonly journey: JourneyResponse;
+}): ReactNode => {
   const began = Date.parse(events[0]?.time ?? '');
   return (
     <Timeline active={events.length} bulletSize={14} lineWidth={2}>

@@ -6,23 +6,25 @@ import '@mantine/core/styles/Pill.css';
 import '@mantine/core/styles/Progress.css';
 import '@mantine/core/styles/ScrollArea.css';
 import '@mantine/core/styles/Timeline.css';
-import { Box, Group, Text } from '@mantine/core';
+import { Box, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
-import { type ComponentType, useEffect, useRef } from 'react';
-import { Navigate, Route, Routes, useLocation } from 'react-router';
+import type { ComponentType } from 'react';
+import { Navigate, Route, Routes } from 'react-router';
+import { useBreakableHandlers } from '../../api/demo.js';
 import { consoleQuery } from '../../api/operations.js';
 import { useSession } from '../../api/session.js';
-import { useIsNarrow } from '../../components/page.js';
 import { ActivityPage } from './activity-page.js';
 import { ArchivePage } from './archive-page.js';
 import { AuditPage } from './audit-page.js';
 import { ConsumersPage } from './consumers-page.js';
 import { DeadLetterPage } from './dead-letter-page.js';
 import { DeadLettersPage } from './dead-letters-page.js';
+import { FailurePage } from './failure-page.js';
 import { JobsPage } from './jobs-page.js';
 import { JourneyPage } from './journey-page.js';
+import { Navigation, type Tab } from './navigation.js';
 import { OverviewPage } from './overview-page.js';
-import { Notice, SectionTab } from './parts.js';
+import { Notice } from './parts.js';
 import { ProjectionsPage } from './projections-page.js';
 import { QueuesPage } from './queues-page.js';
 import { SagaPage } from './saga-page.js';
@@ -30,37 +32,37 @@ import { SagasPage } from './sagas-page.js';
 import { SchedulesPage } from './schedules-page.js';
 import { TimersPage } from './timers-page.js';
 
-interface OpsPage {
-  readonly path: string;
-  readonly text: string;
+interface OpsPage extends Tab {
   readonly Page: ComponentType;
-  /** Uses the APIs of Ordermill's services. A console for other services does not have them. */
-  readonly needsServices?: true;
+  /** The page uses routes that a console for other services does not have, or that only the demo has. */
+  readonly needs?: 'shop' | 'demo';
 }
 
 const pages: readonly OpsPage[] = [
   { path: '', text: 'Overview', Page: OverviewPage },
   { path: 'dead-letters', text: 'Dead letters', Page: DeadLettersPage },
   { path: 'activity', text: 'Activity', Page: ActivityPage },
-  { path: 'journeys', text: 'Journeys', Page: JourneyPage },
-  { path: 'archive', text: 'Archive', Page: ArchivePage, needsServices: true },
-  { path: 'queues', text: 'Queues', Page: QueuesPage },
-  { path: 'consumers', text: 'Consumers', Page: ConsumersPage },
-  { path: 'timers', text: 'Timers', Page: TimersPage },
-  { path: 'schedules', text: 'Schedules', Page: SchedulesPage },
-  { path: 'sagas', text: 'Sagas', Page: SagasPage },
-  { path: 'projections', text: 'Projections', Page: ProjectionsPage },
+  { path: 'journeys', text: 'Journeys', group: 'Events', Page: JourneyPage },
+  { path: 'archive', text: 'Archive', group: 'Events', Page: ArchivePage, needs: 'shop' },
+  { path: 'projections', text: 'Projections', group: 'Events', Page: ProjectionsPage },
+  { path: 'queues', text: 'Queues', group: 'Queues and consumers', Page: QueuesPage },
+  { path: 'consumers', text: 'Consumers', group: 'Queues and consumers', Page: ConsumersPage },
+  { path: 'timers', text: 'Timers', group: 'Timers and sagas', Page: TimersPage },
+  { path: 'schedules', text: 'Schedules', group: 'Timers and sagas', Page: SchedulesPage },
+  { path: 'sagas', text: 'Sagas', group: 'Timers and sagas', Page: SagasPage },
   { path: 'audit', text: 'Audit log', Page: AuditPage },
+  { path: 'failure', text: 'Try a failure', Page: FailurePage, needs: 'demo' },
 ];
 
 /** The pages under `/ops`, for admins. */
 export const OpsPages = () => {
   const isShop = useSession().mode !== 'none';
+  const isDemo = Boolean(useBreakableHandlers());
   const { data } = useQuery(consoleQuery);
-  const shown = pages.filter(({ needsServices }) => isShop || !needsServices);
+  const shown = pages.filter(({ needs }) => isShop || !needs);
   return (
     <>
-      <Navigation shown={shown} />
+      <Navigation tabs={shown.filter(({ needs }) => isDemo || needs !== 'demo')} />
       {data?.readOnly && (
         <Notice color="yellow" title="Read-only mode" mb="lg">
           You can look at everything here. To change something, use a console that was started without read-only mode.
@@ -94,29 +96,3 @@ export const OpsConsole = () => (
     </main>
   </Box>
 );
-
-const Navigation = ({ shown }: { readonly shown: readonly OpsPage[] }) => {
-  const isNarrow = useIsNarrow();
-  const nav = useRef<HTMLDivElement>(null);
-  const current = useLocation().pathname.split('/')[2] ?? '';
-  useEffect(() => {
-    nav.current?.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
-  }, [current]);
-  return (
-    <Group
-      component="nav"
-      ref={nav}
-      aria-label="Pages for operators"
-      gap={2}
-      wrap={isNarrow ? 'nowrap' : 'wrap'}
-      mb="lg"
-      style={{ overflowX: 'auto' }}
-    >
-      {shown.map(({ path, text }) => (
-        <SectionTab key={path} section="ops" path={path}>
-          {text}
-        </SectionTab>
-      ))}
-    </Group>
-  );
-};

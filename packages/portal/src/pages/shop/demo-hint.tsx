@@ -1,9 +1,10 @@
 import { Code } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
+import { useBreakableHandlers } from '../../api/demo.js';
 import { useSession } from '../../api/session.js';
 import { shopOrdersQuery } from '../../api/shop.js';
-import { Notice } from '../ops/parts.js';
+import { Notice, TextLink } from '../ops/parts.js';
 
 /** Accounts without a password do not start in production, so a shop that has them is somebody's first try or their test system. */
 const useIsDevelopment = (): boolean => useSession().mode === 'static';
@@ -27,6 +28,10 @@ export const EmptyShopNotice = (): ReactNode => {
     </Notice>
   );
 };
+
+/** In the demo: the way to its retries and dead letters. */
+export const FailureHint = (): ReactNode =>
+  useBreakableHandlers() && <TextLink to="/ops/failure">Try a failure in this demo</TextLink>;
 
 const Command = ({ children }: { readonly children: string }): ReactNode => (
   <Code style={{ whiteSpace: 'nowrap' }}>{children}</Code>

@@ -15,7 +15,7 @@ import { manualRefund } from '../../format/payments.js';
 import { piecesText } from '../../format/pieces.js';
 import { awaitsOnlyApprovals, sentence } from '../../format/words.js';
 import { Loaded } from '../ops/parts.js';
-import { EmptyShopNotice } from './demo-hint.js';
+import { EmptyShopNotice, FailureHint } from './demo-hint.js';
 import { endedDisputeTitle } from './dispute-case.js';
 import { OrderLink } from './order-link.js';
 import { TotalsPanel } from './totals-panel.js';
@@ -30,7 +30,11 @@ export const TodayPage = (): ReactNode => {
     <>
       <PageHeader
         title="Today"
-        below={dateOnly(new Date(now).toISOString())}
+        below={
+          <>
+            {dateOnly(new Date(now).toISOString())} <FailureHint />
+          </>
+        }
         actions={
           <Button component="a" href={orderExportAddress(dayWindow(today, today), 'csv')} download variant="default">
             Export today’s orders
