@@ -21,6 +21,9 @@ export const isNote = ({ type }: Pick<Event, 'type'>): boolean => type === 'orde
 export const isInTimeline = (event: HistoryEntry, _index: number, history: readonly HistoryEntry[]): boolean => {
   if (event.type === 'order.shipment-changed')
     return !history.some(({ type, time }) => type === 'order.parcel-tracking-changed' && time === event.time);
+  // The end of the dispute tells what the bank took. These two events count it only up to what was left of the payment.
+  if (event.type.startsWith('payment.') && event.data['reason'] === 'dispute_lost') return false;
+  if (event.type === 'payment.reconfirmed') return false;
   return !isNote(event) && event.data['inParcels'] !== true;
 };
 
@@ -34,7 +37,7 @@ export const eventTitle = ({ type, data = {} }: Pick<Event, 'type'> & Partial<Ev
   if (type === 'payment.disputed' && data['answered'] === true) return 'Dispute answered';
   if (type === 'payment.refund-failed' && data['code'] === manualRefund) return 'Refund opened';
   if (type === 'payment.refunded' && isOnCredit && data['surplus'] !== true) return 'Debt cancelled';
-  if (type === 'payment.refunded' && data['reason'] === 'dispute_lost') return 'Payment charged back';
+  if (type === 'payment.dispute-closed' && data['outcome'] === 'lost') return 'Payment charged back';
   const approval = approvalTitle({ type, data });
   if (approval) return approval;
   if (!Object.hasOwn(eventTitles, type)) return sentence(type.replaceAll('.', ' '));
@@ -54,6 +57,7 @@ const approvalTitle = ({ type, data: { approver } }: Event): string | undefined 
 
 const moneyTypes = new Set([
   'payment.confirmed',
+  'payment.confirmation-withdrawn',
   'payment.declined',
   'payment.disputed',
   'payment.refunded',
@@ -66,7 +70,7 @@ const explanations: ReadonlyMap<string, string> = new Map([
   ['unknown', 'No such voucher'],
   ['admin', 'By the shop'],
   // The order is cancelled before the money has left.
-  ['payment_refunded', 'Full refund started'],
+  ['payment_refunded', 'After a full refund or a chargeback'],
 ]);
 
 const explanation = (code: string): string => explanations.get(code) ?? reasonText(code);
@@ -87,6 +91,9 @@ export const eventDetails = ({ type, data }: Event, order: OrderParts = { items:
   if (answerType.test(type)) return [text('reason')].filter(Boolean);
   if (type === 'order.cancelled' && text('reason') === 'rejected') return ['Rejected', text('detail')].filter(Boolean);
   if (type === 'order.held' && text('approver')) return [];
+  if (type === 'order.held' && data['untilPaid'] === true) return ['Until it is paid'];
+  if (type === 'payment.dispute-closed' && text('outcome') === 'lost')
+    return [showMoney(lessVoucher(amount, text('returned') || '0', currency), currency)];
   // Other producers may publish events about an order, with data of any shape.
   if (Object.hasOwn(eventTitles, type) && Array.isArray(data['lines']))
     return [
