@@ -23,6 +23,10 @@ const messagesOf = async (
 };
 
 describe('The problems of payments', () => {
+  it('name goods that have left unpaid', async () => {
+    expect(await messagesOf([], [{ kind: 'payment', reason: 'sent_unpaid' }])).to.include('was withdrawn after goods had left');
+  });
+
   it('name a refused key once, and each permission that it lacks', async () => {
     const refused = (status: number) => ['read events', 'write refunds'].map((request) => ({ request, status }));
     expect(await messagesOf([])).to.equal('');
@@ -60,7 +64,9 @@ describe('The problems of payments', () => {
   it('give the deadline of a dispute, and say whether refunds wait', async () => {
     const inquiry = { kind: 'dispute', dueBy: '2034-01-31T23:59:59.000Z', refundable: true } as const;
     expect(await messagesOf([], [inquiry])).to.match(/by 2034-01-31 23:59 UTC.*Refunds are still sent/);
-    expect(await messagesOf([], [{ ...inquiry, refundable: false }])).to.include('no refund starts');
+    expect(await messagesOf([], [{ ...inquiry, refundable: false }])).to.match(
+      /UTC\. No refund starts until the dispute ends\.$/,
+    );
   });
 });
 

@@ -64,6 +64,10 @@ const orderPayment = z.object({
     .exactOptional()
     .meta({ description: 'Only for an order on credit whose invoice is not paid: no money has moved.' }),
   disputed: z.boolean().exactOptional().meta({ description: 'Only while a dispute over the payment is open.' }),
+  ledger: z.object({ refunds: decimal, chargebacks: decimal }).exactOptional().meta({
+    description:
+      'Only while a chargeback has taken money: what has left in each way. Unlike `refunded`, it can exceed the payment.',
+  }),
   withdrawn: z
     .boolean()
     .exactOptional()
@@ -101,12 +105,9 @@ export const orderResponse = z.object({
     description:
       '`dispute` ends with the dispute. `dispute_lost` and `admin` end when an admin releases the order. Null if the order only waits for approvals or for money.',
   }),
-  heldUntilPaid: z
-    .boolean()
-    .exactOptional()
-    .meta({
-      description: 'Only while the order is held because its payment was withdrawn. Nothing but a payment ends this hold.',
-    }),
+  heldUntilPaid: z.boolean().exactOptional().meta({
+    description: 'Only while the order is held because its payment was withdrawn. Nothing but a payment ends this hold.',
+  }),
   pendingApprovals: z
     .array(codeLike('inventory'))
     .default([])

@@ -88,6 +88,10 @@ export const dispute = z.object({
     .nullable()
     .exactOptional()
     .meta({ description: 'The part of `amount` that the merchant got back, if a lost dispute was partly won.' }),
+  chargedBack: decimal.exactOptional().meta({
+    description:
+      'Only while the bank has the money: what the ledger has as a chargeback. It can exceed the refund `dispute_lost`, which counts only up to the payment.',
+  }),
   provider,
   createdAt: timestamp,
 });

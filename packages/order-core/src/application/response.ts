@@ -50,6 +50,7 @@ export const toResponse = (
         refunded: payment.refunded,
         ...(payment.onCredit && { onCredit: true }),
         ...(payment.disputed && { disputed: true }),
+        ...(payment.ledger && { ledger: payment.ledger }),
         ...(payment.withdrawn && { withdrawn: true }),
       }
     : null,

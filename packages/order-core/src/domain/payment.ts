@@ -66,9 +66,11 @@ export const summarizePayment = (events: readonly PaymentEvent[], currency: stri
       confirmed ? minorOf(confirmed.amount) : Infinity,
     );
   const isAllRefunded = (): boolean => status === 'confirmed' && sumOfRefunds() > 0 && sumOfRefunds() >= received();
-  for (const { type, sequence, data } of events.toSorted((a, b) => a.sequence - b.sequence)) {
-    // Surplus money never paid the order.
-    if (('surplus' in data && data.surplus) || (data.currency ?? currency) !== currency) continue;
+  // Surplus money never paid the order.
+  const own = events
+    .filter(({ data }) => !('surplus' in data && data.surplus) && (data.currency ?? currency) === currency)
+    .toSorted((a, b) => a.sequence - b.sequence);
+  for (const { type, sequence, data } of own) {
     const paysInvoice = type === 'payment.confirmed' && confirmed !== undefined;
     hasOwnChanges ||= paysInvoice || type === 'payment.voided' || type === 'payment.refunded' || type === 'payment.disputed';
     if (type === 'payment.refund-failed') {
@@ -103,6 +105,7 @@ export const summarizePayment = (events: readonly PaymentEvent[], currency: stri
     }
   }
   const refunded = sumOfRefunds();
+  const ledger = sumMoneyOut(own, minorOf);
   const onCredit = confirmed?.decision.policy === 'credit-limit';
   const ifMoved = (minor: number): string => formatMoney({ minor: onCredit ? 0 : minor, currency });
   return {
@@ -111,6 +114,7 @@ export const summarizePayment = (events: readonly PaymentEvent[], currency: stri
     ...(onCredit && { onCredit }),
     ...(openDisputes.size > 0 && { disputed: true }),
     ...(withdrawn && { withdrawn }),
+    ...(ledger.chargebacks > 0 && { ledger: { refunds: ifMoved(ledger.refunds), chargebacks: ifMoved(ledger.chargebacks) } }),
     moved: { received: ifMoved(received()), refunded: ifMoved(refunded) },
     reference: confirmed?.reference ?? null,
     lostDisputes,
@@ -118,4 +122,23 @@ export const summarizePayment = (events: readonly PaymentEvent[], currency: stri
     ...(lostDisputes.some(({ disputeId }) => refunds.has(disputeId)) && { hasLoss: true }),
     hasOwnChanges,
   };
+};
+
+/** The money that has left, in minor units, by the rules of the ledger: a chargeback counts in full, and as soon as the bank takes it. */
+const sumMoneyOut = (
+  events: readonly PaymentEvent[],
+  minorOf: (amount?: string) => number,
+): { readonly refunds: number; readonly chargebacks: number } => {
+  const refunds = new Map<string, number>();
+  const chargebacks = new Map<string, number>();
+  for (const { type, data } of events) {
+    if (type === 'payment.refunded' && data.reason !== 'dispute_lost') refunds.set(data.refundId, minorOf(data.amount));
+    if (type === 'payment.refund-failed') refunds.delete(data.refundId);
+    if (type === 'payment.disputed' && (data.withdrawn || data.returned !== undefined))
+      chargebacks.set(data.disputeId, minorOf(data.amount) - minorOf(data.returned));
+    if (type === 'payment.dispute-closed')
+      chargebacks.set(data.disputeId, data.outcome === 'lost' ? minorOf(data.amount) - minorOf(data.returned) : 0);
+  }
+  const total = (amounts: ReadonlyMap<string, number>): number => [...amounts.values()].reduce((sum, minor) => sum + minor, 0);
+  return { refunds: total(refunds), chargebacks: total(chargebacks) };
 };

@@ -12,6 +12,8 @@ const hold = { type: 'hold-by-admin' } as const;
 const release = { type: 'release-by-admin' } as const;
 const dispute = { type: 'hold', disputeId: 'du_1', paymentVersion: 3 } as const;
 const win = { type: 'release', disputeId: 'du_1', paymentVersion: 4 } as const;
+const withdraw = { type: 'hold-until-paid', paymentVersion: 5 } as const;
+const payAgain = { type: 'release-as-paid', paymentVersion: 7 } as const;
 const sendOne = { type: 'send-parcel', lines: [{ line: 0, quantity: 1 }] } as const;
 
 /** The value of `sendable` in each event that has the field. */
@@ -49,6 +51,19 @@ describe('sendable', () => {
       false,
       true,
     ]);
+  });
+
+  it('is not true after a withdrawn payment, whichever other holds end, until the order is paid', () => {
+    const others = [hold, dispute, win, approve, release];
+    expect(sendableAfter([confirm, withdraw, ...others, payAgain], ['fraud'])).to.deep.equal([false, false, false, false, true]);
+    expect(() => sendableAfter([confirm, withdraw, release])).to.throw('held until it is paid');
+  });
+
+  it('follows the newest event of the payment, in whichever order a withdrawal arrives', () => {
+    const withdrawAgain = { ...withdraw, paymentVersion: 8 };
+    expect(sendableAfter([withdraw, confirm])).to.deep.equal([false]);
+    expect(sendableAfter([payAgain, withdraw, confirm])).to.deep.equal([false, true]);
+    expect(sendableAfter([withdrawAgain, payAgain, withdraw, confirm])).to.deep.equal([false]);
   });
 
   it('is true again for the rest of an order that is partly sent', () => {

@@ -1,6 +1,7 @@
 import type { Dispute, PaymentResponse, Refund } from '@ordermill/contracts';
 import { formatMoney } from '@ordermill/kernel';
 import type { ProviderNames } from '../application/providers.js';
+import { chargedBackBy } from '../domain/disputes.js';
 import { hasChargeback, onlyProvider, type Payment } from '../domain/payment.js';
 import type { AdminDetails } from './back-office.js';
 
@@ -20,7 +21,7 @@ export class PaymentResponses {
       policy,
       attempts: attempts.map(({ provider: _provider, ...attempt }) => attempt),
       refunds: refunds.map((refund) => this.refund(refund, payment, forAdmin)),
-      disputes: (payment.disputes ?? []).map((dispute) => this.dispute(dispute)),
+      disputes: (payment.disputes ?? []).map((dispute) => this.dispute(dispute, payment)),
       waived: payment.waived ?? formatMoney({ minor: 0, currency }),
       ...(withdrawal && { withdrawal: { amount: withdrawal.amount, createdAt: withdrawal.createdAt } }),
       ...(forAdmin && { gatewayId: forAdmin.gatewayId }),
@@ -39,11 +40,13 @@ export class PaymentResponses {
     return { ...forEveryone, pendingReason, requestedBy: forAdmin.requestedBy[refund.id] ?? null, note, notedBy };
   }
 
-  private dispute(dispute: Dispute): Dispute {
+  private dispute(dispute: Dispute, payment: Payment): Dispute {
     const { id, amount, status, reason, refundable = false, dueBy = null, returned = null, createdAt } = dispute;
     const answered = status === 'open' && (dispute.answered ?? false);
     const provider = this.providers.ownerOf(onlyProvider(dispute));
-    return { id, amount, status, reason, refundable, dueBy, answered, returned, provider, createdAt };
+    const minor = chargedBackBy(payment, dispute);
+    const taken = minor > 0 && { chargedBack: formatMoney({ minor, currency: payment.currency }) };
+    return { id, amount, status, reason, refundable, dueBy, answered, returned, ...taken, provider, createdAt };
   }
 
   /** All money that a provider took has the policy `card`, however the customer paid there. */

@@ -13,10 +13,10 @@
 //
 // While something is owed, the dispute is a case for an admin. If the order had been cancelled, all 100.00 would be owed after the win.
 import type { Refund } from '@ordermill/contracts';
-import { formatMoney } from '@ordermill/kernel';
+import { decimalsOf, formatMoney } from '@ordermill/kernel';
 import type { PaymentEventOf } from './events.js';
 import { mayBeCancelledByEarlierLoss, noteEarlierLoss } from './legacy-disputes.js';
-import { inMinorUnits, leftOf, onlyProvider, type StoredDispute, type StoredPayment } from './payment.js';
+import { inMinorUnits, leftOf, onlyProvider, type Payment, type StoredDispute, type StoredPayment } from './payment.js';
 
 /** A dispute opens, its terms change, or a lost one is appealed. */
 export const openDispute = (payment: StoredPayment, { time, data }: PaymentEventOf<'payment.disputed'>): StoredPayment => {
@@ -130,6 +130,16 @@ const findDispute = ({ disputes }: StoredPayment, disputeId: string): StoredDisp
 /** The refund that stands for a lost dispute over the order's own money. */
 export const lossOf = ({ refunds }: StoredPayment): Refund | undefined =>
   refunds.find(({ reason, surplus }) => reason === 'dispute_lost' && !surplus);
+
+/** What the bank has taken because of a dispute and not given back, in minor units. A loss still counts during its appeal. */
+export const chargedBackBy = ({ refunds, currency }: Payment, dispute: StoredDispute): number => {
+  const { id, amount, status, withdrawn, returned, returnedWhileOpen, refundedBefore } = dispute;
+  const wasLost = status === 'lost' || refundedBefore !== undefined || refunds.some((refund) => refund.id === id);
+  const hasLeft = status !== 'won' && (wasLost || withdrawn === true || returnedWhileOpen !== undefined);
+  const back = status === 'open' ? (returnedWhileOpen ?? returned) : returned;
+  // A dispute over a surplus may be in another currency, whose decimals `parseMoney` would refuse.
+  return hasLeft ? Math.round((Number(amount) - Number(back ?? 0)) * 10 ** decimalsOf(currency)) : 0;
+};
 
 export const isCancellationKnown = ({ isCancelled = false }: StoredPayment): boolean => isCancelled;
 

@@ -20,6 +20,9 @@ export const withdrawReceipt = (payment: StoredPayment, metadata: EventMetadata)
   // The refund of a surplus returns other money.
   if (payment.refunds.some(({ surplus }) => !surplus))
     throw conflict('payment_has_refund', 'The payment has a refund, so it can no longer be withdrawn.');
+  // A cancellation voids a payment that was settled with an amount of 0.
+  if (payment.status !== 'confirmed')
+    throw conflict('payment_not_withdrawable', 'The order is cancelled, and no money is recorded for it.');
   // Without a refund, an automatic payment has a receipt only if it was an invoice.
   const onCredit = payment.paymentMode === 'auto';
   const data = { userId, amount: receiptAmount, currency, reference: receipt, ...(onCredit && { onCredit }) };

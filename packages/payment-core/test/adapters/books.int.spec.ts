@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { type LedgerEntry, ledgerPage, paymentCaseList, paymentTotalList } from '@ordermill/contracts';
+import { type LedgerEntry, ledgerPage, paymentCaseList, paymentPage, paymentTotalList } from '@ordermill/contracts';
 import { expect } from 'chai';
 import { paymentData } from '../../src/adapters/operations.js';
 import { ledgerEventsSql } from '../../src/adapters/books/ledger.js';
@@ -25,6 +25,19 @@ describe('The books of a merchant who gives credit @long', () => {
     const { body } = await service.call('GET', `/totals?${theseDays}`, undefined, { authorization: 'admin' });
     expect(paymentTotalList.parse(body).data.map(({ received, net }) => [received, net])).to.deep.equal([['14.00', '14.00']]);
     expect(await service.paymentOf(await service.place({ paymentMode: 'auto' }))).to.include({ status: 'confirmed' });
+  });
+
+  it('have the open invoice and its debt again when its transfer is withdrawn', async () => {
+    const order = { paymentMode: 'auto', userId: 'bob' } as const;
+    const id = await service.place(order);
+    const statusOfNext = async (): Promise<string> =>
+      (await service.call('GET', `/${await service.place(order)}`, undefined, { authorization: 'admin' })).body.status;
+    await service.asAdmin(`/${id}/confirm`, { reference: 'transfer 4' });
+    await service.asAdmin(`/${id}/confirm/withdraw`);
+    expect((await service.asAdmin(`/${id}/confirm/withdraw`)).body).to.include({ status: 'confirmed', policy: 'credit-limit' });
+    expect(await statusOfNext()).to.equal('declined');
+    await service.asAdmin(`/${id}/confirm`, { reference: 'transfer 4' });
+    expect(await statusOfNext()).to.equal('confirmed');
   });
 
   it('keep the debt when a surplus goes back', async () => {
@@ -216,6 +229,34 @@ describe('The books of a merchant @long', () => {
       const rows = [...plan.matchAll(/"(?:Actual Rows|Rows Removed by Filter)":([\d.]+)/g)].map(([, count]) => Number(count));
       expect(Math.max(...rows)).to.equal(100);
     });
+  });
+
+  it('refunds an item whose cancellation crossed a withdrawal only when the order is paid, and not if it is paid with less', async () => {
+    const refundsAfterPaying = async (amount: string): Promise<readonly string[]> => {
+      const id = await service.place();
+      await service.asAdmin(`/${id}/confirm`, { reference: 'transfer 1' });
+      await service.asAdmin(`/${id}/confirm/withdraw`);
+      await service.refundItems(id, 'items-cancelled', 1, '6.00');
+      expect(await refundsOf(id)).to.deep.equal([]);
+      expect((await service.asAdmin(`/${id}/confirm`, { reference: 'transfer 2', amount })).status).to.equal(200);
+      return refundsOf(id);
+    };
+    expect(await refundsAfterPaying('20.00')).to.deep.equal(['6.00 failed items_cancelled']);
+    expect(await refundsAfterPaying('14.00')).to.deep.equal([]);
+  });
+
+  it('lists the payments of all customers that have an open refund or dispute, for admins only', async () => {
+    const [disputed, owed, plain] = [await paid(), await paid(), await paid()];
+    await dispute(disputed, 'needs_response');
+    await service.asAdmin(`/${owed}/surplus`, { reference: 'transfer 1', amount: '5.00' });
+    const found = async (open: string): Promise<readonly string[]> =>
+      paymentPage
+        .parse((await read(`?all=true&open=${open}&limit=100`)).body)
+        .data.map(({ orderId }) => orderId)
+        .filter((id) => [disputed, owed, plain].includes(id));
+    expect([await found('dispute'), await found('refund')]).to.deep.equal([[disputed], [owed]]);
+    expect((await service.call('GET', '?all=true&open=refund')).status).to.equal(403);
+    expect((await read('?all=true')).status).to.equal(400);
   });
 
   describe('A lost dispute', () => {

@@ -29,7 +29,7 @@ const baskets = fc.record({
   postage: fc.nat(900),
   discountPercent: fc.nat(60),
   voucherPercent: fc.oneof(fc.constant(0), percent),
-  isByCard: fc.nat(4).map((number) => number > 0),
+  isByCard: fc.nat(2).map((number) => number > 0),
 });
 
 const step = <const Type extends string, Fields extends object>(
@@ -59,6 +59,7 @@ const steps = fc.array(
       percent: fc.constantFrom(95, 100),
     }),
     step(3, 'withdraw a surplus', {}),
+    step(4, 'withdraw the transfer', { isPaidByCard: fc.boolean(), meanwhile: fc.boolean() }),
     step(1, 'discard stopped refunds', {}),
     step(5, 'deliver event', { which: pick, again: fc.boolean() }),
     step(3, 'deliver webhooks', { how: fc.constantFrom('in order', 'doubled', 'swapped') }),
@@ -120,6 +121,7 @@ describe('The money of random orders', () => {
     disputed = 0;
     hasDashboardRefund = false;
     hasDiscardedRefund = false;
+    withdrawals = 0;
     /** The money that was not due and has not been withdrawn, by its reference. */
     readonly surpluses = new Map<string, number>();
 
@@ -197,6 +199,28 @@ describe('The money of random orders', () => {
       if (known === undefined) this.surpluses.set(reference, minor);
     }
 
+    /** The customer pays afterwards, unless the order is cancelled. With `meanwhile`, the order's waiting events arrive before that money. */
+    async withdrawTransfer(isPaidByCard: boolean, meanwhile: boolean): Promise<void> {
+      const before = await service.paymentOf(this.id);
+      const mayWithdraw = before.policy === 'elsewhere' && ownRefundsOf(before).length === 0;
+      const { status } = await service.asAdmin(`/${this.id}/confirm/withdraw`);
+      expect(status, 'a withdrawal').to.equal(mayWithdraw || before.withdrawal ? 200 : 409);
+      if (!mayWithdraw) return;
+      this.withdrawals += 1;
+      for (const event of meanwhile ? this.pending.splice(0) : []) await this.deliver(event);
+      const unpaid = await service.settled(this.id);
+      expect(ownRefundsOf(unpaid), 'refunds of money that never came').to.deep.equal([]);
+      if (unpaid.status === 'voided') {
+        this.paid = 0;
+        return;
+      }
+      // Stripe refuses some amounts, and waives others.
+      const mayCharge = isPaidByCard && this.basket.currency === 'EUR' && this.paid >= 100;
+      await (mayCharge
+        ? service.pay(this.id, '4242424242424242')
+        : service.asAdmin(`/${this.id}/confirm`, { reference: 'cash' }));
+    }
+
     async take(next: Step): Promise<unknown> {
       const { id } = this;
       const isCharged = stripe.objects.chargesFor(id).length > 0;
@@ -224,6 +248,8 @@ describe('The money of random orders', () => {
           this.surpluses.delete(refund?.surplus?.reference ?? '');
           return refund && service.asAdmin(`/${id}/surplus/${refund.id}/withdraw`);
         }
+        case 'withdraw the transfer':
+          return this.withdrawTransfer(next.isPaidByCard, next.meanwhile);
         case 'discard stopped refunds':
           for (const refund of (await service.paymentOf(id)).refunds)
             if ((await service.asAdmin(`/${id}/refunds/${refund.id}/discard`)).status === 200) this.hasDiscardedRefund = true;
@@ -280,6 +306,7 @@ describe('The money of random orders', () => {
 
   it('is never refunded beyond what was paid, and its ledger equals the totals and the balance at Stripe', async function () {
     this.timeout(120_000);
+    let withdrawals = 0;
     const property = fc.asyncProperty(baskets, steps, async (basket, all) => {
       const sale = new Sale(basket);
       await sale.placeAndPay();
@@ -295,6 +322,7 @@ describe('The money of random orders', () => {
         payment = await sale.settle();
       } while (sale.pending.length > 0);
 
+      withdrawals += sale.withdrawals;
       const entries = await sale.entries();
       expect(entries.slice(0, earlier.length), 'earlier entries').to.deep.equal(earlier);
       const surplus = [...sale.surpluses.values()].reduce((sum, minor) => sum + minor, 0);
@@ -310,6 +338,8 @@ describe('The money of random orders', () => {
           'more has left than came in',
         ).to.include('paid_twice');
       }
+      const chargedBack = (payment.disputes ?? []).map((dispute) => ({ amount: dispute.chargedBack ?? '0' }));
+      expect(sumOf([...chargedBack, ...entries.filter(({ kind }) => kind.startsWith('chargeback'))]), 'chargebacks').to.equal(0);
       const atGateway = entries.filter(({ gatewayId }) => gatewayId !== null);
       expect(sale.atStripe(sumOf(atGateway)), 'balance').to.equal(stripe.objects.balanceFor(sale.id));
       if (sale.disputeStatus !== 'none' || sale.hasDashboardRefund || sale.hasDiscardedRefund) return;
@@ -320,6 +350,7 @@ describe('The money of random orders', () => {
     });
     await fc.assert(property, { seed: 20_261_227, numRuns: 30, endOnFailure: true });
 
+    expect(withdrawals, 'withdrawn transfers').to.be.at.least(3);
     const ledger = await wholeLedger();
     const totals = paymentTotalList.parse(await read(`/totals?${period}`)).data;
     expect(new Set(ledger.map(({ kind }) => kind)).size, 'kinds of entries').to.equal(6);

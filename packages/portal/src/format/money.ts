@@ -1,4 +1,4 @@
-import type { OrderResponse, PaymentResponse } from '@ordermill/contracts';
+import type { OrderPayment, OrderResponse, PaymentResponse, Refund } from '@ordermill/contracts';
 import { addMoney, formatMoney, type Money, multiplyMoney, parseMoney, subtractMoney } from '@ordermill/kernel';
 
 type ExactNumber = Parameters<Intl.NumberFormat['format']>[0];
@@ -47,12 +47,16 @@ export interface Breakdown {
   readonly due: string;
   /** The captured amount; zero before the payment. */
   readonly charged: string;
+  /** Without chargebacks. */
   readonly refunded: string;
 }
 
 /** Whether the order was approved on credit, and no money has come for it. */
 export const isOnCredit = (payment: Partial<Pick<PaymentResponse, 'policy' | 'status'>> | null | undefined): boolean =>
   payment?.policy === 'credit-limit' && payment.status !== 'declined';
+
+/** The refund that stands for a lost dispute is capped at the payment, so the dispute tells what has really left. */
+const isPaidOut = ({ status, reason }: Refund): boolean => status === 'succeeded' && reason !== 'dispute_lost';
 
 const captured = new Set(['confirmed', 'refunded']);
 
@@ -64,7 +68,7 @@ export const breakdownOf = (
 ): Breakdown => {
   const zero = difference(amount, amount, currency);
   const paid = payment && captured.has(payment.status) && !isOnCredit(payment) ? payment : undefined;
-  const refunds = paid?.refunds.filter(({ status, surplus }) => status === 'succeeded' && !surplus) ?? [];
+  const refunds = paid?.refunds.filter((refund) => isPaidOut(refund) && !refund.surplus) ?? [];
   return {
     amount,
     discount,
@@ -73,6 +77,39 @@ export const breakdownOf = (
     refunded: refunds.reduce((total, refund) => sum(total, refund.amount, currency), zero),
   };
 };
+
+interface Balance {
+  /** Money that arrived and was not due. */
+  readonly surplus: string;
+  readonly surplusReturned: string;
+  readonly chargedBack: string;
+  /** The sum of the order's entries in the ledger. It is negative if more has left than came. */
+  readonly net: string;
+}
+
+/** What the ledger has for an order beside its payment and refunds. A surplus in another currency is left out. */
+export const balanceOf = (
+  { charged, refunded }: Pick<Breakdown, 'charged' | 'refunded'>,
+  { currency, refunds, disputes = [] }: Pick<PaymentResponse, 'currency' | 'refunds' | 'disputes'>,
+): Balance => {
+  const total = (amounts: readonly string[]): number => amounts.reduce((all, each) => all + parseMoney(each, currency).minor, 0);
+  const decimal = (minor: number): string => (minor < 0 ? '-' : '') + formatMoney({ minor: Math.abs(minor), currency });
+  // All of a surplus goes back, so its refunds add up to it.
+  const surplusRefunds = refunds.filter(({ surplus }) => surplus?.currency === currency);
+  const surplus = total(surplusRefunds.map(({ amount }) => amount));
+  const surplusReturned = total(surplusRefunds.filter(isPaidOut).map(({ amount }) => amount));
+  const chargedBack = total(disputes.flatMap((dispute) => dispute.chargedBack ?? []));
+  return {
+    surplus: decimal(surplus),
+    surplusReturned: decimal(surplusReturned),
+    chargedBack: decimal(chargedBack),
+    net: decimal(total([charged]) + surplus - total([refunded]) - surplusReturned - chargedBack),
+  };
+};
+
+/** What has gone back of an order's payment, for a list. */
+export const moneyBackOf = ({ refunded, ledger }: OrderPayment, currency: string): string =>
+  ledger ? sum(ledger.refunds, ledger.chargebacks, currency) : refunded;
 
 /** Stopped refunds count, because the customer is still owed them. */
 export const refundableOf = ({

@@ -1,5 +1,14 @@
 // Words for payments. None of them says that money has moved before it has.
-import type { Dispute, OrderResponse, PaymentAttempt, PaymentResponse, PaymentStatus, Refund } from '@ordermill/contracts';
+import type {
+  Dispute,
+  HistoryEntry,
+  OrderResponse,
+  PaymentAttempt,
+  PaymentResponse,
+  PaymentStatus,
+  Refund,
+} from '@ordermill/contracts';
+import { dateAndTime } from './dates.js';
 import { isOnCredit, isZero, refundableOf, showMoney } from './money.js';
 import { type Badge, sentence } from './words.js';
 
@@ -18,8 +27,8 @@ export const awaitsMoney = (
 ): boolean => payment?.status === 'pending' && order.status !== 'cancelled';
 
 /** Whether an admin can take back the money that was recorded for an order. */
-export const canWithdraw = (payment: Pick<PaymentResponse, 'policy' | 'refunds'> | null | undefined): boolean =>
-  payment?.policy === 'elsewhere' && payment.refunds.every(({ surplus }) => Boolean(surplus));
+export const canWithdraw = (payment: Pick<PaymentResponse, 'status' | 'policy' | 'refunds'> | null | undefined): boolean =>
+  payment?.status === 'confirmed' && payment.policy === 'elsewhere' && payment.refunds.every(({ surplus }) => Boolean(surplus));
 
 /** What happens if that money is withdrawn now. */
 export const withdrawalText = (order: Pick<OrderResponse, 'fulfilment'>, payment: PaymentResponse): string => {
@@ -46,17 +55,23 @@ export const paymentStatuses: Readonly<Record<PaymentStatus, Badge>> = {
 export const onCredit: Badge = { text: 'On credit', tone: 'waiting' };
 export const refundOpen: Badge = { text: 'Refund open', tone: 'waiting' };
 export const disputed: Badge = { text: 'Disputed', tone: 'bad' };
+export const chargedBack: Badge = { text: 'Charged back', tone: 'bad' };
+export const partlyChargedBack: Badge = { text: 'Partly charged back', tone: 'bad' };
 export const partlyRefunded: Badge = { text: 'Partly refunded', tone: 'neutral' };
 
 /** The values of `open` in the list of payments. */
 export const openPaymentFilters = { refund: refundOpen, dispute: disputed } as const;
 
-export const paymentBadge = (payment: Pick<PaymentResponse, 'status' | 'policy' | 'refunds' | 'disputes'>): Badge => {
+export const paymentBadge = (payment: PaymentResponse): Badge => {
   const { status, disputes = [] } = payment;
   const refunds = payment.refunds.filter(({ surplus }) => !surplus);
   if (isOnCredit(payment)) return status === 'confirmed' ? onCredit : paymentStatuses.voided;
   if (disputes.some((dispute) => dispute.status === 'open')) return disputed;
   if (status !== 'pending' && payment.refunds.some((refund) => refund.status !== 'succeeded')) return refundOpen;
+  if (refunds.some(({ reason }) => reason === 'dispute_lost')) return status === 'refunded' ? chargedBack : partlyChargedBack;
+  // The status stays `refunded` when a lost dispute is won later, although the money is back.
+  if (status === 'refunded' && !isZero(refundableOf(payment)))
+    return refunds.length > 0 ? partlyRefunded : paymentStatuses.confirmed;
   return status === 'confirmed' && refunds.length > 0 ? partlyRefunded : paymentStatuses[status];
 };
 
@@ -73,7 +88,7 @@ export const attemptTitle = (attempt: PaymentAttempt, policy: string | null | un
   if (policy === 'waived' && status === 'succeeded') return 'Waived: the rest is too small to charge';
   if (card) return `${sentence(card.brand)} •••• ${card.lastFour}`;
   if (receipt !== undefined) return `Received directly: ${receipt}`;
-  return id === null ? 'Payment without a card' : 'Card, on the payment page';
+  return id === null ? 'Payment without a card' : 'On the payment page';
 };
 
 const attemptStatuses: Readonly<Record<PaymentAttempt['status'], Badge>> = {
@@ -84,6 +99,7 @@ const attemptStatuses: Readonly<Record<PaymentAttempt['status'], Badge>> = {
 
 /** `isContested`: a dispute has taken the money, or may take it, so the charge does not read as paid. */
 export const attemptBadge = (attempt: PaymentAttempt, policy: string | null | undefined, isContested = false): Badge => {
+  if (attempt.withdrawnAt) return { text: 'Withdrawn', tone: 'neutral' };
   if (attempt.id === null && isCreditApproval(attempt, policy)) return { ...onCredit, tone: 'neutral' };
   return isContested && attempt.status === 'succeeded' ? { text: 'Charged', tone: 'neutral' } : attemptStatuses[attempt.status];
 };
@@ -94,12 +110,12 @@ export const reasonText = (code: string): string => (code === 'requested' ? 'By 
 const disputeStatuses: Readonly<Record<Dispute['status'], Badge>> = {
   open: { text: 'Open', tone: 'waiting' },
   won: { text: 'Payment upheld', tone: 'neutral' },
-  lost: { text: 'Charged back', tone: 'bad' },
+  lost: chargedBack,
 };
 
 export const disputeBadge = ({ status, answered, returned }: Dispute): Badge => {
   if (status === 'open' && answered) return { text: 'Answered', tone: 'active' };
-  return status === 'lost' && returned ? { text: 'Partly charged back', tone: 'bad' } : disputeStatuses[status];
+  return status === 'lost' && returned ? partlyChargedBack : disputeStatuses[status];
 };
 
 export const refundBadge = (refund: Refund): Badge => {
@@ -127,11 +143,19 @@ export const providerLabel = (
 export const refundMoney = (refund: Refund, order: Pick<OrderResponse, 'currency'>): string =>
   showMoney(refund.amount, (refund.surplus ?? order).currency);
 
-/** For a payment without attempts. Null: the payment service does not know the order. */
-export const waitingText = ({ paymentMode, status, amount }: OrderResponse, payment: PaymentResponse | null): string => {
+/** For a payment that is pending or has no attempts. Null: the payment service does not know the order. Its `history` has the deadline. */
+export const waitingText = (
+  { paymentMode, status, amount }: Pick<OrderResponse, 'paymentMode' | 'status' | 'amount'>,
+  payment: PaymentResponse | null,
+  history: readonly Pick<HistoryEntry, 'type' | 'data'>[] = [],
+): string => {
   if (isZero(amount)) return 'There is nothing to pay.';
   if (status === 'cancelled') return 'Nothing was charged.';
-  return payment || paymentMode === 'manual' ? 'Waiting for a card payment.' : 'Waiting for the payment service.';
+  if (!payment && paymentMode !== 'manual') return 'Waiting for the payment service.';
+  if (payment?.withdrawal) return 'Waiting for the payment. An earlier payment was recorded by mistake, and has been withdrawn.';
+  const expiresAt = history.find(({ type }) => type === 'payment.requested')?.data['expiresAt'];
+  if (typeof expiresAt !== 'string') return 'Waiting for the payment.';
+  return `Waiting for the payment. The order expires if it is not paid by ${dateAndTime(expiresAt)}.`;
 };
 
 /** What happens to money and voucher if an order is cancelled now. */
@@ -144,7 +168,7 @@ export const cancellationText = (
     return order.paymentMode === 'manual' ? 'Nothing will be charged.' : 'Any payment will be refunded.';
   const money = (): string => {
     const left = payment ? refundableOf(payment) : order.amount;
-    if (isOnCredit(payment)) return 'It is not paid yet, so nothing is refunded.';
+    if (isOnCredit(payment) || payment?.withdrawal) return 'It is not paid yet, so nothing is refunded.';
     if (isZero(left)) return 'There is no further money to refund.';
     const what = payment ? showMoney(left, payment.currency) : 'The payment';
     if (isPaidElsewhere(payment))

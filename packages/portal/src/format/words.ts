@@ -56,7 +56,7 @@ export const sentence = (code: string): string => {
 const reasons: Readonly<Record<string, string>> = {
   payment_declined: 'The payment was declined.',
   payment_expired: 'It was not paid in time.',
-  payment_refunded: 'A full refund was started.',
+  payment_refunded: 'A full refund or a chargeback has ended it.',
   cancelled_by_user: 'You cancelled it.',
   cancelled_by_admin: 'An administrator cancelled it.',
   voucher_rejected: 'The voucher could not be used.',

@@ -2,11 +2,11 @@ import { Box, Group, Skeleton, Stack, Table, Text } from '@mantine/core';
 import type { Dispute, OrderResponse, PaymentResponse, Refund } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
-import { paymentQuery } from '../api/orders.js';
+import { historyQuery, paymentQuery } from '../api/orders.js';
 import { NotLoaded } from '../components/message.js';
 import { Panel } from '../components/page.js';
 import { Money, RelativeTime, StatusBadge } from '../components/values.js';
-import { breakdownOf, isOnCredit, isZero, showMoney } from '../format/money.js';
+import { balanceOf, breakdownOf, isOnCredit, isZero, showMoney } from '../format/money.js';
 import {
   attemptBadge,
   attemptTitle,
@@ -42,9 +42,24 @@ export const MoneyPanel = ({ order, payment }: MoneyPanelProps) => {
             <MoneyRow label={isDecided ? 'Charged' : 'To pay'} strong amount={isDecided ? charged : due} currency={currency} />
           )}
           {!isZero(refunded) && <MoneyRow label="Refunded" minus amount={refunded} currency={currency} />}
+          {payment && <BalanceRows {...balanceOf({ charged, refunded }, payment)} currency={currency} />}
         </Table.Tbody>
       </Table>
     </Panel>
+  );
+};
+
+/** After a chargeback or a surplus, the rows above no longer tell what the shop has of this order. */
+const BalanceRows = (props: ReturnType<typeof balanceOf> & { readonly currency: string }): ReactNode => {
+  const { surplus, surplusReturned, chargedBack, net, currency } = props;
+  if (isZero(surplus) && isZero(chargedBack)) return null;
+  return (
+    <>
+      {!isZero(surplus) && <MoneyRow label="Surplus" amount={surplus} currency={currency} />}
+      {!isZero(surplusReturned) && <MoneyRow label="Surplus returned" minus amount={surplusReturned} currency={currency} />}
+      {!isZero(chargedBack) && <MoneyRow label="Chargeback" minus amount={chargedBack} currency={currency} />}
+      <MoneyRow label="Net" strong amount={net} currency={currency} />
+    </>
   );
 };
 
@@ -89,6 +104,8 @@ export const PaymentPanel = (props: PaymentPanelProps): ReactNode => {
   const refunds = payment?.refunds.filter(({ surplus }) => Boolean(surplus) || !isOnCredit(payment)) ?? [];
   // No live update announces that a refund waits, or goes on.
   useQuery({ ...paymentQuery(order.id), enabled: refunds.some(({ status }) => status === 'pending'), refetchInterval: 3_000 });
+  const isPending = payment?.status === 'pending';
+  const history = useQuery({ ...historyQuery(order.id), enabled: isPending }).data?.data;
   if (payment === undefined)
     return (
       <Panel title="Payment">
@@ -97,9 +114,9 @@ export const PaymentPanel = (props: PaymentPanelProps): ReactNode => {
     );
   return (
     <Panel title="Payment" aside={payment && <StatusBadge badge={paymentBadge(payment)} />}>
-      {attempts.length + refunds.length === 0 && (
-        <Text size="sm" c="dimmed">
-          {waitingText(order, payment)}
+      {(isPending || attempts.length + refunds.length === 0) && (
+        <Text size="sm" c="dimmed" mb={attempts.length + refunds.length > 0 ? 'sm' : 0}>
+          {waitingText(order, payment, history)}
         </Text>
       )}
       <Stack component="ul" gap="sm">
@@ -107,7 +124,7 @@ export const PaymentPanel = (props: PaymentPanelProps): ReactNode => {
           <PaymentEntry
             key={attempt.number}
             title={attemptTitle(attempt, payment?.policy)}
-            reason={attempt.status === 'declined' ? attempt.reason : null}
+            reason={attempt.status === 'declined' && !attempt.withdrawnAt ? attempt.reason : null}
             time={attempt.createdAt}
             badge={attemptBadge(
               attempt,
@@ -150,7 +167,7 @@ export const PaymentPanel = (props: PaymentPanelProps): ReactNode => {
 const aboutOwnRefund = (refund: Refund): ReactNode =>
   refund.status === 'failed' && (
     <Text size="sm">
-      {isManual(refund) ? 'The shop has not returned this money yet.' : 'The money has not reached your card. Contact the shop.'}
+      {isManual(refund) ? 'The shop has not returned this money yet.' : 'The money has not reached you. Contact the shop.'}
     </Text>
   );
 

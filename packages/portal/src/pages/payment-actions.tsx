@@ -25,9 +25,11 @@ export const PayOrder = ({ order, payment }: PaidOrder): ReactNode => {
   const { shop } = useSession();
   // An automatic order has a pending payment only if `PAYMENT_POLICY` is `card`.
   const isPending = payment ? payment.status === 'pending' : order.paymentMode === 'manual';
-  const awaitsCard = order.userId === id && order.status === 'created' && isPending;
+  // An order whose payment was withdrawn is confirmed already.
+  const isOpen = order.status === 'created' || (order.status !== 'cancelled' && payment?.withdrawal !== undefined);
+  const awaitsCard = order.userId === id && isOpen && isPending;
   const isHosted = shop?.cardEntry === 'hosted';
-  const providers = useOfferedProviders(isHosted && order.status === 'created');
+  const providers = useOfferedProviders(isHosted && isOpen);
   if (isHosted) return awaitsCard && payment && providers && <PayOnPage orderId={order.id} providers={providers} />;
   return <PayByCard order={order} payment={payment} awaitsCard={awaitsCard} />;
 };

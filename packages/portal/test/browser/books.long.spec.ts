@@ -108,7 +108,7 @@ describe('The books in the back office', function () {
     await judge(page, 'shop-dispute-outcome', look, false);
     stripe.forgetDispute(abandoned.id);
     await confirm(page, 'Record outcome');
-    await panel(page, 'Payment').getByText('Charged back').waitFor();
+    await panel(page, 'Payment').getByRole('listitem').getByText('Charged back').waitFor();
     expect(complaints).to.deep.equal([]);
     await leave();
   });

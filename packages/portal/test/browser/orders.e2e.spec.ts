@@ -92,7 +92,7 @@ describe('An order in the portal', () => {
     await payment.getByText(detail).waitFor();
     await page.unroute('**/api/payments/*');
     await payment.getByRole('button', { name: 'Try again' }).click();
-    await payment.getByText('Waiting for a card payment.').waitFor();
+    await payment.getByText('Waiting for the payment. The order expires').waitFor();
   });
 
   it('has errors next to its fields, from the page and from the server @long', async () => {

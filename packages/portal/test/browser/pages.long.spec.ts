@@ -69,7 +69,7 @@ describe('The pages of the portal', () => {
           await page.getByText('This order was cancelled.').waitFor();
           await judgeBothSchemes(page, 'order-cancelled', screen);
           await page.goto(`/orders/${ids.manual}`);
-          await page.getByRole('region', { name: 'Payment' }).getByText('Waiting for a card payment.').waitFor();
+          await page.getByRole('region', { name: 'Payment' }).getByText('Waiting for the payment.').waitFor();
           await judgeBothSchemes(page, 'order-unpaid', screen);
           await page.getByRole('button', { name: 'Pay by card' }).click();
           await page.getByRole('button', { name: 'Pay €310.00' }).click();

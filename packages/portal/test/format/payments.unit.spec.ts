@@ -1,8 +1,18 @@
-import type { PaymentAttempt, PaymentResponse, Refund } from '@ordermill/contracts';
+import type { HistoryEntry, PaymentAttempt, PaymentResponse, Refund } from '@ordermill/contracts';
 import { expect } from 'chai';
-import { eventDetails, eventTitle } from '../../src/format/events.js';
-import { breakdownOf, itemTotal } from '../../src/format/money.js';
-import { attemptBadge, cancellationText, paymentBadge, providerLabel, refundBadge } from '../../src/format/payments.js';
+import { dateAndTime } from '../../src/format/dates.js';
+import { eventDetails, eventTitle, isInTimeline } from '../../src/format/events.js';
+import { balanceOf, breakdownOf, itemTotal, moneyBackOf } from '../../src/format/money.js';
+import {
+  attemptBadge,
+  attemptTitle,
+  cancellationText,
+  canWithdraw,
+  paymentBadge,
+  providerLabel,
+  refundBadge,
+  waitingText,
+} from '../../src/format/payments.js';
 import { cancelReason } from '../../src/format/words.js';
 import { orderPaymentBadge, refundOutcome } from '../../src/pages/shop/words.js';
 
@@ -82,6 +92,86 @@ describe('The words for money that has not moved', () => {
     expect([cancelReason(data.reason, true), ...eventDetails({ type: 'order.cancelled', data })].join()).not.to.match(
       /refunded/i,
     );
+  });
+});
+
+describe('An order of 34.90 with a refund of 30.00 and then a chargeback of 34.90', () => {
+  const small = { ...order, amount: '34.90' };
+  const paidOut = { ...refund, amount: '30.00', status: 'succeeded' } as const;
+  const payment: PaymentResponse = {
+    ...paid,
+    amount: '34.90',
+    status: 'refunded',
+    refunds: [paidOut, { ...paidOut, id: 'd', amount: '4.90', reason: 'dispute_lost' }],
+    disputes: [{ ...dispute, amount: '34.90', status: 'lost', chargedBack: '34.90' }],
+  };
+
+  it('has the figures of the ledger', () => {
+    const breakdown = breakdownOf(small, payment);
+    expect(breakdown).to.include({ charged: '34.90', refunded: '30.00' });
+    expect(balanceOf(breakdown, payment)).to.include({ chargedBack: '34.90', net: '-30.00' });
+    expect(paymentBadge(payment).text).to.equal('Charged back');
+  });
+
+  it('counts a surplus until it has gone back', () => {
+    const surplus = { ...refund, amount: '5.00', surplus: { reference: 'transfer 7', currency: 'EUR' } };
+    const netWith = (status: Refund['status']): string =>
+      balanceOf(breakdownOf(small, payment), { ...payment, refunds: [...payment.refunds, { ...surplus, status }] }).net;
+    expect([netWith('failed'), netWith('succeeded')]).to.deep.equal(['-25.00', '-30.00']);
+  });
+
+  it('has them in a list too', () => {
+    const summary = { status: 'refunded', refunded: '34.90', ledger: { refunds: '30.00', chargebacks: '34.90' } } as const;
+    expect(orderPaymentBadge({ ...small, payment: summary }).text).to.equal('Charged back');
+    expect(moneyBackOf(summary, 'EUR')).to.equal('64.90');
+  });
+
+  it('tells of the whole chargeback in its history, and of no full refund', () => {
+    const events = [
+      ['payment.refunded', { amount: '30.00', reason: 'requested' }],
+      ['payment.refunded', { amount: '4.90', reason: 'dispute_lost' }],
+      ['payment.reversed', { amount: '34.90', reason: 'dispute_lost' }],
+      ['payment.dispute-closed', { amount: '34.90', outcome: 'lost' }],
+    ] as const;
+    const history = events.map(([type, data]): HistoryEntry => {
+      const origin = { id, source: '/payment', time: createdAt, version: 1, actor: null, causationId: null };
+      return { ...origin, type, data: { ...data, currency: 'EUR' } };
+    });
+    const lines = history.filter(isInTimeline).map((event) => `${eventTitle(event)} ${eventDetails(event)[0]}`);
+    expect(lines.join(', ')).to.match(/^Payment refunded \D*30.00\D*, Payment charged back \D*34.90\D*$/);
+  });
+
+  it('is only partly refunded once the dispute is won', () => {
+    const won = { ...payment, refunds: [paidOut], disputes: [{ ...dispute, status: 'won' } as const] };
+    expect(paymentBadge(won).text).to.equal('Partly refunded');
+    expect(balanceOf(breakdownOf(small, won), won).net).to.equal('4.90');
+  });
+});
+
+describe('The words for a payment that may not be by card', () => {
+  const pending = { ...paid, status: 'pending', policy: null } as const;
+  const attempt: PaymentAttempt = { id: 'page', number: 1, status: 'succeeded', reason: null, card: null, createdAt };
+  const history = [{ type: 'payment.requested', data: { expiresAt: createdAt } }];
+
+  it('name no card, but the time at which the order expires', () => {
+    expect(waitingText(order, pending, history))
+      .to.include(dateAndTime(createdAt))
+      .and.not.include('card');
+    expect(attemptTitle(attempt, 'card')).to.equal('On the payment page');
+  });
+
+  it('promise neither an expiry nor a refund after a withdrawal', () => {
+    const withdrawn = { ...pending, withdrawal: { amount: '80.00', createdAt } };
+    expect(waitingText(order, withdrawn, history))
+      .to.include('withdrawn')
+      .and.not.include('expires');
+    expect(cancellationText(order, withdrawn, true)).to.include('nothing is refunded');
+    expect(attemptBadge({ ...attempt, status: 'declined', withdrawnAt: createdAt }, null).text).to.equal('Withdrawn');
+  });
+
+  it('offer the withdrawal only for recorded money without a refund', () => {
+    const recorded = { ...paid, policy: 'elsewhere' };
+    expect([recorded, paid, { ...recorded, refunds: [refund] }].map(canWithdraw)).to.deep.equal([true, false, false]);
   });
 });
 

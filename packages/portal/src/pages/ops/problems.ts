@@ -127,6 +127,7 @@ const fromApi = ({ service, code, severity, message, orderId }: SystemProblem, {
     service_unknown: { title: `The ${name} is not in its database` },
     refund_stopped: { title: 'A refund has stopped' },
     dispute_open: { title: 'A payment is disputed' },
+    sent_unpaid: { title: 'Goods have left unpaid' },
     approval_overdue: { title: 'An order waits for an approval' },
     setting_unset: { title: 'A setting of the shop is not set' },
   };

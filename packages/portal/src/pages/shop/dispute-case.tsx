@@ -15,8 +15,8 @@ interface CaseWords {
   readonly explain: (money: string, order: OrderResponse) => string;
 }
 
-/** By the `reason` of the cases that a dispute can leave after its end. */
-const endedDisputes: ReadonlyMap<string | null, CaseWords> = new Map([
+/** By the `reason` of the cases that an admin can close: those that a dispute can leave after its end, and that of unpaid goods. */
+const closableCases: ReadonlyMap<string | null, CaseWords> = new Map([
   [
     'paid_twice',
     {
@@ -35,22 +35,32 @@ const endedDisputes: ReadonlyMap<string | null, CaseWords> = new Map([
           : `You have the ${money} again. Nothing of this order was cancelled or returned, so you can close the case, unless you had promised the customer a refund.`,
     },
   ],
+  [
+    'sent_unpaid',
+    {
+      title: 'Goods have left unpaid',
+      explain: (money: string) =>
+        `The payment of ${money} was withdrawn after goods had left. Ask the customer for the money, and record it when it arrives. If you no longer expect it, close the case.`,
+    },
+  ],
 ]);
 
 /** Undefined for a stopped refund or an open dispute. */
-export const endedDisputeTitle = ({ reason }: PaymentCase): string | undefined => endedDisputes.get(reason)?.title;
+export const closableCaseTitle = ({ reason }: PaymentCase): string | undefined => closableCases.get(reason)?.title;
 
 interface DisputeCasesProps {
   readonly order: OrderResponse;
   readonly payment: PaymentResponse | undefined;
 }
 
-/** What the disputes of an order have left for an admin after their end. */
+/** What the disputes of an order have left for an admin after their end, or what its withdrawn payment has. */
 export const DisputeCases = ({ order, payment }: DisputeCasesProps): ReactNode => {
   const hasEnded = payment?.disputes?.some(({ status }) => status !== 'open') ?? false;
-  const cases = useQuery({ ...casesQuery, enabled: hasEnded }).data?.data ?? [];
+  const mayHaveCase = hasEnded || payment?.withdrawal !== undefined;
+  const cases = useQuery({ ...casesQuery, enabled: mayHaveCase }).data?.data ?? [];
+  if (!mayHaveCase) return null;
   return cases.map((each) => {
-    const words = each.orderId === order.id && endedDisputes.get(each.reason);
+    const words = each.orderId === order.id && closableCases.get(each.reason);
     return words && <DisputeCase key={each.id} order={order} found={each} words={words} />;
   });
 };

@@ -16,7 +16,7 @@ import { piecesText } from '../../format/pieces.js';
 import { awaitsOnlyApprovals, sentence } from '../../format/words.js';
 import { Loaded } from '../ops/parts.js';
 import { EmptyShopNotice, FailureHint } from './demo-hint.js';
-import { endedDisputeTitle } from './dispute-case.js';
+import { closableCaseTitle } from './dispute-case.js';
 import { OrderLink } from './order-link.js';
 import { TotalsPanel } from './totals-panel.js';
 import { approverNames, customerName } from './words.js';
@@ -50,6 +50,7 @@ export const TodayPage = (): ReactNode => {
       <Row minWidth="24rem">
         <Cases kind="refund" title="Open refunds" none="No refund waits for you." />
         <Cases kind="dispute" title="Open disputes" none="No payment is disputed." />
+        <Cases kind="payment" title="Sent but not paid" />
       </Row>
       <TotalsPanel now={now} />
     </>
@@ -155,10 +156,12 @@ const Held = ({ now }: { readonly now: number }): ReactNode => {
 
 const WhyHeld = ({ order }: { readonly order: OrderResponse }): ReactNode => {
   const approvers = approverNames(order);
-  if (!approvers) return holdReasons[order.holdReason ?? 'dispute'];
+  const reasons = [order.holdReason && holdReasons[order.holdReason], order.heldUntilPaid && 'The payment was withdrawn'];
+  const why = reasons.filter(Boolean).join('. ');
+  if (!approvers) return why || holdReasons.dispute;
   return (
     <>
-      {order.holdReason && `${holdReasons[order.holdReason]}. `}
+      {why && `${why}. `}
       Waiting for the approval of {approvers}, placed <RelativeTime value={order.createdAt} />
     </>
   );
@@ -197,7 +200,8 @@ const Returns = (): ReactNode => {
 interface CasesProps {
   readonly kind: PaymentCase['kind'];
   readonly title: string;
-  readonly none: string;
+  /** Without it, the panel appears only while it has a case. */
+  readonly none?: string;
 }
 
 const Cases = ({ kind, title, none }: CasesProps): ReactNode => {
@@ -205,14 +209,15 @@ const Cases = ({ kind, title, none }: CasesProps): ReactNode => {
   const [showsAll, setShowsAll] = useState(false);
   const { data = [], total = 0 } = query.data ?? {};
   const cases = data.filter((each) => each.kind === kind);
+  if (none === undefined && cases.length === 0) return null;
   return (
     <Panel title={title} aside={query.data && <Count count={cases.length} hasMore={total > data.length} />}>
       <Loaded query={query} what={`${kind}s`}>
         {() => (
           <>
-            <Entries none={none}>
+            <Entries none={none ?? ''}>
               {cases.slice(0, showsAll ? undefined : mostShown).map((each) => (
-                <Entry key={each.id} orderId={each.orderId} label={endedDisputeTitle(each) ?? caseLabel(each)} money={each}>
+                <Entry key={each.id} orderId={each.orderId} label={closableCaseTitle(each) ?? caseLabel(each)} money={each}>
                   <CaseTime {...each} />
                 </Entry>
               ))}

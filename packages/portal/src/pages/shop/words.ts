@@ -1,7 +1,16 @@
 import type { OrderResponse, Refund } from '@ordermill/contracts';
 import { oneLine } from '../../format/address.js';
 import { isZero, lessVoucher } from '../../format/money.js';
-import { disputed, onCredit, partlyRefunded, paymentStatuses, refundMoney, refundOpen } from '../../format/payments.js';
+import {
+  chargedBack,
+  disputed,
+  onCredit,
+  partlyChargedBack,
+  partlyRefunded,
+  paymentStatuses,
+  refundMoney,
+  refundOpen,
+} from '../../format/payments.js';
 import { type Badge, orderName, sentence } from '../../format/words.js';
 import { hasOtherRefund, isNothingPaid } from './refund-suggestion.js';
 
@@ -23,6 +32,9 @@ export const orderPaymentBadge = (
   if (!payment) return { text: 'Not known yet', tone: 'neutral' };
   if (payment.onCredit) return status === 'cancelled' ? paymentStatuses.voided : onCredit;
   if (payment.disputed) return disputed;
+  if (payment.ledger) return payment.status === 'refunded' ? chargedBack : partlyChargedBack;
+  // The status stays `refunded` when a lost dispute is won later, although the money is back.
+  if (payment.status === 'refunded' && isZero(payment.refunded)) return paymentStatuses.confirmed;
   if (payment.status !== 'confirmed') return paymentStatuses[payment.status];
   if (status === 'cancelled') return refundOpen;
   return isZero(payment.refunded) ? paymentStatuses.confirmed : partlyRefunded;
