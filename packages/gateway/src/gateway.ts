@@ -1,6 +1,6 @@
 import type { RequestListener } from 'node:http';
 import { serviceNames, servicePaths } from '@ordermill/contracts';
-import { type AppMiddleware, createApp, ExplainedError, type Logger, runChecks } from '@ordermill/service-kit';
+import { type AppMiddleware, createApp, ExplainedError, hasDocsHeader, type Logger, runChecks } from '@ordermill/service-kit';
 import helmet from 'helmet';
 import type { AccessControl } from './access-control.js';
 import { docsRoutes } from './docs/routes.js';
@@ -42,6 +42,7 @@ export const createGateway = (options: GatewayOptions): RequestListener => {
     portal(log),
     ...middleware,
     removeUntrustedHeaders,
+    announceDocs,
     refundNotes(upstreams),
     forward,
   ];
@@ -88,6 +89,12 @@ const securityHeaders = (https: boolean) =>
     strictTransportSecurity: https,
     xFrameOptions: { action: 'deny' },
   });
+
+/** Lets the 404 for an unknown path point to `/docs`, whether the gateway or a service answers it. */
+const announceDocs: AppMiddleware = ({ req: { headers } }, next) => {
+  headers[hasDocsHeader] = 'true';
+  return next();
+};
 
 // Services trust these headers, so a client must not set them.
 const untrustedHeaders = /^(?:forwarded|x-forwarded-.*|x-original-.*|x-real-ip|x-ordermill-.*|cookie)$/;

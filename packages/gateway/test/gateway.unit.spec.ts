@@ -29,7 +29,10 @@ describe('Gateway', () => {
       const response = await fetch(url + path);
       expect(response.status).to.equal(404);
       expect(response.headers.get('content-type')).to.match(/^application\/problem\+json/);
-      expect(await response.json()).to.include({ code: 'not_found' });
+      expect(await response.json()).to.include({
+        code: 'not_found',
+        detail: `There is nothing at ${path}. The API is described at /docs.`,
+      });
     });
 
   it('is always live, and ready when all services are ready', async () => {

@@ -181,11 +181,15 @@ const decodedPath = (ctx: { readonly path: string }): string | undefined => {
 const invalidPath = (message: string): HttpProblem =>
   new HttpProblem(400, 'invalid_path', `path: ${message}`, {}, [{ path: 'path', message }]);
 
+/** The gateway adds this header to each request, because a service that is called directly has no `/docs` to point to. */
+export const hasDocsHeader = 'x-ordermill-has-docs';
+
 /** Answers requests that no route has answered: 405 when a route has this path but another method, else 404. */
 const unrouted = (ctx: ParameterizedContext<RequestState, Partial<Pick<RouterContext, 'matched'>>>): void => {
   const allow = [...new Set(ctx.matched?.flatMap((layer) => layer.methods))].sort().join(', ');
   if (allow !== '') throw methodNotAllowed(ctx.method, allow);
-  throw new HttpProblem(404, 'not_found', `There is nothing at ${withoutCardNumbers(ctx.path).slice(0, 200)}.`);
+  const advice = ctx.get(hasDocsHeader) === '' ? '' : ' The API is described at /docs.';
+  throw new HttpProblem(404, 'not_found', `There is nothing at ${withoutCardNumbers(ctx.path).slice(0, 200)}.${advice}`);
 };
 
 const isDisconnect = (error: unknown): boolean =>

@@ -1,4 +1,4 @@
-export { apiRoutes, type AppMiddleware, authenticatedRoutes, createApp, hostedRoutes } from './app.js';
+export { apiRoutes, type AppMiddleware, authenticatedRoutes, createApp, hasDocsHeader, hostedRoutes } from './app.js';
 export {
   type Authenticate,
   authenticateByToken,

@@ -38,7 +38,7 @@ describe('Routing', () => {
     const { call } = await serve(routes);
     const answer = await call('/api/nothing');
     expect(answer.status).to.equal(404);
-    expect(await answer.json()).to.include({ code: 'not_found' });
+    expect(await answer.json()).to.include({ code: 'not_found', detail: 'There is nothing at /api/nothing.' });
   });
 
   it('hides card numbers in paths, in the response and in the log', async () => {

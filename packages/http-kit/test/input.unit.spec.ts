@@ -67,6 +67,13 @@ describe('parseInput', () => {
     expect(paths(JSON.parse('{"name":"xx","__proto__":{}}'))).to.deep.equal(['__proto__']);
   });
 
+  it('lists the known fields of the object that has an unknown field', () => {
+    expect(() => parseInput(schema, { name: 'xx', total: 1 })).to.throw(
+      'total: is not a known field. The known fields are: name, items.',
+    );
+    expect(() => parseInput(schema, { name: 'xx', items: [{ price: 1, tax: 2 }] })).to.throw('The known fields are: price.');
+  });
+
   it('hides card numbers in the names of fields', () => {
     expect(paths({ name: 'xx', '4242 4242 4242 4242': 1, 'n-4242424242424242': 2 })).to.deep.equal(['…', 'n-…']);
   });

@@ -2,11 +2,11 @@ import { DomainError, type FieldError } from './domain-error.js';
 
 /**
  * Parses the input of a request or a use case with a schema of Zod, such as those of `@ordermill/contracts`. Throws `invalid_request` with
- * every invalid field, at most 20.
+ * every invalid field, at most 20. After an unknown field, the message lists the known fields.
  */
 export const parseInput = <Output>(schema: Schema<Output>, value: unknown): Output => {
   const parsed = schema.safeParse(value, { error: messageOf });
-  if (!parsed.success) throw invalid(parsed.error.issues.flatMap(fieldErrors));
+  if (!parsed.success) throw invalid(parsed.error.issues.flatMap(fieldErrors), adviceFor(parsed.error.issues));
   const unstorable = unstorableStrings(parsed.data);
   if (unstorable.length > 0) throw invalid(unstorable);
   return parsed.data;
@@ -42,12 +42,23 @@ type RawIssue =
   | { readonly code: 'invalid_format'; readonly format: string }
   | ({ readonly code: 'too_small'; readonly minimum: number | bigint } & Limit)
   | ({ readonly code: 'too_big'; readonly maximum: number | bigint } & Limit)
-  | { readonly code: 'not_multiple_of' | 'unrecognized_keys' | 'invalid_union' | 'invalid_key' | 'invalid_element' | 'custom' };
+  | { readonly code: 'unrecognized_keys'; readonly inst?: object | undefined }
+  | { readonly code: 'not_multiple_of' | 'invalid_union' | 'invalid_key' | 'invalid_element' | 'custom' };
 
-const invalid = (all: readonly FieldError[]): DomainError => {
+const invalid = (all: readonly FieldError[], advice?: string): DomainError => {
   const errors = all.slice(0, 20);
   const message = errors.map((error) => `${error.path}: ${error.message}`).join('; ');
-  return new DomainError('invalid', 'invalid_request', message, { errors });
+  return new DomainError('invalid', 'invalid_request', advice ? `${message}. ${advice}` : message, { errors });
+};
+
+/** Only the first object with an unknown field gets the advice, which keeps the message short. */
+const adviceFor = (issues: readonly Issue[]): string | undefined =>
+  issues.find(({ code }) => code === 'unrecognized_keys')?.message;
+
+const listKnownFields = (schema: object | undefined): string | undefined => {
+  if (!schema || !('shape' in schema) || typeof schema.shape !== 'object' || schema.shape === null) return undefined;
+  const names = Object.keys(schema.shape);
+  return names.length > 0 ? `The known fields are: ${names.join(', ')}.` : 'No fields are expected.';
 };
 
 const fieldErrors = (issue: Issue): FieldError[] =>
@@ -75,6 +86,7 @@ const unstorableStrings = (value: unknown, path: readonly PropertyKey[] = []): F
 
 /** Messages for schemas that define none. */
 const messageOf = (issue: RawIssue): string | undefined => {
+  if (issue.code === 'unrecognized_keys') return listKnownFields(issue.inst);
   if (issue.code === 'invalid_type')
     return issue.input === undefined ? 'is required' : `must be of type ${issue.expected === 'int' ? 'integer' : issue.expected}`;
   if (issue.code === 'invalid_value')

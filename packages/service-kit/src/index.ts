@@ -17,6 +17,7 @@ export {
   drainInOrder,
   type Environment,
   ExplainedError,
+  hasDocsHeader,
   hasRole,
   hostedRoutes,
   HttpProblem,
