@@ -21,7 +21,9 @@ const linesInput = withAtMost(
 
 const refund = priceInput
   .nullish()
-  .meta({ description: 'Replaces the default refund, for example to deduct postage. It may be 0.' });
+  .meta({
+    description: 'Replaces the default refund, for example to deduct postage. It may be 0, and for a free order it must be.',
+  });
 
 const params = z.object({ id: orderIdParam });
 
@@ -174,7 +176,15 @@ export const parcelOperations = {
     body: z.strictObject({ lines: linesInput.optional(), refund, note: noteInput }),
     bodyOptional: true,
     responses: { 200: { description: 'The order.', ...order } },
-    problems: [...always, 'return_not_found', 'return_closed', 'payment_not_captured', 'order_erased', 'quantity_exceeded'],
+    problems: [
+      ...always,
+      'return_not_found',
+      'return_closed',
+      'payment_not_captured',
+      'order_erased',
+      'quantity_exceeded',
+      'refund_not_allowed',
+    ],
     examples: {
       all: { summary: 'All pieces, with the default refund', params: first, leadsTo: 200 },
       postage: { summary: 'With postage deducted', params: first, body: { refund: '7.10', note: 'Less postage.' }, leadsTo: 200 },

@@ -138,7 +138,10 @@ export const problems = {
     means: 'A line has fewer pieces available for this step.',
     fault: { path: 'lines.0.quantity', message: 'line 0 has only 3 pieces left to cancel' },
   },
-  refund_not_allowed: { status: 422, means: 'These items are the whole order, which is refunded in full. Leave out `refund`.' },
+  refund_not_allowed: {
+    status: 422,
+    means: 'The order cost nothing, or these items are the whole order, which is refunded in full. Leave out `refund`.',
+  },
   refund_exceeds_captured: { status: 422, means: 'The refund exceeds the captured amount.' },
   idempotency_key_reused: { status: 422, means: 'The Idempotency-Key was used for another request.' },
   rate_limited: { status: 429, means: 'Too many requests per minute from this user or address.' },

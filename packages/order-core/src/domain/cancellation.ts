@@ -12,7 +12,7 @@ import {
   unsentPieces,
   wasSent,
 } from './pieces.js';
-import { leavesNoGoods, outcomeOf, type Refund } from './refunds.js';
+import { expectRefundable, leavesNoGoods, outcomeOf, type Refund } from './refunds.js';
 import { cancelReturn } from './returns.js';
 import { delivered } from './shipping.js';
 import { basicsOf, type Lines, type Order, type OrderEvent, type Origin } from './state.js';
@@ -71,6 +71,7 @@ export const cancelItems = (command: Origin & ItemsToCancel, order: Order): read
   expectChangeable(order);
   const lines = take(command.lines, order, toCancel);
   if (wasSent(order) || !leavesNoGoods(lines, order)) return remove(command, lines, order);
+  expectRefundable(command.refund, order);
   if ((command.refund ?? null) !== null)
     throw new DomainError(
       'unprocessable',

@@ -1,4 +1,4 @@
-import { type EventData, maximumAmount, type OrderProgress } from '@ordermill/contracts';
+import { type EventData, maximumAmount, orderIdParam, orderNumberOf, type OrderProgress } from '@ordermill/contracts';
 import { defaultRefundOf, DomainError, formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
 import { sumUnassignedRefunds } from './legacy-refunds.js';
 import type { PaymentSummary } from './payment.js';
@@ -49,6 +49,7 @@ type Outcome = Pick<EventData<'order.items-cancelled'>, 'refund' | 'covered' | '
 /** What follows when the customer gives up these pieces. */
 export const outcomeOf = (pieces: Lines, { refund = null, isPaid, isCovered = false }: Refund, order: Order): Outcome => {
   const { currency, cancellations = [], returns = [] } = order;
+  expectRefundable(refund, order);
   const piecesOf = tally(pieces);
   const worth = sumOf(pricedLinesOf(order).map((line, index) => defaultRefundOf(line, piecesOf(index))));
   // The payment service would reduce a larger refund too, but storefronts tell their customers what the event says.
@@ -100,6 +101,22 @@ export const withRealRefunds = (
     cancellations: cancellations.map((part) => ({ ...part, refund: amounts.get(part) ?? part.refund })),
     returns: returns.map((part) => ({ ...part, refund: amounts.get(part) ?? null })),
   };
+};
+
+/** Refuses a refund for an order that cost nothing. It would be reduced to zero, while the admin believes that the customer gets money. */
+export const expectRefundable = (refund: Refund['refund'], order: Order): void => {
+  if (chargeOf(order) > 0 || namedRefund(refund ?? 0, order.currency) === 0) return;
+  // The portal links a replacement to its original in this way. Customers can send metadata too, so only an id is accepted.
+  const originalId = orderIdParam.safeParse(order.metadata?.['replaces']).data;
+  const advice = originalId
+    ? ` To give money back, refund the original order #${orderNumberOf(originalId)} (${originalId}).`
+    : '';
+  const cause = Number(order.amount) === 0 ? 'The order was free' : 'A voucher paid the whole order';
+  throw new DomainError(
+    'unprocessable',
+    'refund_not_allowed',
+    `${cause}, so nothing can be refunded. Leave out refund.${advice}`,
+  );
 };
 
 const namedRefund = (refund: string | number, currency: string): number => {
