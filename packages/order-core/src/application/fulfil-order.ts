@@ -4,7 +4,7 @@ import type { Lines, Order } from '../domain/order.js';
 import type { AdvanceOrder } from './advance-order.js';
 import { type NumberedRequest, type OptionalText, type OrderRequest, parseNumberedRequest, parseRequest } from './requests.js';
 
-/** Tracking data that you give replaces the earlier data. */
+/** `send` and `deliver` keep the stored fields that you leave out, unless you give another tracking number. */
 export interface ShipmentInput extends OrderRequest {
   readonly carrier?: OptionalText;
   readonly trackingNumber?: OptionalText;

@@ -70,18 +70,29 @@ const isSameShipment = (given: Shipment, stored: Shipment | null | undefined): b
   shipmentFields.every((field) => given[field] === (stored?.[field] ?? null));
 
 const replaceShipment = (command: Origin & WithShipment, order: Order): readonly OrderEvent[] => {
-  const { shipment } = command;
-  if (!shipment || (order.status !== 'sent' && order.status !== 'delivered')) return [];
-  if (isSameShipment(shipment, order.shipment) || namesLaterParcel(shipment, order)) return [];
-  return [shipmentChanged(command, shipment, order)];
+  if (!command.shipment || (order.status !== 'sent' && order.status !== 'delivered')) return [];
+  if (isAboutOtherLabel(command.shipment, order)) return [];
+  const shipment = completeShipment(command.shipment, order.shipment);
+  return isSameShipment(shipment, order.shipment) ? [] : [shipmentChanged(command, shipment, order)];
+};
+
+/**
+ * Keeps the stored fields that a request leaves out. Another tracking number replaces all fields, because the old carrier and link would lead
+ * to the wrong parcel.
+ */
+const completeShipment = (given: Shipment, stored: Shipment | undefined): Shipment => {
+  if (!stored) return given;
+  const trackingNumber = stored.trackingNumber ?? given.trackingNumber;
+  if (given.trackingNumber !== null && compactCode(given.trackingNumber) !== compactCode(trackingNumber ?? '')) return given;
+  return { carrier: given.carrier ?? stored.carrier, trackingNumber, trackingUrl: given.trackingUrl ?? stored.trackingUrl };
 };
 
 /**
  * The `shipment` of an order is that of its first parcel. A client that knows nothing of parcels reports a delivery with the number of
  * whichever parcel arrived last, and that must not overwrite the first parcel's number. The client may also still have a number that was corrected
- * since. Without a number, the link identifies the parcel.
+ * since, and that number alone does not undo the correction. Without a number, the link identifies the parcel.
  */
-const namesLaterParcel = ({ trackingNumber, trackingUrl }: Shipment, order: Order): boolean => {
+const isAboutOtherLabel = ({ carrier, trackingNumber, trackingUrl }: Shipment, order: Order): boolean => {
   const parcels = parcelsOf(order);
   const former = parcels.flatMap(({ number, formerTracking = [] }) =>
     formerTracking.map(({ shipment }) => ({ number, shipment })),
@@ -90,7 +101,8 @@ const namesLaterParcel = ({ trackingNumber, trackingUrl }: Shipment, order: Orde
     if (trackingNumber !== null) return compactCode(shipment?.trackingNumber ?? '') === compactCode(trackingNumber);
     return trackingUrl !== null && shipment?.trackingUrl === trackingUrl;
   });
-  return named !== undefined && named.number > 1;
+  if (!named) return false;
+  return named.number > 1 || (former.includes(named) && carrier === null && trackingUrl === null);
 };
 
 const shipmentChanged = ({ at: time, actor }: Origin, shipment: Shipment, order: Order): OrderEvent => ({

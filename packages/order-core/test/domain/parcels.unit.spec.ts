@@ -44,6 +44,23 @@ const typesOf = (order: PlacedOrder, step: Step): string =>
     .join(' ');
 const dataOf = (order: PlacedOrder, step: Step): unknown => order.take(step)[0]?.data;
 
+describe('An order that cost nothing', () => {
+  it('takes no refund above zero, for cancelled or returned pieces', () => {
+    const order = paidOrder([item('0', 3)]);
+    for (const pieces of [oneMug, lines([0, 3])])
+      expect(() => order.take(cancel(pieces, { refund: '0.01' }))).to.throw('The order was free, so nothing can be refunded');
+    for (const step of [cancel(oneMug, { refund: '0.00' }), send, open(oneMug)]) order.take(step);
+    expect(() => order.take(receive(1, { refund: 30 }))).to.throw(/^The order was free.* Leave out refund\.$/);
+    expect(dataOf(order, receive(1))).to.include({ refund: '0.00' });
+  });
+
+  it('says so if a voucher paid for it', () => {
+    const order = placedOrder({ currency: 'EUR', items: [item('2.50', 2)] }, '5.00');
+    order.pay('0.00');
+    expect(() => order.take(cancel(oneMug, { refund: '2.50' }))).to.throw('A voucher paid the whole order');
+  });
+});
+
 describe('The net amounts of an order', () => {
   for (const [what, [currency, items, voucher, expected]] of Object.entries<[string, Item[], string, string[]]>({
     'spread a coupon over the goods only': ['EUR', basket, '0', ['26.00', '17.33', '4.90', '0.00']],
@@ -195,6 +212,27 @@ describe('Parcels', () => {
       order.take({ type: 'change-tracking', number: 2, shipment: tracked('T9') });
       order.take({ type, shipment: tracked('T2') });
       expect(numbersOf(order)).to.deep.equal(['T1', 'T9']);
+    });
+
+    it(`keep their carrier and link when \`${type}\` leaves them out`, () => {
+      const none = { carrier: null, trackingNumber: null, trackingUrl: null };
+      for (const given of [
+        { trackingNumber: 'T1' },
+        { trackingNumber: 't-1' },
+        { carrier: 'Post' },
+        { trackingUrl: tracked('T1').trackingUrl },
+      ])
+        for (const order of [inTwoParcels(), after({ type: 'send', shipment: tracked('T1') })]) {
+          expect(typesOf(order, { type, shipment: { ...none, ...given } })).to.not.contain('changed');
+          expect(order.answer().shipment).to.deep.equal(tracked('T1'));
+        }
+      const withoutNumber = after({ type: 'send', shipment: { ...none, carrier: 'Post' } });
+      withoutNumber.take({ type, shipment: { ...none, trackingNumber: 'T1' } });
+      expect(withoutNumber.answer().shipment).to.deep.equal({ ...tracked('T1'), trackingUrl: null });
+      const corrected = inTwoParcels();
+      corrected.take({ type: 'change-tracking', number: 1, shipment: tracked('T8') });
+      corrected.take({ type, shipment: { ...none, trackingNumber: 'T1' } });
+      expect(corrected.answer().shipment).to.deep.equal(tracked('T8'));
     });
 
     it(`let \`${type}\` correct the first parcel, also if all parcels share their number`, () => {
