@@ -18,6 +18,7 @@ import { Parcels1764000100006 } from './adapters/migrations/1764000100006-parcel
 import { OpenReturns1764000100007 } from './adapters/migrations/1764000100007-open-returns.js';
 import { NoSearchIndexes1764000100008 } from './adapters/migrations/1764000100008-no-search-indexes.js';
 import { BillingAddress1764000100009 } from './adapters/migrations/1764000100009-billing-address.js';
+import { RewrittenKeys1764000100010 } from './adapters/migrations/1764000100010-rewritten-keys.js';
 import { otherStreams } from './adapters/operations.js';
 import { orderStreams } from './adapters/order-view.js';
 import { noteEvents, PostgresNotes } from './adapters/postgres-notes.js';
@@ -66,6 +67,7 @@ export const orderModule = defineService<OrderSettings>({
     OpenReturns1764000100007,
     NoSearchIndexes1764000100008,
     BillingAddress1764000100009,
+    RewrittenKeys1764000100010,
   ],
   otherStreams,
 

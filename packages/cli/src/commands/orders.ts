@@ -26,7 +26,7 @@ export const addOrderCommands = (program: Command, connect: () => Session): void
     .command('orders')
     .description('List the orders of all customers, newest first.')
     .option('--user <id>', 'only orders of this customer', trimmed)
-    .option('--search <text>', 'find by number, reference, email, name, tracking number or payment id')
+    .option('--search <text>', 'find by number, reference, email, name, postal code, phone, SKU, tracking number or payment id')
     .addOption(new Option('--status <status>', 'only orders with this status').choices(orderStatus.options))
     .addOption(
       new Option('--payment-status <status>', 'only orders whose payment has this status').choices(paymentStatus.options),

@@ -147,7 +147,7 @@ export const orderListQuery = listQuery.extend({
     .meta({ description: 'With a role: orders with this short number, such as `#CBF837C7`.' }),
   search: text(255).trim().optional().meta({
     description:
-      'With a role: finds by number (also as `Order #CBF837C7`), reference, email (also in angle brackets), the tracking number of any parcel, the id of order, customer or payment, or the start of any word in the name of customer or recipient, in any letter case.',
+      'With a role: finds by number (also as `Order #CBF837C7`), reference, email (also in angle brackets), the tracking number of any parcel, postal code, phone number, SKU, the id of order, customer or payment, or the start of any word in the name of customer or recipient, in any letter case.',
   }),
   paymentStatus: inAnyCase(paymentStatus).optional(),
   onHold: flag,
@@ -409,7 +409,7 @@ export const orderOperations = {
     tag: 'Orders',
     summary: 'Mark a confirmed order as sent',
     description:
-      'Sends all goods that were not cancelled, without waiting for the dispatch delay. Sending again changes nothing, but a shipment in the request replaces the shipment of the first parcel, unless the request has the tracking number of a later parcel.',
+      'Sends all goods that were not cancelled, without waiting for the dispatch delay. Sending again changes nothing, but tracking data in the request corrects the first parcel, unless it has the number of a later parcel. Fields that you leave out stay, unless the tracking number is new.',
     ...fulfilmentStep,
     headers: ifMatch('Send'),
     responses: { 200: { description: 'The order, sent.', ...order } },
@@ -431,7 +431,7 @@ export const orderOperations = {
     tag: 'Orders',
     summary: 'Mark a sent order as delivered',
     description:
-      'Delivers all its parcels. Delivering again changes nothing. A shipment in the request replaces the shipment of the first parcel, unless the request has the tracking number of a later parcel.',
+      'Delivers all its parcels. Delivering again changes nothing. Tracking data in the request corrects the first parcel, unless it has the number of a later parcel. Fields that you leave out stay, unless the tracking number is new.',
     ...fulfilmentStep,
     responses: { 200: { description: 'The order, delivered.', ...order } },
     problems: ['order_not_found', 'order_not_deliverable', 'partly_sent', 'order_erased'],

@@ -42,7 +42,12 @@ export const orderData: PersonalData = {
     ];
   },
   // A replica may have read an order for its search keys already. It discards those keys when it finds that the turn was taken.
-  beforeErase: async (database) => ((await hasKeys(database)) ? ['update order_keys_turn set turn = turn + 1'] : []),
+  beforeErase: async (database) => {
+    const columns = await database.columnsOf('order_keys_turn');
+    if (columns.includes('complete_turn'))
+      return ['update order_keys_turn set turn = turn + 1, complete_turn = complete_turn + 1'];
+    return columns.length > 0 ? ['update order_keys_turn set turn = turn + 1'] : [];
+  },
 };
 
 /** SQL: the new values of the columns with personal data. The view has a column for each such field of the response, with the same name. */

@@ -1,33 +1,45 @@
 import { compactCode, orderNumberIn, uuidParam, withoutOrderLabel } from '@ordermill/contracts';
 import type { Order } from '../domain/order.js';
 
+export interface Searchable extends Pick<
+  Order,
+  'reference' | 'customer' | 'shippingAddress' | 'billingAddress' | 'shipment' | 'parcels'
+> {
+  readonly skus?: readonly (string | null)[];
+}
+
 /** The keys by which a search finds an order. The first character of a key says what it is. */
-export const searchKeysOf = (
-  {
-    reference,
-    customer,
-    shippingAddress,
-    shipment,
-    parcels,
-  }: Pick<Order, 'reference' | 'customer' | 'shippingAddress' | 'shipment' | 'parcels'>,
-  paymentReference: string | null | undefined,
-): readonly string[] => [
-  ...new Set([
-    ...[reference, customer?.email, paymentReference].flatMap((text) => (text ? [textKey(text)] : [])),
-    // `shipment` describes the first parcel.
-    ...[{ shipment }, ...(parcels ?? []).slice(1)].flatMap((parcel) =>
-      parcel.shipment?.trackingNumber ? [codeKey(parcel.shipment.trackingNumber)] : [],
-    ),
-    ...[customer?.name, shippingAddress?.name, shippingAddress?.company].flatMap((name) => (name ? nameKeys(name) : [])),
-  ]),
-];
+export const searchKeysOf = (order: Searchable, paymentReference: string | null | undefined): readonly string[] => {
+  const { reference, customer, shippingAddress, billingAddress, shipment, parcels, skus = [] } = order;
+  // `shipment` describes the first parcel.
+  const shipments = [shipment, ...(parcels ?? []).slice(1).map((parcel) => parcel.shipment)];
+  const codes = [
+    ...shipments.map((each) => each?.trackingNumber),
+    shippingAddress?.postalCode,
+    billingAddress?.postalCode,
+    ...[...new Set(given(skus))].slice(0, maxSkus),
+  ];
+  return [
+    ...new Set([
+      ...given([reference, customer?.email, paymentReference]).map(textKey),
+      ...given(codes).map(codeKey),
+      ...given([shippingAddress?.phone, billingAddress?.phone]).flatMap(storedPhoneKeys),
+      ...given([customer?.name, shippingAddress?.name, shippingAddress?.company]).flatMap(nameKeys),
+    ]),
+  ];
+};
+
+/** Each key is rewritten whenever the state of its order changes, so an order with 1,000 lines would delay the keys of all other orders. */
+const maxSkus = 100;
+
+const given = (texts: readonly (string | null | undefined)[]): readonly string[] => texts.flatMap((text) => (text ? [text] : []));
 
 /** Typed text finds the orders that have one of the `exact` keys, or a key that begins with `prefix`. */
 export const keysFor = (typed: string): { readonly exact: readonly string[]; readonly prefix: string | undefined } => {
   const words = wordsOf(typed);
   // A reference may itself look like `Order 7`, so the text also counts as it was typed.
   const exact = [typed, unwrapped(typed)].flatMap((text) => [textKey(text), codeKey(text)]);
-  return { exact: [...new Set(exact)], prefix: words.length > 0 ? wordsKey(words) : undefined };
+  return { exact: [...new Set([...exact, ...typedPhoneKeys(typed)])], prefix: words.length > 0 ? wordsKey(words) : undefined };
 };
 
 /** The short number or the id of an order, if the typed text is one. */
@@ -53,6 +65,39 @@ export const unwrapped = (typed: string): string => {
 const textKey = (text: string): string => `=${fold(text)}`;
 
 const codeKey = (code: string): string => `#${compactCode(fold(code))}`;
+
+/** Digits with the signs that people put between them. */
+const phoneNumber = /\+?[\d./-]{5,}/;
+
+/** No calling code is the beginning of another, so the first digits say whether it has one, two or three digits (ITU-T E.164). */
+const callingCode = /^(?:[17]|2[07]|3[0-469]|4[013-9]|5[1-8]|6[0-6]|8[1246]|9[0-58]|\d{3})/;
+
+/** The key is the number without its calling code and leading zeros, so that `+49 (0) 221 123456` and `0221/123456` have the same key. */
+const phoneKey = (digits: string, hasCallingCode: boolean): string => {
+  const significant = digits.replace(/^0+/, '');
+  return `t${hasCallingCode ? significant.replace(callingCode, '').replace(/^0+/, '') : significant}`;
+};
+
+/** Finds the first phone number in a text such as `Tel. (+44) 113 496 0000 ext. 12`. */
+const parsePhone = (text: string): { readonly digits: string; readonly hasCallingCode: boolean } | undefined => {
+  const written = phoneNumber.exec(fold(text).replaceAll(/[ ()]/g, ''))?.[0] ?? '';
+  const digits = written.replaceAll(/\D/g, '');
+  return digits.length < 5 ? undefined : { digits, hasCallingCode: written.startsWith('+') || digits.startsWith('00') };
+};
+
+const storedPhoneKeys = (text: string): readonly string[] => {
+  const phone = parsePhone(text);
+  return phone ? [phoneKey(phone.digits, phone.hasCallingCode)] : [];
+};
+
+/** The plus may be missing in the typed or in the stored number, so both readings count. Text with letters is not a phone number. */
+const typedPhoneKeys = (typed: string): readonly string[] => {
+  const text = typed.replace(/^\s*tel:/i, '');
+  const phone = /\p{L}/u.test(text) ? undefined : parsePhone(text);
+  if (!phone) return [];
+  const isNational = !phone.hasCallingCode && phone.digits.startsWith('0');
+  return isNational ? [phoneKey(phone.digits, false)] : [phoneKey(phone.digits, false), phoneKey(phone.digits, true)];
+};
 
 const mostWords = 16;
 

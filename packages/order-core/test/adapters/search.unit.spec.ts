@@ -62,6 +62,39 @@ describe('Pasted text', () => {
   });
 });
 
+describe('A search by phone number', () => {
+  const address = { name: 'Ada', line1: 'Mill Lane', line2: null, city: 'Leeds', region: null, postalCode: null, country: 'GB' };
+  const finds = (phone: string, typed: string): boolean =>
+    searchKeysOf({ shippingAddress: { ...address, phone } }, null).some((key) => keysFor(typed).exact.includes(key));
+
+  for (const [spellings, other] of [
+    [['+49 221 123456', '+49 (0) 221 12 34 56', '0221/123456', '0049221123456', '（０２２１）１２３–４５６'], '0231 123456'],
+    [['(212) 555-0100', '+1 212.555.0100', '2125550100', 'tel:+12125550100'], '(312) 555-0100'],
+    [['+353 87 123 4567', '087 1234567', '(+353) 871234567'], '123 4567'],
+    [['+45 20 12 34 56', '20123456'], 'PX20123456'],
+  ] as const)
+    it(`finds ${spellings[0]} however it is stored and typed`, () => {
+      for (const stored of spellings) {
+        for (const typed of spellings) expect(finds(stored, typed), `${stored} by ${typed}`).to.equal(true);
+        expect(finds(stored, other), other).to.equal(false);
+      }
+    });
+
+  it('needs no plus, and ignores the words around a stored number', () => {
+    expect(finds('Tel. +44 113 496 0000 ext. 12', '441134960000')).to.equal(true);
+    expect(finds('441134960000', '+44 113 496 0000')).to.equal(true);
+  });
+});
+
+describe('The keys of an order', () => {
+  it('have each SKU once, and at most 100 of them', () => {
+    const skus = Array.from({ length: 1_000 }, (_, index) => `SKU-${Math.floor(index / 2)}`);
+    expect(searchKeysOf({ skus: [null, '', ...skus] }, null))
+      .to.have.length(100)
+      .and.include('#SKU99');
+  });
+});
+
 describe('A search by name', () => {
   const finds = (name: string, typed: string): boolean => {
     const { prefix = '?' } = keysFor(typed);
