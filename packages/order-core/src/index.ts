@@ -8,6 +8,7 @@ export {
   type CancelItemsInput,
   type CancelReturnInput,
   type ChangeAddressInput,
+  type ChangeCustomerInput,
   type HoldOrderInput,
   ManageOrder,
   type OpenReturnInput,

@@ -253,6 +253,22 @@ describe('A shop with a storefront and a warehouse @long', () => {
     expect(await codeOf(change(admin))).to.equal('order_not_changeable');
   });
 
+  it('lets the storefront and admins correct the customer, also of a delivered order', async () => {
+    const id = await paidOrder();
+    for (const name of ['send', 'deliver'] as const) await step(id, name);
+    const correct = (client: Client, body: object): Promise<Response> => post(client, `/api/orders/${id}/customer`, body);
+    await correct(storefront, { email: 'ada@example.com' });
+    const order = await bodyOf(correct(admin, { name: 'Ada King' }));
+    expect(order.customer).to.deep.equal({ id: order.userId, email: 'ada@example.com', name: 'Ada King' });
+    for (const client of [customer, warehouse]) expect(await codeOf(correct(client, { name: 'Eve' }))).to.equal('forbidden');
+  });
+
+  it('names the known fields, and points to the documents from an unknown path', async () => {
+    expect(await (await admin.post({ total: 1 })).text()).to.contain('The known fields are: amount, items, ');
+    for (const path of ['/api', '/order/', '/api/orders/1/nothing', '/api/ops/nothing'])
+      expect(await (await admin.call(path)).text(), path).to.contain('described at /docs');
+  });
+
   it('shows notes with their authors only to admins', async () => {
     const id = await paidOrder();
     await post(admin, `/api/orders/${id}/hold`, { note: 'secret 1' });

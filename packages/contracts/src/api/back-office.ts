@@ -6,7 +6,7 @@ import { type HistoryEntry, longestHistory } from '../library/history.js';
 import { defineOperation, exampleIds } from '../library/operation.js';
 import { aboutExports, exportFormat, exportResponse } from './exports.js';
 import { orderIdParam } from './fields.js';
-import { addressInput, ifMatch, noteInput, noteText } from './order-details.js';
+import { addressInput, customerCorrection, ifMatch, noteInput, noteText } from './order-details.js';
 import { orderListQuery, orderResponse } from './orders.js';
 
 export const orderNote = z.object({
@@ -61,6 +61,23 @@ export const backOfficeOperations = {
     examples: {
       open: { summary: 'An order that was not sent', params: { id: openOrder }, body: address, leadsTo: 200 },
       late: { summary: 'A delivered order', params: { id: deliveredOrder }, body: address, leadsTo: 'order_not_changeable' },
+    },
+  }),
+
+  changeOrderCustomer: defineOperation({
+    ...onOrder,
+    path: '/api/orders/{id}/customer',
+    summary: 'Correct the email or the name of the customer',
+    description:
+      'Possible in any status. A field that you leave out stays, and null removes it. The id of the customer, the addresses and other orders do not change. The same values again change nothing.',
+    alsoFor: ['storefront'],
+    headers: ifMatch('Correct the customer'),
+    body: customerCorrection,
+    responses: { 200: { description: 'The order.', ...order } },
+    problems: ['order_not_found', 'order_erased', 'version_mismatch'],
+    examples: {
+      email: { summary: 'A mistyped email', params: { id: openOrder }, body: { email: 'ada@example.org' }, leadsTo: 200 },
+      unknown: { summary: 'An unknown order', params: { id: unknownOrder }, body: { name: 'Ada' }, leadsTo: 'order_not_found' },
     },
   }),
 

@@ -23,6 +23,13 @@ const required = (max: number): z.ZodString => text(max).trim().min(1, 'must not
 /** Forms send an empty text for a field that was left out. */
 const optional = (schema: z.ZodString) => schema.nullish().transform((value) => (value === '' ? null : (value ?? null)));
 
+/** A field that is left out keeps its value, while null or an empty text removes the value. */
+const correctable = (schema: z.ZodString) =>
+  schema
+    .nullable()
+    .transform((value) => (value === '' ? null : value))
+    .optional();
+
 const email = text(254)
   .trim()
   .refine((value) => /^(?:[^\s@]+@[^\s@]+)?$/.test(value), 'must be an email address, such as ada@example.org');
@@ -42,6 +49,10 @@ export const customerInput = z.strictObject({
   email: optional(email),
   name: optional(text(200).trim()),
 });
+
+export const customerCorrection = z
+  .strictObject({ email: correctable(email), name: correctable(text(200).trim()) })
+  .refine((given) => given.email !== undefined || given.name !== undefined, 'must have email or name');
 
 /** ISO 3166-1 alpha-2, and XK, which carriers use for Kosovo. */
 const countries: ReadonlySet<string> = new Set(

@@ -197,6 +197,9 @@ export const orderEvents = {
   'order.address-changed': defineEvent('order.address-changed', order.extend({ shippingAddress: shippingAddress.nullish() }), {
     description: 'The shipping address was replaced before the last piece was sent.',
   }),
+  'order.customer-changed': defineEvent('order.customer-changed', order.extend({ customer: customer.nullish() }), {
+    description: 'The email address or the name of the customer was corrected for this order.',
+  }),
   'order.sent': defineEvent('order.sent', sent, {
     description: 'The order, or its first parcel, was sent.',
     consumers: ['voucher'],

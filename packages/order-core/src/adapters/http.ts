@@ -119,6 +119,9 @@ export const orderRoutes = (get: Resolve) => {
     changeOrderAddress: async ({ body, ...request }) =>
       answer(request.ctx, await manageOrder.changeAddress({ ...body, ...conditional(request) })),
 
+    changeOrderCustomer: async ({ body, ...request }) =>
+      answer(request.ctx, await manageOrder.changeCustomer({ ...body, ...conditional(request) })),
+
     holdOrder: async ({ body, ...request }) =>
       answer(request.ctx, await manageOrder.hold({ ...body, ...commandOf(request) }), body.note),
 

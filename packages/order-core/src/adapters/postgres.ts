@@ -102,6 +102,7 @@ export const timersAfter = (event: OrderEvent, orderId: string, delays: Fulfilme
     case 'order.held':
     case 'order.found-unpaid':
     case 'order.address-changed':
+    case 'order.customer-changed':
     case 'order.shipment-changed':
     case 'order.items-cancelled':
     case 'order.parcel-sent':

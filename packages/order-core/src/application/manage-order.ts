@@ -1,5 +1,6 @@
 import { backOfficeOperations, type OrderNote, parcelOperations } from '@ordermill/contracts';
 import type { Clock } from '@ordermill/kernel';
+import type { CustomerCorrection } from '../domain/customer.js';
 import { decide, expectNotErased, expectVersion, type Lines, type Order, type OrderChange } from '../domain/order.js';
 import { givenAddress } from '../domain/placement.js';
 import { type MoneyState, moneyStateOf } from '../domain/refunds.js';
@@ -25,6 +26,8 @@ interface WithRefund {
 }
 
 export interface ChangeAddressInput extends OrderRequest, AddressInput {}
+
+export interface ChangeCustomerInput extends OrderRequest, CustomerCorrection {}
 
 export interface HoldOrderInput extends OrderRequest, WithNote {}
 
@@ -55,8 +58,8 @@ export interface AddNoteInput extends Omit<OrderRequest, 'ifVersions'> {
 }
 
 /**
- * What a merchant does with an order: correct its address, hold and release it, cancel items, take returns, and write notes. Each method
- * validates its input as its route does, and rejects with a DomainError.
+ * What a merchant does with an order: correct its address or customer, hold and release it, cancel items, take returns, and write notes.
+ * Each method validates its input as its route does, and rejects with a DomainError.
  *
  * @example
  * await shop.get(orderModule, ManageOrder).hold({ orderId, requestedBy: 'support', note: 'Check the address.' });
@@ -80,6 +83,12 @@ export class ManageOrder {
     const shippingAddress = givenAddress(body);
     await ManageOrder.policyOf(this)?.checkAddress(shippingAddress);
     return this.change(request, { type: 'change-address', shippingAddress });
+  }
+
+  /** Corrects the email or the name in this order. The id of the customer stays. */
+  async changeCustomer(input: ChangeCustomerInput): Promise<Order> {
+    const { request, body } = parseRequest(backOfficeOperations.changeOrderCustomer, input);
+    return this.change(request, { type: 'change-customer', ...body });
   }
 
   async hold(input: HoldOrderInput): Promise<Order> {

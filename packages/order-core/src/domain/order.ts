@@ -1,6 +1,7 @@
 import { orderStatusAfter, type Shipment, type ShippingAddress } from '@ordermill/contracts';
 import { type Approval, approve, reject, type Rejection } from './approvals.js';
 import { afterItemsCancelled, cancel, cancelItems, cancelUnsent, type Cause, type ItemsToCancel } from './cancellation.js';
+import { changeCustomer, type CustomerCorrection } from './customer.js';
 import {
   type DisputeStep,
   followDispute,
@@ -51,6 +52,7 @@ export {
 /** What a merchant changes. */
 export type OrderChange =
   | { readonly type: 'change-address'; readonly shippingAddress: ShippingAddress }
+  | ({ readonly type: 'change-customer' } & CustomerCorrection)
   | ({ readonly type: 'hold-by-admin' | 'release-by-admin' } & Release)
   | ({ readonly type: 'cancel-items' } & ItemsToCancel)
   | ({ readonly type: 'open-return' } & NewReturn)
@@ -105,6 +107,8 @@ export const decide = (command: OrderCommand, order: OrderState): readonly Order
       return releaseByAdmin(command, order);
     case 'change-address':
       return changeAddress(command, order);
+    case 'change-customer':
+      return changeCustomer(command, order);
     case 'send':
       return send(command, order);
     case 'deliver':
@@ -153,6 +157,8 @@ const changeBy = (event: Exclude<OrderEvent, { type: 'order.created' }>, order: 
       return afterHoldStep(event, order);
     case 'order.address-changed':
       return data.shippingAddress ? { shippingAddress: data.shippingAddress } : {};
+    case 'order.customer-changed':
+      return data.customer ? { customer: data.customer } : {};
     case 'order.sent':
       return { status: orderStatusAfter[type], ...(data.shipment && { shipment: data.shipment }) };
     case 'order.shipment-changed':

@@ -19,6 +19,7 @@ export type OrderEvent = EventOf<
   | 'order.held'
   | 'order.released'
   | 'order.address-changed'
+  | 'order.customer-changed'
   | 'order.sent'
   | 'order.found-unpaid'
   | 'order.shipment-changed'
@@ -125,7 +126,7 @@ export const expectNotErased = ({ userId }: Order): void => {
     throw new DomainError(
       'conflict',
       'order_erased',
-      'The customer was erased. The order takes no tracking data, address, note or reason for a return.',
+      'The customer was erased. The order takes no name, email, tracking data, address, note or reason for a return.',
     );
 };
 

@@ -248,6 +248,74 @@ describe('The back office of orders', () => {
     for (const search of ['wrong', 'aria', '1z', '%']) expect(await found({ search }), search).to.deep.equal([]);
   });
 
+  it('finds an order by postal code, phone number and SKU, however they are spaced', async () => {
+    const id = await place([], {
+      items: [{ name: 'Mug', price: '100.00', sku: 'MUG-77 b' }],
+      shippingAddress: { ...address, postalCode: 'LS7 4AP', phone: '+44 113 496 0077' },
+      billingAddress: { ...address, postalCode: '101 77' },
+    });
+    for (const search of ['ls74ap', 'LS7  4AP', '10177', '0113 4960077', '+441134960077', 'mug77b', 'MUG 77-B'])
+      expect(await found({ search }), search).to.deep.equal([id]);
+    for (const search of ['LS7', 'MUG-77']) expect(await found({ search }), search).to.deep.equal([]);
+  });
+
+  it('rewrites the keys of all orders in steps after an earlier release has written keys, but not after an erasure', async () => {
+    const id = await place([], { shippingAddress: { ...address, postalCode: 'LS8 1AA' } });
+    const keys = get(OrderKeys);
+    await keys.catchUp();
+    // These ids are lower than all others, so the rewrite reaches them last.
+    await query(
+      `insert into orders (id, user_id, amount, currency, description, items, status, payment_mode, discount, created_at, updated_at, version)
+       select lpad(n::text, 32, '0')::uuid, 'stored', 1, 'EUR', '', jsonb_build_array(jsonb_build_object('name', 'x', 'price', '1', 'quantity', 1, 'sku', 'OLD-' || n)),
+         'created', 'auto', 0, now(), now(), 1
+       from generate_series(1, 600) n`,
+    );
+    await query(`delete from order_keys where id = $1 and key = '#LS81AA'`, id);
+    const operated = { query: server.database.query.bind(server.database), columnsOf: () => Promise.resolve(['complete_turn']) };
+    for (const statement of (await orderData.beforeErase?.(operated)) ?? []) await query(statement);
+    expect(await found({ search: 'LS8 1AA' })).to.deep.equal([]);
+
+    await query('update order_keys_turn set turn = turn + 1');
+    expect(await found({ search: 'LS8 1AA' })).to.deep.equal([id]);
+    expect(await found({ search: 'OLD-1' })).to.deep.equal([]);
+    const replica = new OrderKeys(server.database, get(PaymentSummaries));
+    replica.start((error) => expect.fail(String(error)));
+    await replica.drain();
+    expect(await query(`select count(*)::integer from order_keys where key like '#OLD%'`)).to.deep.equal([{ count: 600 }]);
+    expect(await query('select rewrite_from from order_keys_turn')).to.deep.equal([{ rewrite_from: null }]);
+    await query(
+      `with gone as (delete from orders where user_id = 'stored' returning id) delete from order_keys where id in (select id from gone)`,
+    );
+  });
+
+  it('corrects the email and the name of a customer, and finds the order only by the new values', async () => {
+    const id = await place([paid], { customer: { id: 'c7', name: 'Xavier Typo', email: 'typo@example.org' } });
+    const correct = (values: object) => get(ManageOrder).changeCustomer({ ...byAdmin(id), ...values });
+    expect(await found({ search: 'typo@example.org' })).to.deep.equal([id]);
+    await correct({ email: ' right@example.org ' });
+    expect((await stored(id)).customer).to.deep.equal({ id: 'c7', name: 'Xavier Typo', email: 'right@example.org' });
+    const { version } = await correct({ name: 'Xavier Wright' });
+    for (const search of ['right@example.org', 'wright', 'c7']) expect(await found({ search }), search).to.deep.equal([id]);
+    for (const search of ['typo@example.org', 'typo']) expect(await found({ search }), search).to.deep.equal([]);
+    expect(await correct({ name: 'Xavier Wright', ifVersions: [1] })).to.include({ version });
+    expect(await failure(correct({ name: 'Other', ifVersions: [1] }))).to.include({ code: 'version_mismatch' });
+    for (const values of [{}, { email: 'nobody' }, { id: 'c8', name: 'Other' }])
+      expect(await failure(correct(values))).to.include({ code: 'invalid_request' });
+    expect((await correct({ email: '' })).customer).to.deep.equal({ id: 'c7', name: 'Xavier Wright', email: null });
+  });
+
+  it('names the original order when a free replacement is to be refunded', async () => {
+    const original = await place([]);
+    const items = [{ name: 'Mug', price: 0, quantity: 2 }];
+    const id = await place([], { amount: 0, items, mayDiscount: true, metadata: { replaces: original } });
+    await get(AdvanceOrder).confirm(id, { amount: '0.00', currency: 'EUR' });
+    const error = await failure(
+      get(ManageOrder).cancelItems({ ...byAdmin(id), lines: [{ line: 0, quantity: 1 }], refund: '30.00' }),
+    );
+    expect(error).to.include({ kind: 'unprocessable', code: 'refund_not_allowed' });
+    expect(String(error)).to.contain(`#${original.slice(-8).toUpperCase()} (${original})`);
+  });
+
   it('takes one of two addresses for the same version, and takes that one again', async () => {
     const id = await place([paid], { shippingAddress: address });
     const { version } = await stored(id);
@@ -309,6 +377,7 @@ describe('The back office of orders', () => {
     const refused = [
       advance.send(id, 'depot', shipment),
       manage.changeAddress({ ...byAdmin(id), ...address }),
+      manage.changeCustomer({ ...byAdmin(id), name: 'Zoe' }),
       manage.hold({ ...byAdmin(id), note: 'Zoe called.' }),
       manage.release({ ...byAdmin(id), note: 'Zoe called.' }),
       manage.addNote({ ...byAdmin(id), text: 'Zoe called.' }),

@@ -103,6 +103,7 @@ export const eventTitles: Readonly<Record<EventType, string>> = {
   'order.held': 'Order on hold',
   'order.released': 'Hold ended',
   'order.address-changed': 'Address changed',
+  'order.customer-changed': 'Customer details corrected',
   'order.sent': 'Order sent',
   'order.shipment-changed': 'Tracking updated',
   'order.found-unpaid': 'Goods have left unpaid',

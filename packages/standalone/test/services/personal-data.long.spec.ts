@@ -98,8 +98,18 @@ describe('Personal data', () => {
         headers: { Authorization: `Bearer ${tokens.admin}`, 'Content-Type': 'application/json', 'Idempotency-Key': randomUUID() },
         body: JSON.stringify(body),
       });
-    const address = { name: 'Zoe', company: 'Zoe Ltd', phone: 'Zoe 1', line1: '1 Zoe Lane', city: 'Leeds', country: 'GB' };
+    const address = {
+      name: 'Zoe',
+      company: 'Zoe Ltd',
+      phone: 'Zoe 1',
+      line1: '1 Zoe Lane',
+      postalCode: 'Zoe 2',
+      city: 'Leeds',
+      country: 'GB',
+    };
     await post(`/orders/${manual.id}/address`, address);
+    for (const email of ['zoe@old.example', 'zoe@new.example'])
+      await post(`/orders/${manual.id}/customer`, { email, name: 'Zoe' });
     await post(`/orders/${manual.id}/notes`, { text: 'Call "Zoe"\\' });
     expect(await (await admin.call('/api/orders?search=zoe')).text()).to.include(manual.id);
 
@@ -119,6 +129,7 @@ describe('Personal data', () => {
       lastFour: '4444',
     });
     expect(before.orders.at(-1)?.shippingAddress).to.include(address);
+    expect(before.orders.at(-1)?.customer).to.deep.equal({ id: 'ann+1', email: 'zoe@new.example', name: 'Zoe' });
     expect(before.notes?.map(({ text }) => text)).to.deep.equal(['Call "Zoe"\\']);
     expect(before.vouchers).to.have.length(1);
 

@@ -21,6 +21,7 @@ export const orderEvents: StoredEvents = {
   'order.released': [{ stored: { ...order, disputeId: 'du_1' } }],
   'order.shipment-changed': [{ stored: { ...order, shipment: { carrier: 'Post', trackingNumber: 'PX1', trackingUrl: null } } }],
   'order.address-changed': [{ stored: { ...order, shippingAddress: address } }],
+  'order.customer-changed': [{ stored: { ...order, customer: { id: 'ada', email: 'ada@example.org', name: null } } }],
   'order.items-cancelled': [{ stored: refundedPart }],
   'order.parcel-sent': [{ stored: { ...part, shipment: { carrier: 'Post', trackingNumber: 'PX1', trackingUrl: null } } }],
   'order.parcel-tracking-changed': [

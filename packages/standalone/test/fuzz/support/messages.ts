@@ -27,6 +27,7 @@ const dataOf: Readonly<Record<EventType, object>> = {
   'order.shipment-changed': { ...charge, shipment: { carrier: 'Post', trackingNumber: null, trackingUrl: null } },
   'order.delivered': charge,
   'order.address-changed': charge,
+  'order.customer-changed': charge,
   'order.cancelled': { ...charge, discount: '0.00', reason: 'whim' },
   'order.items-cancelled': refundedPart,
   'order.parcel-sent': part,
