@@ -27,6 +27,7 @@ import { paymentSettings } from './adapters/settings.js';
 import { paymentSubscriptions, paymentTimers } from './adapters/subscriptions.js';
 import { CarryOutRefunds } from './application/carry-out-refunds.js';
 import { CloseCase } from './application/close-case.js';
+import { ChangeEmail } from './application/change-email.js';
 import { EndPayment } from './application/end-payment.js';
 import { ConfirmPayment, PayByCard, ResolveAttempt } from './application/pay-by-card.js';
 import { PayOnPage } from './application/pay-on-page.js';
@@ -73,6 +74,7 @@ export const paymentModule = defineService({
     use(StartCheckout, PayOnPage, PaymentHttpSettings);
     use(ConfirmPayment, PaymentRepository, CreditRepository, PayOnPage, Clock);
     use(WithdrawPayment, PaymentRepository, CreditRepository, Clock, PostgresUnitOfWork);
+    use(ChangeEmail, PaymentRepository, Clock);
     use(ResolveAttempt, PaymentRepository, ProviderRouter, Clock);
     use(RefundPayment, PaymentRepository, ProviderRouter, PostgresBackOffice, RefundIds, Clock, PostgresUnitOfWork);
     use(RefundItems, PaymentRepository, ProviderRouter, IdGenerator, Clock);

@@ -29,6 +29,10 @@ export const keepAddresses = (eventing: MailEventing): void => {
     // If the end of the order was handled first, its shorter timer stays.
     await eventing.schedule(tx, { ...expiry(orderId, keepAtMostMs), ifExists: 'keep' });
   });
+  // An update, and not an upsert, so that an address that has expired is not stored again.
+  eventing.on('order.customer-changed', async ({ subject: orderId, data: { customer } }, tx) => {
+    if (customer) await tx.update(RecipientEntity, { orderId }, { email: customer.email, name: customer.name });
+  });
   eventing.on('order.delivered', ({ subject }, tx) => eventing.schedule(tx, expiry(subject, keepAfterEndMs)));
   eventing.on('order.cancelled', async ({ subject: orderId }, tx) => {
     await tx.upsert(RecipientEntity, { orderId, isOrderCancelled: true }, ['orderId']);

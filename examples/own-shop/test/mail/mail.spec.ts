@@ -46,6 +46,13 @@ describe('The mail service', () => {
     expect(smtp.mails[0]?.text).to.contain('Hello Ada,').and.contain('Tracking number: PX123');
   });
 
+  it('writes to a corrected address', async () => {
+    await shop.given('order.created', orderId, created);
+    await shop.given('order.customer-changed', orderId, { ...order, customer: { ...customer, email: 'ada@example.com' } });
+    await shop.given('order.sent', orderId, order);
+    expect(smtp.mails.map(({ recipients }) => recipients)).to.deep.equal([['ada@example.com']]);
+  });
+
   it('sends one mail for each parcel', async () => {
     await shop.given('order.created', orderId, created);
     await shop.given('order.sent', orderId, { ...order, shipment, inParcels: true });

@@ -103,12 +103,10 @@ const holdStep = order.extend({
 });
 
 const held = holdStep.extend({
-  reason: holdReason
-    .optional()
-    .meta({
-      description:
-        'Without it: an open dispute. An approval has `admin` and `approver`, and a withdrawn payment has `admin` and `untilPaid`.',
-    }),
+  reason: holdReason.optional().meta({
+    description:
+      'Without it: an open dispute. An approval has `admin` and `approver`, and a withdrawn payment has `admin` and `untilPaid`.',
+  }),
 });
 
 const sendable = z.boolean().optional().meta({
@@ -199,6 +197,7 @@ export const orderEvents = {
   }),
   'order.customer-changed': defineEvent('order.customer-changed', order.extend({ customer: customer.nullish() }), {
     description: 'The email address or the name of the customer was corrected for this order.',
+    consumers: ['payment'],
   }),
   'order.sent': defineEvent('order.sent', sent, {
     description: 'The order, or its first parcel, was sent.',

@@ -65,6 +65,7 @@ export const internalEventData: Readonly<Record<string, z.ZodType>> = {
     amount: code,
     covered: code.exactOptional(),
   }),
+  'payment.email-changed': z.object({ email: personal(z.string()).nullable(), orderVersion: z.int() }),
   'payment.case-opened': z.object({ caseId: code }),
   'payment.case-closed': z.object({ disputeId: code }),
   'credit.used': credit,

@@ -73,6 +73,7 @@ export const timersAfter = (event: PaymentEvent, orderId: string, payment: Payme
     case 'payment.checkout-opened':
     case 'payment.confirmation-withdrawn':
     case 'payment.declined':
+    case 'payment.email-changed':
     case 'payment.reconfirmed':
     case 'payment.refund-claimed':
     case 'payment.refund-failed':

@@ -1,5 +1,6 @@
 import type { FiredTimer, Handlers } from '@ordermill/eventing/event-sourcing';
 import type { Resolve, Subscriptions } from '@ordermill/service-kit';
+import { ChangeEmail } from '../application/change-email.js';
 import { EndPayment } from '../application/end-payment.js';
 import { ResolveAttempt } from '../application/pay-by-card.js';
 import { CarryOutRefunds } from '../application/carry-out-refunds.js';
@@ -13,6 +14,7 @@ import { attemptOf } from './payment-timers.js';
 
 export const paymentSubscriptions = (get: Resolve): Subscriptions<'payment'> => {
   const requestPayment = get(RequestPayment);
+  const changeEmail = get(ChangeEmail);
   const endPayment = get(EndPayment);
   const refundItems = get(RefundItems);
   const freeCredit = get(FreeCredit);
@@ -25,6 +27,10 @@ export const paymentSubscriptions = (get: Resolve): Subscriptions<'payment'> => 
       if (data.voucherCode === null) await requestPayment.execute({ orderId: subject, order: data });
     },
     'order.discounted': ({ subject, data }) => requestPayment.execute({ orderId: subject, order: data }),
+    'order.customer-changed': async ({ subject, data: { customer }, sequence }) => {
+      // An erased event has no customer.
+      if (customer) await changeEmail.execute(subject, customer.email, Number(sequence ?? 0));
+    },
     'order.cancelled': ({ subject, data }) => endPayment.cancel(subject, data),
     'order.found-unpaid': ({ subject }) => withdrawPayment.openCase(subject),
     'order.items-cancelled': ({ subject, data: { number, refund, covered } }) =>

@@ -58,6 +58,8 @@ interface InternalData {
   'payment.refund-paid-elsewhere': { refundId: string; reference: string };
   /** The order asks for `amount`, for its cancellation or return with this `number`. The refund that follows may be smaller, or missing. `covered` is copied from the order's event. */
   'payment.refund-claimed': { reason: string; number: number; amount: string; covered?: string };
+  /** The email address of the order was corrected, or removed. Corrections can arrive in any order, so the highest `orderVersion` counts. */
+  'payment.email-changed': { email: string | null; orderVersion: number };
   'payment.case-opened': { caseId: string };
   /** `disputeId` is the id of the case, also if that is not about a dispute. */
   'payment.case-closed': { disputeId: string };

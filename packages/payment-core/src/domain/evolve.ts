@@ -50,6 +50,8 @@ const apply = (payment: StoredPayment, event: PaymentEvent): StoredPayment => {
       const { discount, email } = event.data;
       return { ...payment, ...(discount !== undefined && { isDiscounted: true }), ...(email !== undefined && { email }) };
     }
+    case 'payment.email-changed':
+      return { ...payment, email: event.data.email ?? undefined, emailVersion: event.data.orderVersion };
     case 'payment.checkout-requested':
       return {
         ...payment,

@@ -80,7 +80,9 @@ export interface StoredPayment extends Payment, DisputeHistory {
   /** Whether the amount is the rest after a voucher. */
   readonly isDiscounted?: boolean;
   /** Of the customer, for the gateway. */
-  readonly email?: string;
+  readonly email?: string | undefined;
+  /** The version of the order at the newest correction of `email`. */
+  readonly emailVersion?: number;
   /** What the gateway was told with the newest attempt. */
   readonly attemptLabel?: OrderLabel | undefined;
   /** The provider to which the newest attempt went. */

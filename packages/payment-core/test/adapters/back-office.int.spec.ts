@@ -183,6 +183,19 @@ describe('The back office of payments', () => {
       }
     });
 
+    it('a page has the newest correction of the email address, in whichever order they arrive', async () => {
+      const id = await service.place({ customer });
+      for (const [email, sequence] of [
+        ['newest@example.org', '3'],
+        ['older@example.org', '2'],
+      ] as const) {
+        const data = { userId: 'demo', amount: '20.00', currency: 'EUR', customer: { ...customer, email } };
+        await service.publish('order.customer-changed', id, data, 1, sequence);
+      }
+      await service.checkout(id);
+      expect(stripe.sessions.forms.get(stripe.sessions.of(id)[0]?.id ?? '')?.['customer_email']).to.equal('newest@example.org');
+    });
+
     it('an attempt whose answer was lost is repeated with the same parameters', async () => {
       const id = await service.place({ customer });
       stripe.failNext(/confirm$/, 'after', 'disconnect');

@@ -60,7 +60,7 @@ export const startPaymentService = async (
     answers.push(text);
     return { status: answer.status, body: JSON.parse(text) as PaymentResponse & CheckoutResponse & Omit<Problem, 'status'> };
   };
-  const publish = (type: string, subject: string, data: object, version = 2): Promise<unknown> =>
+  const publish = (type: string, subject: string, data: object, version = 2, sequence = '1'): Promise<unknown> =>
     bus.publish({
       specversion: '1.0',
       id: randomUUID(),
@@ -72,7 +72,7 @@ export const startPaymentService = async (
       dataschema: `https://ordermill.dev/schemas/${type}/v${version}`,
       data,
       correlationid: randomUUID(),
-      sequence: '1',
+      sequence,
     });
   const settled = async (id: string): Promise<PaymentResponse> => {
     const text = 'select from eventing.timers where subject = $1 and (due <= now() or error is not null)';

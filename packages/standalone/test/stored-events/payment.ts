@@ -35,6 +35,7 @@ export const paymentEvents: StoredEvents = {
   'payment.checkout-opened': [{ stored: { pageId: 'cs_1', url: 'https://pay.example/cs_1' } }],
   'payment.checkout-closed': [{ stored: { checkoutId: 'c1', reason: 'paid' } }],
   'payment.surplus-received': [{ stored: { attemptId: 'c1', reference: 'pi_2', amount: '9.99', currency: 'EUR' } }],
+  'payment.email-changed': [{ stored: { email: 'ada@example.org', orderVersion: 2 } }],
   'payment.surplus-withdrawn': [{ stored: { refundId: 'r1', reference: 'transfer 7', amount: '9.99', currency: 'EUR' } }],
   'credit.used': [{ stored: owed }],
   'credit.freed': [{ stored: owed }],
