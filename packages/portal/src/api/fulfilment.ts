@@ -74,7 +74,11 @@ export interface RefundedPieces extends Pieces {
 
 export const useChangeAddress = (order: Seen) => useStep<Readonly<Record<string, string>>>(order, 'address');
 
-export const useSendOrder = (order: Seen) => useStep<Shipment>(order, 'send');
+export const useChangeCustomer = (order: Seen) => useStep<Readonly<Record<'name' | 'email', string>>>(order, 'customer');
+
+/** For an order that has left, it replaces the tracking data. `send` would keep a field that the user has emptied. */
+export const useSendOrder = (order: Seen & Pick<OrderResponse, 'status'>) =>
+  useStep<Shipment>(order, order.status === 'sent' || order.status === 'delivered' ? 'parcels/1/tracking' : 'send');
 
 export const useSendParcel = (order: Seen) => useStep<Pieces & Shipment>(order, 'parcels');
 

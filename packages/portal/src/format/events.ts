@@ -83,6 +83,12 @@ const findRefund = ({ type, data }: Event, { cancellations = [], returns = [] }:
   return parts.find(({ number }) => number === data['number'])?.refund;
 };
 
+/** An erased event has no customer. */
+const customerDetails = (customer: unknown): readonly string[] => {
+  const { name, email } = (customer ?? {}) as { readonly name?: unknown; readonly email?: unknown };
+  return [name, email].filter((value) => typeof value === 'string');
+};
+
 /** The pieces, amount, voucher code and reasons in an event. */
 export const eventDetails = ({ type, data }: Event, order: OrderParts = { items: [] }): readonly string[] => {
   const text = (name: string): string => (typeof data[name] === 'string' ? data[name] : '');
@@ -94,6 +100,7 @@ export const eventDetails = ({ type, data }: Event, order: OrderParts = { items:
   if (type === 'order.held' && data['untilPaid'] === true) return ['Until it is paid'];
   if (type === 'payment.dispute-closed' && text('outcome') === 'lost')
     return [showMoney(lessVoucher(amount, text('returned') || '0', currency), currency)];
+  if (type === 'order.customer-changed') return customerDetails(data['customer']);
   // Other producers may publish events about an order, with data of any shape.
   if (Object.hasOwn(eventTitles, type) && Array.isArray(data['lines']))
     return [

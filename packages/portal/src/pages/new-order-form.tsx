@@ -218,6 +218,7 @@ const CurrencyField = ({ form }: FieldProps) => {
   return (
     <Autocomplete
       label="Currency"
+      required
       data={(typedCurrency === label ? currencyCodes : matchingCurrencies(typedCurrency)).map(currencyLabel)}
       filter={({ options }) => options}
       maxDropdownHeight={240}
@@ -247,7 +248,13 @@ const ItemFields = ({ form }: FieldProps) => {
             required
             {...form.getInputProps(`items.${index}.price`)}
           />
-          <TextInput label="Quantity" flex="1 1 90px" inputMode="numeric" {...form.getInputProps(`items.${index}.quantity`)} />
+          <TextInput
+            label="Quantity"
+            flex="1 1 90px"
+            inputMode="numeric"
+            required
+            {...form.getInputProps(`items.${index}.quantity`)}
+          />
           <ActionIcon
             variant="subtle"
             color="gray"

@@ -192,7 +192,7 @@ for (const look of looks)
       await panel(page, 'Customer').getByText('Fill this in').waitFor();
       await page.getByLabel('Email').fill(' Ben@example.org');
       await press(page, 'Use their id and address');
-      await page.getByLabel('Country code').fill('Germany');
+      await page.getByLabel('Country').selectOption('');
       const lines = [
         ['Mug <b>large</b>', '1.030,50 €', '2', 'Goods'],
         ['Postage', '4,9', '1', 'Postage'],
@@ -208,10 +208,10 @@ for (const look of looks)
       }
       await page.getByLabel('Total').getByText('€2,061.00').waitFor();
       await press(page, 'Place order');
-      await panel(page, 'Address').getByText('Country code must be').waitFor();
+      await panel(page, 'Address').getByText('Fill this in').waitFor();
       await page.evaluate(() => window.scrollTo(0, 0));
       await judge(page, 'demo-enter-order', look);
-      await page.getByLabel('Country code').fill('de');
+      await page.getByLabel('Country').selectOption('Germany');
       await press(page, 'Place order');
 
       await follow('Record bank transfer');

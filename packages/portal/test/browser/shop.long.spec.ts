@@ -116,15 +116,25 @@ const correctAddress = async ({ page, look }: Day, lastName: string, order: Orde
   await page.getByLabel('Company').fill(markup);
   await page.getByLabel('Street and number').fill('Mühlweg 11');
   await page.getByLabel('Phone').fill('+49 221 123456');
-  await page.getByLabel('Country code').fill('XX');
+  await page.getByLabel('Country').selectOption('');
+  await page.getByLabel('Country').pressSequentially('Germ');
+  expect(await page.getByRole('combobox', { name: 'Country', exact: true }).and(page.locator(':required')).inputValue()).to.equal(
+    'DE',
+  );
+  const postalCode = await page.getByLabel('Postal code').inputValue();
+  await page.getByLabel('Postal code').fill('1'.repeat(33));
   await page.keyboard.press('Enter');
-  await page.getByRole('alert').getByText('Country code must be').waitFor();
+  await page.getByRole('alert').getByText('Postal code must have').waitFor();
   await judge(page, 'shop-address', look, false);
-  await page.getByLabel('Country code').fill('de');
+  await page.getByLabel('Postal code').fill(postalCode);
   await confirm(page, 'Save address');
   expect(await panel(page, 'Delivery').innerText())
     .to.contain(`${markup}\nMühlweg 11\n`)
     .and.contain('+49 221 123456');
+  await press(page, 'Correct customer…');
+  await page.getByRole('dialog').getByLabel('Email').fill('corrected@example.org');
+  await confirm(page, 'Save customer');
+  for (const title of ['Customer', 'History']) await panel(page, title).getByText('corrected@example.org').waitFor();
   await page.getByLabel('New note').fill('Called: the house number is <b>11</b>.');
   await press(page, 'Add note');
   await panel(page, 'Notes').getByRole('listitem').getByText('Called: the house number is <b>11</b>.').waitFor();

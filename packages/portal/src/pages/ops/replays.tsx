@@ -142,12 +142,14 @@ const ReplayDialog = ({ consumer: to, patterns, onClose }: ConsumerProps & { rea
         />
         <TextInput
           label="Types"
+          required
           description={`Separate them with commas. It receives ${patterns.join(', ')}.`}
           value={typed}
           onChange={({ currentTarget }) => setTyped(currentTarget.value)}
         />
         <TextInput
           label="Since"
+          required
           type="datetime-local"
           value={since}
           onChange={({ currentTarget }) => setSince(currentTarget.value)}

@@ -1,6 +1,7 @@
 import type { ShippingAddress } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
 import { useChangeAddress } from '../../api/fulfilment.js';
+import { listCountries } from '../../format/countries.js';
 import { orderName } from '../../format/words.js';
 import type { OrderProps } from '../order-view.js';
 import { type Field, FormDialog, required, useAsOpened } from './form-dialog.js';
@@ -13,8 +14,8 @@ export const addressFields: readonly Field<keyof ShippingAddress>[] = [
   { name: 'postalCode', label: 'Postal code', kind: 'short' },
   { name: 'city', label: 'City', kind: 'short', check: required },
   { name: 'region', label: 'Region', kind: 'short' },
-  { name: 'country', label: 'Country code', kind: 'short', check: required },
-  { name: 'phone', label: 'Phone' },
+  { name: 'country', label: 'Country', flex: '1 1 200px', choices: listCountries(), check: required },
+  { name: 'phone', label: 'Phone', flex: '1 1 200px' },
 ];
 
 export const ChangeAddress = ({ order: current }: OrderProps): ReactNode => {

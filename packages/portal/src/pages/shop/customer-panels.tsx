@@ -3,16 +3,18 @@ import type { VoucherResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { Link } from 'react-router';
+import { useChangeCustomer } from '../../api/fulfilment.js';
 import { withQuery } from '../../api/request.js';
 import { customerVouchersQuery } from '../../api/shop.js';
 import { Panel } from '../../components/page.js';
 import { Money, StatusBadge } from '../../components/values.js';
 import { addressText, oneLine } from '../../format/address.js';
 import { dateOnly } from '../../format/dates.js';
-import { voucherBadge } from '../../format/words.js';
+import { orderName, voucherBadge } from '../../format/words.js';
 import { Loaded } from '../ops/parts.js';
 import { Facts } from '../order-details.js';
 import type { OrderProps } from '../order-view.js';
+import { FormDialog, useAsOpened } from './form-dialog.js';
 import { OrderLink } from './order-link.js';
 import { otherMetadata } from './replacements.js';
 import { GrantVoucher, RevokeVoucher } from './voucher-actions.js';
@@ -36,8 +38,35 @@ export const CustomerPanel = ({ order }: OrderProps): ReactNode => (
         ...otherMetadata(order),
       ]}
     />
+    <Group mt="sm">
+      <ChangeCustomer order={order} />
+    </Group>
   </Panel>
 );
+
+const ChangeCustomer = ({ order: current }: OrderProps): ReactNode => {
+  const [order, onOpen] = useAsOpened(current);
+  return (
+    <FormDialog
+      label="Correct customer…"
+      isOffered={!current.userId.startsWith('erased-')}
+      button={{ size: 'compact-sm' }}
+      title={`Customer of ${orderName(order)}`}
+      fields={[
+        { name: 'name', label: 'Name', value: order.customer?.name },
+        { name: 'email', label: 'Email', value: order.customer?.email },
+      ]}
+      act="Save customer"
+      failed="The customer was not changed"
+      onOpen={onOpen}
+      action={useChangeCustomer(order)}
+      toBody={(values) => values}
+      done={() => 'The name and email are saved.'}
+    >
+      This changes only this order. The name in the shipping address stays, and so do the customer’s id and vouchers.
+    </FormDialog>
+  );
+};
 
 export const VouchersPanel = ({ order }: OrderProps): ReactNode => (
   <Panel title="Customer’s vouchers" aside={<GrantVoucher order={order} />}>

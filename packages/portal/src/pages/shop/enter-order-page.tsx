@@ -15,8 +15,8 @@ import { Money } from '../../components/values.js';
 import { currencyCodes, currencyLabel } from '../../format/currencies.js';
 import { isZero } from '../../format/money.js';
 import { orderName } from '../../format/words.js';
-import { type Field, FieldInput } from './form-dialog.js';
 import { addressFields } from './change-address.js';
+import { type Field, FieldInput, RequiredLegend } from './form-dialog.js';
 import {
   buildDraft,
   checkEntry,
@@ -126,6 +126,7 @@ const OrderForm = ({ start }: { readonly start: OrderEntry }): ReactNode => {
           </Box>
         </Group>
         <ItemFields {...part} />
+        <RequiredLegend />
         {placing.error && (
           <Alert color="red" role="alert" title={isTransient(placing.error) ? unknownOutcome : 'The order was not placed'}>
             {placing.error.message}
@@ -168,9 +169,9 @@ const Fields = <Name extends string>({ prefix, fields, values, errorAt, onChange
     />
   ));
 
-const customerFields: readonly Field<keyof OrderEntry['customer']>[] = [
+const customerFields = (isNew: boolean): readonly Field<keyof OrderEntry['customer']>[] => [
   { name: 'email', label: 'Email' },
-  { name: 'name', label: 'Name' },
+  { name: 'name', label: 'Name', isRequired: isNew },
   { name: 'id', label: 'Customer id', description: 'As on their earlier orders. Leave it empty for a new customer.' },
 ];
 
@@ -181,7 +182,7 @@ const CustomerFields = ({ entry: { customer }, change, errorAt }: PartProps): Re
       <Group gap="sm" align="flex-start">
         <Fields
           prefix="customer."
-          fields={customerFields}
+          fields={customerFields(customer.id.trim() === '')}
           values={customer}
           errorAt={errorAt}
           onChange={(name, text) => change({ customer: { ...customer, [name]: text } })}
@@ -207,11 +208,16 @@ const useEarlierOrder = (typed: string): OrderResponse | undefined => {
 };
 
 const recipientFields = addressFields.map((field) =>
-  field.name === 'name' ? { ...field, label: 'Recipient', description: 'Leave it empty if this is the customer.' } : field,
+  field.name === 'name'
+    ? { ...field, label: 'Recipient', description: 'Leave it empty if this is the customer.', isRequired: false }
+    : field,
 );
 
 const AddressFields = ({ entry: { shippingAddress }, change, errorAt }: PartProps): ReactNode => (
   <Panel title="Address">
+    <Text size="sm" c="dimmed" mb="xs">
+      Leave the whole address empty if nothing is to be sent.
+    </Text>
     <Group gap="sm" align="flex-start">
       <Fields
         prefix="shippingAddress."
@@ -268,10 +274,10 @@ const ItemFields = ({ entry: { items, currency }, change, errorAt }: PartProps):
   const changeItem = (key: number, changed: Partial<ItemEntry>): void =>
     change({ items: items.map((item) => (item.key === key ? { ...item, ...changed } : item)) });
   const fields: readonly Field<'name' | 'sku' | 'price' | 'quantity'>[] = [
-    { name: 'name', label: 'Item', flex: '4 1 240px' },
+    { name: 'name', label: 'Item', flex: '4 1 240px', isRequired: true },
     { name: 'sku', label: 'SKU', flex: '1 1 100px' },
-    { name: 'price', label: `Price in ${currency}`, kind: 'amount', flex: '1 1 100px' },
-    { name: 'quantity', label: 'Quantity', kind: 'amount', flex: '1 1 70px' },
+    { name: 'price', label: `Price in ${currency}`, kind: 'amount', flex: '1 1 100px', isRequired: true },
+    { name: 'quantity', label: 'Quantity', kind: 'amount', flex: '1 1 80px', isRequired: true },
   ];
   const problem = errorAt('items', 'The items');
   return (

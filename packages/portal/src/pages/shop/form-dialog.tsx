@@ -1,10 +1,11 @@
-import { Button, type ButtonProps, Group, Textarea, TextInput } from '@mantine/core';
+import { Button, type ButtonProps, Group, NativeSelect, Text, Textarea, TextInput } from '@mantine/core';
 import { useDisclosure } from '@mantine/hooks';
 import { type ChangeEvent, type ClipboardEvent, type ReactNode, type SyntheticEvent, useImperativeHandle, useState } from 'react';
 import { ApiProblem } from '../../api/request.js';
 import { Confirm, Dialog, type OpenerProps } from '../../components/dialog.js';
 import { toast } from '../../components/toasts.js';
 import { oneLine } from '../../format/address.js';
+import { type Choice, withValue } from '../../format/countries.js';
 
 export interface Field<Name extends string> {
   /** As in the body of the request, so that the server's errors show at the field. */
@@ -18,9 +19,24 @@ export interface Field<Name extends string> {
   readonly kind?: 'note' | 'amount' | 'short';
   /** Its share of a row, as in CSS. By default, only short fields share a row. */
   readonly flex?: string;
+  /** Makes the field a list. */
+  readonly choices?: readonly Choice[];
   /** The error to show for a text, or null. */
   readonly check?: (text: string) => string | null;
+  /** Marks the field. By default it is required if `check` refuses an empty text. */
+  readonly isRequired?: boolean;
+  /** False hides the field. */
+  readonly isOffered?: boolean;
 }
+
+const isRequired = (field: Field<string>): boolean => field.isRequired ?? Boolean(field.check?.(''));
+
+/** Explains the asterisks. Screen readers say "required" at each field instead. */
+export const RequiredLegend = (): ReactNode => (
+  <Text size="xs" c="dimmed" mt="xs" aria-hidden>
+    * Required
+  </Text>
+);
 
 export const required = (text: string): string | null => (text.trim() === '' ? 'Fill this in' : null);
 
@@ -109,11 +125,12 @@ const Form = <Name extends string, Body, Answer>(
     string
   >;
   const [isChecked, setChecked] = useState(false);
+  const offered = fields.filter(({ isOffered = true }) => isOffered);
   const refused = action.error instanceof ApiProblem ? action.error.fields : {};
   const submit = (event?: SyntheticEvent): void => {
     event?.preventDefault();
     setChecked(true);
-    if (action.isPending || !isPossible(values) || fields.some(({ name, check }) => check?.(values[name]))) return;
+    if (action.isPending || !isPossible(values) || offered.some(({ name, check }) => check?.(values[name]))) return;
     const succeeded = (answer: Answer): void => {
       confirm.onClose();
       toast(done(answer));
@@ -132,12 +149,12 @@ const Form = <Name extends string, Body, Answer>(
       <Confirm
         {...confirm}
         isPossible={isPossible(values)}
-        action={{ isPending: action.isPending, error: fields.some(({ name }) => name in refused) ? null : action.error }}
+        action={{ isPending: action.isPending, error: offered.some(({ name }) => name in refused) ? null : action.error }}
         onAct={() => submit()}
       >
         {children}
         <Group gap="sm" mt="sm" align="flex-start">
-          {fields.map((field) => (
+          {offered.map((field) => (
             <FieldInput
               key={field.name}
               field={field}
@@ -147,6 +164,7 @@ const Form = <Name extends string, Body, Answer>(
             />
           ))}
         </Group>
+        {offered.some(isRequired) && <RequiredLegend />}
       </Confirm>
       {/* Enter in a field presses this button. */}
       <input type="submit" hidden />
@@ -161,7 +179,8 @@ interface FieldInputProps {
   readonly onChange: (text: string) => void;
 }
 
-export const FieldInput = ({ field: { label, description, kind, flex }, value, error, onChange }: FieldInputProps): ReactNode => {
+export const FieldInput = ({ field, value, error, onChange }: FieldInputProps): ReactNode => {
+  const { label, description, kind, flex, choices } = field;
   const paste = (event: ClipboardEvent<HTMLInputElement>): void => {
     const { currentTarget: input, clipboardData } = event;
     const pasted = clipboardData.getData('text/plain');
@@ -174,13 +193,17 @@ export const FieldInput = ({ field: { label, description, kind, flex }, value, e
     label,
     description: typeof description === 'function' ? description(value) : description,
     flex: flex ?? (kind === 'short' ? '1 1 130px' : '1 1 100%'),
+    required: isRequired(field),
     autoComplete: 'off',
     'data-autofocus': true,
     value,
     error,
     errorProps: { role: 'alert' },
-    onChange: ({ currentTarget }: ChangeEvent<HTMLInputElement | HTMLTextAreaElement>): void => onChange(currentTarget.value),
+    onChange: ({ currentTarget }: ChangeEvent<HTMLInputElement | HTMLTextAreaElement | HTMLSelectElement>): void =>
+      onChange(currentTarget.value),
   };
+  // The browser's own list can be searched by typing, and on a phone it opens the system's picker.
+  if (choices) return <NativeSelect {...shared} data={withValue(choices, value)} />;
   if (kind === 'note') return <Textarea {...shared} rows={3} />;
   return <TextInput {...shared} inputMode={kind === 'amount' ? 'decimal' : 'text'} onPaste={paste} />;
 };

@@ -127,7 +127,7 @@ const isBlank = (text: string): boolean => text.trim() === '';
 
 const hasAddress = ({ shippingAddress }: OrderEntry): boolean => !Object.values(shippingAddress).every(isBlank);
 
-/** The errors to show, by the paths that the server uses too. The server checks lengths, the email and the country. */
+/** The errors to show, by the paths that the server uses too. The server checks lengths and the email. */
 export const checkEntry = (entry: OrderEntry): Readonly<Record<string, string>> => {
   const { customer, shippingAddress, items, currency } = entry;
   const problems: Record<string, string> = {};

@@ -5,12 +5,14 @@ import { compareMoney, formatMoney, parseMoney } from '@ordermill/kernel';
 import type { ReactNode } from 'react';
 import type { RefundedPieces } from '../../api/fulfilment.js';
 import { Money } from '../../components/values.js';
-import { isOnCredit, isZero, refundableOf, showMoney } from '../../format/money.js';
+import { isOnCredit, isZero, lessVoucher, refundableOf, showMoney } from '../../format/money.js';
 import { hasChargeback, isPaidElsewhere } from '../../format/payments.js';
 import { readAmount } from '../../format/typed-numbers.js';
 import { Notice } from '../ops/parts.js';
 import { type Field, withNote } from './form-dialog.js';
+import { OrderLink } from './order-link.js';
 import { otherRefundsOf, type RefundSuggestion, suggestRefund } from './refund-suggestion.js';
+import { replacedOrderId } from './replacements.js';
 
 interface PiecesRefund {
   readonly explanation: ReactNode;
@@ -25,6 +27,7 @@ export const piecesRefund = (
   lines: readonly LineQuantity[],
 ): PiecesRefund => {
   const { currency } = order;
+  if (isZero(lessVoucher(order.amount, order.discount, currency))) return withoutRefund(order, lines);
   const suggestion = suggestRefund(order, lines);
   const compare = (a: string, b: string): number => compareMoney(parseMoney(a, currency), parseMoney(b, currency));
   const money = (minor: number): string => showMoney(formatMoney({ minor, currency }), currency);
@@ -58,6 +61,26 @@ export const piecesRefund = (
     },
     // Always the amount that the admin has read.
     toBody: ({ refund, note }) => ({ lines, refund: readAmount(refund, currency).value ?? refund, ...withNote(note) }),
+  };
+};
+
+/** The API refuses a refund for an order that cost nothing. */
+const withoutRefund = (order: OrderResponse, lines: readonly LineQuantity[]): PiecesRefund => {
+  const originalId = replacedOrderId(order);
+  return {
+    explanation: (
+      <Notice color="blue" role="note" mt="md">
+        {isZero(order.amount) ? 'This order was free' : 'A voucher paid this whole order'}, so nothing is refunded.
+        {originalId && (
+          <>
+            {' '}
+            To give money back, refund the original order <OrderLink id={originalId} />.
+          </>
+        )}
+      </Notice>
+    ),
+    field: { name: 'refund', label: 'Refund', isOffered: false },
+    toBody: ({ note }) => ({ lines, ...withNote(note) }),
   };
 };
 
