@@ -1,5 +1,6 @@
 import { Alert, Button, Group, Modal, type ModalProps, Skeleton, Stack } from '@mantine/core';
-import { type ReactNode, type Ref, type RefObject, Suspense, useEffect, useLayoutEffect, useRef } from 'react';
+import { type ReactNode, type Ref, type RefObject, Suspense, useEffect, useRef } from 'react';
+import { useFocusReturn } from './focus-return.js';
 import { useIsNarrow } from './page.js';
 
 export interface OpenerProps {
@@ -19,13 +20,7 @@ interface DialogProps extends Pick<ModalProps, 'opened' | 'onClose'> {
  */
 export const Dialog = ({ opened, onClose, title, size = 'md', children }: DialogProps) => {
   const isNarrow = useIsNarrow();
-  // Mantine returns the focus when a dialog closes, but not when an open dialog is removed.
-  useLayoutEffect(() => {
-    const before = document.activeElement;
-    return () => {
-      if (opened && before instanceof HTMLElement) before.focus({ preventScroll: true });
-    };
-  }, [opened]);
+  useFocusReturn(opened);
   return (
     <Modal.Root
       opened={opened}
@@ -35,6 +30,7 @@ export const Dialog = ({ opened, onClose, title, size = 'md', children }: Dialog
       fullScreen={isNarrow && size === 'lg'}
       centered
       lockScroll={false}
+      returnFocus={false}
     >
       <Modal.Overlay />
       <Modal.Content>
