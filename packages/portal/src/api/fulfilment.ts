@@ -80,7 +80,7 @@ export const useChangeCustomer = (order: Seen) => useStep<Readonly<Record<'name'
 export const useSendOrder = (order: Seen & Pick<OrderResponse, 'status'>) =>
   useStep<Shipment>(order, order.status === 'sent' || order.status === 'delivered' ? 'parcels/1/tracking' : 'send');
 
-export const useSendParcel = (order: Seen) => useStep<Pieces & Shipment>(order, 'parcels');
+export const useSendParcel = (order: Seen) => useStep<Partial<Pieces> & Shipment>(order, 'parcels');
 
 export const useCorrectTracking = (order: Seen, number: number) => useStep<Shipment>(order, `parcels/${number}/tracking`);
 

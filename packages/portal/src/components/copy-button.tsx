@@ -25,7 +25,7 @@ export const CopyButton = ({ value, what }: CopyProps) => {
     <Button
       variant="light"
       size="compact-sm"
-      aria-label={`Copy ${what} ${value}`}
+      aria-label={`${copied ? 'Copied' : 'Copy'} ${what} ${value}`}
       leftSection={<Icon name={copied ? 'check' : 'copy'} size={15} />}
       onClick={() => copy(value)}
     >

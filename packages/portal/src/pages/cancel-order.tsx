@@ -1,14 +1,15 @@
 import { Alert, Button, Tooltip } from '@mantine/core';
 import { useDisclosure } from '@mantine/hooks';
+import { useImperativeHandle } from 'react';
 import { useCancelOrder } from '../api/orders.js';
 import { useSession } from '../api/session.js';
-import { ConfirmDialog } from '../components/dialog.js';
+import { ConfirmDialog, type OpenerProps } from '../components/dialog.js';
 import { toast } from '../components/toasts.js';
 import { cancellationText } from '../format/payments.js';
 import { notCancellable, orderName, orderTitle } from '../format/words.js';
 import type { PaidOrder } from './payment-actions.js';
 
-export const CancelOrder = ({ order, payment }: PaidOrder) => {
+export const CancelOrder = ({ order, payment, opener }: PaidOrder & OpenerProps) => {
   const [isOpen, { open, close }] = useDisclosure();
   const cancelling = useCancelOrder(order.id);
   const { shop, user } = useSession();
@@ -17,22 +18,25 @@ export const CancelOrder = ({ order, payment }: PaidOrder) => {
     cancelling.reset();
     open();
   };
+  useImperativeHandle(opener, () => ask);
   const cancelled = (): void => {
     close();
     toast(`Order ${orderName(order)} was cancelled.`);
   };
   return (
     <>
-      <Tooltip label={obstacle} disabled={obstacle === null}>
-        <Button
-          variant="default"
-          aria-disabled={obstacle !== null}
-          {...(obstacle === null ? {} : { 'data-disabled': true })}
-          onClick={() => obstacle === null && ask()}
-        >
-          Cancel order
-        </Button>
-      </Tooltip>
+      {!opener && (
+        <Tooltip label={obstacle} disabled={obstacle === null}>
+          <Button
+            variant="default"
+            aria-disabled={obstacle !== null}
+            {...(obstacle === null ? {} : { 'data-disabled': true })}
+            onClick={() => obstacle === null && ask()}
+          >
+            Cancel order
+          </Button>
+        </Tooltip>
+      )}
       <ConfirmDialog
         opened={isOpen}
         title="Cancel this order?"

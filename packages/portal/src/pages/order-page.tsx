@@ -5,21 +5,14 @@ import { useUser } from '../api/session.js';
 import { lazyPart } from '../components/lazy-part.js';
 import { PageHeader } from '../components/page.js';
 import { hasParts } from '../format/pieces.js';
-import { awaitsOnlyApprovals, orderTitle } from '../format/words.js';
+import { awaitsOnlyApprovals, orderName } from '../format/words.js';
 import { CancelOrder } from './cancel-order.js';
 import { DeliveryPanel } from './order-details.js';
 import { MoneyPanel, PaymentPanel } from './order-payment.js';
-import {
-  HistoryPanel,
-  ItemsPanel,
-  LoadedOrder,
-  OrderLabels,
-  OrderProgress,
-  OrderStatusBadge,
-  type OrderViewProps,
-} from './order-view.js';
+import { ItemsPanel, LoadedOrder, OrderLabels, OrderProgress, OrderStatusBadge, type OrderViewProps } from './order-view.js';
 import { PayOrder } from './payment-actions.js';
 
+const HistoryPanel = lazyPart(async () => (await import('./order-history.js')).HistoryPanel);
 const OrderParts = lazyPart(async () => (await import('./order-parts.js')).OrderParts);
 
 /** An order, for its customer. Staff see the orders of others in the shop. */
@@ -34,7 +27,7 @@ const Order = (view: OrderViewProps): ReactNode => {
   return (
     <>
       <PageHeader
-        title={orderTitle(order)}
+        title={order.description.trim() || `Order ${orderName(order)}`}
         above={
           <Anchor component={Link} to="/orders" size="sm" c="dimmed">
             ← Orders
@@ -59,30 +52,33 @@ const Order = (view: OrderViewProps): ReactNode => {
         }
       />
       <OrderProgress order={order} />
-      {awaitsOnlyApprovals(order) && <Text mb="lg">The shop is checking this order before it is sent.</Text>}
-      {order.onHold && !awaitsOnlyApprovals(order) && (
-        <Text mb="lg">
-          {(order.holdReason ?? 'dispute') === 'dispute'
-            ? 'The payment is disputed at the bank. The order is not sent while the dispute is open.'
-            : 'The shop holds this order, and does not send it for now. Contact the shop if you have questions.'}
-        </Text>
-      )}
+      {order.onHold && <Text mb="lg">{explainHold(order)}</Text>}
       <Group align="flex-start">
         <Stack flex="3 1 400px" miw={0}>
-          <DeliveryPanel order={order} />
+          <ItemsPanel order={order} />
+          <MoneyPanel order={order} payment={payment} />
           {hasParts(order) && (
             <Suspense>
               <OrderParts order={order} />
             </Suspense>
           )}
-          <ItemsPanel order={order} />
-          <HistoryPanel {...view} />
+          <PaymentPanel {...view} />
         </Stack>
         <Stack flex="2 1 300px" miw={0}>
-          <MoneyPanel order={order} payment={payment} />
-          <PaymentPanel {...view} />
+          <DeliveryPanel order={order} />
+          <Suspense>
+            <HistoryPanel {...view} />
+          </Suspense>
         </Stack>
       </Group>
     </>
   );
+};
+
+const explainHold = (order: OrderViewProps['order']): string => {
+  if (awaitsOnlyApprovals(order)) return 'The shop is checking this order before it is sent.';
+  if (order.heldUntilPaid && !order.holdReason) return 'This order is not paid yet. It is sent when the payment has arrived.';
+  return (order.holdReason ?? 'dispute') === 'dispute'
+    ? 'The payment is disputed at the bank. The order is not sent while the dispute is open.'
+    : 'The shop holds this order, and does not send it for now. Contact the shop if you have questions.';
 };

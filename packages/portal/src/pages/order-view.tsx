@@ -1,20 +1,17 @@
-import '@mantine/core/styles/Timeline.css';
-import { Box, Group, Skeleton, Table, Text, Timeline } from '@mantine/core';
-import type { HistoryEntry, OrderResponse, OrderStatus, PaymentResponse } from '@ordermill/contracts';
+import { Box, Button, Group, Skeleton, Table, Text } from '@mantine/core';
+import type { OrderResponse, OrderStatus, PaymentResponse } from '@ordermill/contracts';
 import { useQuery, useQueryClient, type UseQueryResult } from '@tanstack/react-query';
-import { Fragment, type ReactNode } from 'react';
+import { Fragment, type ReactNode, useState } from 'react';
 import { useParams } from 'react-router';
-import { historyQuery, orderQuery, paymentQuery } from '../api/orders.js';
+import { orderQuery, paymentQuery } from '../api/orders.js';
 import { ApiProblem } from '../api/request.js';
 import { useUser } from '../api/session.js';
 import { CopyIcon } from '../components/copy-button.js';
-import { Failure, NotLoaded } from '../components/message.js';
+import { Failure } from '../components/message.js';
 import { PageHeader, Panel, useIsNarrow } from '../components/page.js';
 import { OrderLinks } from '../components/shop-links.js';
 import { Money, RelativeTime, StatusBadge } from '../components/values.js';
-import { dateAndTime } from '../format/dates.js';
-import { eventDetails, eventTitle, isInTimeline, type TimelineEntry } from '../format/events.js';
-import { isOnCredit, itemTotal } from '../format/money.js';
+import { itemTotal } from '../format/money.js';
 import { progressText } from '../format/pieces.js';
 import { cancelReason, isPartlySent, orderBadge, orderName, orderStatuses, partlySent } from '../format/words.js';
 import { pollingInterval, useConnectionMode } from '../live/connection.js';
@@ -54,7 +51,7 @@ export const LoadedOrder = ({ children }: { readonly children: (view: OrderViewP
 };
 
 /** Admins get no live updates of other users' orders, so those are polled. */
-const usePollingInterval = (id: string): (() => number | false) => {
+export const usePollingInterval = (id: string): (() => number | false) => {
   const client = useQueryClient();
   const mode = useConnectionMode();
   const user = useUser();
@@ -87,11 +84,12 @@ export const OrderLabels = ({ order }: OrderProps): ReactNode => (
 );
 
 /** How far the order has come, or why it was cancelled. */
-export const OrderProgress = ({ order }: OrderProps): ReactNode => {
-  const isOwn = order.userId === useUser().id;
-  if (order.status !== 'cancelled') return <Progress status={order.status} isPartial={isPartlySent(order)} />;
-  return <Cancelled reason={order.cancelReason === null ? '' : cancelReason(order.cancelReason, isOwn)} />;
-};
+export const OrderProgress = ({ order }: OrderProps): ReactNode =>
+  order.status === 'cancelled' ? (
+    <CancelledNotice order={order} />
+  ) : (
+    <Progress status={order.status} isPartial={isPartlySent(order)} />
+  );
 
 const steps = ['created', 'confirmed', 'sent', 'delivered'] as const;
 
@@ -112,11 +110,15 @@ const Progress = ({ status, isPartial }: { readonly status: Exclude<OrderStatus,
   );
 };
 
-const Cancelled = ({ reason }: { readonly reason: string }) => (
-  <Text mb="lg" p="md" bdrs="md" bg="var(--mantine-color-red-light)" c="var(--mantine-color-red-light-color)">
-    <strong>This order was cancelled.</strong> {reason}
-  </Text>
-);
+export const CancelledNotice = ({ order }: OrderProps): ReactNode => {
+  const isOwn = order.userId === useUser().id;
+  if (order.status !== 'cancelled') return null;
+  return (
+    <Text mb="lg" p="md" bdrs="md" bg="var(--mantine-color-red-light)" c="var(--mantine-color-red-light-color)">
+      <strong>This order was cancelled.</strong> {order.cancelReason !== null && cancelReason(order.cancelReason, isOwn)}
+    </Text>
+  );
+};
 
 /** What the storefront has added to an item, such as an engraving. */
 export const ItemMetadata = ({ item }: { readonly item: OrderProps['order']['items'][number] | undefined }): ReactNode =>
@@ -126,15 +128,31 @@ export const ItemMetadata = ({ item }: { readonly item: OrderProps['order']['ite
     </Text>
   ));
 
+/** A longer list is folded, so that the totals below it stay near the top of the page. */
+const maxUnfoldedItems = 8;
+const itemsWhileFolded = 5;
+
 export const ItemsPanel = ({ order, withMetadata = false }: OrderProps & { readonly withMetadata?: boolean }): ReactNode => {
   const { items, currency } = order;
   const isNarrow = useIsNarrow();
+  const [showsAll, setShowsAll] = useState(false);
+  const isLong = items.length > maxUnfoldedItems;
+  const shown = isLong && !showsAll ? items.slice(0, itemsWhileFolded) : items;
   if (items.length === 0) return null;
   return (
-    <Panel title="Items">
-      <Table aria-label="Items" horizontalSpacing={0} fz="md">
+    <Panel
+      title="Items"
+      aside={
+        isLong && (
+          <Text size="sm" c="dimmed">
+            {items.length} items for <Money amount={order.amount} currency={currency} />
+          </Text>
+        )
+      }
+    >
+      <Table aria-label="Items" horizontalSpacing={0} fz={isNarrow ? 'sm' : 'md'}>
         <Table.Tbody>
-          {items.map((item, index) => {
+          {shown.map((item, index) => {
             const price = (
               <Text size="sm" c="dimmed">
                 {item.quantity} × <Money amount={item.price} currency={currency} />
@@ -155,7 +173,11 @@ export const ItemsPanel = ({ order, withMetadata = false }: OrderProps & { reado
                     {progressText(order, item)}
                   </Text>
                 </Table.Td>
-                {!isNarrow && <Table.Td ta="right">{price}</Table.Td>}
+                {!isNarrow && (
+                  <Table.Td ta="right" pl="md" style={{ whiteSpace: 'nowrap' }}>
+                    {price}
+                  </Table.Td>
+                )}
                 <Table.Td ta="right" fw={600} pl="md">
                   <Money amount={itemTotal(item, currency)} currency={currency} />
                 </Table.Td>
@@ -164,48 +186,10 @@ export const ItemsPanel = ({ order, withMetadata = false }: OrderProps & { reado
           })}
         </Table.Tbody>
       </Table>
-    </Panel>
-  );
-};
-
-interface HistoryPanelProps extends OrderViewProps {
-  /** Changes the words of an entry for staff. */
-  readonly reword?: (entry: TimelineEntry, event: HistoryEntry) => TimelineEntry;
-}
-
-export const HistoryPanel = ({ order, payment, reword = (entry) => entry }: HistoryPanelProps): ReactNode => {
-  const interval = usePollingInterval(order.id);
-  const { data, error, isPending, refetch } = useQuery({
-    ...historyQuery(order.id),
-    refetchInterval: ({ state }) => (state.error ? false : interval()),
-  });
-  const describe = (event: HistoryEntry): TimelineEntry =>
-    reword({ title: eventTitle(event, isOnCredit(payment.data)), details: eventDetails(event, order) }, event);
-  return (
-    <Panel title="What happened">
-      {isPending && <Skeleton height={180} />}
-      {error && !data && <NotLoaded error={error} onRetry={() => void refetch()} />}
-      {data && (
-        <Timeline bulletSize={14} lineWidth={2} active={data.data.length} role="list" mt="md">
-          {data.data.filter(isInTimeline).map((event) => (
-            <Timeline.Item
-              key={`${event.source} ${event.id}`}
-              role="listitem"
-              title={
-                <Group justify="space-between" wrap="nowrap">
-                  {describe(event).title}
-                  <Text component="time" size="xs" c="dimmed" dateTime={event.time} style={{ whiteSpace: 'nowrap' }}>
-                    {dateAndTime(event.time)}
-                  </Text>
-                </Group>
-              }
-            >
-              <Text size="sm" c="dimmed" style={{ overflowWrap: 'anywhere' }}>
-                {describe(event).details.join(' · ')}
-              </Text>
-            </Timeline.Item>
-          ))}
-        </Timeline>
+      {isLong && (
+        <Button variant="default" size="compact-sm" mt="xs" aria-expanded={showsAll} onClick={() => setShowsAll(!showsAll)}>
+          {showsAll ? `Show only the first ${itemsWhileFolded}` : `Show all ${items.length} items`}
+        </Button>
       )}
     </Panel>
   );

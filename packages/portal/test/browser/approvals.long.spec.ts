@@ -5,7 +5,7 @@ import { customerOf } from '../support/customer.js';
 import { judge } from '../support/judge.js';
 import { closeShops, openShop, type Shop } from '../support/shop.js';
 import { connectTo } from '../support/shop-database.js';
-import { confirm, panel, press } from '../support/staff.js';
+import { confirm, panel, startAction } from '../support/staff.js';
 
 describe('An order that waits for approvals', () => {
   const look = { screen: 'desktop', scheme: 'light' } as const;
@@ -59,14 +59,14 @@ describe('An order that waits for approvals', () => {
     await page.goto('/ops');
     await page.getByText('An order waits for an approval').waitFor();
     await page.getByRole('link', { name: 'Open order' }).click();
-    await press(page, 'Hold…');
+    await startAction(page, 'Hold…');
     await confirm(page, 'Hold order');
-    await press(page, 'Release…');
+    await startAction(page, 'Release…');
     await page.getByText('It can be sent after the approval of fraud and inventory.').waitFor();
     await confirm(page, 'Release order');
-    await page.getByRole('button', { name: 'Skip approvals…' }).waitFor();
+    await page.getByRole('status', { name: 'Status' }).getByText('Being checked').waitFor();
     await judge(page, 'approval-order', look);
-    await press(page, 'Skip approvals…');
+    await startAction(page, 'Skip approvals…');
     await judge(page, 'approval-skip', look, false);
     await confirm(page, 'Skip approvals');
     await customerOf(shop.url).reaching(order.id, 'delivered');

@@ -5,7 +5,7 @@ import { signIn, skipWithoutBrowser, visit } from '../support/browser.js';
 import { apiOf } from '../support/customer.js';
 import { judge } from '../support/judge.js';
 import { closeShops, openShop } from '../support/shop.js';
-import { confirm, openTab, orderRow, panel, press, timeZoneAtNoon } from '../support/staff.js';
+import { confirm, openTab, orderRow, panel, press, showFilters, startAction, timeZoneAtNoon } from '../support/staff.js';
 import { startStripe, type Stripe } from '../support/stripe.js';
 
 const look = { screen: 'phone', scheme: 'light' } as const;
@@ -40,15 +40,16 @@ describe('The books in the back office', function () {
     await judge(page, 'shop-answered', look);
     await openTab(page, 'Orders');
     await orderRow(page, byCard).getByText('Disputed').waitFor();
+    await showFilters(page);
     await page.getByLabel('To', { exact: true }).fill('2026-11-20');
     await page.getByLabel('From', { exact: true }).fill('2026-11-21');
     await page.getByText('The last day is before the first').waitFor();
     expect(await page.getByRole('link', { name: 'Export' }).count()).to.equal(0);
 
     await page.goto(`${url}/shop/orders/${byTransfer.id}`);
-    await press(page, 'Cancel order');
+    await startAction(page, 'Cancel order…');
     await confirm(page, 'Cancel order');
-    await press(page, 'Record late transfer…');
+    await startAction(page, 'Record late transfer…');
     await page.getByLabel('Reference').fill('transfer 2026-0147');
     await confirm(page, 'Record €40.00 as received');
     await page.getByText('A refund is open').waitFor();
@@ -64,7 +65,8 @@ describe('The books in the back office', function () {
     for (const hasText of [/^Dispute lost/, /^Dispute won/])
       await panel(page, 'What happened').getByRole('listitem').filter({ hasText }).waitFor();
     await judge(page, 'shop-late-win', look);
-    await page.getByRole('button', { name: 'Refund…' }).waitFor();
+    await startAction(page, 'Refund…');
+    await confirm(page, 'Cancel');
     await press(page, 'Close case…');
     await confirm(page, 'Close case');
     await page.getByText('may be owed').waitFor({ state: 'hidden' });
@@ -127,7 +129,7 @@ describe('The books in the back office', function () {
     await page.getByRole('note').waitFor({ state: 'hidden' });
 
     await page.goto(`${url}/shop/orders/${id}`);
-    await press(page, 'Record bank transfer…');
+    await startAction(page, 'Record bank transfer…');
     expect(await page.getByLabel('Amount received in EUR').inputValue()).to.equal('20.00');
     await page.getByLabel('Reference').fill('transfer 2026-0148');
     await confirm(page, 'Record as received');

@@ -7,7 +7,16 @@ import { type Look, signIn, skipWithoutBrowser, type Visit, visit } from '../sup
 import { apiOf } from '../support/customer.js';
 import { judge } from '../support/judge.js';
 import { closeShops, openDemo } from '../support/shop.js';
-import { confirm, openTab, orderRow, panel, press, timeZoneAtNoon as timeZone } from '../support/staff.js';
+import {
+  confirm,
+  openTab,
+  orderRow,
+  panel,
+  press,
+  showFilters,
+  startAction,
+  timeZoneAtNoon as timeZone,
+} from '../support/staff.js';
 
 const guideFile = new URL('../../../../../docs/guides/shop/run-the-shop.md', import.meta.url);
 
@@ -62,9 +71,9 @@ for (const look of looks)
     };
 
     /** Presses a button that the guide names in bold or in its table of buttons. */
-    const follow = async (label: string): Promise<void> => {
+    const follow = async (label: string, start = press): Promise<void> => {
       expect(guide).to.match(new RegExp(`\\*\\*${label}\\*\\*|^\\| ${label} +\\|`, 'm'));
-      await press(page, `${label}…`);
+      await start(page, `${label}…`);
     };
 
     /** Opens each order in a panel of Today, does the work, and waits until the order has left the panel. */
@@ -160,7 +169,7 @@ for (const look of looks)
       });
       await clear('Open disputes', async (entry) => {
         const action = entry.includes('Inquiry') ? 'Refund' : 'Close case';
-        await follow(action);
+        await follow(action, action === 'Refund' ? startAction : press);
         await confirm(page, action);
       });
       await page.getByRole('link', { name: 'Pack and send' }).click();
@@ -221,7 +230,7 @@ for (const look of looks)
       expect([order.userId, order.shippingAddress?.city]).to.deep.equal(['storefront:2', 'Leipzig']);
       expect(order.items.map(({ netAmount }) => netAmount)).to.deep.equal(['2061.00', '0.00', '0.00']);
 
-      await follow('Record money not due');
+      await follow('Record money not due', startAction);
       await page.getByLabel('Amount in EUR').fill('2.061,00');
       await page.getByLabel('Reference').fill('Mugs');
       await press(page, 'Record and open refund');
@@ -280,6 +289,7 @@ for (const look of looks)
       await openTab(page, 'Orders');
       // A row is also hidden while the list is loading, so only a row that was visible shows that the filter removed it.
       await orderRow(page, replacement).waitFor();
+      await showFilters(page);
       await page.getByRole('combobox', { name: 'Status' }).selectOption('Open return');
       await orderRow(page, replacement).waitFor({ state: 'hidden' });
       await orderRow(page, original).waitFor();

@@ -4,6 +4,7 @@ import { signIn, skipWithoutBrowser, visit } from '../support/browser.js';
 import { apiOf, customerOf } from '../support/customer.js';
 import { judge } from '../support/judge.js';
 import { closeShops, openShop } from '../support/shop.js';
+import { confirm, orderRow, press, startAction } from '../support/staff.js';
 
 const phone = { screen: 'phone', scheme: 'dark' } as const;
 const desktop = { screen: 'desktop', scheme: 'light' } as const;
@@ -40,6 +41,33 @@ describe('Hosted payment, stopped refunds and disputes in the portal', () => {
     await leave();
   });
 
+  it('lets an admin withdraw a transfer, and copy a link at which the customer pays instead', async () => {
+    const { orderId } = await place();
+    const { page, complaints, leave } = await visit(url, desktop);
+    const status = page.getByRole('status', { name: 'Status' });
+    await signIn(page, 'admin', `/shop/orders/${orderId}`);
+    await press(page, 'Record bank transfer…');
+    await page.getByRole('dialog').getByLabel('Reference').fill('meant for another order');
+    await confirm(page, 'Record €310.00 as received');
+    await status.getByText('Confirmed').waitFor();
+    await startAction(page, 'Withdraw payment…');
+    await confirm(page, 'Withdraw €310.00');
+    await page.getByText('The order is not sent until it is paid.').waitFor();
+    await status.getByText('On hold').waitFor();
+
+    await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+    await startAction(page, 'Get payment link…');
+    await page.getByRole('button', { name: 'Copy payment link' }).click();
+    await judge(page, 'payment-link', desktop, false);
+    const customer = await visit(url, phone);
+    await customer.page.goto(await page.evaluate(() => navigator.clipboard.readText()));
+    await customer.page.getByRole('button', { name: 'Pay 310.00 EUR' }).click();
+    await page.keyboard.press('Escape');
+    await page.getByRole('button', { name: 'Mark as sent…' }).waitFor();
+    expect(complaints).to.deep.equal([]);
+    await Promise.all([leave(), customer.leave()]);
+  });
+
   it('offers a button for each provider, and one without a provider if the service cannot list them', async () => {
     const { orderId } = await place();
     const { page, leave } = await visit(url, phone);
@@ -71,12 +99,16 @@ describe('Hosted payment, stopped refunds and disputes in the portal', () => {
     const dialog = page.getByRole('dialog');
     const refundOf = (money: string) => page.getByRole('listitem').filter({ hasText: `Refund of ${money}` });
     await signIn(page, 'admin', `/orders/${orderId}`);
-    await page.getByRole('button', { name: 'Refund…', exact: true }).click();
+    await startAction(page, 'Refund…');
     await dialog.getByLabel('Amount in EUR').fill('12,50');
     await dialog.getByRole('button', { name: 'Refund' }).click();
     await refundOf('€12.50').getByText('Stopped').waitFor();
     await dialog.waitFor({ state: 'hidden' });
     await judge(page, 'stopped-refunds', desktop);
+    await page.getByRole('link', { name: 'Back to Orders' }).click();
+    await page.getByRole('combobox', { name: 'Payment' }).selectOption('Refund open');
+    await page.locator('[aria-busy=false] tbody:not(:has(tr + tr))').waitFor();
+    await orderRow(page, { id: orderId }).getByRole('link').click();
     await refundOf('€12.50').getByRole('button', { name: 'Repeat refund…' }).click();
     await dialog.getByRole('button', { name: 'Repeat refund' }).click();
     await refundOf('€100.00').getByRole('button', { name: 'Record as paid…' }).click();

@@ -2,6 +2,7 @@ import { expect } from 'chai';
 import type { Route } from 'playwright-core';
 import { signIn, visitEachTime } from '../support/browser.js';
 import { customerOf } from '../support/customer.js';
+import { startAction } from '../support/staff.js';
 
 describe('The list of orders', () => {
   const seen = visitEachTime();
@@ -103,7 +104,7 @@ describe('The list of orders', () => {
     await signIn(page, 'admin', `/ops/orders?number=${paid.id.slice(-8)}`);
     await page.waitForURL('**/shop/orders?number=*');
     await page.getByRole('link', { name: paid.id.slice(-8) }).click();
-    await page.getByRole('button', { name: 'Refund…' }).click();
+    await startAction(page, 'Refund…');
     await page.getByRole('textbox', { name: 'Amount' }).fill('20');
     await page.getByRole('dialog').getByLabel('Note').fill('One cup was broken.');
     await page.getByRole('button', { name: 'Refund', exact: true }).click();
@@ -116,10 +117,10 @@ describe('The list of orders', () => {
     await page.getByLabel('Status').selectOption('Created');
     await page.waitForURL('**/shop/orders?search=ann&status=created');
     await page.locator(`a[href="/shop/orders/${unpaid.id}"]`).click();
-    await page.getByRole('button', { name: 'Hold…' }).click();
+    await startAction(page, 'Hold…');
     await page.getByRole('button', { name: 'Hold order' }).click();
     await page.getByText('An admin holds this order').waitFor();
-    await page.getByRole('button', { name: 'Cancel order' }).click();
+    await startAction(page, 'Cancel order…');
     await page.getByRole('dialog').getByRole('button', { name: 'Cancel order' }).click();
     await page.getByText('An administrator cancelled it.').waitFor();
   });

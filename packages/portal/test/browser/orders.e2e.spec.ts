@@ -74,7 +74,7 @@ describe('An order in the portal', () => {
     const { code } = await customerOf(url).voucherOf(id);
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
     await signIn(page, 'demo', '/vouchers');
-    const copy = page.getByRole('button', { name: `Copy voucher code ${code}` });
+    const copy = page.getByRole('button', { name: `voucher code ${code}` });
     await copy.click();
     await copy.getByText('Copied').waitFor();
     expect(await page.evaluate(() => navigator.clipboard.readText())).to.equal(code);

@@ -7,7 +7,7 @@ import { type Screen, signIn, skipWithoutBrowser, visit } from '../support/brows
 import { apiOf } from '../support/customer.js';
 import { allScreens, judgeBothSchemes, screenshots } from '../support/judge.js';
 import { closeShops, openShop } from '../support/shop.js';
-import { confirm, openTab, orderRow, panel, press, timeZoneAtNoon } from '../support/staff.js';
+import { confirm, isOnFirstScreen, openTab, orderRow, panel, press, startAction, timeZoneAtNoon } from '../support/staff.js';
 
 const settings = {
   FULFILMENT: 'manual',
@@ -140,7 +140,7 @@ const correctAddress = async ({ shop, other, admin, packer }: Day): Promise<void
   await packer.getByRole('log').getByText('for Ada Example is sent.').waitFor();
 
   await admin.getByRole('status', { name: 'Status' }).getByText('Sent').waitFor();
-  await press(admin, 'Cancel order');
+  await startAction(admin, 'Cancel order…');
   await dialog(admin).getByText('The parcel has left').waitFor();
   await press(admin, 'Keep order');
 };
@@ -152,7 +152,7 @@ const cancelMugs = async ({ order, admin, packer }: Day): Promise<void> => {
     .and.not.match(/Shipping|Spring offer|€/);
 
   await admin.goto(`/shop/orders/${order.id}`);
-  await press(admin, 'Cancel items…');
+  await startAction(admin, 'Cancel items…');
   await dialog(admin).getByText('it must be updated first').waitFor();
   await dialog(admin).getByLabel('Mug').fill('3');
   await dialog(admin).getByText('The customer paid €27.00 (€30.00 less €3.00 of the discounts) for 3, so €9.00 each.').waitFor();
@@ -180,7 +180,8 @@ const sendTwoParcels = async ({ shop, order, packer }: Day): Promise<void> => {
     '2 × Green tea TEA-100',
     '1 × Teapot POT-1',
   ]);
-  await press(packer, 'Send parcel…');
+  await press(packer, 'Mark as sent…');
+  await dialog(packer).getByLabel('Send only a part of the 3 pieces').check();
   expect(
     await dialog(packer)
       .getByRole('group')
@@ -189,7 +190,7 @@ const sendTwoParcels = async ({ shop, order, packer }: Day): Promise<void> => {
   ).to.deep.equal(['2', '1']);
   await dialog(packer).getByLabel('Teapot').fill('0');
   await dialog(packer).getByLabel('Tracking number').fill('PX1');
-  await confirm(packer, 'Send parcel');
+  await confirm(packer, 'Mark as sent');
   await packer.getByRole('status', { name: 'Status' }).getByText('Partly sent').waitFor();
 
   const rest = await printSlip(packer, order);
@@ -224,10 +225,15 @@ const deliverBothOrders = async ({ shop, order, other, packer }: Day): Promise<v
 
 const takeTeaBack = async ({ shop, order, admin }: Day): Promise<void> => {
   await admin.reload();
-  await press(admin, 'Open return…');
+  const menu = admin.getByRole('button', { name: 'More actions' });
+  await menu.press('Enter');
+  await admin.getByRole('menuitem').first().and(admin.locator(':focus')).waitFor();
+  await admin.getByRole('menuitem', { name: 'Open return…' }).press('Enter');
+  await dialog(admin).locator('input:focus').waitFor();
   await dialog(admin).getByLabel('Green tea').fill('2');
   await dialog(admin).getByLabel('Reason').fill('Wrong blend');
   await confirm(admin, 'Open return');
+  await menu.and(admin.locator(':focus')).waitFor();
   await press(admin, 'Receive…');
   const refund = dialog(admin).getByLabel('Refund in EUR');
   expect(await refund.inputValue()).to.equal('22.50');
@@ -237,6 +243,8 @@ const takeTeaBack = async ({ shop, order, admin }: Day): Promise<void> => {
   await refund.fill('17,60');
   await dialog(admin).getByText('This is €4.90 less than suggested.').waitFor();
   await confirm(admin, 'Receive return');
+  // The button is gone, so the focus goes to its return.
+  await panel(admin, 'Returns').locator('li:focus').getByText('Received').waitFor();
   await shop.reaching(order.id, ({ payment }) => payment?.refunded === '44.60');
 };
 
@@ -279,6 +287,7 @@ describe('The pages for parcels and returns', function () {
   let shop: Shop;
   let partlySent: OrderResponse;
   let unsent: OrderResponse;
+  let large: OrderResponse;
 
   before(async function () {
     skipWithoutBrowser(this);
@@ -293,6 +302,16 @@ describe('The pages for parcels and returns', function () {
     unsent = await shop.place({ notes: { text: note } });
     await shop.call(`/api/payments/${unsent.id}/refunds`, { amount: '9.00' });
     await shop.reaching(unsent.id, ({ payment }) => payment?.refunded === '9.00');
+    const name = 'Maximiliane Annabella von Hohenzollern-Sigmaringen und Liechtenstein';
+    large = await shop.call<OrderResponse>('/api/orders', {
+      customer: { id: 'storefront:large', name },
+      reference: 'WEB-'.repeat(40),
+      items: Array.from({ length: 30 }, (_, index) => ({
+        name: `Hand-thrown stoneware teapot with a bamboo handle, no. ${index}`,
+        price: '45.00',
+      })),
+    });
+    await shop.call(`/api/orders/${large.id}/hold`, {});
   });
   after(closeShops);
 
@@ -316,7 +335,8 @@ describe('The pages for parcels and returns', function () {
         await orderRow(page, partlySent).getByRole('link').click();
         await panel(page, 'Parcels').waitFor();
         await judgeBothSchemes(page, 'parcels-warehouse-order', screen);
-        await press(page, 'Send parcel…');
+        await press(page, 'Mark as sent…');
+        await dialog(page).getByLabel('Send only a part').check();
         await dialog(page).getByLabel('Mug').fill('3');
         await dialog(page).getByText('Enter a whole number from 0 to 2').waitFor();
         await judgeDialog(page, 'parcels-send', screen);
@@ -331,12 +351,24 @@ describe('The pages for parcels and returns', function () {
         await press(page, 'Receive…');
         await judgeDialog(page, 'parcels-receive', screen);
         await page.goto(`/shop/orders/${unsent.id}`);
-        await press(page, 'Cancel items…');
+        await startAction(page, 'Cancel items…');
         await press(page, 'Choose all');
         await dialog(page).getByRole('button', { name: 'Cancel the whole order' }).waitFor();
         await dialog(page).getByLabel('Teapot').fill('0');
         await dialog(page).getByText('€9.00 went back to the customer earlier').waitFor();
         await judgeDialog(page, 'parcels-cancel-items', screen);
+
+        await page.goto(`/shop/orders/${large.id}`);
+        await page.getByRole('heading', { level: 1, name: orderName(large) }).waitFor();
+        await page.getByText('An admin holds this order').waitFor();
+        const items = panel(page, 'Items');
+        for (const part of [items.getByText('€1,350.00'), items.getByRole('row').first()])
+          expect(await isOnFirstScreen(part), await part.innerText()).to.equal(true);
+        await press(page, 'Show all 30 items');
+        await items.getByText('no. 29').waitFor();
+        await press(page, 'More actions');
+        await page.getByRole('menu').waitFor();
+        await judgeBothSchemes(page, 'parcels-large-order', screen, false);
         await leave();
       });
 

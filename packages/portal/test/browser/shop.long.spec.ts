@@ -7,7 +7,16 @@ import { type Look, signIn, skipWithoutBrowser, visit } from '../support/browser
 import { apiOf } from '../support/customer.js';
 import { judge, screenshots } from '../support/judge.js';
 import { closeShops, openShop } from '../support/shop.js';
-import { confirm, openTab, panel, press, timeZoneAtNoon as timeZone } from '../support/staff.js';
+import {
+  confirm,
+  isOnFirstScreen,
+  openTab,
+  panel,
+  press,
+  showFilters,
+  startAction,
+  timeZoneAtNoon as timeZone,
+} from '../support/staff.js';
 import { startStripe, type Stripe } from '../support/stripe.js';
 
 const days = [
@@ -100,6 +109,7 @@ const search = async (page: Page, words: string): Promise<void> => {
 
 const correctAddress = async ({ page, look }: Day, lastName: string, order: OrderResponse): Promise<void> => {
   await search(page, lastName.toLowerCase());
+  await showFilters(page);
   await page.getByLabel('Payment').selectOption('Paid');
   await page.waitForURL('**/shop/orders?search=*&payment=confirmed');
   // The URL changes before React has rendered it, and until then the links lead back to the earlier list.
@@ -147,11 +157,11 @@ const correctAddress = async ({ page, look }: Day, lastName: string, order: Orde
 const cancelTransfer = async ({ page }: Day, order: OrderResponse): Promise<void> => {
   await search(page, orderName(order));
   await page.getByRole('link', { name: orderName(order) }).click();
-  await press(page, 'Record bank transfer…');
+  await startAction(page, 'Record bank transfer…');
   await page.getByLabel('Reference').fill('statement 52, line 3');
   await confirm(page, 'Record €80.00 as received');
   await page.getByRole('status', { name: 'Status' }).getByText('Confirmed').waitFor();
-  await press(page, 'Cancel order');
+  await startAction(page, 'Cancel order…');
   await page.getByRole('dialog').getByText('Return the money yourself').waitFor();
   await confirm(page, 'Cancel order');
   await panel(page, 'Payment').getByText('Refund open').waitFor();
@@ -172,10 +182,13 @@ const readToday = async ({ page, look }: Day, disputed: OrderResponse): Promise<
   await panel(page, 'Open disputes')
     .getByRole('link', { name: orderName(disputed) })
     .click();
-  await press(page, 'Refund…');
+  await startAction(page, 'Refund…');
   await page.getByRole('dialog').getByText('The refund waits until it ends').waitFor();
   await press(page, 'Cancel');
-  expect(await page.getByRole('button', { name: /Release|Mark as sent/ }).count()).to.equal(0);
+  await press(page, 'More actions');
+  await page.getByRole('menu').waitFor();
+  expect(await page.getByRole('main').locator('header').innerText()).not.to.match(/Release|Mark as sent/);
+  await page.keyboard.press('Escape');
 };
 
 const sendParcels = async (
@@ -254,7 +267,7 @@ const decideLostDispute = async ({ page, look, url, stripe }: Day, order: OrderR
   await page.getByText('You still have €0.80 of €100.00.').waitFor();
   await panel(page, 'Payment').getByText(stripe.intentOf(order.id)).waitFor();
   await judge(page, 'shop-lost-dispute', look);
-  await press(page, 'Release…');
+  await startAction(page, 'Release…');
   await page.getByRole('dialog').getByLabel('Note').fill('Paid again in cash.');
   await confirm(page, 'Release order');
   await panel(page, 'Notes').getByText('Paid again in cash.').waitFor();
@@ -277,6 +290,7 @@ const exportDay = async ({ page, look, url }: Day): Promise<void> => {
     .getByRole('row', { name: /Emil Test.*Cancelled.*Refunded/ })
     .first()
     .waitFor();
+  expect(await isOnFirstScreen(page.locator('tbody tr').nth(3)), 'the fourth order').to.equal(true);
   await judge(page, 'shop-orders', look);
   await page.getByRole('row', { name: 'Dora Beispiel' }).first().getByRole('link').click();
   await panel(page, 'Customer’s vouchers').getByText('Not yet usable').first().waitFor();

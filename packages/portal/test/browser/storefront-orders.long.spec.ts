@@ -3,6 +3,7 @@ import { signIn, visit } from '../support/browser.js';
 import { customerOf } from '../support/customer.js';
 import { judge } from '../support/judge.js';
 import { closeShops, openShop } from '../support/shop.js';
+import { startAction } from '../support/staff.js';
 
 const desktop = { screen: 'desktop', scheme: 'light' } as const;
 const phone = { screen: 'phone', scheme: 'dark' } as const;
@@ -41,7 +42,10 @@ describe('The portal of a shop with a storefront and a warehouse', () => {
     await dialog.locator('[aria-invalid=true]').fill('https://post.example.org/PX123');
     await judge(admin.page, 'shipment', desktop);
     await dialog.getByRole('button', { name: 'Mark as sent' }).click();
-    await admin.page.getByRole('button', { name: 'Edit tracking…' }).waitFor();
+    await dialog.waitFor({ state: 'hidden' });
+    await startAction(admin.page, 'Edit tracking…');
+    expect(await dialog.getByLabel('Tracking number').inputValue()).to.equal('PX123');
+    await dialog.getByRole('button', { name: 'Cancel' }).click();
 
     const { page, complaints, leave } = await visit(url, phone);
     await signIn(page);

@@ -1,5 +1,6 @@
 import type { ReactNode } from 'react';
 import { useCancelItems } from '../../api/fulfilment.js';
+import type { OpenerProps } from '../../components/dialog.js';
 import { cancellationText } from '../../format/payments.js';
 import { piecesText } from '../../format/pieces.js';
 import { orderName } from '../../format/words.js';
@@ -7,20 +8,18 @@ import { Notice } from '../ops/parts.js';
 import type { PaidOrder } from '../payment-actions.js';
 import { isWholeOrder, piecesToCancel } from './changeable-pieces.js';
 import { FormDialog, noteField, useAsOpened, withNote } from './form-dialog.js';
-import { isPaidAndOpen } from './fulfilment-actions.js';
 import { PiecesField, usePieces } from './pieces-field.js';
 import { piecesRefund } from './pieces-refund.js';
 
 /** Removes pieces that will not be sent, such as sold-out ones, and refunds them. */
-export const CancelItems = (current: PaidOrder): ReactNode => {
+export const CancelItems = ({ opener, ...current }: PaidOrder & OpenerProps): ReactNode => {
   const [{ order, payment }, onOpen] = useAsOpened(current);
   const pieces = usePieces(piecesToCancel(order), 'none');
   const refund = piecesRefund(order, payment, pieces.lines);
   const isWhole = isWholeOrder(order, pieces.lines);
   return (
     <FormDialog
-      label="Cancel items…"
-      isOffered={isPaidAndOpen(current.order) && piecesToCancel(current.order).length > 0}
+      opener={opener}
       title={`Cancel items of ${orderName(order)}`}
       size="lg"
       fields={isWhole ? [noteField] : [refund.field, noteField]}

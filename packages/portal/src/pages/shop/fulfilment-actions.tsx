@@ -1,27 +1,23 @@
-import { Button } from '@mantine/core';
+import { Button, Checkbox } from '@mantine/core';
 import { useDisclosure } from '@mantine/hooks';
-import type { OrderResponse, ParcelResponse, Shipment } from '@ordermill/contracts';
-import type { ReactNode } from 'react';
+import type { ParcelResponse, Shipment } from '@ordermill/contracts';
+import { type ReactNode, useImperativeHandle, useState } from 'react';
 import { useCorrectTracking, useSendOrder, useSendParcel } from '../../api/fulfilment.js';
 import { useIsAdmin, useSession } from '../../api/session.js';
 import { useDeliverOrder, useHoldOrder, useReleaseOrder } from '../../api/shop.js';
-import { ConfirmDialog } from '../../components/dialog.js';
+import { ConfirmDialog, type OpenerProps } from '../../components/dialog.js';
 import { toast } from '../../components/toasts.js';
-import { isInParcels, piecesLeft } from '../../format/pieces.js';
+import { countOf, piecesLeft } from '../../format/pieces.js';
 import { awaitsOnlyApprovals, isPartlySent, orderName } from '../../format/words.js';
 import { Notice } from '../ops/parts.js';
 import type { OrderProps } from '../order-view.js';
+import { hasLeft, isReadyToSend } from './action-choice.js';
 import { type Field, FormDialog, noteField, useAsOpened, withNote } from './form-dialog.js';
 import { PiecesField, usePieces } from './pieces-field.js';
 import { hasOtherRefund, isNothingPaid } from './refund-suggestion.js';
 import { approverNames } from './words.js';
 
-export const isPaidAndOpen = (order: OrderResponse): boolean => order.status === 'confirmed' || isPartlySent(order);
-
-/** Whether the order is not cancelled, and its last piece has not left. */
-export const isOpen = (order: OrderResponse): boolean => order.status === 'created' || isPaidAndOpen(order);
-
-export const isReadyToSend = (order: OrderResponse): boolean => isPaidAndOpen(order) && !order.onHold;
+type ActionProps = OrderProps & OpenerProps;
 
 /** What a packer should know before they pack. */
 export const PackingNotice = ({ order }: OrderProps): ReactNode => {
@@ -44,10 +40,9 @@ export const PackingNotice = ({ order }: OrderProps): ReactNode => {
   );
 };
 
-export const HoldOrder = ({ order }: OrderProps): ReactNode => (
+export const HoldOrder = ({ order, opener }: ActionProps): ReactNode => (
   <FormDialog
-    label="Hold…"
-    isOffered={isOpen(order) && (!order.onHold || awaitsOnlyApprovals(order))}
+    opener={opener}
     title="Hold this order?"
     fields={[noteField]}
     act="Hold order"
@@ -60,12 +55,9 @@ export const HoldOrder = ({ order }: OrderProps): ReactNode => (
   </FormDialog>
 );
 
-/** An open dispute holds the order until it ends. */
-export const ReleaseOrder = ({ order }: OrderProps): ReactNode => (
+export const ReleaseOrder = ({ order, opener }: ActionProps): ReactNode => (
   <FormDialog
-    label="Release…"
-    isOffered={order.holdReason === 'admin' || order.holdReason === 'dispute_lost'}
-    button={{ variant: 'filled' }}
+    opener={opener}
     title="Release this order?"
     fields={[noteField]}
     act="Release order"
@@ -75,15 +67,14 @@ export const ReleaseOrder = ({ order }: OrderProps): ReactNode => (
     done={() => `Order ${orderName(order)} is released.`}
   >
     {approverNames(order) ? `It can be sent after the approval of ${approverNames(order)}` : 'It can then be sent'}
+    {order.heldUntilPaid && ' once it is paid'}
     {order.holdReason === 'dispute_lost' ? ', although the bank has taken money back.' : '.'}
   </FormDialog>
 );
 
-/** The request ends every hold, so it is offered only after the other holds have been released. */
-export const SkipApprovals = ({ order }: OrderProps): ReactNode => (
+export const SkipApprovals = ({ order, opener }: ActionProps): ReactNode => (
   <FormDialog
-    label="Skip approvals…"
-    isOffered={awaitsOnlyApprovals(order)}
+    opener={opener}
     title="Release this order without its approvals?"
     fields={[noteField]}
     act="Skip approvals"
@@ -107,29 +98,79 @@ const shipmentFields = (shipment?: Shipment | null): readonly Field<keyof Shipme
   { name: 'trackingUrl', label: 'Tracking link', value: shipment?.trackingUrl },
 ];
 
-export const hasLeft = ({ status }: OrderResponse): boolean => status === 'sent' || status === 'delivered';
-
-/** Sends a whole order, or corrects the tracking data of an order that left in one parcel. */
-export const SendOrder = ({ order: current }: OrderProps): ReactNode => {
+/**
+ * Sends everything that is left, or a part of it. A part starts with every piece chosen, because postage without a `kind` counts as goods,
+ * and would otherwise keep the order partly sent.
+ */
+export const SendOrder = ({ order: current, opener }: ActionProps): ReactNode => {
   const [order, onOpen] = useAsOpened(current);
-  const isCorrection = hasLeft(order);
+  const [isChoosing, setChoosing] = useState(false);
+  const pieces = usePieces(piecesLeft(order), 'all');
+  const count = countOf(piecesLeft(order));
+  const maySendPart = useSession().shop?.fulfilment === 'manual' && count > 1;
+  const isParcel = isPartlySent(order) || countOf(pieces.lines) < count;
+  const sendingOrder = useSendOrder(order);
+  const sendingParcel = useSendParcel(order);
+  const number = (order.parcels?.length ?? 0) + 1;
+  const choose = (isChosen: boolean): void => {
+    setChoosing(isChosen);
+    pieces.reset();
+  };
   return (
     <FormDialog
-      label={hasLeft(current) ? 'Edit tracking…' : 'Mark as sent…'}
-      isOffered={!isInParcels(current) && (hasLeft(current) || isReadyToSend(current))}
-      button={{ variant: hasLeft(current) ? 'default' : 'filled' }}
+      opener={opener}
+      title={isPartlySent(order) ? `Parcel ${number} of ${orderName(order)}` : `Shipment of ${orderName(order)}`}
+      size="lg"
+      fields={shipmentFields()}
+      act="Mark as sent"
+      failed="Nothing was marked as sent"
+      isPossible={() => !isChoosing || pieces.isValid}
+      onOpen={() => {
+        onOpen();
+        choose(false);
+        sendingOrder.reset();
+        sendingParcel.reset();
+      }}
+      action={isParcel ? sendingParcel : sendingOrder}
+      toBody={(values) => (isParcel ? { ...values, lines: pieces.lines } : values)}
+      done={(sent) =>
+        isPartlySent(sent)
+          ? `Parcel ${number} is sent. The rest stays in To send.`
+          : `Order ${orderName(order)} is marked as sent.`
+      }
+    >
+      The customer sees this at once. Sending cannot be undone, but you can add the tracking data later.
+      {maySendPart && (
+        <Checkbox
+          mt="md"
+          label={`Send only a part of the ${count} pieces`}
+          checked={isChoosing}
+          onChange={({ currentTarget }) => choose(currentTarget.checked)}
+        />
+      )}
+      {isChoosing && <PiecesField order={order} label="Pieces in this parcel" pieces={pieces} takesFocus={false} />}
+    </FormDialog>
+  );
+};
+
+/** Corrects the tracking data of an order that left in one parcel. */
+export const EditTracking = ({ order: current, opener }: ActionProps): ReactNode => {
+  const [order, onOpen] = useAsOpened(current);
+  return (
+    <FormDialog
+      opener={opener}
       title={`Shipment of ${orderName(order)}`}
       fields={shipmentFields(order.shipment)}
-      act={isCorrection ? 'Save' : 'Mark as sent'}
+      act="Save"
       failed="The order was not changed"
       // An empty shipment would not replace the old one.
-      isPossible={(values) => !isCorrection || Object.values(values).some((value) => value.trim())}
+      isPossible={(values) => Object.values(values).some((value) => value.trim())}
       onOpen={onOpen}
       action={useSendOrder(order)}
       toBody={(values) => values}
-      done={() => (isCorrection ? 'The tracking data are saved.' : `Order ${orderName(order)} is marked as sent.`)}
+      done={() => 'The tracking data are saved.'}
     >
-      The customer sees this at once. {!isCorrection && 'Sending cannot be undone. You can add the tracking data later.'}
+      The customer sees this at once.
     </FormDialog>
   );
 };
@@ -155,56 +196,24 @@ export const CorrectTracking = (current: OrderProps & { readonly parcel: ParcelR
   );
 };
 
-/** Chooses every piece at first: postage without a `kind` counts as goods, and would otherwise keep the order partly sent. */
-export const SendParcel = ({ order: current }: OrderProps): ReactNode => {
-  const [order, onOpen] = useAsOpened(current);
-  const pieces = usePieces(piecesLeft(order), 'all');
-  const number = (order.parcels?.length ?? 0) + 1;
-  const { shop } = useSession();
-  return (
-    <FormDialog
-      label="Send parcel…"
-      isOffered={shop?.fulfilment === 'manual' && isReadyToSend(current) && piecesLeft(current).length > 0}
-      button={{ variant: isPartlySent(current) ? 'filled' : 'default' }}
-      title={`Parcel ${number} of ${orderName(order)}`}
-      size="lg"
-      fields={shipmentFields()}
-      act="Send parcel"
-      failed="The parcel is not marked as sent"
-      isPossible={() => pieces.isValid}
-      onOpen={() => {
-        onOpen();
-        pieces.reset();
-      }}
-      action={useSendParcel(order)}
-      toBody={(values) => ({ ...values, lines: pieces.lines })}
-      done={(sent) =>
-        `Parcel ${number} is sent. ${isPartlySent(sent) ? 'The rest stays in To send.' : 'Nothing is left to send.'}`
-      }
-    >
-      Lower the number of any pieces that stay behind. The customer sees the parcel at once, and sending cannot be undone.
-      <PiecesField order={order} label="Pieces in this parcel" pieces={pieces} takesFocus={false} />
-    </FormDialog>
-  );
-};
-
 /** Delivers one parcel, or without `parcel` the whole order. */
-export const DeliverOrder = ({ order, parcel }: OrderProps & { readonly parcel?: ParcelResponse }): ReactNode => {
+export const DeliverOrder = ({ order, parcel, opener }: ActionProps & { readonly parcel?: ParcelResponse }): ReactNode => {
   const delivering = useDeliverOrder(order.id, parcel?.number);
   const [isAsked, { open, close }] = useDisclosure();
   const ask = (): void => {
     delivering.reset();
     open();
   };
+  useImperativeHandle(opener, () => ask);
   const delivered = (): void => {
     close();
     toast(`${parcel ? `Parcel ${parcel.number}` : `Order ${orderName(order)}`} is marked as delivered.`);
   };
   return (
     <>
-      {order.status === 'sent' && (parcel ? parcel.status === 'sent' : !isPartlySent(order)) && (
-        <Button variant="default" {...(parcel && { size: 'xs' })} onClick={ask}>
-          Mark {parcel && `parcel ${parcel.number} `}as delivered…
+      {order.status === 'sent' && parcel?.status === 'sent' && (
+        <Button variant="default" size="xs" onClick={ask}>
+          Mark parcel {parcel.number} as delivered…
         </Button>
       )}
       <ConfirmDialog

@@ -1,6 +1,7 @@
 import { Button, Group, Text } from '@mantine/core';
 import type { PaymentResponse, Refund } from '@ordermill/contracts';
 import { type ReactNode, useState } from 'react';
+import { useWithdrawPayment } from '../../api/books.js';
 import { isTransient } from '../../api/request.js';
 import {
   type PaymentReceipt,
@@ -10,28 +11,29 @@ import {
   useRefund,
   useRetryRefund,
 } from '../../api/shop.js';
-import { ConfirmDialog } from '../../components/dialog.js';
-import { isOnCredit, isZero, refundableOf, showMoney } from '../../format/money.js';
-import { hasChargeback, isManual, isPaidElsewhere, refundMoney } from '../../format/payments.js';
+import { ConfirmDialog, type OpenerProps } from '../../components/dialog.js';
+import { isOnCredit, refundableOf, showMoney } from '../../format/money.js';
+import { hasChargeback, isManual, isPaidElsewhere, refundMoney, withdrawalText } from '../../format/payments.js';
 import { priceProblem, readAmount } from '../../format/typed-numbers.js';
 import { orderName, sentence } from '../../format/words.js';
 import type { OrderProps } from '../order-view.js';
-import { type Field, FormDialog, noteField, required, withNote } from './form-dialog.js';
+import { moneyToRefund } from './action-choice.js';
+import { type Field, FormDialog, noteField, required, useAsOpened, withNote } from './form-dialog.js';
 import { openRefundWarning, reducedInvoiceOf } from './refund-suggestion.js';
 import { WithdrawSurplus } from './surplus-actions.js';
 import { refundOutcome } from './words.js';
 
-interface PaymentProps extends OrderProps {
+interface PaymentProps extends OrderProps, OpenerProps {
   readonly payment: PaymentResponse;
 }
 
 /** Records a bank transfer, or other money that came outside the payment gateway. For a cancelled order, this opens its refund. */
-export const RecordPayment = ({ order, payment }: PaymentProps): ReactNode => {
+export const RecordPayment = ({ order, payment, opener }: PaymentProps): ReactNode => {
   const money = showMoney(payment.amount, payment.currency);
   const isLate = order.status === 'cancelled';
-  const isUnpaid = payment.status === 'confirmed' ? isOnCredit(payment) : payment.status !== 'refunded';
   const { currency } = payment;
-  const reduced = !isLate && isOnCredit(payment) ? reducedInvoiceOf(order, refundableOf(payment)) : undefined;
+  const mayBeReduced = !isLate && (isOnCredit(payment) || order.payment?.withdrawn === true);
+  const reduced = mayBeReduced ? reducedInvoiceOf(order, refundableOf(payment)) : undefined;
   const amountField: Field<'amount'> = {
     name: 'amount',
     label: `Amount received in ${currency}`,
@@ -42,8 +44,7 @@ export const RecordPayment = ({ order, payment }: PaymentProps): ReactNode => {
   };
   return (
     <FormDialog<'reference' | 'amount', PaymentReceipt, PaymentResponse>
-      label={isLate ? 'Record late transfer…' : 'Record bank transfer…'}
-      isOffered={isUnpaid && !isZero(refundableOf(payment))}
+      opener={opener}
       title="Record a bank transfer"
       fields={reduced === undefined ? [referenceField] : [amountField, referenceField]}
       act={reduced === undefined ? `Record ${money} as received` : 'Record as received'}
@@ -60,7 +61,7 @@ export const RecordPayment = ({ order, payment }: PaymentProps): ReactNode => {
     >
       Do this only when all of the {reduced === undefined ? money : 'corrected invoice'} is in your account. Cash counts too.
       {isLate && ' The order stays cancelled, and a refund opens: return the money, then record it as paid.'}
-      {reduced === undefined && ' For any other amount, use “Record money not due” under Payment.'}
+      {reduced === undefined && ' For any other amount, use “Record money not due” under More actions.'}
     </FormDialog>
   );
 };
@@ -72,18 +73,37 @@ const referenceField: Field<'reference'> = {
   check: required,
 };
 
-export const RefundOrder = ({ order, payment }: PaymentProps): ReactNode => {
+/** Takes back a transfer or cash payment that was recorded by mistake. */
+export const WithdrawPayment = ({ opener, ...current }: PaymentProps): ReactNode => {
+  const [{ order, payment }, onOpen] = useAsOpened(current);
+  return (
+    <FormDialog
+      opener={opener}
+      title="Withdraw this payment?"
+      fields={[]}
+      act={`Withdraw ${showMoney(refundableOf(payment), payment.currency)}`}
+      leave="Keep it"
+      isHarmful
+      failed="The payment was not withdrawn"
+      onOpen={onOpen}
+      action={useWithdrawPayment(order.id)}
+      toBody={() => ({})}
+      done={() => `The payment of order ${orderName(order)} is withdrawn.`}
+    >
+      Do this only if you recorded the money by mistake, such as on the wrong order. {withdrawalText(order, payment)}
+    </FormDialog>
+  );
+};
+
+export const RefundOrder = ({ order, payment, opener }: PaymentProps): ReactNode => {
   const { currency } = order;
   const refunding = useRefund(order.id);
-  // A refunded payment has money again when a lost dispute is won later.
-  const hasMoney = (payment.status === 'confirmed' || payment.status === 'refunded') && !isOnCredit(payment);
-  const refundable = hasMoney ? refundableOf(payment) : '0';
+  const refundable = moneyToRefund(payment);
   const [act, explanation] = refundWords(payment);
   const warning = openRefundWarning(payment.refunds, currency);
   return (
     <FormDialog
-      label="Refund…"
-      isOffered={!isZero(refundable)}
+      opener={opener}
       title="Refund this order"
       fields={[
         {
@@ -127,33 +147,33 @@ interface RefundProps extends OrderProps {
 }
 
 /** What an admin can do with a refund that has stopped, or that the payment gateway cannot pay. */
-export const OpenRefundActions = ({ order, refund }: RefundProps): ReactNode => {
-  const money = refundMoney(refund, order);
-  return (
-    <>
-      <Text size="sm">{advice(refund)}</Text>
-      <Group gap="xs" mt="xs">
-        <FormDialog
-          label="Record as paid…"
-          button={{ size: 'xs', variant: isManual(refund) ? 'filled' : 'default' }}
-          title="Record this refund as paid?"
-          fields={[
-            { name: 'reference', label: 'Reference', description: 'Such as the id of your bank transfer.', check: required },
-          ]}
-          act="Record as paid"
-          failed="The refund was not recorded"
-          action={useConfirmRefund(order.id, refund.id)}
-          toBody={(values) => values}
-          done={(paid) => refundOutcome(paid, order)}
-        >
-          This moves no money. Return the {money} yourself first.
-        </FormDialog>
-        {!isManual(refund) && <RepeatOrDiscard order={order} refund={refund} />}
-        {isManual(refund) && refund.surplus && <WithdrawSurplus order={order} refund={refund} />}
-      </Group>
-    </>
-  );
-};
+export const OpenRefundActions = ({ order, refund }: RefundProps): ReactNode => (
+  <>
+    <Text size="sm">{advice(refund)}</Text>
+    <Group gap="xs" mt="xs">
+      <RecordRefund order={order} refund={refund} />
+      {!isManual(refund) && <RepeatOrDiscard order={order} refund={refund} />}
+      {isManual(refund) && refund.surplus && <WithdrawSurplus order={order} refund={refund} />}
+    </Group>
+  </>
+);
+
+export const RecordRefund = ({ order, refund, opener }: RefundProps & OpenerProps): ReactNode => (
+  <FormDialog
+    opener={opener}
+    label="Record as paid…"
+    button={{ size: 'xs' }}
+    title="Record this refund as paid?"
+    fields={[{ name: 'reference', label: 'Reference', description: 'Such as the id of your bank transfer.', check: required }]}
+    act="Record as paid"
+    failed="The refund was not recorded"
+    action={useConfirmRefund(order.id, refund.id)}
+    toBody={(values) => values}
+    done={(paid) => refundOutcome(paid, order)}
+  >
+    This moves no money. Return the {refundMoney(refund, order)} yourself first.
+  </FormDialog>
+);
 
 const advice = (refund: Refund): string => {
   if (isManual(refund) && refund.surplus) {

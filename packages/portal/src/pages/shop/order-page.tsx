@@ -1,52 +1,30 @@
-import { Anchor, Box, Group, Stack, Text } from '@mantine/core';
-import type { Dispute, OrderResponse, PaymentResponse, Refund } from '@ordermill/contracts';
+import { Anchor, Group, Stack, Text } from '@mantine/core';
+import type { Dispute, HoldReason, OrderResponse, PaymentResponse, Refund } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
 import { Link } from 'react-router';
 import { useOfferedProviders } from '../../api/payments.js';
 import { useUser } from '../../api/session.js';
 import { CopyIcon } from '../../components/copy-button.js';
-import { PageHeader, Panel, useIsNarrow } from '../../components/page.js';
+import { Panel, useIsNarrow } from '../../components/page.js';
 import { dateAndTime } from '../../format/dates.js';
 import { refundableOf, showMoney } from '../../format/money.js';
 import { providerLabel } from '../../format/payments.js';
-import { awaitsOnlyApprovals } from '../../format/words.js';
-import { CancelOrder } from '../cancel-order.js';
 import { Notice } from '../ops/parts.js';
-import { DeliveryPanel } from '../order-details.js';
+import { DeliveryPanel, Facts } from '../order-details.js';
+import { HistoryPanel } from '../order-history.js';
 import { OrderParts } from '../order-parts.js';
 import { MoneyPanel, PaymentPanel } from '../order-payment.js';
-import {
-  HistoryPanel,
-  ItemsPanel,
-  LoadedOrder,
-  OrderLabels,
-  OrderProgress,
-  OrderStatusBadge,
-  type OrderViewProps,
-} from '../order-view.js';
-import { CancelItems } from './cancel-items.js';
+import { CancelledNotice, ItemsPanel, LoadedOrder, type OrderProps, type OrderViewProps } from '../order-view.js';
+import { isOpen } from './action-choice.js';
 import { ChangeAddress } from './change-address.js';
 import { CustomerPanel, VouchersPanel } from './customer-panels.js';
 import { DisputeCases, RecordOutcome } from './dispute-case.js';
-import {
-  CorrectTracking,
-  DeliverOrder,
-  HoldOrder,
-  isOpen,
-  isReadyToSend,
-  PackingNotice,
-  ReleaseOrder,
-  SendOrder,
-  SendParcel,
-  SkipApprovals,
-} from './fulfilment-actions.js';
-import { OpenRefundActions, RecordPayment, RefundOrder } from './money-actions.js';
+import { CorrectTracking, DeliverOrder, PackingNotice } from './fulfilment-actions.js';
+import { OpenRefundActions } from './money-actions.js';
 import { NotesPanel } from './notes-panel.js';
-import { BackLink } from './order-link.js';
-import { PrintSlips } from './packing-slips.js';
-import { CancelReturn, OpenReturn, ReceiveReturn } from './return-actions.js';
+import { OrderHeader } from './order-header.js';
+import { CancelReturn, ReceiveReturn } from './return-actions.js';
 import { ReplacementLinks, SendAgain } from './send-again.js';
-import { RecordSurplus } from './surplus-actions.js';
 import { describeForStaff } from './timeline.js';
 import { approverNames, customerName, explainHeldRefund } from './words.js';
 
@@ -61,40 +39,22 @@ const Order = (view: OrderViewProps): ReactNode => {
   const provider = providerLabel(payment?.provider, providers);
   const context = { order, refunds: payment?.refunds ?? [], reader: useUser() };
   const history = <HistoryPanel {...view} reword={(entry, event) => describeForStaff(entry, event, context)} />;
+  // For an order without items, only the description says what was sold.
+  const details = <DetailsPanel order={order} />;
   return (
     <>
-      <PageHeader
-        title={`Order of ${customerName(order)}`}
-        above={<BackLink />}
-        aside={<OrderStatusBadge order={order} />}
-        below={
-          <>
-            <OrderLabels order={order} />
-            <Anchor component={Link} to={`/ops/journeys/${order.id}`} inherit>
-              Journey
-            </Anchor>
-          </>
-        }
-        actions={
-          <>
-            <SendOrder order={order} />
-            <SendParcel order={order} />
-            <DeliverOrder order={order} />
-            <ReleaseOrder order={order} />
-            <SkipApprovals order={order} />
-            {payment && <RecordPayment order={order} payment={payment} />}
-            {isReadyToSend(order) && <PrintSlips orders={[order]}>Print slip</PrintSlips>}
-            <HoldOrder order={order} />
-            {payment && <RefundOrder order={order} payment={payment} />}
-            <OpenReturn order={order} />
-            <SendAgain order={order} />
-            <CancelItems order={order} payment={payment} />
-            <CancelOrder order={order} payment={payment} />
-          </>
-        }
-      />
-      <OrderProgress order={order} />
-      {order.onHold && !awaitsOnlyApprovals(order) && <HoldNotice order={order} payment={payment} />}
+      <OrderHeader order={order} payment={payment} name={customerName(order)}>
+        <Anchor component={Link} to={`/ops/journeys/${order.id}`} inherit>
+          Journey
+        </Anchor>
+      </OrderHeader>
+      <CancelledNotice order={order} />
+      {order.holdReason && <HoldNotice reason={order.holdReason} order={order} payment={payment} />}
+      {order.heldUntilPaid && (
+        <Notice color="yellow" title="The payment was withdrawn" role="status" mb="lg">
+          The order is not sent until it is paid.
+        </Notice>
+      )}
       {approverNames(order) && (
         <Notice color="yellow" title={`Waiting for the approval of ${approverNames(order)}`} role="status" mb="lg">
           The order is not sent until then. If this takes long, check the Overview for a stopped service or a dead letter.
@@ -110,12 +70,9 @@ const Order = (view: OrderViewProps): ReactNode => {
       )}
       <Group align="flex-start">
         <Stack flex="3 1 400px" miw={0}>
-          <DeliveryPanel order={order} action={isOpen(order) && <ChangeAddress order={order} />} />
-          {order.description && (
-            <Panel title="Description">
-              <Text style={{ overflowWrap: 'anywhere' }}>{order.description}</Text>
-            </Panel>
-          )}
+          <ItemsPanel order={order} withMetadata />
+          {order.items.length === 0 && details}
+          <MoneyPanel order={order} payment={payment} />
           <OrderParts
             order={order}
             parcelActions={(parcel) => (
@@ -132,12 +89,6 @@ const Order = (view: OrderViewProps): ReactNode => {
               </>
             )}
           />
-          <ItemsPanel order={order} withMetadata />
-          <NotesPanel order={order} />
-          {!isNarrow && history}
-        </Stack>
-        <Stack flex="2 1 300px" miw={0}>
-          <MoneyPanel order={order} payment={payment} />
           <PaymentPanel
             {...view}
             aboutDispute={(dispute) => dispute.status === 'open' && <OpenDispute order={order} dispute={dispute} />}
@@ -150,13 +101,14 @@ const Order = (view: OrderViewProps): ReactNode => {
           >
             {provider && <Provider label={provider} />}
             {payment?.gatewayId && <GatewayId id={payment.gatewayId} />}
-            {payment && (
-              <Box mt="md">
-                <RecordSurplus order={order} payment={payment} />
-              </Box>
-            )}
           </PaymentPanel>
+          {!isNarrow && history}
+        </Stack>
+        <Stack flex="2 1 300px" miw={0}>
+          <DeliveryPanel order={order} action={isOpen(order) && <ChangeAddress order={order} />} />
+          <NotesPanel order={order} />
           <CustomerPanel order={order} />
+          {order.items.length > 0 && details}
           <VouchersPanel order={order} />
           {isNarrow && history}
         </Stack>
@@ -165,10 +117,24 @@ const Order = (view: OrderViewProps): ReactNode => {
   );
 };
 
+const DetailsPanel = ({ order: { description, reference } }: OrderProps): ReactNode =>
+  (description || reference) && (
+    <Panel title="Details">
+      <Facts
+        facts={[
+          ['Description', description],
+          ['Reference', reference],
+        ]}
+      />
+    </Panel>
+  );
+
 const HoldNotice = ({
+  reason,
   order,
   payment,
 }: {
+  readonly reason: HoldReason;
   readonly order: OrderResponse;
   readonly payment: PaymentResponse | undefined;
 }): ReactNode => {
@@ -183,7 +149,7 @@ const HoldNotice = ({
       isWonBack ? 'A lost dispute was won later' : 'A dispute was lost',
       `You still have ${left}. Release the order to send it anyway, or cancel it to refund the rest.`,
     ],
-  }[order.holdReason ?? 'dispute'];
+  }[reason];
   return (
     <Notice color="yellow" title={title} role="status" mb="lg">
       {text}

@@ -1,9 +1,9 @@
 import { Button, Group, NativeSelect, Paper, Table, Text } from '@mantine/core';
 import type { OrderResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
-import type { ReactNode } from 'react';
+import { type ReactNode, useState } from 'react';
 import { Link } from 'react-router';
-import { casesQuery, orderExportAddress } from '../../api/books.js';
+import { casesQuery, orderExportAddress, ordersWithOpenQuery } from '../../api/books.js';
 import { shopOrdersQuery } from '../../api/shop.js';
 import { Message } from '../../components/message.js';
 import { PageHeader, useIsNarrow } from '../../components/page.js';
@@ -12,7 +12,7 @@ import { Money, StatusBadge } from '../../components/values.js';
 import { dateAndTime, dayWindow } from '../../format/dates.js';
 import { periodProblem } from '../../format/periods.js';
 import { isZero } from '../../format/money.js';
-import { paymentStatuses } from '../../format/payments.js';
+import { openPaymentFilters, paymentStatuses } from '../../format/payments.js';
 import { type Badge, choicesOf, orderBadge, orderStatuses, orderTitle } from '../../format/words.js';
 import { Loaded, SearchField } from '../ops/parts.js';
 import { DemoHint } from './demo-hint.js';
@@ -38,20 +38,31 @@ const useFilter = () => {
     paymentStatus: known(paymentStatuses, filter.payment),
     ...dayWindow(filter.from, filter.to),
   };
-  return { filter, parameters, problem: periodProblem(filter.from, filter.to), ...rest };
+  // These orders come from the list of payments, which has no search, no filter by the order's status and no export.
+  const open = known(openPaymentFilters, filter.payment) as keyof typeof openPaymentFilters | undefined;
+  return { filter, parameters, open, problem: periodProblem(filter.from, filter.to), ...rest };
 };
 
 /** The orders of all customers. */
 export const OrdersPage = (): ReactNode => {
-  const { parameters, problem, isFiltered } = useFilter();
-  const orders = useQuery(shopOrdersQuery({ ...parameters, cursor: useCursor() }));
+  const { filter, parameters, open, problem, isFiltered } = useFilter();
+  const isNarrow = useIsNarrow();
+  const exportButtons = !open && (
+    <ExportButtons addressOf={(format) => orderExportAddress(parameters, format)} problem={problem} />
+  );
+  const cursor = useCursor();
+  const orders = useQuery(
+    open
+      ? ordersWithOpenQuery({ open, ...dayWindow(filter.from, filter.to) }, cursor)
+      : shopOrdersQuery({ ...parameters, cursor }),
+  );
   return (
     <>
       <PageHeader
         title="Orders"
         actions={
           <>
-            <ExportButtons addressOf={(format) => orderExportAddress(parameters, format)} problem={problem} />
+            {!isNarrow && exportButtons}
             <Button component={Link} to="/shop/orders/new">
               Enter an order
             </Button>
@@ -67,22 +78,55 @@ export const OrdersPage = (): ReactNode => {
           </div>
         )}
       </Loaded>
+      {isNarrow && (
+        <Group gap="sm" mt="md" grow>
+          {exportButtons}
+        </Group>
+      )}
     </>
   );
 };
 
+/** A phone shows only the search until the user asks for more, because the other filters would fill its screen. */
 const Filters = (): ReactNode => {
-  const { filter, parameters, problem, choose, clear, isFiltered } = useFilter();
-  const { status = '', payment = '', from = '', to = '' } = filter;
+  const { filter, parameters, open, choose, clear, isFiltered } = useFilter();
+  const isNarrow = useIsNarrow();
+  const [isUnfolded, setUnfolded] = useState(false);
+  const count = [filter.status, filter.payment, filter.from, filter.to].filter(Boolean).length;
   return (
     <Group component="search" align="flex-end" gap="sm" mb="md">
       <SearchField
-        label="Search"
-        placeholder="Number, name, email, tracking number"
-        flex="4 1 300px"
+        {...(isNarrow ? { 'aria-label': 'Search', flex: '1 1 180px' } : { label: 'Search', flex: '4 1 300px' })}
+        placeholder="Number, name, email, phone, postal code, SKU"
         value={parameters.search}
-        onSearch={(typed) => choose({ search: typed, number: '', userId: '' })}
+        onSearch={(typed) => choose({ search: typed, number: '', userId: '', ...(open && { payment: '' }) })}
       />
+      {isNarrow && (
+        <Button variant={count > 0 ? 'light' : 'default'} aria-expanded={isUnfolded} onClick={() => setUnfolded(!isUnfolded)}>
+          {count > 0 ? `Filters (${count})` : 'Filters'}
+        </Button>
+      )}
+      {(!isNarrow || isUnfolded) && (
+        <>
+          <FilterFields />
+          {isFiltered && (
+            <Button variant="subtle" onClick={clear}>
+              Clear
+            </Button>
+          )}
+        </>
+      )}
+    </Group>
+  );
+};
+
+const FilterFields = (): ReactNode => {
+  const { filter, open, problem, choose } = useFilter();
+  const { status = '', payment = '', from = '', to = '' } = filter;
+  const choosePayment = (value: string): void =>
+    choose({ payment: value, ...(known(openPaymentFilters, value) && { search: '', number: '', userId: '', status: '' }) });
+  return (
+    <>
       <NativeSelect
         label="Status"
         data={[
@@ -92,22 +136,17 @@ const Filters = (): ReactNode => {
         ]}
         value={status}
         flex="1 1 130px"
-        onChange={({ currentTarget }) => choose({ status: currentTarget.value })}
+        onChange={({ currentTarget }) => choose({ status: currentTarget.value, ...(open && { payment: '' }) })}
       />
       <NativeSelect
         label="Payment"
-        data={choicesOf('Any', paymentStatuses)}
+        data={choicesOf('Any', { ...paymentStatuses, ...openPaymentFilters })}
         value={payment}
         flex="1 1 130px"
-        onChange={({ currentTarget }) => choose({ payment: currentTarget.value })}
+        onChange={({ currentTarget }) => choosePayment(currentTarget.value)}
       />
       <PeriodFields from={from} to={to} problem={problem} onChoose={choose} />
-      {isFiltered && (
-        <Button variant="subtle" onClick={clear}>
-          Clear
-        </Button>
-      )}
-    </Group>
+    </>
   );
 };
 
@@ -116,7 +155,7 @@ const NoOrders = ({ isFiltered, hasMore }: { readonly isFiltered: boolean; reado
     <Message icon="search" title={hasMore ? 'No order on this page' : 'No order matches'}>
       {hasMore
         ? 'Older orders may match.'
-        : 'Type the start of a name, or a whole number, reference, email, tracking number or payment id.'}
+        : 'Type the start of a name, or a whole number, reference, email, phone number, postal code, SKU, tracking number or payment id.'}
     </Message>
   ) : (
     <Message icon="orders" title="The shop has no orders yet">
@@ -126,6 +165,7 @@ const NoOrders = ({ isFiltered, hasMore }: { readonly isFiltered: boolean; reado
 
 const OrderTable = ({ orders }: { readonly orders: readonly OrderResponse[] }): ReactNode => {
   const isNarrow = useIsNarrow();
+  const { open } = useFilter();
   const Row = isNarrow ? NarrowRow : WideRow;
   const cases = useQuery(casesQuery).data?.data ?? [];
   const withOpenRefund = new Set(cases.filter(({ kind }) => kind === 'refund').map(({ orderId }) => orderId));
@@ -142,7 +182,11 @@ const OrderTable = ({ orders }: { readonly orders: readonly OrderResponse[] }): 
         </Table.Thead>
         <Table.Tbody>
           {orders.map((order) => (
-            <Row key={order.id} order={order} payment={orderPaymentBadge(order, withOpenRefund.has(order.id))} />
+            <Row
+              key={order.id}
+              order={order}
+              payment={orderPaymentBadge(order, open === 'refund' || withOpenRefund.has(order.id))}
+            />
           ))}
         </Table.Tbody>
       </Table>
@@ -184,9 +228,8 @@ const WideRow = ({ order, payment }: RowProps): ReactNode => (
 const NarrowRow = ({ order, payment }: RowProps): ReactNode => (
   <Table.Tr style={{ verticalAlign: 'top' }}>
     <Table.Td maw={0} w="100%">
-      <OrderLink id={order.id} />
       <Text size="sm" truncate>
-        {customerName(order)}
+        <OrderLink id={order.id} /> {customerName(order)}
       </Text>
       <Small>{dateAndTime(order.createdAt)}</Small>
       <Group gap={6} mt={6} wrap="nowrap">

@@ -1,9 +1,10 @@
 import './packing-slips.css';
 import { Button } from '@mantine/core';
 import type { OrderResponse } from '@ordermill/contracts';
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, useImperativeHandle, useState } from 'react';
 import { createPortal, flushSync } from 'react-dom';
 import { useSession } from '../../api/session.js';
+import type { OpenerProps } from '../../components/dialog.js';
 import { addressText, oneLine } from '../../format/address.js';
 import { dateOnly } from '../../format/dates.js';
 import { piecesLeft } from '../../format/pieces.js';
@@ -12,25 +13,28 @@ import { barcodeOf } from './barcode.js';
 import { compact, slipCodeOf } from './slip-code.js';
 import { customerName } from './words.js';
 
-interface PrintSlipsProps {
+interface PrintSlipsProps extends OpenerProps {
   readonly orders: readonly OrderResponse[];
   readonly onPrinted?: () => void;
-  readonly children: ReactNode;
+  readonly children?: ReactNode;
 }
 
 /** A button that prints one slip for each order. The slips stay in the page afterwards, because phones print later. */
-export const PrintSlips = ({ orders, onPrinted, children }: PrintSlipsProps): ReactNode => {
+export const PrintSlips = ({ orders, onPrinted, opener, children }: PrintSlipsProps): ReactNode => {
   const [isAsked, setAsked] = useState(false);
   const print = (): void => {
     flushSync(() => setAsked(true));
     window.print();
     onPrinted?.();
   };
+  useImperativeHandle(opener, () => print);
   return (
     <>
-      <Button variant="default" disabled={orders.length === 0} onClick={print}>
-        {children}
-      </Button>
+      {!opener && (
+        <Button variant="default" disabled={orders.length === 0} onClick={print}>
+          {children}
+        </Button>
+      )}
       {isAsked &&
         orders.length > 0 &&
         createPortal(

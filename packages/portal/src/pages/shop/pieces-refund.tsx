@@ -31,7 +31,7 @@ export const piecesRefund = (
   const suggestion = suggestRefund(order, lines);
   const compare = (a: string, b: string): number => compareMoney(parseMoney(a, currency), parseMoney(b, currency));
   const money = (minor: number): string => showMoney(formatMoney({ minor, currency }), currency);
-  const isUnpaid = order.payment?.onCredit === true || isOnCredit(payment);
+  const isUnpaid = order.payment?.onCredit === true || order.payment?.withdrawn === true || isOnCredit(payment);
   const left = isUnpaid ? formatMoney({ minor: 0, currency }) : payment && refundableOf(payment);
   const limit = left !== undefined && compare(left, suggestion.total) < 0 ? left : undefined;
   const check = (text: string): string | null => {

@@ -1,6 +1,7 @@
 import type { ReturnResponse } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
 import { useCancelReturn, useOpenReturn, useReceiveReturn } from '../../api/fulfilment.js';
+import type { OpenerProps } from '../../components/dialog.js';
 import { orderName } from '../../format/words.js';
 import type { OrderProps } from '../order-view.js';
 import type { PaidOrder } from '../payment-actions.js';
@@ -9,13 +10,12 @@ import { FormDialog, noteField, useAsOpened, withNote } from './form-dialog.js';
 import { PiecesField, usePieces } from './pieces-field.js';
 import { piecesRefund } from './pieces-refund.js';
 
-export const OpenReturn = ({ order: current }: OrderProps): ReactNode => {
+export const OpenReturn = ({ order: current, opener }: OrderProps & OpenerProps): ReactNode => {
   const [order, onOpen] = useAsOpened(current);
   const pieces = usePieces(piecesToReturn(order), 'none');
   return (
     <FormDialog
-      label="Open return…"
-      isOffered={current.status !== 'cancelled' && piecesToReturn(current).length > 0}
+      opener={opener}
       title={`Open a return for ${orderName(order)}`}
       size="lg"
       fields={[{ name: 'reason', label: 'Reason', description: 'Optional. The customer can read it.' }]}
@@ -40,15 +40,20 @@ interface ReturnProps extends PaidOrder {
   readonly announced: ReturnResponse;
 }
 
-export const ReceiveReturn = ({ announced: { number, status, lines }, ...current }: ReturnProps): ReactNode => {
+export const ReceiveReturn = ({
+  announced: { number, status, lines },
+  opener,
+  ...current
+}: ReturnProps & OpenerProps): ReactNode => {
   const [{ order, payment }, onOpen] = useAsOpened(current);
   const pieces = usePieces(lines, 'all');
   const refund = piecesRefund(order, payment, pieces.lines);
   return (
     <FormDialog
+      opener={opener}
       label="Receive…"
       isOffered={status === 'open'}
-      button={{ size: 'xs', variant: 'filled' }}
+      button={{ size: 'xs' }}
       title={`Receive return ${number} of ${orderName(order)}`}
       size="lg"
       fields={[refund.field, noteField]}

@@ -5,24 +5,23 @@ import { Fragment, type ReactNode } from 'react';
 import { Link } from 'react-router';
 import { withQuery } from '../../api/request.js';
 import { shopOrdersQuery } from '../../api/shop.js';
-import { isInParcels } from '../../format/pieces.js';
 import { orderBadge } from '../../format/words.js';
 import { Notice } from '../ops/parts.js';
 import type { OrderProps } from '../order-view.js';
-import { hasLeft } from './fulfilment-actions.js';
+import { hasLeft } from './action-choice.js';
 import { OrderLink } from './order-link.js';
 import { replacedOrderId, replacementLink } from './replacements.js';
 
-/** Opens the form for a free replacement of one parcel, or without `parcel` of an order that left as a whole. */
-export const SendAgain = ({ order, parcel }: OrderProps & { readonly parcel?: ParcelResponse }): ReactNode => {
-  if (!hasLeft(order) || (!parcel && isInParcels(order))) return null;
-  const form = withQuery('/shop/orders/new', { replaces: order.id, parcel: parcel?.number.toString() });
-  return (
-    <Button component={Link} to={form} variant="default" {...(parcel && { size: 'xs' })}>
-      Send {parcel && `parcel ${parcel.number} `}again…
+/** The address of the form for a free replacement of one parcel, or without `parcel` of an order that left as a whole. */
+export const replacementFormOf = (order: OrderResponse, parcel?: ParcelResponse): string =>
+  withQuery('/shop/orders/new', { replaces: order.id, parcel: parcel?.number.toString() });
+
+export const SendAgain = ({ order, parcel }: OrderProps & { readonly parcel: ParcelResponse }): ReactNode =>
+  hasLeft(order) && (
+    <Button component={Link} to={replacementFormOf(order, parcel)} variant="default" size="xs">
+      Send parcel {parcel.number} again…
     </Button>
   );
-};
 
 /** Links an order to the order that it replaces, and to its own replacements. */
 export const ReplacementLinks = ({ order }: OrderProps): ReactNode => {

@@ -2,19 +2,23 @@
 import type { PaymentResponse, Refund } from '@ordermill/contracts';
 import type { ReactNode } from 'react';
 import { useRecordSurplus, useWithdrawSurplus } from '../../api/shop.js';
+import type { OpenerProps } from '../../components/dialog.js';
 import { refundMoney } from '../../format/payments.js';
 import { priceProblem, readAmount } from '../../format/typed-numbers.js';
 import { orderName } from '../../format/words.js';
 import type { OrderProps } from '../order-view.js';
 import { FormDialog, required, useAsOpened } from './form-dialog.js';
 
-export const RecordSurplus = ({ order, payment: current }: OrderProps & { readonly payment: PaymentResponse }): ReactNode => {
+interface RecordSurplusProps extends OrderProps, OpenerProps {
+  readonly payment: PaymentResponse;
+}
+
+export const RecordSurplus = ({ order, payment: current, opener }: RecordSurplusProps): ReactNode => {
   const [payment, onOpen] = useAsOpened(current);
   const { currency } = payment;
   return (
     <FormDialog
-      label="Record money not due…"
-      button={{ size: 'xs' }}
+      opener={opener}
       title="Record money that was not due"
       fields={[
         { name: 'amount', label: `Amount in ${currency}`, kind: 'amount', check: (text) => priceProblem(text, currency) },

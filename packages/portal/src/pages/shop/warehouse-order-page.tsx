@@ -1,22 +1,14 @@
 import { Group, Stack, Text } from '@mantine/core';
 import type { ReactNode } from 'react';
-import { PageHeader, Panel } from '../../components/page.js';
+import { Panel } from '../../components/page.js';
 import { isInParcels, piecesLeft } from '../../format/pieces.js';
 import { Notice } from '../ops/parts.js';
 import { DeliveryPanel, Facts } from '../order-details.js';
 import { ParcelsPanel } from '../order-parts.js';
-import { ItemMetadata, LoadedOrder, OrderLabels, OrderProgress, type OrderProps, OrderStatusBadge } from '../order-view.js';
-import {
-  CorrectTracking,
-  DeliverOrder,
-  isOpen,
-  isReadyToSend,
-  PackingNotice,
-  SendOrder,
-  SendParcel,
-} from './fulfilment-actions.js';
-import { BackLink } from './order-link.js';
-import { PrintSlips } from './packing-slips.js';
+import { CancelledNotice, ItemMetadata, LoadedOrder, type OrderProps } from '../order-view.js';
+import { isOpen } from './action-choice.js';
+import { CorrectTracking, DeliverOrder, PackingNotice } from './fulfilment-actions.js';
+import { OrderHeader } from './order-header.js';
 import { otherMetadata } from './replacements.js';
 import { recipientOf } from './words.js';
 
@@ -27,21 +19,8 @@ const Order = ({ order }: OrderProps): ReactNode => {
   const details = otherMetadata(order);
   return (
     <>
-      <PageHeader
-        title={`Order for ${recipientOf(order)}`}
-        above={<BackLink />}
-        aside={<OrderStatusBadge order={order} />}
-        below={<OrderLabels order={order} />}
-        actions={
-          <>
-            <SendOrder order={order} />
-            <SendParcel order={order} />
-            <DeliverOrder order={order} />
-            {isReadyToSend(order) && <PrintSlips orders={[order]}>Print slip</PrintSlips>}
-          </>
-        }
-      />
-      <OrderProgress order={order} />
+      <OrderHeader order={order} payment={undefined} name={recipientOf(order)} />
+      <CancelledNotice order={order} />
       {order.onHold && (
         <Notice color="yellow" title="This order is on hold" role="status" mb="lg">
           Do not send it. It returns to To send when the hold ends.
@@ -60,9 +39,9 @@ const Order = ({ order }: OrderProps): ReactNode => {
               </>
             )}
           />
-          {(order.description || details.length > 0) && (
+          {(order.description || order.reference || details.length > 0) && (
             <Panel title="Details">
-              <Facts facts={[['Description', order.description], ...details]} />
+              <Facts facts={[['Description', order.description], ['Reference', order.reference], ...details]} />
             </Panel>
           )}
         </Stack>

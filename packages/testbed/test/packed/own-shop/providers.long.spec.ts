@@ -118,7 +118,8 @@ describe('A shop of your own that began with Paywell, and then got a Stripe key'
 
     const admin = await signIn('admin', `/shop/orders/${id}`);
     await admin.getByRole('region', { name: 'Payment' }).getByText('Paywell', { exact: true }).waitFor();
-    await admin.getByRole('button', { name: 'Refund…', exact: true }).click();
+    await admin.getByRole('button', { name: 'More actions' }).click();
+    await admin.getByRole('menuitem', { name: 'Refund…', exact: true }).click();
     await admin.getByRole('dialog').getByLabel('Amount in EUR').fill('12.50');
     await admin.getByRole('dialog').getByRole('button', { name: 'Refund' }).click();
     await expectRefundAtPaywell(id, '12.50');
