@@ -1,17 +1,20 @@
 import '@mantine/core/styles/Checkbox.css';
 import { Group } from '@mantine/core';
-import type { ReactNode } from 'react';
+import { type ReactNode, Suspense } from 'react';
 import { Navigate, Route, Routes } from 'react-router';
 import { useIsAdmin } from '../../api/session.js';
+import { lazyPart } from '../../components/lazy-part.js';
 import { SectionTab } from '../ops/parts.js';
-import { EnterOrderPage } from './enter-order-page.js';
 import { LedgerPage } from './ledger-page.js';
 import { OnTheWayPage } from './on-the-way-page.js';
-import { OrderPage } from './order-page.js';
 import { OrdersPage } from './orders-page.js';
 import { ToSendPage } from './to-send-page.js';
 import { TodayPage } from './today-page.js';
-import { WarehouseOrderPage } from './warehouse-order-page.js';
+
+// These pages have most of the forms, which the lists can load without.
+const EnterOrderPage = lazyPart(async () => (await import('./enter-order-page.js')).EnterOrderPage);
+const OrderPage = lazyPart(async () => (await import('./order-page.js')).OrderPage);
+const WarehouseOrderPage = lazyPart(async () => (await import('./warehouse-order-page.js')).WarehouseOrderPage);
 
 const warehouseTabs = [
   { path: 'to-send', text: 'To send' },
@@ -37,7 +40,7 @@ export const ShopPages = (): ReactNode => {
           </SectionTab>
         ))}
       </Group>
-      {isAdmin ? <AdminPages /> : <WarehousePages />}
+      <Suspense>{isAdmin ? <AdminPages /> : <WarehousePages />}</Suspense>
     </>
   );
 };
