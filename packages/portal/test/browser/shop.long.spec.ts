@@ -144,7 +144,7 @@ const correctAddress = async ({ page, look }: Day, lastName: string, order: Orde
   await press(page, 'Correct customer…');
   await page.getByRole('dialog').getByLabel('Email').fill('corrected@example.org');
   await confirm(page, 'Save customer');
-  for (const title of ['Customer', 'History']) await panel(page, title).getByText('corrected@example.org').waitFor();
+  for (const title of ['Customer', 'What happened']) await panel(page, title).getByText('corrected@example.org').waitFor();
   await page.getByLabel('New note').fill('Called: the house number is <b>11</b>.');
   await press(page, 'Add note');
   await panel(page, 'Notes').getByRole('listitem').getByText('Called: the house number is <b>11</b>.').waitFor();

@@ -68,7 +68,7 @@ export const ReceiveReturn = ({
       toBody={refund.toBody}
       done={() => `Return ${number} is received.`}
     >
-      This closes the return and starts the refund, and it cannot be undone. Pieces that have not arrived can go into a later
+      This closes the return and starts any refund, and it cannot be undone. Pieces that have not arrived can go into a later
       return.
       <PiecesField order={order} label="Pieces that arrived" pieces={pieces} />
       {refund.explanation}
