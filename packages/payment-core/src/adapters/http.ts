@@ -96,8 +96,8 @@ export const paymentRoutes = (get: Resolve) => {
       const { returnUrl = `${origin}/orders/${orderId}` } = body;
       if (!isStorefront && new URL(returnUrl).origin !== origin)
         throw new DomainError('forbidden', 'forbidden', `Only the storefront may name a returnUrl outside ${origin}.`);
-      const isForAnyCustomer = hasRole(ctx, 'storefront', 'admin');
-      const { url, expiresAt } = await payOnPage.start({ orderId, userId, isForAnyCustomer, returnUrl, provider: body.provider });
+      const caller = { userId, isStorefront, isAdmin: hasRole(ctx, 'admin') };
+      const { url, expiresAt } = await payOnPage.start({ orderId, ...caller, returnUrl, provider: body.provider });
       // The simulated gateway names only a path.
       return { url: new URL(url, origin).href, expiresAt };
     },

@@ -19,8 +19,9 @@ import { atProviderOf, type ProviderFilter, recordReports } from './record-repor
 interface CheckoutRequest {
   readonly orderId: string;
   readonly userId: string;
-  /** True for the storefront and for admins. */
-  readonly isForAnyCustomer: boolean;
+  /** The storefront and admins act for any customer. */
+  readonly isStorefront: boolean;
+  readonly isAdmin?: boolean;
   readonly returnUrl: string;
   readonly provider?: string | undefined;
 }
@@ -53,7 +54,8 @@ export class PayOnPage {
 
   /** Returns the open page of an order, or opens at most one. Rejects with DomainError if the order cannot be paid. */
   async start(input: CheckoutRequest): Promise<CheckoutResponse> {
-    const { orderId, userId, isForAnyCustomer, returnUrl } = input;
+    const { orderId, userId, isStorefront, isAdmin = false, returnUrl } = input;
+    const isForAnyCustomer = isStorefront || isAdmin;
     const wanted = { checkoutId: this.ids.next(), returnUrl, ...this.providers.toStored(this.choose(input.provider)) };
     const request = (payment: StoredPayment, time: string): readonly PaymentEvent[] => {
       if (payment.userId !== userId && !isForAnyCustomer) throw paymentNotFound();

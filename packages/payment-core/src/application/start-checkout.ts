@@ -23,7 +23,7 @@ export class StartCheckout {
 
   async execute(input: StartCheckoutInput): Promise<CheckoutResponse> {
     const { requestedBy, ...request } = parseInput(checkoutInput, input);
-    const { url, expiresAt } = await this.payOnPage.start({ ...request, userId: requestedBy, isForAnyCustomer: true });
+    const { url, expiresAt } = await this.payOnPage.start({ ...request, userId: requestedBy, isStorefront: true });
     // The simulated gateway names only a path.
     return { url: new URL(url, this.settings.publicUrl ?? request.returnUrl).href, expiresAt };
   }

@@ -44,7 +44,7 @@ const scopes: Readonly<Record<string, Scope>> = {
   getPayment: oneOrAdmin('payment_not_found'),
   payOrder: one('payment_not_found'),
   listPaymentProviders: { of: 'the shop' },
-  startCheckout: one('payment_not_found'),
+  startCheckout: oneOrAdmin('payment_not_found'),
   listVouchers: list,
   getVoucher: one('voucher_not_found'),
 };
