@@ -286,7 +286,7 @@ describe('Refunds and disputes at Stripe', () => {
     stripe.objects.dispute(id, 'needs_response');
     await stripe.webhooks.deliver('doubled');
     expect((await service.asAdmin(`/${id}/refunds`)).body).to.include({ status: 'pending', waitsForDispute: true });
-    expect((await service.settled(id)).disputes).to.deep.equal([{ ...inquiry, refundable: false }]);
+    expect((await service.settled(id)).disputes).to.deep.equal([{ ...inquiry, refundable: false, chargedBack: '100.00' }]);
     expect(atStripe(id)).to.deep.equal(['3000 succeeded']);
     expect(await eventsAfterPayment(id)).to.deep.equal(['disputed', 'refunded', 'disputed', 'reversed']);
   });
