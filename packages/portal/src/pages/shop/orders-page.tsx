@@ -11,7 +11,7 @@ import { Pager, useAddressFilter, useCursor } from '../../components/pager.js';
 import { Money, StatusBadge } from '../../components/values.js';
 import { dateAndTime, dayWindow } from '../../format/dates.js';
 import { periodProblem } from '../../format/periods.js';
-import { isZero } from '../../format/money.js';
+import { isZero, moneyBackOf } from '../../format/money.js';
 import { openPaymentFilters, paymentStatuses } from '../../format/payments.js';
 import { type Badge, choicesOf, orderBadge, orderStatuses, orderTitle } from '../../format/words.js';
 import { Loaded, SearchField } from '../ops/parts.js';
@@ -244,9 +244,9 @@ const NarrowRow = ({ order, payment }: RowProps): ReactNode => (
 const AmountCell = ({ order: { amount, currency, payment } }: Pick<RowProps, 'order'>): ReactNode => (
   <Table.Td ta="right" fw={600}>
     <Money amount={amount} currency={currency} />
-    {payment && !payment.onCredit && !isZero(payment.refunded) && (
+    {payment && !payment.onCredit && !isZero(moneyBackOf(payment, currency)) && (
       <Small>
-        <Money amount={payment.refunded} currency={currency} /> back
+        <Money amount={moneyBackOf(payment, currency)} currency={currency} /> back
       </Small>
     )}
   </Table.Td>
