@@ -1,19 +1,19 @@
 import '@mantine/core/styles/Checkbox.css';
 import { Group } from '@mantine/core';
 import { type ReactNode, Suspense } from 'react';
-import { Navigate, Route, Routes } from 'react-router';
+import { Navigate, Route, Routes, useLocation } from 'react-router';
 import { useIsAdmin } from '../../api/session.js';
 import { lazyPart } from '../../components/lazy-part.js';
 import { SectionTab } from '../ops/parts.js';
-import { LedgerPage } from './ledger-page.js';
-import { OnTheWayPage } from './on-the-way-page.js';
-import { OrdersPage } from './orders-page.js';
-import { ToSendPage } from './to-send-page.js';
-import { TodayPage } from './today-page.js';
 
-// These pages have most of the forms, which the lists can load without.
+// Each page loads when it is opened, because together they exceed the size of a first load.
 const EnterOrderPage = lazyPart(async () => (await import('./enter-order-page.js')).EnterOrderPage);
+const LedgerPage = lazyPart(async () => (await import('./ledger-page.js')).LedgerPage);
+const OnTheWayPage = lazyPart(async () => (await import('./on-the-way-page.js')).OnTheWayPage);
 const OrderPage = lazyPart(async () => (await import('./order-page.js')).OrderPage);
+const OrdersPage = lazyPart(async () => (await import('./orders-page.js')).OrdersPage);
+const ToSendPage = lazyPart(async () => (await import('./to-send-page.js')).ToSendPage);
+const TodayPage = lazyPart(async () => (await import('./today-page.js')).TodayPage);
 const WarehouseOrderPage = lazyPart(async () => (await import('./warehouse-order-page.js')).WarehouseOrderPage);
 
 const warehouseTabs = [
@@ -31,6 +31,7 @@ const adminTabs = [
 /** The merchant's back office: the pages under `/shop`, for admins and the warehouse. */
 export const ShopPages = (): ReactNode => {
   const isAdmin = useIsAdmin();
+  const { pathname } = useLocation();
   return (
     <>
       <Group component="nav" aria-label="Shop" gap={2} mb="lg">
@@ -40,7 +41,8 @@ export const ShopPages = (): ReactNode => {
           </SectionTab>
         ))}
       </Group>
-      <Suspense>{isAdmin ? <AdminPages /> : <WarehousePages />}</Suspense>
+      {/* Without the key, the previous page would stay until the next one has loaded. */}
+      <Suspense key={pathname}>{isAdmin ? <AdminPages /> : <WarehousePages />}</Suspense>
     </>
   );
 };
