@@ -283,7 +283,7 @@ const cents = (amount = ''): number => Math.round(Number(amount) * 100);
 const exportDay = async ({ page, look, url }: Day): Promise<void> => {
   await openTab(page, 'Orders');
   await page
-    .getByRole('row', { name: /Flo Demo.*Sent.*Partly refunded.*€99\.20 back/ })
+    .getByRole('row', { name: /Flo Demo.*Sent.*Partly charged back.*€99\.20 back/ })
     .first()
     .waitFor();
   await page

@@ -39,7 +39,7 @@ const Order = ({ order }: OrderProps): ReactNode => {
               </>
             )}
           />
-          {(order.description || order.reference || details.length > 0) && (
+          {(order.description || Boolean(order.reference) || details.length > 0) && (
             <Panel title="Details">
               <Facts facts={[['Description', order.description], ['Reference', order.reference], ...details]} />
             </Panel>
