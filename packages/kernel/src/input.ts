@@ -42,8 +42,7 @@ type RawIssue =
   | { readonly code: 'invalid_format'; readonly format: string }
   | ({ readonly code: 'too_small'; readonly minimum: number | bigint } & Limit)
   | ({ readonly code: 'too_big'; readonly maximum: number | bigint } & Limit)
-  | { readonly code: 'unrecognized_keys'; readonly inst?: object | undefined }
-  | { readonly code: 'not_multiple_of' | 'invalid_union' | 'invalid_key' | 'invalid_element' | 'custom' };
+  | { readonly code: 'not_multiple_of' | 'unrecognized_keys' | 'invalid_union' | 'invalid_key' | 'invalid_element' | 'custom' };
 
 const invalid = (all: readonly FieldError[], advice?: string): DomainError => {
   const errors = all.slice(0, 20);
@@ -55,8 +54,9 @@ const invalid = (all: readonly FieldError[], advice?: string): DomainError => {
 const adviceFor = (issues: readonly Issue[]): string | undefined =>
   issues.find(({ code }) => code === 'unrecognized_keys')?.message;
 
-const listKnownFields = (schema: object | undefined): string | undefined => {
-  if (!schema || !('shape' in schema) || typeof schema.shape !== 'object' || schema.shape === null) return undefined;
+const listKnownFields = (schema: unknown): string | undefined => {
+  if (typeof schema !== 'object' || schema === null || !('shape' in schema)) return undefined;
+  if (typeof schema.shape !== 'object' || schema.shape === null) return undefined;
   const names = Object.keys(schema.shape);
   return names.length > 0 ? `The known fields are: ${names.join(', ')}.` : 'No fields are expected.';
 };
@@ -86,7 +86,7 @@ const unstorableStrings = (value: unknown, path: readonly PropertyKey[] = []): F
 
 /** Messages for schemas that define none. */
 const messageOf = (issue: RawIssue): string | undefined => {
-  if (issue.code === 'unrecognized_keys') return listKnownFields(issue.inst);
+  if (issue.code === 'unrecognized_keys') return 'inst' in issue ? listKnownFields(issue.inst) : undefined;
   if (issue.code === 'invalid_type')
     return issue.input === undefined ? 'is required' : `must be of type ${issue.expected === 'int' ? 'integer' : issue.expected}`;
   if (issue.code === 'invalid_value')

@@ -179,7 +179,7 @@ describe('Personal data', () => {
     expect(await (await admin.call('/api/orders?search=zoe')).json()).to.deep.include({ data: [] });
 
     const rows = await dump();
-    expect(rows.filter((row) => /Zoe|wZOE|\bann\+1|"4444"/.test(row))).to.deep.equal([]);
+    expect(rows.filter((row) => /Zoe|zoe@|[w=#]ZOE|\bann\+1|"4444"/.test(row))).to.deep.equal([]);
     expect(rows.filter(isOfOther)).to.deep.equal(rowsOfOther);
     expect(new Set(rows.join('\n').match(/erased-[\da-f-]{36}/g))).to.have.property('size', 1);
     expect(
@@ -197,6 +197,7 @@ describe('Personal data', () => {
         ...order,
         userId: '',
         description: '',
+        customer: null,
         shippingAddress: null,
         items: order.items.map((item) => ({ ...item, name: '' })),
       })),
@@ -204,6 +205,7 @@ describe('Personal data', () => {
       vouchers,
       events: events.map(({ data: _data, actor: _actor, ...event }) => event),
     });
+    expect(after.orders.map(({ customer }) => customer)).to.deep.equal([null, null, null, null]);
     expect(amounts(after)).to.deep.equal(amounts(before));
     // The rebuilds also repair these rows.
     await query('order', `update orders set status = 'cancelled', items = '[]' where id = '${delivered.id}'`);
