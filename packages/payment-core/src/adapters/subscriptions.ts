@@ -29,7 +29,7 @@ export const paymentSubscriptions = (get: Resolve): Subscriptions<'payment'> => 
     'order.discounted': ({ subject, data }) => requestPayment.execute({ orderId: subject, order: data }),
     'order.customer-changed': async ({ subject, data: { customer }, sequence }) => {
       // An erased event has no customer.
-      if (customer) await changeEmail.execute(subject, customer.email, Number(sequence ?? 0));
+      if (customer) await changeEmail.execute(subject, customer.email, Math.min(Number(sequence), Number.MAX_SAFE_INTEGER));
     },
     'order.cancelled': ({ subject, data }) => endPayment.cancel(subject, data),
     'order.found-unpaid': ({ subject }) => withdrawPayment.openCase(subject),
