@@ -87,15 +87,28 @@ export const sectionOf = (path, name) => {
 const detailsOf = (node) => {
   if (ts.isVariableDeclaration(node) && node.initializer && ts.isArrowFunction(node.initializer))
     return [codeBlock('ts', `function ${node.name.getText()}${signatureOf(node.initializer)}`)];
+  if (isComputedType(node) && commentOf(node) !== '') return [];
   if (!ts.isInterfaceDeclaration(node) && !ts.isClassDeclaration(node)) return [codeBlock('ts', node.getText())];
   const members = [...node.members].filter((member) => !(ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Private));
   const rows = members.filter(ts.isPropertySignature).map(rowOf);
+  const onlyNarrows = node.heritageClauses !== undefined && members.length > 0 && members.every(isUndescribedMethod);
+  const names = new Set(members.map(({ name }) => code(name?.getText() ?? '')));
   return [
     ...(node.heritageClauses ?? []).flatMap(({ types }) => types.map((type) => `Extends ${code(onOneLine(type.getText()))}.`)),
     rows.length === 0 ? '' : table(['property', 'type', 'meaning'], rows),
-    ...methodsOf(members),
+    ...(onlyNarrows ? [`It narrows the types of ${[...names].join(', ')}.`] : methodsOf(members)),
   ];
 };
+
+/**
+ * The compiler derives such a type from others, and its comment tells a reader more than its definition does.
+ * @type {(node: ts.Node) => boolean}
+ */
+const isComputedType = (node) =>
+  ts.isTypeAliasDeclaration(node) && (ts.isConditionalTypeNode(node.type) || ts.isIndexedAccessTypeNode(node.type));
+
+/** @type {(member: ts.Node) => boolean} */
+const isUndescribedMethod = (member) => ts.isMethodSignature(member) && commentOf(member) === '';
 
 /** @type {(type: string) => string} */
 const onOneLine = (type) => type.replaceAll(/\s+/g, ' ').replaceAll('< ', '<').replaceAll(' >', '>');

@@ -18,7 +18,7 @@ export const addConsoleCommand = (program: Command): void => {
     .requiredOption('--database <name=url...>', 'PostgreSQL database of a service; repeat it for each service')
     .requiredOption(
       '--broker <url>',
-      'RabbitMQ, such as amqp://localhost; commas separate the nodes of a cluster; pass "none" for services without RabbitMQ',
+      'RabbitMQ, such as amqp://localhost; commas separate the nodes of a cluster; pass "postgres" or "none" for services without RabbitMQ',
     )
     .option('--port <n>', 'port on this machine', '8080')
     .option('--read-only', 'reject all changes')

@@ -105,6 +105,7 @@ for (const look of looks)
         await takeNextStep();
         await page.getByText(afterFirstFailure).waitFor();
         await page.getByText('The event is a dead letter after 9 attempts').waitFor();
+        await page.evaluate(() => window.scrollTo(0, 0));
         await judge(page, 'demo-failure', look);
         const orderId = page.url().slice(-36);
         expect(await vouchersOf(orderId)).to.deep.equal([]);
@@ -134,6 +135,7 @@ for (const look of looks)
         if (await redrive.isVisible()) await redrive.click();
         await send.click();
         await page.getByText('The order has 1 payment and 1 voucher').waitFor();
+        await page.evaluate(() => window.scrollTo(0, 0));
         await judge(page, 'demo-failure', look);
       });
 
