@@ -102,7 +102,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Refunds that have stopped: {{ $value }}'
-          description: Customers wait for their money. The portal lists the orders under Operations. Repeat each refund, or record that it was paid in another way.
+          description: Customers wait for their money. The portal lists the orders under Shop, Today. Repeat each refund, or record that it was paid in another way.
           runbook: docs/guides/shop/refunds.md#stopped-refunds
 
       - alert: DisputesOpen
@@ -110,7 +110,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Open disputes: {{ $value }}'
-          description: The portal lists the orders under Operations. Answer each dispute at the payment gateway before its deadline.
+          description: The portal lists the orders under Shop, Today. Answer each dispute at the payment gateway before its deadline.
           runbook: docs/guides/shop/card-payments.md#disputes
 
       - alert: TimersLate

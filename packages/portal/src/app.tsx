@@ -15,6 +15,7 @@ import { AdminsOnlyPage, NotFoundPage } from './pages/not-found-page.js';
 import { OrdersPage } from './pages/orders-page.js';
 
 const SignInPage = lazyPart(async () => (await import('./pages/sign-in-page.js')).SignInPage);
+const PaymentReturnPage = lazyPart(async () => (await import('./pages/payment-return-page.js')).PaymentReturnPage);
 const OrderPage = lazyPart(async () => (await import('./pages/order-page.js')).OrderPage);
 const VouchersPage = lazyPart(async () => (await import('./pages/vouchers-page.js')).VouchersPage);
 const ProfilePage = lazyPart(async () => (await import('./pages/profile-page.js')).ProfilePage);
@@ -27,6 +28,7 @@ const Pages = () => (useSession().mode === 'none' ? <OpsConsole /> : <PortalPage
 const PortalPages = () => (
   <Routes>
     <Route path="/sign-in" element={<SignInPage />} />
+    <Route path="/payment-return" element={<PaymentReturnPage />} />
     <Route element={<SignedIn />}>
       <Route element={<Shell />}>
         <Route index element={<Home />} />

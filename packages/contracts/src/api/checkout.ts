@@ -18,7 +18,7 @@ export const checkoutBody = z.strictObject({
     .optional()
     .meta({
       description:
-        'Where the customer goes afterwards, paid or not; by default the order in the portal. Only the storefront may name an address outside `PUBLIC_URL`.',
+        'Where the customer goes afterwards, paid or not; by default the order in the portal, or a page without a sign-in if an admin asks for another user. Only the storefront may name an address outside `PUBLIC_URL`.',
     }),
   provider: z.string('must be the name of a payment provider').max(100).optional().meta({
     description:

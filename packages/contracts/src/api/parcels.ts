@@ -19,11 +19,9 @@ const linesInput = withAtMost(
     .refine((lines) => new Set(lines.map(({ line }) => line)).size === lines.length, 'must name each line only once'),
 );
 
-const refund = priceInput
-  .nullish()
-  .meta({
-    description: 'Replaces the default refund, for example to deduct postage. It may be 0, and for a free order it must be.',
-  });
+const refund = priceInput.nullish().meta({
+  description: 'Replaces the default refund, for example to deduct postage. It may be 0, and for a free order it must be.',
+});
 
 const params = z.object({ id: orderIdParam });
 

@@ -97,7 +97,15 @@ export const paymentRoutes = (get: Resolve) => {
       if (!isStorefront && new URL(returnUrl).origin !== origin)
         throw new DomainError('forbidden', 'forbidden', `Only the storefront may name a returnUrl outside ${origin}.`);
       const caller = { userId, isStorefront, isAdmin: hasRole(ctx, 'admin') };
-      const { url, expiresAt } = await payOnPage.start({ orderId, ...caller, returnUrl, provider: body.provider });
+      // A customer who gets a link from an admin may have no account, so they could not open the order in the portal.
+      const returnUrlOfOthers = isStorefront || body.returnUrl ? undefined : `${origin}/payment-return`;
+      const { url, expiresAt } = await payOnPage.start({
+        orderId,
+        ...caller,
+        returnUrl,
+        returnUrlOfOthers,
+        provider: body.provider,
+      });
       // The simulated gateway names only a path.
       return { url: new URL(url, origin).href, expiresAt };
     },

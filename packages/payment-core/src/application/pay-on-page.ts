@@ -23,6 +23,8 @@ interface CheckoutRequest {
   readonly isStorefront: boolean;
   readonly isAdmin?: boolean;
   readonly returnUrl: string;
+  /** Replaces `returnUrl` if the order belongs to another user than the caller. */
+  readonly returnUrlOfOthers?: string | undefined;
   readonly provider?: string | undefined;
 }
 
@@ -54,12 +56,13 @@ export class PayOnPage {
 
   /** Returns the open page of an order, or opens at most one. Rejects with DomainError if the order cannot be paid. */
   async start(input: CheckoutRequest): Promise<CheckoutResponse> {
-    const { orderId, userId, isStorefront, isAdmin = false, returnUrl } = input;
+    const { orderId, userId, isStorefront, isAdmin = false, returnUrl, returnUrlOfOthers = returnUrl } = input;
     const isForAnyCustomer = isStorefront || isAdmin;
-    const wanted = { checkoutId: this.ids.next(), returnUrl, ...this.providers.toStored(this.choose(input.provider)) };
+    const wanted = { checkoutId: this.ids.next(), ...this.providers.toStored(this.choose(input.provider)) };
     const request = (payment: StoredPayment, time: string): readonly PaymentEvent[] => {
       if (payment.userId !== userId && !isForAnyCustomer) throw paymentNotFound();
-      return startCheckout(payment, wanted, { time, actor: userId });
+      const page = { ...wanted, returnUrl: payment.userId === userId ? returnUrl : returnUrlOfOthers };
+      return startCheckout(payment, page, { time, actor: userId });
     };
     const wait = isForAnyCustomer ? { untilKnownMs: storefrontWaitsMs } : {};
     const started = await commitWhenPayable(this.payments, this.clock, orderId, request, wait);

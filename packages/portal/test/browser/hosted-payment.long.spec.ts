@@ -62,6 +62,7 @@ describe('Hosted payment, stopped refunds and disputes in the portal', () => {
     const customer = await visit(url, phone);
     await customer.page.goto(await page.evaluate(() => navigator.clipboard.readText()));
     await customer.page.getByRole('button', { name: 'Pay 310.00 EUR' }).click();
+    await customer.page.getByRole('heading', { name: 'You can close this page' }).waitFor();
     await page.keyboard.press('Escape');
     await page.getByRole('button', { name: 'Mark as sent…' }).waitFor();
     expect(complaints).to.deep.equal([]);
