@@ -5,7 +5,6 @@ import { endCase, loseDispute, openDispute, winDispute } from './disputes.js';
 import type { PaymentEvent, PaymentEventOf } from './events.js';
 import { leftOf, onlyProvider, type PaymentState, type StoredPayment } from './payment.js';
 import { claimRefund, leaveGateway, openRefund, payRefund, resizeRefund, resumeRefund, stopRefund } from './refund-steps.js';
-import { removeReceipt, setUnpaidCase } from './withdrawal.js';
 
 /** `id` is the id of the order. */
 export const evolve = (payment: PaymentState, event: PaymentEvent, id: string): PaymentState => {
@@ -205,3 +204,21 @@ const settleAttempt = (
   status: PaymentAttempt['status'],
   reason: string,
 ): readonly PaymentAttempt[] => attempts.map((attempt) => (attempt.id === attemptId ? { ...attempt, status, reason } : attempt));
+
+/** The payment is as it was before the receipt, except that it does not expire. */
+const removeReceipt = (
+  { receiptAmount: _amount, ...payment }: StoredPayment,
+  { time, data }: PaymentEventOf<'payment.confirmation-withdrawn'>,
+): StoredPayment => {
+  // No attempt can follow the one that paid the order.
+  const attempts = payment.attempts.map((attempt) =>
+    attempt.number === payment.attempts.length ? { ...attempt, status: 'declined' as const, withdrawnAt: time } : attempt,
+  );
+  const withdrawal = { amount: data.amount, createdAt: time };
+  const unpaid = { ...payment, attempts, withdrawal, receipt: null, waived: null, expiresAt: null };
+  if (data.onCredit) return { ...unpaid, policy: 'credit-limit', reason: attempts[0]?.reason ?? null };
+  return { ...unpaid, status: 'pending', policy: null, reason: null };
+};
+
+const setUnpaidCase = (payment: StoredPayment, state: 'open' | 'closed'): StoredPayment =>
+  payment.withdrawal ? { ...payment, withdrawal: { ...payment.withdrawal, case: state } } : payment;

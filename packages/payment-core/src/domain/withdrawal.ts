@@ -63,21 +63,3 @@ export const withWithdrawalEnded = (
   }
   return events;
 };
-
-/** The payment is as it was before the receipt, except that it does not expire. */
-export const removeReceipt = (
-  { receiptAmount: _amount, ...payment }: StoredPayment,
-  { time, data }: PaymentEventOf<'payment.confirmation-withdrawn'>,
-): StoredPayment => {
-  // No attempt can follow the one that paid the order.
-  const attempts = payment.attempts.map((attempt) =>
-    attempt.number === payment.attempts.length ? { ...attempt, status: 'declined' as const, withdrawnAt: time } : attempt,
-  );
-  const withdrawal = { amount: data.amount, createdAt: time };
-  const unpaid = { ...payment, attempts, withdrawal, receipt: null, waived: null, expiresAt: null };
-  if (data.onCredit) return { ...unpaid, policy: 'credit-limit', reason: attempts[0]?.reason ?? null };
-  return { ...unpaid, status: 'pending', policy: null, reason: null };
-};
-
-export const setUnpaidCase = (payment: StoredPayment, state: 'open' | 'closed'): StoredPayment =>
-  payment.withdrawal ? { ...payment, withdrawal: { ...payment.withdrawal, case: state } } : payment;
