@@ -85,18 +85,26 @@ const parsePhone = (text: string): { readonly digits: string; readonly hasCallin
   return digits.length < 5 ? undefined : { digits, hasCallingCode: written.startsWith('+') || digits.startsWith('00') };
 };
 
-const storedPhoneKeys = (text: string): readonly string[] => {
+/** A number that begins with neither a plus nor a zero may or may not have a calling code, so both readings count. */
+const phoneKeys = (text: string): readonly string[] => {
   const phone = parsePhone(text);
-  return phone ? [phoneKey(phone.digits, phone.hasCallingCode)] : [];
+  if (!phone) return [];
+  const { digits, hasCallingCode } = phone;
+  if (hasCallingCode || digits.startsWith('0')) return [phoneKey(digits, hasCallingCode)];
+  return [phoneKey(digits, false), phoneKey(digits, true)];
 };
 
-/** The plus may be missing in the typed or in the stored number, so both readings count. Text with letters is not a phone number. */
+/** A field may have several numbers. A slash with spaces separates them only before a plus or a zero, because it can also follow an area code. */
+const storedPhoneKeys = (text: string): readonly string[] => {
+  const keys = text.split(/[,;]| \/ (?=[+0])/).flatMap(phoneKeys);
+  // Whatever else the text has, a copy of it finds the order.
+  return keys.length === 0 || /\p{L}/u.test(text) ? [...keys, codeKey(text)] : keys;
+};
+
+/** Text with letters is not a phone number. */
 const typedPhoneKeys = (typed: string): readonly string[] => {
   const text = typed.replace(/^\s*tel:/i, '');
-  const phone = /\p{L}/u.test(text) ? undefined : parsePhone(text);
-  if (!phone) return [];
-  const isNational = !phone.hasCallingCode && phone.digits.startsWith('0');
-  return isNational ? [phoneKey(phone.digits, false)] : [phoneKey(phone.digits, false), phoneKey(phone.digits, true)];
+  return /\p{L}/u.test(text) ? [] : phoneKeys(text);
 };
 
 const mostWords = 16;

@@ -50,12 +50,16 @@ const sent = ({ at: time, actor, shipment }: Origin & WithShipment, order: Order
 /** Delivers the whole order, and like `send` does nothing where that is not possible. */
 export const deliver = (command: Origin & WithShipment, order: Order): readonly OrderEvent[] => {
   if (isPartlySent(order)) return [];
-  const replaced = replaceShipment(command, order);
+  const replaced = mayBeOfLaterParcel(command.shipment, order) ? [] : replaceShipment(command, order);
   if (order.status !== 'sent') return replaced;
   // An order that was sent as a whole has no stored parcels, so it gets only `order.delivered`.
   const underWay = (order.parcels ?? []).filter(({ deliveredAt }) => deliveredAt === null);
   return [...replaced, ...underWay.map((parcel) => parcelDelivered(command, parcel, order)), delivered(command, order)];
 };
+
+/** An unknown number, without a carrier or link, may belong to any of several parcels, so it must not replace what is known about the first. */
+const mayBeOfLaterParcel = (given: Shipment | undefined, { shipment: stored, parcels = [] }: Order): boolean =>
+  parcels.length > 1 && given?.carrier === null && given.trackingUrl === null && Boolean(stored?.trackingNumber);
 
 export const delivered = ({ at: time, actor }: Origin, order: Order): OrderEvent => ({
   type: 'order.delivered',

@@ -83,6 +83,13 @@ describe('A search by phone number', () => {
   it('needs no plus, and ignores the words around a stored number', () => {
     expect(finds('Tel. +44 113 496 0000 ext. 12', '441134960000')).to.equal(true);
     expect(finds('441134960000', '+44 113 496 0000')).to.equal(true);
+    expect(finds('1-415-555-0132', '415-555-0132')).to.equal(true);
+  });
+
+  it('finds each of several numbers, and any text by a copy of it', () => {
+    for (const stored of ['030 / 1234567 / 0172 7654321', '030 1234567, 0172 7654321'])
+      for (const typed of ['0301234567', '01727654321']) expect(finds(stored, typed), `${stored} by ${typed}`).to.equal(true);
+    for (const text of ['Tel. 089 998877', '٠٥٠١٢٣٤٥٦٧', '090ー1234ー5678']) expect(finds(text, text), text).to.equal(true);
   });
 });
 

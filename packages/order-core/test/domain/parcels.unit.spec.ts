@@ -233,6 +233,8 @@ describe('Parcels', () => {
       corrected.take({ type: 'change-tracking', number: 1, shipment: tracked('T8') });
       corrected.take({ type, shipment: { ...none, trackingNumber: 'T1' } });
       expect(corrected.answer().shipment).to.deep.equal(tracked('T8'));
+      corrected.take({ type: 'deliver', shipment: { ...none, trackingNumber: 'unknown' } });
+      expect(corrected.answer()).to.deep.include({ status: 'delivered', shipment: tracked('T8') });
     });
 
     it(`let \`${type}\` correct the first parcel, also if all parcels share their number`, () => {
