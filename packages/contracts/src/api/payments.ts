@@ -348,15 +348,23 @@ export const paymentOperations = {
     tag: 'Payments',
     summary: 'Withdraw money that was recorded by mistake',
     description:
-      'Takes back a transfer or cash payment while it has no refund, and adds a `payment_reversal` to the ledger. The payment waits for money again, and does not expire. The order keeps its status, but its unsent goods are held until it is paid. If goods have left, a case opens. An order on credit gets its open invoice back instead. Repeating it changes nothing.',
+      'Takes back a transfer or cash payment while it has no refund, and adds a `payment_reversal` to the ledger. The payment waits for money again, and does not expire. The order keeps its status, but its unsent goods are held until it is paid. If goods have left, a case opens. An order on credit gets its open invoice back instead.',
     access: 'admin',
     params,
+    body: z.strictObject({
+      attempt: z.int().min(1).optional().meta({
+        description:
+          'The `number` of the attempt to withdraw. Without it, a late repeat also withdraws money that was recorded since.',
+      }),
+    }),
+    bodyOptional: true,
     responses: { 200: { description: 'The payment, which waits for money.', body: paymentResponse } },
     problems: ['payment_not_found', 'payment_not_withdrawable', 'payment_has_refund'],
     examples: {
       notRecorded: {
         summary: 'An order that no admin recorded as paid',
         params: { orderId: deliveredOrder },
+        body: {},
         leadsTo: 'payment_not_withdrawable',
       },
     },

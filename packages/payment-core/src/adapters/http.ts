@@ -7,6 +7,7 @@ import {
   type ShopSettings,
   stoppedRefundOperations,
   surplusOperations,
+  userIdPrefixes,
 } from '@ordermill/contracts';
 import { DomainError, invalidField } from '@ordermill/kernel';
 import { hasRole, mount, idempotentId, requireAnyRole, type Resolve, sendTable } from '@ordermill/service-kit';
@@ -119,11 +120,14 @@ export const paymentRoutes = (get: Resolve) => {
       return responses.payment(await payByCard.execute({ orderId, userId, card, attemptId: idempotentId(ctx) }));
     },
 
-    confirmPayment: async ({ params: { orderId }, body: { reference, amount, late }, user }) =>
-      paymentForAdmin(await confirmPayment.execute({ orderId, reference, amount, late, confirmedBy: user.userId })),
+    confirmPayment: async ({ params: { orderId }, body: { reference, amount, late }, user: { userId } }) => {
+      // A person means what they enter, whereas a program that imports a bank statement twice would undo a withdrawal.
+      const again = !userId.startsWith(userIdPrefixes.key);
+      return paymentForAdmin(await confirmPayment.execute({ orderId, reference, amount, late, again, confirmedBy: userId }));
+    },
 
-    withdrawPayment: async ({ params, user }) =>
-      paymentForAdmin(await withdrawPayment.execute({ ...params, admin: user.userId })),
+    withdrawPayment: async ({ params, body, user }) =>
+      paymentForAdmin(await withdrawPayment.execute({ ...params, ...body, admin: user.userId })),
 
     refundPayment: async ({ params: { orderId }, body: { amount, note }, user: { userId } }) => {
       const { payment, refund } = await refundPayment.execute({ orderId, amount, note, requestedBy: userId });

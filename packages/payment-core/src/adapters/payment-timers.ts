@@ -58,6 +58,9 @@ export const timersAfter = (event: PaymentEvent, orderId: string, payment: Payme
     }
     case 'payment.voided':
       return [{ cancel: expiry }, ...checkoutDue(`close-${orderId}`)];
+    case 'payment.refund-claimed':
+      // A page that was opened after a withdrawal still asks for the price of these items.
+      return payment?.withdrawal ? checkoutDue(`close-${orderId}`) : [];
     case 'payment.refund-requested':
       if (isForeign(event.data)) return poll('payment.refund-due', nextReportRead);
       return event.data.manual ? [] : [refundDue(`refund-${event.data.refundId}`, new Date(event.time))];
@@ -75,7 +78,6 @@ export const timersAfter = (event: PaymentEvent, orderId: string, payment: Payme
     case 'payment.declined':
     case 'payment.email-changed':
     case 'payment.reconfirmed':
-    case 'payment.refund-claimed':
     case 'payment.refund-failed':
     case 'payment.refund-paid-elsewhere':
     case 'payment.refunded':

@@ -114,7 +114,7 @@ export interface ConfirmPaymentInput extends Receipt {
   readonly confirmedBy: string;
 }
 
-const confirmInput = confirmBody.extend({ orderId: orderIdParam, confirmedBy: text(255).min(1) });
+const confirmInput = confirmBody.extend({ orderId: orderIdParam, confirmedBy: text(255).min(1), again: confirmBody.shape.late });
 
 /** Records money that was received outside the gateway. If the order was on credit, its customer can use the credit again. */
 export class ConfirmPayment {
@@ -127,7 +127,7 @@ export class ConfirmPayment {
 
   /** Safe to repeat with the same `reference`. */
   async execute(input: ConfirmPaymentInput): Promise<Payment> {
-    const { orderId, reference, amount, late, confirmedBy } = parseInput(confirmInput, input);
+    const { orderId, reference, amount, late, again, confirmedBy } = parseInput(confirmInput, input);
     // The page may be paid although its webhook has not come. That payment is committed even if this request is then refused.
     await this.payments.commit(
       orderId,
@@ -143,7 +143,7 @@ export class ConfirmPayment {
       await this.credits.change(userId, (credit) => decideCredit({ type: 'free', orderId, ...received, at }, credit));
     };
     const receive = (payment: StoredPayment, at: string) =>
-      decide({ type: 'receive', reference, amount, late, actor: confirmedBy, at }, payment);
+      decide({ type: 'receive', reference, amount, late, again, actor: confirmedBy, at }, payment);
     return commitWhenPayable(this.payments, this.clock, orderId, receive, { also: freeCredit });
   }
 }

@@ -15,9 +15,11 @@ export class WithdrawPayment {
   ) {}
 
   /** Safe to repeat. An invoice that is open again uses its customer's credit again, in the same transaction. */
-  execute(input: AdminRequest): Promise<StoredPayment> {
+  execute(input: AdminRequest & { readonly attempt?: number | undefined }): Promise<StoredPayment> {
     return this.unitOfWork.run(async () => {
-      const payment = await changeAsAdmin(this.payments, this.clock, input, withdrawReceipt);
+      const payment = await changeAsAdmin(this.payments, this.clock, input, (stored, metadata) =>
+        withdrawReceipt(stored, input.attempt, metadata),
+      );
       if (!isOnCredit(payment)) return payment;
       const { orderId, userId, amount, currency } = payment;
       const at = this.clock.now().toISOString();

@@ -42,7 +42,7 @@ export const startAttempt = (
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
   if (payment.attempts.some(({ id }) => id === attemptId)) return [];
-  expectPayable(payment);
+  expectChargeable(payment);
   if (payment.attempts.length >= maxAttempts)
     throw conflict('payment_not_payable', `${maxAttempts} cards were declined. Place a new order to try others.`);
   const data = { attemptId, card, label: labelOf(payment), ...onlyProvider({ provider }) };
@@ -57,6 +57,8 @@ export interface Receipt {
   readonly amount?: string | number | undefined;
   /** Whether to record the money even if the order is cancelled. Its refund then opens. */
   readonly late?: boolean | undefined;
+  /** Whether to record the money even if an admin has withdrawn a payment with this reference. A program that repeats its calls must not set it. */
+  readonly again?: boolean | undefined;
 }
 
 /**
@@ -65,7 +67,7 @@ export interface Receipt {
  */
 export const receiveMoney = (
   payment: StoredPayment,
-  { reference, amount: arrived, late = false }: Receipt,
+  { reference, amount: arrived, late = false, again = false }: Receipt,
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
   const { orderId, userId, amount, currency, status } = payment;
@@ -77,6 +79,11 @@ export const receiveMoney = (
     if (arrived === undefined || parseMoney(arrived, currency).minor === inMinorUnits(payment, receiptAmount)) return [];
     throw referenceUsed({ amount: receiptAmount, currency });
   }
+  if (!again && payment.withdrawnReceipts?.map(plainReference).includes(plainReference(reference)))
+    throw conflict(
+      'reference_used',
+      'An admin has withdrawn the payment with this reference, so only an admin can record it again.',
+    );
   expectNoSurplus(payment, reference);
   const decision = { policy: 'elsewhere', reason: `received elsewhere: ${receipt}`, seed: null };
   const data = { userId, amount, currency, decision, attemptId: null, reference: receipt };
@@ -123,7 +130,7 @@ const waivedRest = (payment: StoredPayment, arrived: Receipt['amount']): { reado
   return { waived: formatMoney({ minor, currency }) };
 };
 
-export const expectPayable = (payment: StoredPayment): void => {
+const expectPayable = (payment: StoredPayment): void => {
   const { status, paymentMode } = payment;
   if (status === 'confirmed' || status === 'refunded') throw conflict('already_paid', 'The order is paid already.');
   if (status === 'voided') throw conflict('payment_not_payable', 'The payment is voided. It can no longer be paid.');
@@ -136,6 +143,19 @@ export const expectPayable = (payment: StoredPayment): void => {
     );
   if (status !== 'pending') throw conflict('payment_not_payable', `The payment is ${status}. It can no longer be paid.`);
   if (openAttempt(payment)) throw conflict('payment_in_progress', 'Another attempt to pay the order is in progress.');
+};
+
+/** Whether items were cancelled or returned while the payment was withdrawn. The customer then owes less than the amount of the payment. */
+export const hasLostItemsUnpaid = ({ claims = [] }: StoredPayment): boolean => claims.some(({ awaitsMoney }) => awaitsMoney);
+
+/** As `expectPayable`, for a payment provider, which always takes the whole amount. */
+export const expectChargeable = (payment: StoredPayment): void => {
+  expectPayable(payment);
+  if (hasLostItemsUnpaid(payment))
+    throw conflict(
+      'payment_not_payable',
+      'Items were taken off this order, so a payment provider would charge too much. The rest can be paid by transfer or in cash.',
+    );
 };
 
 /** Records the outcome of an attempt, once. */

@@ -1,4 +1,4 @@
-import { expectPayable, isWaivable, maxAttempts, recordCapture, waive } from './attempts.js';
+import { expectChargeable, hasLostItemsUnpaid, isWaivable, maxAttempts, recordCapture, waive } from './attempts.js';
 import type { EventMetadata, PaymentEvent } from './events.js';
 import { type AtProvider, type Capture, type Checkout, conflict, labelOf, onlyProvider, type StoredPayment } from './payment.js';
 
@@ -21,7 +21,7 @@ export const startCheckout = (
   request: Pick<Checkout, 'checkoutId' | 'returnUrl' | 'provider'>,
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
-  expectPayable(payment);
+  expectChargeable(payment);
   if (payment.checkout) return [];
   const now = Date.parse(metadata.time);
   const leftMs = payableForMs(payment, now);
@@ -34,8 +34,9 @@ export const startCheckout = (
 };
 
 /** How much longer the order waits for its money. At zero, its payment page must be closed. */
-export const payableForMs = ({ status, expiresAt }: StoredPayment, now: number): number => {
-  if (status !== 'pending') return 0;
+export const payableForMs = (payment: StoredPayment, now: number): number => {
+  const { status, expiresAt } = payment;
+  if (status !== 'pending' || hasLostItemsUnpaid(payment)) return 0;
   return expiresAt === null ? Infinity : Math.max(0, Date.parse(expiresAt) - now);
 };
 

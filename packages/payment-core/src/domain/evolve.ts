@@ -215,7 +215,8 @@ const removeReceipt = (
     attempt.number === payment.attempts.length ? { ...attempt, status: 'declined' as const, withdrawnAt: time } : attempt,
   );
   const withdrawal = { amount: data.amount, createdAt: time };
-  const unpaid = { ...payment, attempts, withdrawal, receipt: null, waived: null, expiresAt: null };
+  const withdrawnReceipts = [...(payment.withdrawnReceipts ?? []), data.reference];
+  const unpaid = { ...payment, attempts, withdrawal, withdrawnReceipts, receipt: null, waived: null, expiresAt: null };
   if (data.onCredit) return { ...unpaid, policy: 'credit-limit', reason: attempts[0]?.reason ?? null };
   return { ...unpaid, status: 'pending', policy: null, reason: null };
 };

@@ -103,6 +103,8 @@ export interface StoredPayment extends Payment, DisputeHistory {
   readonly surplusDisputes?: readonly string[];
   /** The refunds of surpluses that an admin recorded, by id. The gateway knows nothing of that money. */
   readonly manualSurpluses?: Readonly<Record<string, 'recorded' | 'withdrawn'>>;
+  /** The references of the receipts that admins have withdrawn. */
+  readonly withdrawnReceipts?: readonly string[];
   /** The cancellations and returns that have asked for their refund. */
   readonly claims?: readonly Claim[];
 }

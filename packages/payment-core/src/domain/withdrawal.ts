@@ -6,10 +6,19 @@ import { after } from './evolve.js';
 import { conflict, inMinorUnits, leftOf, type StoredPayment } from './payment.js';
 import { startRefund } from './refunds.js';
 
-/** A repeat changes nothing. Throws DomainError if no admin has recorded the money, or if some of it is going back. */
-export const withdrawReceipt = (payment: StoredPayment, metadata: EventMetadata): readonly PaymentEvent[] => {
+/**
+ * A repeat changes nothing. With the number of the `attempt`, that also holds after the order was paid again. Throws DomainError if no admin has
+ * recorded the money, or if some of it is going back.
+ */
+export const withdrawReceipt = (
+  payment: StoredPayment,
+  attempt: number | undefined,
+  metadata: EventMetadata,
+): readonly PaymentEvent[] => {
   const { userId, currency, receipt, receiptAmount = payment.amount } = payment;
-  if (payment.withdrawal) return [];
+  if (payment.withdrawal || payment.attempts.some(({ number, withdrawnAt }) => number === attempt && withdrawnAt)) return [];
+  if (attempt !== undefined && attempt !== payment.attempts.length)
+    throw conflict('payment_not_withdrawable', `The order was not paid by attempt ${attempt}.`);
   if (receipt === null)
     throw conflict(
       'payment_not_withdrawable',

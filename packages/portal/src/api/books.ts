@@ -57,7 +57,7 @@ export const ordersWithOpenQuery = (filter: OpenPaymentFilter, cursor: string | 
 };
 
 export const useWithdrawPayment = (orderId: string) =>
-  usePaymentAction<object, PaymentResponse>(orderId, paymentPath(orderId, 'confirm', 'withdraw'));
+  usePaymentAction<{ readonly attempt: number }, PaymentResponse>(orderId, paymentPath(orderId, 'confirm', 'withdraw'));
 
 export type DisputeOutcome = 'won' | 'lost';
 

@@ -112,6 +112,30 @@ describe('A transfer that was recorded on the wrong order', () => {
     expect(await casesOf(id)).to.deep.equal([]);
   });
 
+  it('is not paid on a page once items are taken off, because the page would charge for them', async () => {
+    const id = await recorded();
+    await withdraw(id);
+    const link = checkoutResponse.parse(await (await shop.fetch(`/api/payments/${id}/checkout`, { ...admin, json: {} })).json());
+    expect(await post(`orders/${id}/cancellations`, { lines: mug, refund: '0' })).to.equal(201);
+    const headers = { 'content-type': 'application/x-www-form-urlencoded' };
+    await shop.fetch(new URL(link.url).pathname, { headers, body: 'number=4242424242424242&expiry=12/34&cvt=123' });
+    expect(await post(`payments/${id}/checkout`)).to.equal('payment_not_payable');
+    expect(await record(id, { amount: '70.00' })).to.equal(200);
+    expect((await ledgerOf(id)).slice(2)).to.deep.equal(['payment 70.00 transfer 1']);
+  });
+
+  it('is not brought back by a program that repeats itself, and a late repeat withdraws no newer transfer', async () => {
+    const id = await recorded();
+    expect(await post(`payments/${id}/confirm/withdraw`, { attempt: 1 })).to.equal(200);
+    const json = { reference: 'Transfer  1' };
+    const imported = await shop.fetch(`/api/payments/${id}/confirm`, { ...admin, user: 'key:bank', json });
+    expect(await imported.json()).to.include({ code: 'reference_used' });
+    await record(id, { reference: 'transfer 2' });
+    expect(await post(`payments/${id}/confirm/withdraw`, { attempt: 1 })).to.equal(200);
+    expect(await post(`payments/${id}/confirm/withdraw`, { attempt: 3 })).to.equal('payment_not_withdrawable');
+    expect((await ledgerOf(id)).slice(2)).to.deep.equal(['payment 100.00 transfer 2']);
+  });
+
   it('is never refunded', async () => {
     const id = await recorded();
     await withdraw(id);

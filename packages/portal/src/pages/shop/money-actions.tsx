@@ -87,7 +87,7 @@ export const WithdrawPayment = ({ opener, ...current }: PaymentProps): ReactNode
       failed="The payment was not withdrawn"
       onOpen={onOpen}
       action={useWithdrawPayment(order.id)}
-      toBody={() => ({})}
+      toBody={() => ({ attempt: payment.attempts.length })}
       done={() => `The payment of order ${orderName(order)} is withdrawn.`}
     >
       Do this only if you recorded the money by mistake, such as on the wrong order. {withdrawalText(order, payment)}
