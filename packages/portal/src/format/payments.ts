@@ -26,6 +26,10 @@ export const awaitsMoney = (
   payment: Pick<PaymentResponse, 'status'> | null | undefined,
 ): boolean => payment?.status === 'pending' && order.status !== 'cancelled';
 
+/** A payment provider takes the whole amount, which is too much if the order has lost items since its payment was withdrawn. */
+export const wouldOvercharge = ({ payment, items }: Pick<OrderResponse, 'payment' | 'items'>): boolean =>
+  payment?.withdrawn === true && items.some(({ cancelled = 0, returned = 0 }) => cancelled + returned > 0);
+
 /** Whether an admin can take back the money that was recorded for an order. */
 export const canWithdraw = (payment: Pick<PaymentResponse, 'status' | 'policy' | 'refunds'> | null | undefined): boolean =>
   payment?.status === 'confirmed' && payment.policy === 'elsewhere' && payment.refunds.every(({ surplus }) => Boolean(surplus));

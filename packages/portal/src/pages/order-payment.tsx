@@ -58,7 +58,7 @@ const BalanceRows = (props: ReturnType<typeof balanceOf> & { readonly currency: 
       {!isZero(surplus) && <MoneyRow label="Surplus" amount={surplus} currency={currency} />}
       {!isZero(surplusReturned) && <MoneyRow label="Surplus returned" minus amount={surplusReturned} currency={currency} />}
       {!isZero(chargedBack) && <MoneyRow label="Chargeback" minus amount={chargedBack} currency={currency} />}
-      <MoneyRow label="Net" strong amount={net} currency={currency} />
+      <MoneyRow label="Net" strong minus={net.startsWith('-')} amount={net.replace('-', '')} currency={currency} />
     </>
   );
 };

@@ -10,7 +10,7 @@ import { Icon } from '../components/icons.js';
 import { lazyPart } from '../components/lazy-part.js';
 import { toast } from '../components/toasts.js';
 import { breakdownOf, isZero } from '../format/money.js';
-import { payButtonText } from '../format/payments.js';
+import { payButtonText, wouldOvercharge } from '../format/payments.js';
 import { orderName } from '../format/words.js';
 
 const CardForm = lazyPart(async () => (await import('./card-form.js')).CardForm);
@@ -27,7 +27,7 @@ export const PayOrder = ({ order, payment }: PaidOrder): ReactNode => {
   const isPending = payment ? payment.status === 'pending' : order.paymentMode === 'manual';
   // An order whose payment was withdrawn is confirmed already.
   const isOpen = order.status === 'created' || (order.status !== 'cancelled' && payment?.withdrawal !== undefined);
-  const awaitsCard = order.userId === id && isOpen && isPending;
+  const awaitsCard = order.userId === id && isOpen && isPending && !wouldOvercharge(order);
   const isHosted = shop?.cardEntry === 'hosted';
   const providers = useOfferedProviders(isHosted && isOpen);
   if (isHosted) return awaitsCard && payment && providers && <PayOnPage orderId={order.id} providers={providers} />;

@@ -88,6 +88,11 @@ describe('The menu of an order', () => {
       ['editTracking', 'sendAgain', 'openReturn', 'refund', 'recordSurplus', 'withdrawPayment'],
     ],
     ['has lost its payment', withdrawn, ['hold', 'paymentLink', 'recordSurplus', 'cancelItems', 'cancel']],
+    [
+      'has lost its payment and then a mug',
+      { ...withdrawn, order: { ...withdrawn.order, payment: { withdrawn: true }, items: [{ ...mugs, cancelled: 1 }] } },
+      ['hold', 'recordSurplus', 'cancelItems', 'cancel'],
+    ],
     ['is paid', {}, ['printSlip', 'hold', 'refund', 'recordSurplus', 'cancelItems', 'cancel']],
     ['is partly sent', { order: partlySent }, ['printSlip', 'hold', 'openReturn', 'refund', 'recordSurplus', 'cancelItems']],
     ['is delivered', { order: delivered }, ['editTracking', 'sendAgain', 'openReturn', 'refund', 'recordSurplus']],

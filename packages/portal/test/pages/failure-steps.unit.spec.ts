@@ -17,6 +17,10 @@ describe('The next step of an order whose handler the demo has broken', () => {
     expect(stepOf({ status: 'waiting' }, 6)).to.deep.equal({ type: 'retrying', service: 'voucher', attempts: 6 });
   });
 
+  it('is no longer a wait once its dead letter was discarded', () => {
+    expect(stepOf({ status: 'discarded' }, 9)).to.deep.equal({ type: 'discarded' });
+  });
+
   it('is the dead letter with its own count of attempts, which survives a restart', () => {
     const step = stepOf({ status: 'dead', tries: 9, deadLetterId: 'voucher.1' }, 0);
     expect(step).to.deep.equal({ type: 'dead', service: 'voucher', attempts: 9, letterId: 'voucher.1' });

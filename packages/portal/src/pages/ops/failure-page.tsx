@@ -1,6 +1,6 @@
 import { Button, Group, Stack, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
-import type { ReactNode } from 'react';
+import type { MouseEvent, ReactNode } from 'react';
 import { Navigate, useSearchParams } from 'react-router';
 import {
   type BreakableHandlers,
@@ -46,7 +46,6 @@ export const FailurePage = (): ReactNode => {
           aside={
             <Button
               variant={orderId === null ? 'filled' : 'default'}
-              loading={place.isPending}
               onClick={() => place.mutate(undefined, { onSuccess: ({ id }) => setParameters({ order: id }) })}
             >
               {orderId === null ? 'Place an order' : 'Place another order'}
@@ -101,7 +100,8 @@ const Trial = ({ orderId, handlers }: TrialProps): ReactNode => {
     <Loaded query={journey} what="events">
       {(data) => (
         <>
-          <div role="status">
+          {/* The button of a step disappears with the step, so the focus moves here when it is pressed. */}
+          <div role="status" tabIndex={-1} style={{ outline: 'none' }}>
             <Step step={chooseTrialStep(data, handlers)} orderId={data.orderId} handlers={handlers} />
           </div>
           <JourneyEvents journey={data} />
@@ -123,8 +123,13 @@ const Step = ({ step, orderId, handlers }: TrialProps & { readonly step: TrialSt
         </Notice>
       );
     case 'cancelled':
+    case 'discarded':
       return (
-        <Notice color="gray" role="note" title="The order was cancelled">
+        <Notice
+          color="gray"
+          role="note"
+          title={step.type === 'cancelled' ? 'The order was cancelled' : 'The dead letter was discarded'}
+        >
           Order {order} earns no voucher. Place another order.
         </Notice>
       );
@@ -132,7 +137,7 @@ const Step = ({ step, orderId, handlers }: TrialProps & { readonly step: TrialSt
       return (
         <Notice color="blue" role="note" title="The order is paid">
           Send order {order}, and the voucher service receives <code>order.sent</code>.
-          <Button display="block" mt="sm" loading={send.isPending} onClick={() => send.mutate(orderId)}>
+          <Button display="block" mt="sm" loading={send.isPending} onClick={keepingFocus(() => send.mutate(orderId))}>
             Send the order
           </Button>
           <Failure error={send.error} />
@@ -151,7 +156,7 @@ const Step = ({ step, orderId, handlers }: TrialProps & { readonly step: TrialSt
           {handlers[step.service].isBroken
             ? `Repair the ${step.service} handler before you redrive the event, or it will fail again.`
             : `The ${step.service} handler works now, so redrive the event.`}
-          <Button display="block" mt="sm" loading={redrive.isPending} onClick={() => redrive.mutate(step.letterId)}>
+          <Button display="block" mt="sm" loading={redrive.isPending} onClick={keepingFocus(() => redrive.mutate(step.letterId))}>
             Redrive
           </Button>
           <Failure error={redrive.error} />
@@ -169,6 +174,13 @@ const Step = ({ step, orderId, handlers }: TrialProps & { readonly step: TrialSt
       );
   }
 };
+
+const keepingFocus =
+  (act: () => void) =>
+  ({ currentTarget }: MouseEvent): void => {
+    currentTarget.closest<HTMLElement>('[role=status]')?.focus();
+    act();
+  };
 
 const Failure = ({ error }: { readonly error: Error | null }): ReactNode =>
   error && (

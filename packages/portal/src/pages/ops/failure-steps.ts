@@ -3,7 +3,7 @@ import type { BreakableHandlers, BreakableService } from '../../api/demo.js';
 
 /** Where the order of the page "Try a failure" stands, and so what its visitor can do next. */
 export type TrialStep =
-  | { readonly type: 'waiting' | 'paid' | 'cancelled' }
+  | { readonly type: 'waiting' | 'paid' | 'cancelled' | 'discarded' }
   | { readonly type: 'retrying'; readonly service: BreakableService; readonly attempts: number }
   | { readonly type: 'dead'; readonly service: BreakableService; readonly attempts: number; readonly letterId: string }
   | { readonly type: 'done'; readonly payments: number; readonly vouchers: number };
@@ -18,6 +18,7 @@ export const chooseTrialStep = ({ orderId, order, events }: JourneyResponse, han
     const attempts = failedAttempts[orderId] ?? 0;
     if (delivery?.deadLetterId)
       return { type: 'dead', service, attempts: delivery.tries ?? attempts, letterId: delivery.deadLetterId };
+    if (delivery?.status === 'discarded') return { type: 'discarded' };
     if (delivery?.status === 'waiting' && attempts > 0) return { type: 'retrying', service, attempts };
   }
   const count = (type: string): number => events.filter((event) => event.type === type).length;

@@ -1,7 +1,7 @@
 // What staff can do with an order in its state, and which of these actions is its next step.
 import type { OrderResponse, PaymentResponse, Refund, ReturnResponse } from '@ordermill/contracts';
 import { isOnCredit, isZero, refundableOf } from '../../format/money.js';
-import { awaitsMoney, canWithdraw, isManual } from '../../format/payments.js';
+import { awaitsMoney, canWithdraw, isManual, wouldOvercharge } from '../../format/payments.js';
 import { isInParcels } from '../../format/pieces.js';
 import { awaitsOnlyApprovals, isPartlySent, notCancellable } from '../../format/words.js';
 import { piecesToCancel, piecesToReturn } from './changeable-pieces.js';
@@ -80,7 +80,7 @@ const findPossibleActions = ({ order, payment, sendsParcels }: Situation): Reado
     receiveReturn: firstOpenReturn(order) !== undefined,
     recordPayment: isUnpaid && !isCancelled,
     recordLatePayment: isUnpaid && isCancelled,
-    paymentLink: awaitsMoney(order, payment),
+    paymentLink: awaitsMoney(order, payment) && !wouldOvercharge(order),
     refund: payment !== undefined && !isZero(moneyToRefund(payment)),
     recordRefund: firstManualRefund(payment) !== undefined,
     recordSurplus: payment !== undefined,

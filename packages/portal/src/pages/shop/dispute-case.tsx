@@ -40,7 +40,7 @@ const closableCases: ReadonlyMap<string | null, CaseWords> = new Map([
     {
       title: 'Goods have left unpaid',
       explain: (money: string) =>
-        `The payment of ${money} was withdrawn after goods had left. Ask the customer for the money, and record it when it arrives. If you no longer expect it, close the case.`,
+        `The payment of ${money} was withdrawn after goods had left. Ask the customer to pay for what they keep, and record the money when it arrives. If you no longer expect it, close the case.`,
     },
   ],
 ]);

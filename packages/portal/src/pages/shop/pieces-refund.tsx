@@ -45,7 +45,7 @@ export const piecesRefund = (
     return `This is ${money(Math.abs(difference))} ${difference < 0 ? 'less' : 'more'} than suggested.`;
   };
   const warnings = [
-    ...(isUnpaid ? [unpaidInvoice] : []),
+    ...(isUnpaid ? [order.payment?.onCredit || isOnCredit(payment) ? unpaidInvoice : withdrawnPayment] : []),
     ...(!isUnpaid && limit !== undefined ? [`Only ${showMoney(limit, currency)} of the payment is left to refund.`] : []),
     ...warningsOf(order, payment),
   ];
@@ -86,6 +86,9 @@ const withoutRefund = (order: OrderResponse, lines: readonly LineQuantity[]): Pi
 
 const unpaidInvoice =
   'The invoice of this order is not paid, so nothing can be refunded. Send the customer a corrected invoice. When you record their transfer, you can enter the smaller amount.';
+
+const withdrawnPayment =
+  'The payment was withdrawn, so nothing can be refunded. The customer can then pay the smaller amount by transfer or in cash, but not by card.';
 
 const warningsOf = (order: OrderResponse, payment: PaymentResponse | undefined): readonly string[] => {
   const earlier = otherRefundsOf(order, payment?.refunds);
