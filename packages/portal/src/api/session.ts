@@ -9,11 +9,16 @@ const sessionQuery = queryOptions({ ...queryOf<SessionResponse>(sessionKey, '/au
 
 export const useSession = (): SessionResponse => useSuspenseQuery(sessionQuery).data;
 
-/** The signed-in user. For pages behind the sign-in only. */
+let lastUser: SessionResponse['user'] = null;
+
+/**
+ * The signed-in user. For pages behind the sign-in only. When the session ends, a part of a page can render once more before the sign-in
+ * replaces the page, and it then gets the user who has just left.
+ */
 export const useUser = (): NonNullable<SessionResponse['user']> => {
-  const { user } = useSession();
-  if (!user) throw new Error('Not signed in');
-  return user;
+  lastUser = useSession().user ?? lastUser;
+  if (!lastUser) throw new Error('Not signed in');
+  return lastUser;
 };
 
 export const useShopName = (): string => useSession().shop?.name ?? 'Ordermill';

@@ -26,8 +26,11 @@ describe('A session in the portal', () => {
   it('that has expired leads to the sign-in and back, and hides the orders of its user from the next one', async () => {
     const { page, url } = seen;
     const { id } = await customerOf(url).place({ amount: '7.00', description: 'xxx a surprise' });
+    await customerOf(url).reaching(id, 'cancelled');
     await signIn(page, 'demo', `/orders/${id}`);
     await page.getByText('xxx a surprise').first().waitFor();
+    // Until its last event shows, the page still sends requests, and one of them would end the session before the click.
+    await page.getByRole('region', { name: 'What happened' }).getByText('Order cancelled').waitFor();
     await page.context().clearCookies();
     await page.getByRole('link', { name: 'Vouchers' }).click();
     await page.getByRole('button', { name: 'Continue as ann' }).click();
