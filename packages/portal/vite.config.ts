@@ -6,7 +6,7 @@ const gateway = 'http://localhost:8000';
 
 export default defineConfig({
   root: import.meta.dirname,
-  plugins: [react(), compression({ algorithms: ['gzip', 'brotliCompress'], threshold: 1_000 })],
+  plugins: [react(), compression({ algorithms: ['brotliCompress'], threshold: 1_000 })],
   // The kernel's own build may be missing or outdated. From the contracts, the portal imports only types.
   resolve: { alias: { '@ordermill/kernel': `${import.meta.dirname}/../kernel/src/index.ts` } },
   build: {

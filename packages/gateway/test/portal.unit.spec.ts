@@ -47,6 +47,8 @@ describe('Portal', () => {
     expect(await response.text()).to.equal('run()');
     expect(response.headers.get('content-encoding')).to.equal('br');
     expect(response.headers.get('cache-control')).to.equal('public, max-age=31536000, immutable');
+    const zipped = await fetch(`${url}/assets/app-1a2b.js`, { headers: { 'Accept-Encoding': 'gzip' } });
+    expect([zipped.headers.get('content-encoding'), await zipped.text()]).to.deep.equal(['gzip', 'run()']);
     const plain = await fetch(`${url}/assets/app-1a2b.js`, { headers: { 'Accept-Encoding': 'identity' } });
     expect(plain.headers.get('content-encoding')).to.equal(null);
   });

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { extname, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import type { Context } from 'koa';
 
 interface Compressed {
@@ -32,7 +33,9 @@ export const readStaticFiles = (directory: string): ReadonlyMap<string, StaticFi
   const files = [...contents]
     .filter(([name]) => !/\.(?:gz|br)$/.test(name))
     .map(([name, content]) => {
-      const compressed = { gzip: contents.get(`${name}.gz`), br: contents.get(`${name}.br`) };
+      const br = contents.get(`${name}.br`);
+      // Browsers accept only gzip over plain HTTP. It is quick to compute, so a package need not ship both forms.
+      const compressed = { gzip: contents.get(`${name}.gz`) ?? (br && gzipSync(content)), br };
       return [`/${name}`, staticFile(extname(name), content, compressed)] as const;
     });
   return new Map(files);
