@@ -1,5 +1,6 @@
 import { type JobContext, RetryAfter } from '@ordermill/eventing';
 import type { ShopEventing, TypeOrmUnitOfWork } from '@ordermill/service-kit';
+import { LessThanOrEqual } from 'typeorm';
 import { z } from 'zod';
 import type { Mailer } from './mailer.js';
 import { type Message, shipmentMessage, trackingMessage, voucherMessage } from './messages.js';
@@ -30,8 +31,15 @@ export const keepAddresses = (eventing: MailEventing): void => {
     await eventing.schedule(tx, { ...expiry(orderId, keepAtMostMs), ifExists: 'keep' });
   });
   // An update, and not an upsert, so that an address that has expired is not stored again.
-  eventing.on('order.customer-changed', async ({ subject: orderId, data: { customer } }, tx) => {
-    if (customer) await tx.update(RecipientEntity, { orderId }, { email: customer.email, name: customer.name });
+  eventing.on('order.customer-changed', async ({ subject: orderId, sequence, data: { customer } }, tx, { postponements }) => {
+    if (!customer) return;
+    const isKnown = await tx.existsBy(RecipientEntity, { orderId });
+    // This event may have overtaken order.created, which would then store the old address.
+    if (!isKnown && postponements < maxPostponements) throw new RetryAfter(1_000 * 2 ** postponements);
+    // Two corrections can also overtake each other.
+    const version = Number(sequence);
+    const unlessNewer = { orderId, version: LessThanOrEqual(version) };
+    await tx.update(RecipientEntity, unlessNewer, { email: customer.email, name: customer.name, version });
   });
   eventing.on('order.delivered', ({ subject }, tx) => eventing.schedule(tx, expiry(subject, keepAfterEndMs)));
   eventing.on('order.cancelled', async ({ subject: orderId }, tx) => {

@@ -2,7 +2,12 @@ import { defineTypeOrmService, TypeOrmUnitOfWork } from '@ordermill/service-kit'
 import { z } from 'zod';
 import { keepAddresses, mailEvents, sendMails } from './handlers.js';
 import { ConsoleMailer, Mailer, SmtpMailer } from './mailer.js';
-import { AddCancellations1770000000001, CreateRecipients1770000000000, RecipientEntity } from './recipients.js';
+import {
+  AddCancellations1770000000001,
+  AddVersions1770000000002,
+  CreateRecipients1770000000000,
+  RecipientEntity,
+} from './recipients.js';
 
 const settings = z
   .object({
@@ -23,7 +28,7 @@ const settings = z
 export const mail = defineTypeOrmService({
   name: 'mail',
   entities: [RecipientEntity],
-  migrations: [CreateRecipients1770000000000, AddCancellations1770000000001],
+  migrations: [CreateRecipients1770000000000, AddCancellations1770000000001, AddVersions1770000000002],
   settings,
   events: mailEvents,
 

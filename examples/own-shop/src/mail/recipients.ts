@@ -5,6 +5,8 @@ export interface Recipient {
   orderId: string;
   email: string | null;
   name: string | null;
+  /** The `sequence` of the last correction of the address, or 0. */
+  version: number;
   isOrderCancelled: boolean;
   isVoucherRevoked: boolean;
 }
@@ -16,6 +18,7 @@ export const RecipientEntity = new EntitySchema<Recipient>({
     orderId: { name: 'order_id', type: 'text', primary: true },
     email: { type: 'text', nullable: true },
     name: { type: 'text', nullable: true },
+    version: { type: 'integer', default: 0 },
     isOrderCancelled: { name: 'is_order_cancelled', type: 'boolean', default: false },
     isVoucherRevoked: { name: 'is_voucher_revoked', type: 'boolean', default: false },
   },
@@ -41,5 +44,15 @@ export class AddCancellations1770000000001 implements MigrationInterface {
 
   async down(runner: QueryRunner): Promise<void> {
     await runner.query('alter table recipients drop is_order_cancelled, drop is_voucher_revoked');
+  }
+}
+
+export class AddVersions1770000000002 implements MigrationInterface {
+  async up(runner: QueryRunner): Promise<void> {
+    await runner.query('alter table recipients add version integer not null default 0');
+  }
+
+  async down(runner: QueryRunner): Promise<void> {
+    await runner.query('alter table recipients drop version');
   }
 }

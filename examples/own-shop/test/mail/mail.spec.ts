@@ -53,6 +53,23 @@ describe('The mail service', () => {
     expect(smtp.mails.map(({ recipients }) => recipients)).to.deep.equal([['ada@example.com']]);
   });
 
+  it('writes to a corrected address, also if the correction overtakes the order', async () => {
+    await shop.given('order.customer-changed', orderId, { ...order, customer: { ...customer, email: 'ada@example.com' } });
+    await shop.given('order.created', orderId, created);
+    await shop.advance(minuteMs);
+    await shop.given('order.sent', orderId, order);
+    expect(smtp.mails.map(({ recipients }) => recipients)).to.deep.equal([['ada@example.com']]);
+  });
+
+  it('ignores a correction that is older than the stored one', async () => {
+    await shop.given('order.created', orderId, created);
+    // Every event of `given` has the sequence 1.
+    await shop.get(mail, TypeOrmUnitOfWork).manager.update(RecipientEntity, { orderId }, { version: 2 });
+    await shop.given('order.customer-changed', orderId, { ...order, customer: { ...customer, email: 'older@example.com' } });
+    await shop.given('order.sent', orderId, order);
+    expect(smtp.mails.map(({ recipients }) => recipients)).to.deep.equal([['ada@example.org']]);
+  });
+
   it('sends one mail for each parcel', async () => {
     await shop.given('order.created', orderId, created);
     await shop.given('order.sent', orderId, { ...order, shipment, inParcels: true });

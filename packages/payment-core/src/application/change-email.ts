@@ -1,4 +1,4 @@
-import type { Clock } from '@ordermill/kernel';
+import { type Clock, DomainError } from '@ordermill/kernel';
 import type { PaymentState } from '../domain/payment.js';
 import type { PaymentRepository } from './ports.js';
 
@@ -12,8 +12,10 @@ export class ChangeEmail {
   execute(orderId: string, email: string | null, orderVersion: number): Promise<PaymentState> {
     const time = this.clock.now().toISOString();
     return this.payments.change(orderId, (payment) => {
+      // The correction has overtaken the event that creates the payment, which may still have the old address.
+      if (!payment) throw new DomainError('unavailable', 'payment_not_ready', 'the payment of this order does not exist yet');
       // Only a payment that the customer makes has an email address.
-      if (payment?.paymentMode !== 'manual' || orderVersion <= (payment.emailVersion ?? 0)) return [];
+      if (payment.paymentMode !== 'manual' || orderVersion <= (payment.emailVersion ?? 0)) return [];
       return [{ type: 'payment.email-changed', time, actor: 'payment', data: { email, orderVersion } }];
     });
   }

@@ -1,9 +1,12 @@
 import { type PaymentCaseList, paymentCaseList, paymentTotalList } from '@ordermill/contracts';
 import type { OperatedDatabase } from '@ordermill/service-kit';
 import { expect } from 'chai';
+import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import sinon from 'sinon';
 import { listKeyRefusals } from '../../src/adapters/operations.js';
 import { stripeClient } from '../../src/adapters/stripe/gateway.js';
+import { ChangeEmail } from '../../src/application/change-email.js';
 import { type FakeStripe, secretKey } from '../support/fake-stripe.js';
 import { keys, type PaymentService, startWithStripe } from '../support/payment-service.js';
 import { disputeDeadline } from '../support/stripe-objects.js';
@@ -194,6 +197,23 @@ describe('The back office of payments', () => {
       }
       await service.checkout(id);
       expect(stripe.sessions.forms.get(stripe.sessions.of(id)[0]?.id ?? '')?.['customer_email']).to.equal('newest@example.org');
+    });
+
+    it('a page has a correction of the email address that overtook the order', async () => {
+      const id = randomUUID();
+      const order = { userId: 'demo', amount: '20.00', currency: 'EUR' };
+      const corrected = { ...order, customer: { ...customer, email: 'corrected@example.org' } };
+      const created = { ...order, customer, paymentMode: 'manual', discount: '0.00', description: '', items: [] };
+      const change = sinon.spy(service.get(ChangeEmail), 'execute');
+      const correction = service.publish('order.customer-changed', id, corrected, 1, '2');
+      while (!change.called) await sleep(10);
+      await Promise.allSettled(change.returnValues);
+      change.restore();
+      await Promise.all([correction, service.publish('order.created', id, created)]);
+      await service.checkout(id);
+      expect(stripe.sessions.forms.get(stripe.sessions.of(id)[0]?.id ?? '')?.['customer_email']).to.equal(
+        'corrected@example.org',
+      );
     });
 
     it('an attempt whose answer was lost is repeated with the same parameters', async () => {
