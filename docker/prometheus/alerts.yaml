@@ -113,6 +113,14 @@ groups:
           description: The portal lists the orders under Shop, Today. Answer each dispute at the payment gateway before its deadline.
           runbook: docs/guides/shop/card-payments.md#disputes
 
+      - alert: GoodsSentUnpaid
+        expr: max(ordermill_payment_cases{kind="payment"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'Orders that were sent but are not paid: {{ $value }}'
+          description: Their payment was withdrawn. The portal lists the orders under Shop, Today. Ask each customer to pay.
+          runbook: docs/guides/shop/card-payments.md#a-transfer-on-the-wrong-order
+
       - alert: TimersLate
         expr: max by (service) (ordermill_timers_late_seconds) > 60 unless on (service) ordermill_consumer_paused{consumer=""} == 1
         for: 1m
