@@ -125,10 +125,16 @@ describe('The books in the back office', function () {
     const api = apiOf(url, 'thisisanadmintoken');
     const { id } = await api.call<OrderResponse>('/api/orders', { items: [{ name: 'Mug', price: '10.00', quantity: 3 }] });
     await api.until<OrderResponse>('/api/orders', (order) => order.id === id && order.status === 'confirmed');
-    await api.call(`/api/orders/${id}/cancellations`, { lines: [{ line: 0, quantity: 1 }], refund: 0 });
     await page.getByRole('note').waitFor({ state: 'hidden' });
 
     await page.goto(`${url}/shop/orders/${id}`);
+    await startAction(page, 'Cancel items…');
+    const dialog = page.getByRole('dialog');
+    await dialog.getByLabel('Mug').fill('1');
+    await dialog.getByRole('row', { name: /Value of these pieces.*€10\.00/ }).waitFor();
+    await dialog.getByText('Nothing is paid, so this must be 0.').waitFor();
+    await confirm(page, 'Cancel items');
+    await page.reload();
     await startAction(page, 'Record bank transfer…');
     expect(await page.getByLabel('Amount received in EUR').inputValue()).to.equal('20.00');
     await page.getByLabel('Reference').fill('transfer 2026-0148');

@@ -50,13 +50,20 @@ export const piecesRefund = (
     ...warningsOf(order, payment),
   ];
   return {
-    explanation: lines.length > 0 && <Explanation suggestion={suggestion} currency={currency} warnings={warnings} />,
+    explanation: lines.length > 0 && (
+      <Explanation
+        title={isUnpaid ? 'Value of these pieces' : 'Suggested refund'}
+        suggestion={suggestion}
+        currency={currency}
+        warnings={warnings}
+      />
+    ),
     field: {
       name: 'refund',
       label: `Refund in ${currency}`,
       kind: 'amount',
       suggestion: limit ?? suggestion.total,
-      description: describe,
+      description: isUnpaid ? () => 'Nothing is paid, so this must be 0.' : describe,
       check,
     },
     // Always the amount that the admin has read.
@@ -101,19 +108,20 @@ const warningsOf = (order: OrderResponse, payment: PaymentResponse | undefined):
 };
 
 interface ExplanationProps {
+  readonly title: string;
   readonly suggestion: RefundSuggestion;
   readonly currency: string;
   readonly warnings: readonly string[];
 }
 
-const Explanation = ({ suggestion: { lines, total }, currency, warnings }: ExplanationProps): ReactNode => (
+const Explanation = ({ title, suggestion: { lines, total }, currency, warnings }: ExplanationProps): ReactNode => (
   <>
-    <Table aria-label="Suggested refund" horizontalSpacing={0} mt="md">
+    <Table aria-label={title} horizontalSpacing={0} mt="md">
       <Table.Tbody>
-        {lines.map(({ line, title, amount, explanation }) => (
+        {lines.map(({ line, title: name, amount, explanation }) => (
           <Table.Tr key={line} style={{ verticalAlign: 'top' }}>
             <Table.Td style={{ overflowWrap: 'anywhere' }}>
-              {title}
+              {name}
               <Text size="xs" c="dimmed">
                 {explanation}
               </Text>
@@ -124,7 +132,7 @@ const Explanation = ({ suggestion: { lines, total }, currency, warnings }: Expla
           </Table.Tr>
         ))}
         <Table.Tr fw={700}>
-          <Table.Th scope="row">Suggested refund</Table.Th>
+          <Table.Th scope="row">{title}</Table.Th>
           <Table.Td ta="right">
             <Money amount={total} currency={currency} />
           </Table.Td>
