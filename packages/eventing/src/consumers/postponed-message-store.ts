@@ -29,7 +29,6 @@ export class PostponedMessageStore {
   private behindUntil: number | undefined;
   private storing = 0;
   private arrived = 0;
-  private turn: Promise<unknown> | undefined;
 
   constructor(private readonly options: PostponedMessageStoreOptions) {}
 
@@ -90,8 +89,6 @@ export class PostponedMessageStore {
     this.storing += 1;
     if (ms === 0 && !this.isBehind) this.fallBehind();
     try {
-      // Messages that are released together keep their order.
-      await (this.turn ??= nextTurn().then(() => (this.turn = undefined)));
       const postponed = { message, postponement, position, event: this.read(message) };
       const reader = events();
       if (!reader) return release;
@@ -118,6 +115,7 @@ export class PostponedMessageStore {
     }
   }
 
+  /** Messages that are released in one turn of the event loop are stored together, so that they keep their order. */
   private readonly store = batched(async (all: readonly (PostponedMessage & { readonly position: number })[]) => {
     const { database, consumer } = this.options;
     await storePostponed(
@@ -126,7 +124,7 @@ export class PostponedMessageStore {
       all.toSorted((a, b) => a.position - b.position),
     );
     return [];
-  });
+  }, nextTurn);
 }
 
 const diverted: Outcome = { type: 'release', postponement: { ms: 0, postponed: undefined } };

@@ -4,15 +4,19 @@ interface Waiting<Item, Result> {
   readonly reject: (error: unknown) => void;
 }
 
-/** Batches calls: the items that arrive while `work` runs share its next call. `work` returns their results in order. */
+/**
+ * Batches calls: the items that arrive while `work` runs share its next call. `work` returns their results in order. While `work` is not running,
+ * the items that arrive before `gather` resolves share a call.
+ */
 export const batched = <Item, Result>(
   work: (items: readonly Item[]) => Promise<readonly Result[]>,
+  gather: () => Promise<unknown> = () => Promise.resolve(),
 ): ((item: Item) => Promise<Result>) => {
   const waiting: Waiting<Item, Result>[] = [];
   let isWorking = false;
   const workOff = async (): Promise<void> => {
     isWorking = true;
-    await Promise.resolve();
+    await gather();
     while (waiting.length > 0) {
       const group = waiting.splice(0);
       try {

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { batched, inChunks } from '../core/collections.js';
 import { nameOf, type Queryable } from '../core/database-client.js';
 import type { Failure, Message, Outcome } from '../core/ports.js';
@@ -178,7 +179,10 @@ export class JobStore {
     return [];
   });
 
-  /** Resolves with false if the job is gone, or stays with another worker. */
+  /**
+   * Resolves with false if the job is gone, or stays with another worker. Jobs that are released in one turn of the event loop share a statement,
+   * because a claim between two statements could take a subject's later events before its first.
+   */
   readonly defer = batched(async (deferrals: readonly Deferral[]): Promise<readonly boolean[]> => {
     const rows = await this.query<{ is_moved: number | string }>(
       'defer',
@@ -187,7 +191,7 @@ export class JobStore {
       [this.owner, JSON.stringify(deferrals.map(toJobChange))],
     );
     return rows.map((row) => Number(row.is_moved) === 1);
-  });
+  }, nextTurn);
 
   /**
    * For tables that users write, after a job was settled. A timer that has replaced the job has waited under its claim, and is released now.

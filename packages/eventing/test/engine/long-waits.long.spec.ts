@@ -34,6 +34,26 @@ const limited = async (services: Services): Promise<void> => {
   ]);
 };
 
+/** The first event waits for the rate limit and the others wait behind it. A slow release gives a claim time to come between them. */
+const releasedTogether = async (services: Services): Promise<void> => {
+  let released = 0;
+  const query: typeof services.database.query = async (statement) => {
+    if (!statement.text.includes('eventing.defer_events')) return services.database.query(statement);
+    await sleep(1_000);
+    const rows = await services.database.query<never>(statement);
+    released += rows.length;
+    return rows;
+  };
+  const worker = services.open({ database: { ...services.database, query } });
+  const rateLimit = { max: 1, perMs: 3_600_000 };
+  worker.consumer('mail', { concurrency: 1, prefetch: 10, rateLimit }).on('thing.made', writeEffect);
+  await worker.start();
+  await services.publish(worker, texts);
+  await until(() => released >= texts.length - 1);
+  await services.pool.query('delete from eventing.rates');
+  expect(await services.effects(2)).to.deep.equal(['a1', 'a2']);
+};
+
 const paused = async (services: Services): Promise<void> => {
   const worker = services.open().on('thing.made', writeEffect);
   worker.consumer('ledger', { ordered: true }).on('thing.made', writeEffect);
@@ -109,6 +129,7 @@ describe('events that wait for long', function () {
   it('move to PostgreSQL with their order and their failures, let timers pass, and are a stall only after a fault', async function () {
     const plays = [
       [limited, 'on RabbitMQ'],
+      [releasedTogether, 'on PostgreSQL'],
       [paused, 'on RabbitMQ'],
       [slow, 'within a process'],
       [timerBehindBacklog, 'on PostgreSQL'],
