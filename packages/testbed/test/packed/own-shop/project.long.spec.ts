@@ -5,6 +5,7 @@ import { expect } from 'chai';
 import { freePort, repository, ShellCommand, temporaryDirectory } from '../../../src/index.js';
 import { env, portalScript, shell } from '../../support/newcomer.js';
 import { installedOwnShop, tarballOf } from '../support.js';
+import { eventually } from './shop-client.js';
 
 /** Runs a script of the clone from another folder. */
 const inClone = (script: string): string => `npm --prefix '${repository}' run ${script}`;
@@ -81,7 +82,13 @@ describe('A project of your own', function () {
       try {
         await shop.printed('ready on');
         expect(await portalScript(`http://127.0.0.1:${port}`)).to.not.be.empty;
-        const status = new ShellCommand('npx ordermill status', options);
+        // The console allows three seconds for a connection, and a busy machine can need longer for the first ones. Until the
+        // console has read a database, it does not know the named consumers either. Any other problem fails at once.
+        const status = await eventually(async () => {
+          const command = new ShellCommand('npx ordermill status', options);
+          expect(await failureOf(command.succeeded())).to.not.match(/be reached|no instance is receiving/);
+          return command;
+        });
         await status.printed('No problems.');
         await status.succeeded();
       } finally {
