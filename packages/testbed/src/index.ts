@@ -23,4 +23,5 @@ export { archiveName, releasesWith, repository, unpackRelease } from './releases
 export { type PrivatePostgres, type Servers, startPostgres, startServers, temporaryDirectory } from './servers.js';
 export { ShellCommand } from './shell-command.js';
 export { ServiceProcess, System } from './system.js';
+export { eventually, until } from './wait.js';
 export { startTestPostgres, stopTestPostgres } from './worker-postgres.js';
