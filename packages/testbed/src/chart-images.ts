@@ -10,7 +10,7 @@ import { repository } from './releases/records.js';
 import { temporaryDirectory } from './servers.js';
 
 /** The release from which the cluster test upgrades. */
-export const previousRelease = { version: '0.4.0', commit: 'c34fdf0406cf2b9e1be1c250d9a7474a966f79cc' };
+export const previousRelease = { version: '0.5.0', commit: 'df9a10c830732a7dcca35f2268937893dffd7fbf' };
 
 export const currentVersion = (): string => (readJson(repository, 'lerna.json') as { readonly version: string }).version;
 
