@@ -69,13 +69,13 @@ export const paymentModule = defineService({
     use(PostgresBackOffice, PostgresUnitOfWork, ProviderList);
     use(RequestPayment, PaymentRepository, CreditRepository, Clock, PaymentSettings);
     use(FreeCredit, CreditRepository, Clock);
-    use(PayByCard, PaymentRepository, ProviderRouter, Clock);
-    use(PayOnPage, PaymentRepository, ProviderRouter, ProviderList, IdGenerator, Clock);
+    use(PayByCard, PaymentRepository, ProviderRouter, Clock, PaymentSettings);
+    use(PayOnPage, PaymentRepository, ProviderRouter, ProviderList, IdGenerator, Clock, PaymentSettings);
     use(StartCheckout, PayOnPage, PaymentHttpSettings);
     use(ConfirmPayment, PaymentRepository, CreditRepository, PayOnPage, Clock);
     use(WithdrawPayment, PaymentRepository, CreditRepository, Clock, PostgresUnitOfWork);
     use(ChangeEmail, PaymentRepository, Clock);
-    use(ResolveAttempt, PaymentRepository, ProviderRouter, Clock);
+    use(ResolveAttempt, PaymentRepository, ProviderRouter, Clock, PaymentSettings);
     use(RefundPayment, PaymentRepository, ProviderRouter, PostgresBackOffice, RefundIds, Clock, PostgresUnitOfWork);
     use(RefundItems, PaymentRepository, ProviderRouter, IdGenerator, Clock);
     use(RecordSurplus, PaymentRepository, RefundIds, Clock);

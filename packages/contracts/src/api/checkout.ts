@@ -55,7 +55,7 @@ export const checkoutOperations = {
     tag: 'Payments',
     summary: 'Get the payment page of an order',
     description:
-      'For the customer, and for the storefront and admins, who may ask for any order. Send the customer to `url`. The answer is the same while that page is open. If the rest after a voucher is too small to charge, it is waived, and `url` is the return address. A customer who returns may not have paid: read the payment.',
+      'For the customer, and for the storefront and admins, who may ask for any order. Send the customer to `url`. The answer is the same while that page is open. If the rest after a voucher is too small to charge and within the shop’s limit for waivers, it is waived, and `url` is the return address. A customer who returns may not have paid: read the payment.',
     access: 'user',
     params: z.object({ orderId: orderIdParam }),
     body: checkoutBody,

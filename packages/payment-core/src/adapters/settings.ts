@@ -3,6 +3,7 @@ import { currencyDecimals } from '@ordermill/kernel';
 import { millisecondsSetting, shopSettings } from '@ordermill/service-kit';
 import { z } from 'zod';
 import { policies } from '../domain/policy.js';
+import type { WaiverLimits } from '../domain/waiver.js';
 import { defaultTimeoutMs } from './checked-gateway.js';
 import type { PaymentHttpSettings } from './http.js';
 import type { ProviderSettings } from './provider-list.js';
@@ -20,6 +21,25 @@ const stripeUrl = z
   .transform((value) => new URL(value))
   .prefault('https://api.stripe.com');
 
+const waiverLimits = z.string().transform((list, context): WaiverLimits => {
+  const refuse = (message: string): never => {
+    context.addIssue({ code: 'custom', message });
+    return z.NEVER;
+  };
+  const limits: Record<string, string> = {};
+  for (const entry of list.toUpperCase().split(',')) {
+    const [, currency, amount, fraction = ''] = /^([A-Z]+)\s*:\s*(\d{1,11}(?:\.(\d+))?)$/.exec(entry.trim()) ?? [];
+    if (currency === undefined || amount === undefined)
+      return refuse('must list currencies and amounts, with a point before the decimals, such as EUR:1.00,CZK:20');
+    const decimals = currencyDecimals.get(currency);
+    if (decimals === undefined) return refuse(`names ${currency}, which is not an active ISO 4217 code`);
+    if (fraction.length > decimals) return refuse(`has ${amount} for ${currency}, which has ${decimals} decimals`);
+    if (currency in limits) return refuse(`names ${currency} twice`);
+    limits[currency] = amount;
+  }
+  return limits;
+});
+
 /** Environment variables, grouped by the class that uses them. */
 export const paymentSettings = z
   .object({
@@ -27,6 +47,7 @@ export const paymentSettings = z
     PAYMENT_POLICY: z.enum(policyNames, `must be one of ${policyNames.join(', ')}`).optional(),
     PAYMENT_RANDOM_SEED: z.string().default(() => randomUUID()),
     PAYMENT_EXPIRY_MS: millisecondsSetting(86_400_000),
+    PAYMENT_WAIVER_LIMITS: waiverLimits.optional(),
     CREDIT_LIMIT: z
       .string()
       .regex(/^\d{1,12}([.,]\d{1,2})?$/, 'must be an amount without thousands separators, such as 1000.00')
@@ -104,6 +125,7 @@ export const paymentSettings = z
         policy: { ...policies, card: 'card' as const, 'credit-limit': credit }[PAYMENT_POLICY],
         seed: env.PAYMENT_RANDOM_SEED,
         expiry: env.PAYMENT_EXPIRY_MS,
+        ...(env.PAYMENT_WAIVER_LIMITS && { waiverLimits: env.PAYMENT_WAIVER_LIMITS }),
       },
       ...optional,
       simulation: { delayMs: env.GATEWAY_DELAY_MS, failureRate: env.GATEWAY_FAILURE_RATE },

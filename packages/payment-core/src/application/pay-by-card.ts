@@ -19,6 +19,7 @@ import type { PayOnPage } from './pay-on-page.js';
 import { amountTooSmall, type CreditRepository, type GatewayCharge, type PaymentRepository } from './ports.js';
 import type { RoutedGateway } from './providers.js';
 import { recordReports } from './record-reports.js';
+import type { PaymentSettings } from './request-payment.js';
 
 export interface PayByCardInput {
   readonly orderId: string;
@@ -37,6 +38,7 @@ export class PayByCard {
     private readonly payments: PaymentRepository,
     private readonly gateway: RoutedGateway,
     private readonly clock: Clock,
+    private readonly settings: Pick<PaymentSettings, 'waiverLimits'> = {},
   ) {}
 
   /** Rejects with DomainError `payment-required` if the card is declined. */
@@ -51,7 +53,10 @@ export class PayByCard {
     if (attempt?.status === 'declined') throw declined(attempt.reason ?? 'card_declined', started);
     const outcome = await this.gateway.charge(describeCharge(started, attemptId, attempt?.createdAt ?? started.updatedAt), card);
     const at = this.clock.now().toISOString();
-    const payment = await this.payments.change(orderId, (state) => decide({ type: 'settle', attemptId, outcome, at }, state));
+    const { waiverLimits } = this.settings;
+    const payment = await this.payments.change(orderId, (state) =>
+      decide({ type: 'settle', attemptId, outcome, waiverLimits, at }, state),
+    );
     if (!payment) throw paymentNotFound();
     if (outcome.status === 'declined' && !payment.waived) throw declined(outcome.code, payment);
     return payment;
@@ -69,6 +74,7 @@ export class ResolveAttempt {
     private readonly payments: PaymentRepository,
     private readonly gateway: RoutedGateway,
     private readonly clock: Clock,
+    private readonly settings: Pick<PaymentSettings, 'waiverLimits'> = {},
   ) {}
 
   async execute({ orderId, attemptId }: ResolveAttemptInput): Promise<PaymentState> {
@@ -77,7 +83,8 @@ export class ResolveAttempt {
     if (!payment || attempt?.id !== attemptId) return payment;
     const outcome = await this.gateway.resolve(describeCharge(payment, attemptId, attempt.createdAt));
     const at = this.clock.now().toISOString();
-    await this.payments.change(orderId, (state) => decide({ type: 'settle', attemptId, outcome, at }, state));
+    const { waiverLimits } = this.settings;
+    await this.payments.change(orderId, (state) => decide({ type: 'settle', attemptId, outcome, waiverLimits, at }, state));
     return (await recordReports(this.payments, this.gateway, this.clock, orderId)).payment;
   }
 }

@@ -15,6 +15,7 @@ import { commitWhenPayable } from './commit-when-payable.js';
 import { amountTooSmall, gatewayUnavailable, type PaymentRepository } from './ports.js';
 import type { ProviderNames, RoutedGateway, RoutedPages } from './providers.js';
 import { atProviderOf, type ProviderFilter, recordReports } from './record-reports.js';
+import type { PaymentSettings } from './request-payment.js';
 
 interface CheckoutRequest {
   readonly orderId: string;
@@ -52,6 +53,7 @@ export class PayOnPage {
     private readonly providers: ProviderNames,
     private readonly ids: IdGenerator,
     private readonly clock: Clock,
+    private readonly settings: Pick<PaymentSettings, 'waiverLimits'> = {},
   ) {}
 
   /** Returns the open page of an order, or opens at most one. Rejects with DomainError if the order cannot be paid. */
@@ -85,7 +87,7 @@ export class PayOnPage {
     // The page of an earlier request has ended. The next round opens another, or says why the order cannot be paid.
     if (checkout.checkoutId !== wanted.checkoutId) return this.start(input);
 
-    if (state.status === 'refused') throw refusal(state.code, started);
+    if (state.status === 'refused') throw refusal(state.code, started, this.providers);
     // This throws if the order was paid, cancelled or has expired meanwhile.
     request(payment, this.clock.now().toISOString());
     if (state.status === 'open')
@@ -190,7 +192,7 @@ export class PayOnPage {
 
   private record(page: PageOwner, state: PageChange): (payment: PaymentState) => readonly PaymentEvent[] {
     const metadata = { time: this.clock.now().toISOString(), actor: 'payment' };
-    return (payment) => (payment ? recordPage(payment, page, state, metadata) : []);
+    return (payment) => (payment ? recordPage(payment, page, state, metadata, this.settings.waiverLimits) : []);
   }
 
   /** The provider for a new page. */
@@ -215,8 +217,8 @@ export class PayOnPage {
 const endOf = ({ expiresAt }: StoredPayment, checkout: Checkout): string =>
   expiresAt !== null && expiresAt < checkout.expiresAt ? expiresAt : checkout.expiresAt;
 
-const refusal = (code: string, payment: StoredPayment): DomainError => {
-  if (code === 'amount_too_small') return amountTooSmall(payment);
+const refusal = (code: string, payment: StoredPayment, { offered }: ProviderNames): DomainError => {
+  if (code === 'amount_too_small') return amountTooSmall(payment, { hasOtherProviders: offered.length > 1 });
   if (code === failures.unknown) return gatewayUnavailable();
   return new DomainError('payment-required', 'checkout_refused', `The payment gateway did not open a payment page: ${code}.`);
 };

@@ -161,5 +161,9 @@ const asLoggedCause = (cause: unknown): unknown => {
   return typeof message === 'string' ? new Error(message) : cause;
 };
 
-export const amountTooSmall = ({ amount, currency }: Charge): DomainError =>
-  new DomainError('payment-required', 'amount_too_small', `${amount} ${currency} is too small an amount to pay by card.`);
+/** The portal shows this message to the customer. */
+export const amountTooSmall = ({ amount, currency }: Charge, { hasOtherProviders = false } = {}): DomainError => {
+  const advice = hasOtherProviders ? 'Choose another way to pay.' : 'Ask the shop for another way to pay.';
+  const message = `${amount} ${currency} is below the minimum of this payment method. ${advice}`;
+  return new DomainError('payment-required', 'amount_too_small', message);
+};

@@ -4,6 +4,7 @@ import { type Credit, type CreditLimit, creditVerdict, decideCredit } from '../d
 import { decide, type PaymentTerms } from '../domain/decide.js';
 import { chargeFor, isFree, type PaymentState } from '../domain/payment.js';
 import { nothingToPay, type PaymentPolicy } from '../domain/policy.js';
+import type { WaiverLimits } from '../domain/waiver.js';
 import type { CreditRepository, PaymentRepository } from './ports.js';
 
 export interface RequestPaymentInput {
@@ -24,6 +25,8 @@ export abstract class PaymentSettings {
   abstract readonly seed: string;
   /** Milliseconds until an unpaid payment expires. */
   abstract readonly expiry: number;
+  /** Replaces the default limit of a waiver in the currencies that it names. */
+  abstract readonly waiverLimits?: WaiverLimits;
 }
 
 /** Creates the payment of an order, once. */

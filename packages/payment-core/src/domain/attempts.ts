@@ -18,6 +18,7 @@ import {
 } from './payment.js';
 import { refundRest } from './refunds.js';
 import { expectNoSurplus, plainReference, referenceUsed } from './surplus.js';
+import { isWaivable, waive, type WaiverLimits } from './waiver.js';
 import { withWithdrawalEnded } from './withdrawal.js';
 
 /** The gateway's final answer to an attempt. */
@@ -158,10 +159,17 @@ export const expectChargeable = (payment: StoredPayment): void => {
     );
 };
 
+export interface Settlement {
+  readonly attemptId: string;
+  readonly outcome: ChargeOutcome;
+  /** Without them, the default limits apply. */
+  readonly waiverLimits?: WaiverLimits | undefined;
+}
+
 /** Records the outcome of an attempt, once. */
 export const settleAttempt = (
   payment: StoredPayment,
-  { attemptId, outcome }: { readonly attemptId: string; readonly outcome: ChargeOutcome },
+  { attemptId, outcome, waiverLimits }: Settlement,
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
   if (openAttempt(payment)?.id !== attemptId) return [];
@@ -171,7 +179,7 @@ export const settleAttempt = (
     return recordCapture(payment, attemptId, capture, metadata);
   }
   const { code } = outcome;
-  return isWaivable(payment, code)
+  return isWaivable(payment, code, waiverLimits)
     ? waive(payment, attemptId, metadata)
     : [{ type: 'payment.attempt-failed', ...metadata, data: { attemptId, code } }];
 };
@@ -214,14 +222,3 @@ export const recordCapture = (
 const mayBeSameCharge = (one: StoredCapture, other: StoredCapture): boolean =>
   one.reference === other.reference &&
   (one.provider === undefined || other.provider === undefined || one.provider === other.provider);
-
-/** Only a rest after a voucher: otherwise every small order would be free. `code` is the gateway's refusal. */
-export const isWaivable = ({ status, isDiscounted = false }: StoredPayment, code: string): boolean =>
-  code === 'amount_too_small' && isDiscounted && status === 'pending';
-
-export const waive = (payment: StoredPayment, attemptId: string, metadata: EventMetadata): readonly PaymentEvent[] => {
-  const { userId, amount, currency } = payment;
-  const decision = { policy: 'waived', reason: 'the rest after the voucher is too small to charge', seed: null };
-  const data = { userId, amount, currency, decision, attemptId, reference: null, waived: amount };
-  return withWithdrawalEnded(payment, { type: 'payment.confirmed', ...metadata, data });
-};

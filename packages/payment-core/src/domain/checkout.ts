@@ -1,6 +1,7 @@
-import { expectChargeable, hasLostItemsUnpaid, isWaivable, maxAttempts, recordCapture, waive } from './attempts.js';
+import { expectChargeable, hasLostItemsUnpaid, maxAttempts, recordCapture } from './attempts.js';
 import type { EventMetadata, PaymentEvent } from './events.js';
 import { type AtProvider, type Capture, type Checkout, conflict, labelOf, onlyProvider, type StoredPayment } from './payment.js';
+import { isWaivable, waive, type WaiverLimits } from './waiver.js';
 
 /** What the gateway says about a payment page. */
 export type PageState =
@@ -49,6 +50,7 @@ export const recordPage = (
   { checkoutId, provider }: AtProvider & { readonly checkoutId: string },
   state: PageChange,
   metadata: EventMetadata,
+  waiverLimits?: WaiverLimits,
 ): readonly PaymentEvent[] => {
   const leftPage = payment.leftPages?.find((each) => each.checkoutId === checkoutId);
   const checkout = payment.checkout?.checkoutId === checkoutId ? payment.checkout : leftPage;
@@ -74,6 +76,9 @@ export const recordPage = (
       return closed('expired');
     case 'refused':
       if (!isOpening) return [];
-      return [...closed(state.code), ...(isWaivable(payment, state.code) ? waive(payment, checkoutId, metadata) : [])];
+      return [
+        ...closed(state.code),
+        ...(isWaivable(payment, state.code, waiverLimits) ? waive(payment, checkoutId, metadata) : []),
+      ];
   }
 };

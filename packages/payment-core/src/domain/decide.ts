@@ -1,5 +1,5 @@
 import type { PaymentMode } from '@ordermill/contracts';
-import { type ChargeOutcome, type Receipt, receiveMoney, settleAttempt, startAttempt } from './attempts.js';
+import { type ChargeOutcome, type Receipt, receiveMoney, settleAttempt, type Settlement, startAttempt } from './attempts.js';
 import type { CardSummary } from './card.js';
 import type { EventMetadata, PaymentEvent } from './events.js';
 import {
@@ -29,7 +29,7 @@ export type PaymentCommand = { readonly at: string } & (
   | { readonly type: 'request'; readonly charge: Charge; readonly terms: PaymentTerms }
   | ({ readonly type: 'attempt'; readonly attemptId: string; readonly card: CardSummary; readonly actor: string } & AtProvider)
   | ({ readonly type: 'receive'; readonly actor: string } & Receipt)
-  | { readonly type: 'settle'; readonly attemptId: string; readonly outcome: ChargeOutcome }
+  | ({ readonly type: 'settle' } & Settlement)
   | ({ readonly type: 'cancel'; readonly charge: Charge } & Cancellation)
   | { readonly type: 'expire' }
   | { readonly type: 'refund'; readonly request: RefundRequest; readonly actor: string }

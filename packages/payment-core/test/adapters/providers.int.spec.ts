@@ -368,3 +368,52 @@ describe('A shop that changes its payment provider', () => {
     expect(old.provider.refunds.filter(({ request }) => request)).to.have.length(1);
   });
 });
+
+describe('A provider whose minimum is above the rest after a voucher', () => {
+  const instalments = newGateway();
+  const paywell = newGateway();
+  const tooSmall = { status: 'declined', code: 'amount_too_small' } as const;
+  const card = '4242424242424242';
+  let service: PaymentService;
+  const { open, sync, ledgerOf } = stepsIn(() => service);
+  before(async () => {
+    const settings = { PAYMENT_GATEWAY: 'custom', PAYMENT_WAIVER_LIMITS: 'EUR:2.00' };
+    service = await startPaymentService(settings, shopWith(instalments, [entry('paywell', paywell)]));
+  });
+  after(() => service.close());
+  beforeEach(() => {
+    sinon.stub(instalments, 'open').resolves({ ...tooSmall, status: 'refused' });
+    sinon.stub(instalments, 'resolve').resolves(tooSmall);
+  });
+  afterEach(() => sinon.restore());
+
+  it('refuses a large rest with 402, which the customer then pays at another provider', async () => {
+    sinon.stub(instalments, 'charge').resolves(tooSmall);
+    const orderId = await service.place({ amount: '54.00', discount: '5.00' });
+    expect((await service.pay(orderId, card)).body).to.include({ status: 402, code: 'amount_too_small' });
+    for (const caller of ['user', 'admin'])
+      expect((await service.checkout(orderId, { provider: 'custom' }, caller)).body).to.include({
+        status: 402,
+        code: 'amount_too_small',
+        detail: '49.00 EUR is below the minimum of this payment method. Choose another way to pay.',
+      });
+
+    const page = await open(orderId, 'paywell');
+    paywell.provider.pay(page.pageId);
+    await sync(orderId, 'paywell', page);
+    expect(await service.paymentOf(orderId)).to.include({ status: 'confirmed', waived: '0.00' });
+    expect(await ledgerOf(orderId)).to.deep.equal(['payment 49.00 paywell']);
+  });
+
+  it('waives up to the limit of the shop on a page, for a card, and for a card whose answer was lost', async () => {
+    sinon.stub(instalments, 'charge').resolves(tooSmall).onSecondCall().rejects(gatewayUnavailable());
+    const place = () => service.place({ amount: '7.00', discount: '5.00' });
+    const [onPage, byCard, unanswered] = await Promise.all([place(), place(), place()]);
+    expect(await service.checkout(onPage, { provider: 'custom' })).to.include({ status: 200 });
+    expect(await service.pay(byCard, card)).to.include({ status: 200 });
+    expect(await service.pay(unanswered, card)).to.include({ status: 503 });
+    await service.polled(unanswered);
+    for (const orderId of [onPage, byCard, unanswered])
+      expect(await service.paymentOf(orderId)).to.include({ status: 'confirmed', waived: '2.00' });
+  });
+});

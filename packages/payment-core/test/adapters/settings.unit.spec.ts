@@ -40,6 +40,25 @@ describe('Settings of the payment service', () => {
     expect(invalidIn({ CREDIT_LIMIT: '1,000' })).to.deep.equal(['CREDIT_LIMIT']);
   });
 
+  it('read the limits of waivers', () => {
+    const { payment } = paymentSettings.parse({ PAYMENT_WAIVER_LIMITS: 'EUR:1.00, czk: 20,JPY:0,KWD:0.250' });
+    expect(payment.waiverLimits).to.deep.equal({ EUR: '1.00', CZK: '20', JPY: '0', KWD: '0.250' });
+  });
+
+  for (const [PAYMENT_WAIVER_LIMITS, message] of [
+    ['1.00', 'such as EUR:1.00,CZK:20'],
+    ['EUR:-1', 'such as EUR:1.00,CZK:20'],
+    ['EUR:1,50', 'a point before the decimals'],
+    ['EURO:1', 'EURO, which is not an active ISO 4217 code'],
+    ['EUR:1.000', 'EUR, which has 2 decimals'],
+    ['JPY:0.5', 'JPY, which has 0 decimals'],
+    ['EUR:1,eur:2', 'names EUR twice'],
+  ] as const)
+    it(`say what is wrong with the limit of waivers ${PAYMENT_WAIVER_LIMITS}`, () => {
+      expect(invalidIn({ PAYMENT_WAIVER_LIMITS })).to.deep.equal(['PAYMENT_WAIVER_LIMITS']);
+      expect(paymentSettings.safeParse({ PAYMENT_WAIVER_LIMITS }).error?.message).to.include(message);
+    });
+
   it('require a webhook for the payment page of Stripe', () => {
     const hosted = { PAYMENT_GATEWAY: 'stripe', STRIPE_SECRET_KEY: 'sk_test_1', CARD_ENTRY: 'hosted' };
     expect(invalidIn(hosted)).to.deep.equal(['STRIPE_WEBHOOK_SECRET']);
