@@ -189,8 +189,10 @@ export class DeadLetterActions {
     const places = (await Promise.all(read)).flat();
     if (only === undefined) return places;
     const found = findByName(places, only, ({ consumer }) => consumer);
-    if (!found) throw invalidField('consumer', `must be one of ${places.map(({ consumer }) => consumer).join(', ')}`);
-    return [found];
+    if (found) return [found];
+    // Only its database can say that a consumer does not exist, so this rejects while the database is down.
+    await places[0]?.database.consumers();
+    throw invalidField('consumer', `must be one of ${places.map(({ consumer }) => consumer).join(', ')}`);
   }
 
   /** Acts on one service after the other, because the limit is for all services together. */
@@ -227,7 +229,10 @@ export class DeadLetterActions {
 
   /** Reads an id in any letter case. */
   private async placeOf(id: string): Promise<Place & { readonly id: string }> {
-    const [place] = await this.placesOf(undefined, id.slice(0, id.lastIndexOf('.'))).catch(() => []);
+    const [place] = await this.placesOf(undefined, id.slice(0, id.lastIndexOf('.'))).catch((error: unknown) => {
+      if (error instanceof DomainError && error.kind === 'invalid') return [];
+      throw error;
+    });
     if (!place) throw letterNotFound();
     return { ...place, id: `${place.consumer}.${uuidOf({ id }).toLowerCase()}` };
   }

@@ -17,25 +17,26 @@ interface Stored extends Pick<QueueCounts, 'waiting' | 'retrying' | 'postponed'>
 
 type Queue = Omit<QueueResponse, 'service'>;
 
-/** The queues of all consumers of these services, on the broker and in their tables. Their `service` is the consumer. */
+/**
+ * The queues of all consumers of these services, on the broker and in their tables. Their `service` is the consumer. An `unavailable`
+ * service has only what RabbitMQ knows of the consumers that were read earlier, which leaves out pauses and busy instances.
+ */
 export const readQueues = async (
   broker: Broker | undefined,
   databases: readonly ServiceDatabase[],
-): Promise<readonly QueueResponse[]> => {
-  const known = await Promise.all(databases.map((database) => database.knownConsumers()));
-  // If a database is down, other lists say so.
-  const read = databases.map((database, index) =>
-    readStored(database, known[index]?.map(({ consumer }) => consumer) ?? []).catch(() => new Map<string, Stored>()),
-  );
-  const stored = await Promise.all(read);
-  const names = databases.flatMap(({ service }, index) => [
-    ...new Set([service, ...(known[index] ?? []).map(({ consumer }) => consumer), ...(stored[index]?.keys() ?? [])]),
+): Promise<{ readonly data: readonly QueueResponse[]; readonly unavailable: readonly string[] }> => {
+  const services = await Promise.all(databases.map((database) => readService(database)));
+  const unavailable = services.filter(({ stored }) => !stored).map(({ service }) => service);
+  // The in-process bus counts dead letters in the database, so one that is down would fail the whole list.
+  const listed = broker instanceof InProcessBroker ? services.filter(({ stored }) => stored) : services;
+  const names = listed.flatMap(({ service, known, stored }) => [
+    ...new Set([service, ...known.map(({ consumer }) => consumer), ...(stored?.keys() ?? [])]),
   ]);
   // The retries of an ordered consumer wait in its database.
-  const delays = new Map(known.flat().map((each) => [each.consumer, each.ordered ? [] : each.delays]));
+  const delays = new Map(listed.flatMap(({ known }) => known).map((each) => [each.consumer, each.ordered ? [] : each.delays]));
   const onBroker = await broker?.queues(names, delays);
-  const inTables = new Map(stored.flatMap((each) => [...each]));
-  return names.flatMap((service) => {
+  const inTables = new Map(listed.flatMap(({ stored }) => [...(stored ?? [])]));
+  const data = names.flatMap((service) => {
     const own = inTables.get(service);
     const queues = combine(
       service,
@@ -46,6 +47,19 @@ export const readQueues = async (
     const isEmpty = queues.every(({ ready, consumers }) => ready + consumers === 0);
     return isUnused && isEmpty && !own?.isFilled ? [] : queues.map((queue) => ({ service, ...queue }));
   });
+  return { data, unavailable };
+};
+
+/** `stored` is undefined if any read of the database fails. */
+const readService = async (database: ServiceDatabase) => {
+  const { service } = database;
+  try {
+    const known = await database.consumers();
+    const recorded = known.map(({ consumer }) => consumer);
+    return { service, known, stored: await readStored(database, recorded) };
+  } catch {
+    return { service, known: database.lastReadConsumers(), stored: undefined };
+  }
 };
 
 /** `onBroker` is undefined for a console without a broker. Beside the queues of a broker, an empty table is left out. */

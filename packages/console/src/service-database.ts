@@ -133,16 +133,16 @@ export class ServiceDatabase implements Queryable {
     return this.lastConsumers;
   }
 
-  /** As `consumers`. While the database is down, those of the last read: their queues can still be reached. */
-  knownConsumers(): Promise<readonly KnownConsumer[]> {
-    return this.consumers().catch(() => this.lastConsumers);
+  /** The consumers of the last read, if there was one. Their queues can still be reached while the database is down. */
+  lastReadConsumers(): readonly KnownConsumer[] {
+    return this.lastConsumers;
   }
 
   /** The consumers that can have dead letters. Letters in the table outlast their consumer. */
   async consumerNames(): Promise<readonly string[]> {
     const text = `select service as consumer from eventing.dead_letters where ${isOfService('$1')} group by service order by service`;
     const [known, withLetters] = await Promise.all([
-      this.knownConsumers(),
+      this.consumers().catch(() => this.lastConsumers),
       this.query<{ consumer: string }>({ text, values: [this.service] }).catch(() => []),
     ]);
     return [...new Set([this.service, ...[...known, ...withLetters].map(({ consumer }) => consumer)])];

@@ -191,6 +191,9 @@ describe('The operations API', () => {
 
   it('reports queues, relays and timers, and names services whose databases cannot be read', async () => {
     await park(1);
+    const all = (await system.call('GET', '/queues')).body;
+    expect(all).to.deep.include({ unavailable });
+    expect(all.data).to.not.containSubset([{ service: 'payment' }]);
     const { data } = (await system.call('GET', '/queues?service=voucher')).body;
     expect(data).to.deep.equal([
       { service: 'voucher', queue: 'voucher', role: 'events', ready: 0, consumers: 1 },

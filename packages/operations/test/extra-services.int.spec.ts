@@ -63,7 +63,7 @@ describe('The console with EXTRA_SERVICES @long', () => {
   });
 
   it('names a service without a database as unavailable in every list', async () => {
-    const lists = `relay activity timers audit projections schedules consumers held-subjects refused-events replays sagas problems`;
+    const lists = `queues relay activity timers audit projections schedules consumers held-subjects refused-events replays sagas problems`;
     for (const list of [...lists.split(' '), 'dead-letters', 'dead-letters/groups']) {
       const { status, body } = await ops.call('GET', `/${list}`);
       expect([status, body['unavailable']], list).to.deep.equal([200, ['never-started']]);

@@ -40,6 +40,15 @@ describe('What needs the attention of operators', () => {
     expect(describeShopWork({ reported, isShop: false })).to.equal(undefined);
   });
 
+  it('is only the database of a service whose consumers could not be read', () => {
+    const queues = [queue('webhook', 'events', 0), queue('webhook.deliveries', 'events', 3)];
+    const relays = [{ service: 'order', leading: false, pending: 0, lagSeconds: 0 }];
+    expect(titles({ queues, relays, unavailable: ['order', 'webhook'] })).to.deep.equal([
+      'The database of the order service cannot be read',
+      'The database of the webhook service cannot be read',
+    ]);
+  });
+
   it('begins with services that do not work, and ends with dead letters', () => {
     const queues = [queue('order', 'dead letters', 1_200), queue('order', 'events', 4), queue('payment', 'events', 0, 2)];
     expect(titles({ queues, relays: [{ service: 'payment', leading: true, pending: 7, lagSeconds: 10 }] })).to.deep.equal([

@@ -107,6 +107,8 @@ const readStatus = async ({ client, programName }: Session): Promise<Status> => 
   const known = [...(relays?.data ?? []), ...(queues?.data ?? []), ...(timers?.totals ?? [])];
   const listed = [...known.map(({ service }) => service), ...unavailable];
   const names = new Set(listed.flatMap((service) => [service, ...listed.filter((name) => name.startsWith(`${service}.`))]));
+  // Without its database, a consumer that is paused, busy or not in use looks like one that has stopped.
+  const isUnknown = (consumer: string): boolean => unavailable.has(consumer.split('.')[0] ?? consumer);
   const services = [...names].map((service): ServiceStatus => {
     const relay = relays?.data.find((each) => each.service === service);
     /** Null when it is not known, or when the service has no such queue because it handles no events. */
@@ -114,12 +116,13 @@ const readStatus = async ({ client, programName }: Session): Promise<Status> => 
       const own = queues?.data.filter((queue) => queue.service === service && queue.role === role) ?? [];
       return own.length === 0 ? null : own.reduce((all, queue) => all + queue[field], 0);
     };
+    const consumers = sum('events', 'consumers');
     return {
       service,
       unpublished: relay?.pending ?? null,
       lagSeconds: relay?.lagSeconds ?? null,
       queued: sum('events', 'ready'),
-      consumers: sum('events', 'consumers'),
+      consumers: consumers === 0 && isUnknown(service) ? null : consumers,
       retrying: sum('retry', 'ready'),
       deadLetters: sum('dead letters', 'ready'),
       failingTimers: timers?.totals.find((each) => each.service === service)?.failing ?? null,
@@ -129,7 +132,8 @@ const readStatus = async ({ client, programName }: Session): Promise<Status> => 
   // A service without a queue handles no events. It runs while a process publishes its events.
   const hasQueue = (service: string): boolean | undefined =>
     queues?.data.some((queue) => queue.service === service && queue.role === 'events');
-  const stopped = relays?.data.filter(({ service, leading }) => !leading && hasQueue(service) === false) ?? [];
+  const stopped =
+    relays?.data.filter(({ service, leading }) => !leading && !isUnknown(service) && hasQueue(service) === false) ?? [];
   const problems = [
     ...new Set(failures.map(({ message }) => message)),
     ...stopped.map(({ service }) => `${service}: not running. Start the service.`),

@@ -74,6 +74,24 @@ describe('ordermill status', () => {
     ]);
   });
 
+  it('does not ask to start a service whose database it could not read', async () => {
+    const idle = ['webhook', 'webhook.deliveries', 'webhooks'].flatMap((consumer) => queuesOf(consumer, [0, 0, 0, 0]));
+    answers({
+      ...well,
+      relay: [200, { data: [{ ...relay('depot', 0, 0), leading: false }] }],
+      queues: [200, { data: idle, unavailable: ['depot', 'webhook'] }],
+    });
+    const { stdout } = await api.ordermill(['status', '--json']);
+    expect(JSON.parse(stdout)).to.deep.include({
+      ok: false,
+      problems: [
+        'depot: its database cannot be reached.',
+        'webhook: its database cannot be reached.',
+        'webhooks: no instance is receiving events. Start the service.',
+      ],
+    });
+  });
+
   it('shows all other values when the broker is down', async () => {
     answers({ ...well, queues: [503, { detail: 'RabbitMQ cannot be reached.' }] });
     const { code, stdout } = await api.ordermill(['status', '--json']);

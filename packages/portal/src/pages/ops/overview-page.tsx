@@ -39,7 +39,7 @@ export const OverviewPage = () => {
     projections: projections.data?.data ?? [],
     reported: reported.data?.data ?? [],
     isShop: useSession().mode !== 'none',
-    unavailable: [...new Set([relays, reported].flatMap(({ data }) => data?.unavailable ?? []))],
+    unavailable: [...new Set([queues, relays, reported].flatMap(({ data }) => data?.unavailable ?? []))],
   };
   const problems = problemsOf(state);
   const shopWork = describeShopWork(state);
@@ -49,7 +49,7 @@ export const OverviewPage = () => {
       <Stack gap="lg">
         <Panel title="Services">
           <Loaded query={queues} what="queues">
-            {({ data }) => <Services queues={data} />}
+            {({ data }) => <Services queues={data} unavailable={state.unavailable} />}
           </Loaded>
         </Panel>
         <Stack gap="sm" component="section" aria-label="What needs attention">
@@ -88,7 +88,12 @@ const ProblemNotice = ({ problem: { isUrgent, title, text, to, act } }: { readon
   </Notice>
 );
 
-const Services = ({ queues }: { readonly queues: readonly QueueResponse[] }) => {
+interface ServicesProps {
+  readonly queues: readonly QueueResponse[];
+  readonly unavailable: readonly string[];
+}
+
+const Services = ({ queues, unavailable }: ServicesProps) => {
   const { data } = useQuery(consoleQuery);
   const { checks } = useQuery(readyQuery).data ?? {};
   const relays = useQuery(relaysQuery).data?.data;
@@ -126,6 +131,7 @@ const Services = ({ queues }: { readonly queues: readonly QueueResponse[] }) => 
                   <StatusBadge
                     badge={stateOf({
                       check: checks?.[service],
+                      isUnavailable: unavailable.includes(owner),
                       consumers: own.find(({ role }) => role === 'events')?.consumers,
                       isPaused: own.some(({ paused }) => paused),
                       lagSeconds: relay && (isService ? relay.lagSeconds : 0),
@@ -166,14 +172,15 @@ interface ServiceState {
   /** Undefined when the service has no queue, because it handles no events. */
   readonly consumers: number | undefined;
   readonly lagSeconds: number | undefined;
+  readonly isUnavailable: boolean;
   readonly hasStopped: boolean;
   readonly isPaused: boolean;
 }
 
-const stateOf = ({ check = 'ok', consumers, lagSeconds, hasStopped, isPaused }: ServiceState): Status => {
+const stateOf = ({ check = 'ok', consumers, lagSeconds, isUnavailable, hasStopped, isPaused }: ServiceState): Status => {
   if (isPaused) return { text: 'Paused', tone: 'waiting' };
-  if (consumers === 0) return { text: 'Not connected', tone: 'bad' };
-  if (lagSeconds === undefined) return { text: 'No database', tone: 'bad' };
+  if (consumers === 0 && !isUnavailable) return { text: 'Not connected', tone: 'bad' };
+  if (isUnavailable || lagSeconds === undefined) return { text: 'No database', tone: 'bad' };
   if (hasStopped) return { text: 'Not running', tone: 'bad' };
   if (lagSeconds >= longestLagSeconds) return { text: 'Late', tone: 'bad' };
   return check === 'ok' ? { text: 'Running', tone: 'good' } : { text: 'Not ready', tone: 'bad' };

@@ -38,6 +38,10 @@ export const longestLagSeconds = 10;
 export const isStopped = ({ service, leading }: RelayResponse, queues: readonly QueueResponse[]): boolean =>
   !leading && !queues.some((queue) => queue.service === service && queue.role === 'events');
 
+/** Whether the database of a consumer's service was not read. A consumer that is paused, busy or not in use then looks as if it had stopped. */
+export const isUnknown = (consumer: string, unavailable: readonly string[]): boolean =>
+  unavailable.includes(consumer.split('.')[0] ?? consumer);
+
 /** What needs an operator, the most urgent first. */
 export const problemsOf = (state: SystemState): readonly Problem[] => {
   const { relays, queues = [], timers, projections, unavailable } = state;
@@ -51,6 +55,7 @@ export const problemsOf = (state: SystemState): readonly Problem[] => {
     ),
     ...queues
       .filter(({ role, consumers, paused }) => role === 'events' && consumers === 0 && !paused)
+      .filter(({ service }) => !isUnknown(service, unavailable))
       .map(({ service, ready }) =>
         urgent(
           `The ${namedServices(service)} receives no messages`,
@@ -59,7 +64,7 @@ export const problemsOf = (state: SystemState): readonly Problem[] => {
         ),
       ),
     ...relays
-      .filter((relay) => state.queues && isStopped(relay, state.queues))
+      .filter((relay) => state.queues && isStopped(relay, state.queues) && !isUnknown(relay.service, unavailable))
       .map(({ service }) =>
         urgent(`The ${namedServices(service)} is not running`, 'No process publishes its events. Start it.', 'queues'),
       ),

@@ -5,7 +5,7 @@ import { queuesQuery, relaysQuery } from '../../api/operations.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { StatusBadge } from '../../components/values.js';
 import type { Badge } from '../../format/words.js';
-import { longestLagSeconds } from './problems.js';
+import { isUnknown, longestLagSeconds } from './problems.js';
 import { Loaded, TextLink } from './parts.js';
 import { RefusedEvents } from './refused-events.js';
 import { duration, numeral, serviceTitle } from './words.js';
@@ -18,7 +18,7 @@ export const QueuesPage = () => (
       <RefusedEvents />
       <Panel title="Queues">
         <Loaded query={useQuery(queuesQuery)} what="queues">
-          {({ data }) => <Queues queues={data} />}
+          {({ data, unavailable }) => <Queues queues={data} unavailable={unavailable} />}
         </Loaded>
       </Panel>
       <Panel title="Relays">
@@ -30,7 +30,15 @@ export const QueuesPage = () => (
   </>
 );
 
-const Queues = ({ queues }: { readonly queues: readonly QueueResponse[] }) => (
+interface QueuesProps {
+  readonly queues: readonly QueueResponse[];
+  readonly unavailable: readonly string[];
+}
+
+const noConsumerBadge = (consumer: string, unavailable: readonly string[]): Badge =>
+  isUnknown(consumer, unavailable) ? { text: 'Unknown', tone: 'waiting' } : { text: 'None', tone: 'bad' };
+
+const Queues = ({ queues, unavailable }: QueuesProps) => (
   <Table.ScrollContainer minWidth={440} type="native" tabIndex={0} role="group" aria-label="Queues">
     <Table verticalSpacing="xs">
       <Table.Thead>
@@ -59,7 +67,7 @@ const Queues = ({ queues }: { readonly queues: readonly QueueResponse[] }) => (
               {role === 'events' && paused && <StatusBadge badge={{ text: 'Paused', tone: 'waiting' }} />}
               {role === 'events' &&
                 !paused &&
-                (consumers > 0 ? consumers : <StatusBadge badge={{ text: 'None', tone: 'bad' }} />)}
+                (consumers > 0 ? consumers : <StatusBadge badge={noConsumerBadge(service, unavailable)} />)}
             </Table.Td>
             <Table.Td>
               {role === 'dead letters' && ready > 0 ? (

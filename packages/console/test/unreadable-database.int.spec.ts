@@ -1,0 +1,38 @@
+import type { QueueResponse } from '@ordermill/contracts/library';
+import { DomainError } from '@ordermill/kernel';
+import { expect } from 'chai';
+import sinon from 'sinon';
+import { ServiceDatabase } from '../src/service-database.js';
+import { brokenServer } from './support/broken-server.js';
+import type { TestConsole } from './support/console.js';
+import { openTeam, type Team } from './support/team.js';
+
+describe('A database that the console cannot read', () => {
+  let team: Team;
+  let ops: TestConsole;
+  before(async () => {
+    team = await openTeam();
+    await team.start((service) => service.consumer('mail').on('invoice.sent', () => undefined));
+    const billing = team.pool.options.connectionString ?? '';
+    ops = await team.open({ databases: { billing, depot: `postgres://${brokenServer}/none` } });
+  });
+  afterEach(() => sinon.restore());
+  after(() => team.close());
+
+  it('is named beside the queues of the other services', async () => {
+    const { body } = await ops.call<{ data: QueueResponse[]; unavailable: string[] }>('GET', '/queues');
+    expect(body.unavailable).to.deep.equal(['depot']);
+    expect(body.data.map(({ queue }) => queue)).to.include('billing.mail');
+  });
+
+  for (const part of ['consumers', 'instances'] as const)
+    it(`is named if only the read of its ${part} fails`, async () => {
+      sinon.stub(ServiceDatabase.prototype, part).rejects(new DomainError('unavailable', 'store_unavailable', 'timeout'));
+      expect((await ops.call('GET', '/queues?service=billing')).body).to.deep.include({ unavailable: ['billing'] });
+    });
+
+  it('is no reason to say that a consumer or its dead letter does not exist', async () => {
+    for (const path of ['/dead-letters?consumer=depot.stock', '/dead-letters/depot.stock.01a1fcaa-8b52-7417-a60b-52b7150fb667'])
+      expect((await ops.call('GET', path)).body, path).to.include({ status: 503, code: 'store_unavailable' });
+  });
+});
