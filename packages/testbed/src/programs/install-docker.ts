@@ -23,11 +23,14 @@ export const installDocker = async (): Promise<void> => {
 };
 
 const findObstacle = (): string | undefined => {
-  const setting = process.env['NO_SYSTEM_INSTALLS'] ?? '';
-  if (!['', '0', 'false'].includes(setting)) return 'NO_SYSTEM_INSTALLS forbids installing it';
+  if (isOn('NO_SYSTEM_INSTALLS')) return 'NO_SYSTEM_INSTALLS forbids installing it';
+  if (process.env['CI'] !== 'true' && !isOn('TEST_INSTALL_DOCKER'))
+    return 'the tests install it only if you ask, as root on Debian or Ubuntu: TEST_INSTALL_DOCKER=true npm run test:long';
   if (process.getuid?.() !== 0 || !hasApt()) return 'the tests can install it only as root on Debian or Ubuntu';
   return undefined;
 };
+
+const isOn = (variable: string): boolean => !['', '0', 'false'].includes(process.env[variable] ?? '');
 
 const installWithApt = async (names: readonly string[]): Promise<void> => {
   process.stderr.write(`ordermill: installing ${names.join(', ')} with apt; NO_SYSTEM_INSTALLS=true forbids this\n`);

@@ -38,8 +38,13 @@ describe('An install on the system', () => {
     expect(existsSync(policy)).to.equal(false);
   });
 
-  it('is refused with NO_SYSTEM_INSTALLS', async () => {
-    sinon.stub(process, 'env').value({ PATH: root, NO_SYSTEM_INSTALLS: 'true' });
+  it('is refused unless it was asked for', async () => {
+    sinon.stub(process, 'env').value({ PATH: root });
+    expect(await installDocker().catch(String)).to.contain('TEST_INSTALL_DOCKER=true');
+  });
+
+  it('is refused with NO_SYSTEM_INSTALLS, even in CI', async () => {
+    sinon.stub(process, 'env').value({ PATH: root, CI: 'true', NO_SYSTEM_INSTALLS: 'true' });
     expect(await installDocker().catch(String)).to.contain('NO_SYSTEM_INSTALLS forbids');
   });
 });
