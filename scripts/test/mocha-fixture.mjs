@@ -8,6 +8,7 @@ import config from '../../.mocharc.cjs';
 import { bootstrap } from '../build/bootstrap.mjs';
 import { fail } from '../shared/checkout.mjs';
 import { environment } from '../shared/environment.mjs';
+import { forgetShopSettings } from '../shared/shop-settings.mjs';
 import { compiledPathOf, hasTaggedTests, levelOf, sourceOf, tagOf } from './selection.mjs';
 
 const UNIT_TIMEOUT_MS = 20_000;
@@ -15,8 +16,10 @@ const UNIT_TIMEOUT_MS = 20_000;
 /** `npm test` has built the code already, and starts servers that its jobs share. */
 const isJob = process.env.ORDERMILL_TEST_JOB === 'true';
 
-/** Tests drop databases and delete queues, so they must not reach the servers that a developer's shell names. */
+/** Tests drop databases and delete queues, so they must not reach the servers of a developer's shop. */
 const prepareEnvironment = () => {
+  forgetShopSettings();
+  // The defaults in .env-cmdrc may have been edited to name servers too.
   const unwanted = ['NODE_ENV', 'DATABASE_URL', 'AMQP_URL', 'ORDERMILL_TEST_JOB'];
   if (!isJob) unwanted.push('TEST_DATABASE_URL', 'TEST_AMQP_URL');
   // These come from our .npmrc, but specs must install packages as users do.

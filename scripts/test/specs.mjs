@@ -39,18 +39,25 @@ const sharedBroker = async (server) => {
   return starting;
 };
 
-/** Each test of the library has its own namespace. The shop has only one, which several long jobs use at the same time. */
-const mayShareBroker = (level, name) => level !== 'long' || name.split('/')[0] === 'eventing';
+/**
+ * The RabbitMQ that a job is given. Each test of the library has a namespace of its own, so it can use any broker, even a developer's. The
+ * shop's queues have fixed names and its tests delete them, so they get only a broker that this run has started, and long jobs start their own.
+ * @type {(job: { level: string, group: string, needsBroker: boolean }, server?: string) => Promise<string | undefined>}
+ */
+const brokerFor = async ({ level, group, needsBroker }, server) => {
+  const isLibrary = group.split('/')[0] === 'eventing';
+  if (isLibrary && level !== 'versions' && process.env.TEST_AMQP_URL) return process.env.TEST_AMQP_URL;
+  if (needsBroker && (isLibrary || level !== 'long')) return sharedBroker(server);
+  return undefined;
+};
 
 /** The Node.js and the environment of a job. */
-const setupFor = async (level, worker, sharesBroker) => {
+const setupFor = async ({ level, group, needsBroker }, worker) => {
   const job = { ORDERMILL_TEST_JOB: 'true', TEST_DATABASE_URL: undefined, TEST_AMQP_URL: undefined };
   if (level === 'unit') return { node: process.execPath, env: { ...process.env, ...job } };
   const other = level === 'versions' ? provideOtherVersions() : undefined;
   const database = await startTestPostgres(worker, other?.postgres);
-  let broker = other ? undefined : process.env.AMQP_URL;
-  if (broker === '') broker = undefined;
-  if (sharesBroker) broker ??= await sharedBroker(other?.rabbitmq);
+  const broker = await brokerFor({ level, group, needsBroker }, other?.rabbitmq);
   const env = { ...process.env, ...other?.env, ...job, TEST_DATABASE_URL: database, TEST_AMQP_URL: broker };
   return { node: other?.node ?? process.execPath, env };
 };
@@ -138,7 +145,7 @@ export const specJobs = (level, selection, { isTagged = false } = {}) => {
       name,
       weight: slowJobs.get(name) ?? (countBytes(files) * msPerByte[level]) / 1_000,
       run: async (worker, stdio) => {
-        const setup = await setupFor(level, worker, needsBroker && mayShareBroker(level, group));
+        const setup = await setupFor({ level, group, needsBroker }, worker);
         return runSpecs({ files, filter: filterFor(level, files, selection, isTagged) }, setup, stdio);
       },
     };
