@@ -5,10 +5,13 @@ import { parseArgs } from 'node:util';
 import { bootstrap } from '../build/bootstrap.mjs';
 import { fail, root } from '../shared/checkout.mjs';
 import { isInterrupted, onInterrupt, run } from '../shared/processes.mjs';
+import { performAll } from './schedule.mjs';
 import { findSpecs, isNamedBy, levels } from './selection.mjs';
+import { formatSeconds, printSummary } from './summary.mjs';
 
 /** One worker more than CPUs, because specs spend much of their time waiting. */
 const workers = availableParallelism() + 1;
+const maxHeavy = Math.ceil(availableParallelism() / 2);
 
 /** The seconds that the slow tools take on two cores. They must start early, or they would run alone at the end. */
 const toolSeconds = { lint: 90, boundaries: 30, knip: 60 };
@@ -70,12 +73,11 @@ Usage: npm test [-- STEP ... FILE ... OPTION ...]
   --shard 1/3      only the first of three parts of the jobs, for CI on several machines
 
 Jobs run side by side. The output of a job is shown when it fails, or when it runs alone. To debug a spec, use npx mocha FILE.
-The tests start their own servers, but use the RabbitMQ at AMQP_URL if it is set. They download missing programs into .artifacts.
-Only Docker is installed on the system, by the long tests as root; NO_SYSTEM_INSTALLS=true forbids that.
+The tests start their own servers, and ignore the shop's settings in your shell, such as AMQP_URL. They download missing programs
+into .artifacts. Only Docker is installed on the system, and only with CI=true or TEST_INSTALL_DOCKER=true.
 A test that lacks a program is skipped or, with CI=true, fails. See CONTRIBUTING.md.`;
 
 const logs = join(root, '.artifacts/tests');
-const seconds = (ms) => `${(ms / 1_000).toFixed(1)} s`;
 
 /** Runs a job and prints its result. Its output goes to a file and is shown if the job fails; a single job prints directly. */
 const perform = async (job, worker, alone) => {
@@ -89,45 +91,8 @@ const perform = async (job, worker, alone) => {
   if (!alone) closeSync(output);
   const { ok, detail } = result;
   if (!ok && !alone) console.log(`\n${readFileSync(log, 'utf8')}`);
-  // The reasons for skipped tests would otherwise stay in the file.
-  if (ok && !alone && result.skipped > 0)
-    console.log(
-      readFileSync(log, 'utf8')
-        .match(/^ordermill: .*/gm)
-        ?.join('\n') ?? `See ${log}`,
-    );
-  console.log(`  ${ok ? '✔' : '✘'} ${job.name.padEnd(32)}${seconds(performance.now() - began).padStart(8)}  ${detail}`);
+  console.log(`  ${ok ? '✔' : '✘'} ${job.name.padEnd(32)}${formatSeconds(performance.now() - began).padStart(8)}  ${detail}`);
   return { ...result, name: job.name };
-};
-
-/** Runs jobs in parallel. Each worker runs one job at a time. */
-const performAll = async (jobs) => {
-  const waiting = [...jobs];
-  const results = [];
-  const work = async (worker) => {
-    for (let job = waiting.shift(); job; job = waiting.shift()) results.push(await perform(job, worker, jobs.length === 1));
-  };
-  await Promise.all(Array.from({ length: Math.min(workers, jobs.length) }, (_, worker) => work(worker)));
-  return results;
-};
-
-/** The end of a long output is all that some CI systems show. */
-const repeatFailures = (results) => {
-  for (const { name, detail, failures = [] } of results.filter(({ ok }) => !ok)) {
-    console.log(`\n  ✘ ${name}  ${detail}`);
-    for (const { title, error } of failures.slice(0, 5))
-      console.log(`    ${title}\n${error.slice(0, 700).replaceAll(/^/gm, '      ')}`);
-  }
-};
-
-const summarize = (results, took) => {
-  const slowest = results.flatMap(({ files = [] }) => files).toSorted((a, b) => b.ms - a.ms);
-  if (slowest.length > 0) console.log('\nSlowest specs');
-  for (const { file, ms } of slowest.slice(0, 10)) console.log(`  ${seconds(ms).padStart(8)}  ${file}`);
-  if (results.length > 1) repeatFailures(results);
-  const sum = (kind) => results.reduce((total, result) => total + (result[kind] ?? 0), 0);
-  console.log(`\n${results.every(({ ok }) => ok) ? 'All good' : 'Failed'} after ${took}`);
-  console.log(`${sum('passed')} passed, ${sum('failed')} failed, ${sum('skipped')} skipped`);
 };
 
 const readArguments = () => {
@@ -198,11 +163,11 @@ const main = async () => {
   jobs.sort((a, b) => (b.weight ?? 0) - (a.weight ?? 0));
   const ownJobs = jobs.filter((_job, index) => index % parts === part - 1);
   console.log(`\nRunning ${ownJobs.length} jobs, ${workers} at a time; their output is in .artifacts/tests\n`);
-  const results = await performAll(ownJobs);
+  const results = await performAll(ownJobs, { workers, maxHeavy }, (job, worker) => perform(job, worker, ownJobs.length === 1));
   await stopTestPostgres();
   if (isNarrowed && results.every(({ ok, passed, skipped }) => ok && !passed && !skipped))
     fail('no test matches. To run a whole spec, long or not, use: npm test -- FILE');
-  summarize(results, seconds(performance.now() - began));
+  printSummary(results, performance.now() - began);
   process.exit(results.every(({ ok }) => ok) ? 0 : 1);
 };
 

@@ -22,6 +22,7 @@ export type { PrivateRabbitmq } from './rabbitmq/local.js';
 export { archiveName, releasesWith, repository, unpackRelease } from './releases/records.js';
 export { type PrivatePostgres, type Servers, startPostgres, startServers, temporaryDirectory } from './servers.js';
 export { ShellCommand } from './shell-command.js';
+export { skipBecause } from './skips.js';
 export { ServiceProcess, System } from './system.js';
 export { eventually, until } from './wait.js';
 export { startTestPostgres, stopTestPostgres } from './worker-postgres.js';

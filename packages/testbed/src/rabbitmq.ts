@@ -3,10 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from './free-ports.js';
 import { guard } from './guard.js';
-import { findProgram, requireProgram } from './programs/provide.js';
+import { describeMissing, findProgram, requireProgram } from './programs/provide.js';
 import { dockerRabbitmq, dockerWorks } from './rabbitmq/docker.js';
 import { startEpmd } from './rabbitmq/epmd.js';
 import { type Broker, environmentFor, localRabbitmq, type PrivateRabbitmq } from './rabbitmq/local.js';
+import { skipBecause } from './skips.js';
 
 export interface ClusterNode extends PrivateRabbitmq {
   /** The node name, as rabbitmqctl shows it. */
@@ -26,8 +27,7 @@ export const mayDoWithoutRabbitmq = (): boolean => !canStartRabbitmq() && proces
 
 /** Skips a suite when neither a binary nor Docker can start RabbitMQ. With CI=true the suite fails instead. */
 export const skipWithoutRabbitmq = (suite: Mocha.Context): void => {
-  // `npm test` reports skipped tests.
-  if (mayDoWithoutRabbitmq()) suite.skip();
+  if (mayDoWithoutRabbitmq()) skipBecause(suite, describeMissing('rabbitmq-server'));
 };
 
 const newDirectory = () => mkdtempSync(join(tmpdir(), 'ordermill-rabbitmq-'));

@@ -1,12 +1,24 @@
+import { once } from 'node:events';
 import { rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import { outputOf } from '../../src/commands.js';
-import { type Environment, isTaken, programOrSkip, repository, startProgram, temporaryDirectory } from '../../src/index.js';
+import {
+  type Environment,
+  freePort,
+  isTaken,
+  programOrSkip,
+  repository,
+  skipWithoutRabbitmq,
+  startProgram,
+  temporaryDirectory,
+  until,
+} from '../../src/index.js';
 
 const unitSpec = join(repository, 'packages/service-kit/test/service/module.unit.spec.ts');
 const databaseSpec = join(repository, 'packages/voucher-core/test/adapters/postgres.int.spec.ts');
+const brokerSpec = join(repository, 'packages/operations/test/commands.int.spec.ts');
 const longSpec = 'cron/planned-times.long.spec.ts';
 
 const run = async (script: string, args: readonly string[], env: Environment = {}) => {
@@ -34,6 +46,33 @@ describe('npm test', () => {
       expect(code, output).to.equal(expectedCode);
       expect(output).to.contain(text);
     });
+
+  it("connects the shop's tests to no server that the developer's shell names", async function () {
+    skipWithoutRabbitmq(this);
+    const port = await freePort();
+    let connections = 0;
+    const server = createServer((socket) => {
+      connections += 1;
+      socket.destroy();
+    });
+    await once(server.listen(port, '127.0.0.1'), 'listening');
+    const broker = `amqp://127.0.0.1:${port}`;
+    const env = { AMQP_URL: broker, TEST_AMQP_URL: broker, DATABASE_URL: `postgres://127.0.0.1:${port}/shop` };
+    const { code, output } = await run('scripts/test/main.mjs', [brokerSpec], env);
+    server.close();
+    expect({ code, connections }, output).to.deep.equal({ code: 0, connections: 0 });
+  });
+
+  it('ends with the skipped tests, and the command that installs what they lack', async () => {
+    for (const name of ['docker', 'docker-compose'])
+      await writeFile(join(directory, name), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
+    const env = { PATH: `${directory}:${process.env['PATH']}` };
+    const { code, output } = await run('scripts/test/main.mjs', ['containers/compose.long.spec.ts'], env);
+    expect(code, output).to.equal(0);
+    expect(output).to.match(
+      /Skipped tests\n +\d+ +\S+compose.long.spec.ts\n\n.*TEST_INSTALL_DOCKER=true.*\n\nPassed, but without/,
+    );
+  });
 });
 
 describe('npx mocha', () => {
@@ -42,6 +81,15 @@ describe('npx mocha', () => {
     const { code, output } = await run('node_modules/mocha/bin/mocha.js', [databaseSpec], env);
     expect(code, output).to.equal(0);
     expect(output).to.match(/ [1-9]\d* passing/);
+  });
+
+  it("keeps the settings of the developer's shop from the specs", async () => {
+    const names = ['AMQP_URL', 'DATABASE_LISTEN_URL', 'DATA_DIR', 'ORDERMILL_URL', 'STRIPE_SECRET_KEY', 'WEBHOOK_URL'];
+    const env = Object.fromEntries(names.map((name) => [name, 'of-a-real-shop']));
+    const spec = join(directory, 'settings.unit.spec.cjs');
+    await writeFile(spec, "it('prints its settings', () => console.log(process.env));");
+    const { output } = await run('node_modules/mocha/bin/mocha.js', [spec], env);
+    expect(output).to.contain('AUTH_MODE').and.not.contain('of-a-real-shop');
   });
 
   it('provides a server and the short timeout for tests outside a describe', async () => {
@@ -77,7 +125,7 @@ describe('After kill -9 of the tests', () => {
       const address = { host: '127.0.0.1', port: Number(await says(/:(\d+)\//)) };
       expect(await isTaken(address)).to.equal(true);
       child.kill('SIGKILL');
-      while (await isTaken(address)) await sleep(50);
+      await until(async () => !(await isTaken(address)));
     });
 });
 
