@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url';
-import { startProgram } from '@ordermill/testbed';
+import { startProgram, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { RefusedEvent } from '../src/core/ports.js';
 import { RecordingBus } from './support/recording-bus.js';
-import { idsOf, TestLog, until } from './support/test-log.js';
+import { idsOf, TestLog } from './support/test-log.js';
 
 describe('The command line of eventing @long', () => {
   let log: TestLog;

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import { z } from 'zod';
@@ -171,7 +172,7 @@ for (const transport of ['within a process', 'on RabbitMQ']) {
       });
       await eventing.start();
       await inTransaction(pool, (tx) => eventing.publish(tx, event('a')));
-      while (errors.length === 0) await new Promise((resolve) => setTimeout(resolve, 10));
+      await until(() => errors.length > 0);
       expect(String(errors[0])).to.include('dead letter').and.include('no such customer');
       expect(handled).to.have.length(1);
     });
@@ -302,7 +303,7 @@ for (const transport of ['within a process', 'on RabbitMQ']) {
       const timer = { key: 'a\n"b"', at: new Date(), type: `invoice-${unique}.due`, subject: 'a', data: {} };
       await inTransaction(pool, (tx) => eventing.schedule(tx, timer));
       const stopped = `select error from eventing.timers where due = 'infinity'`;
-      while ((await pool.query(stopped)).rowCount === 0) await new Promise((resolve) => setTimeout(resolve, 10));
+      await until(async () => (await pool.query(stopped)).rows.length > 0);
       expect((await pool.query(stopped)).rows).to.deep.equal([{ error: 'PermanentError: no such \uFFFDcustomer' }]);
     });
 
@@ -327,7 +328,7 @@ for (const transport of ['within a process', 'on RabbitMQ']) {
         ['moved', 'moved'],
       ]);
       // A timer can still be cancelled until the transaction of its handler has committed.
-      while ((await pool.query(`select from eventing.timers where key = 'kept'`)).rowCount !== 0) await new Promise(setImmediate);
+      await until(async () => (await pool.query(`select from eventing.timers where key = 'kept'`)).rowCount === 0);
       for (const gone of ['cancelled', 'kept'])
         expect(await inTransaction(pool, (tx) => eventing.cancel(tx, gone)), gone).to.equal(false);
     });
@@ -343,7 +344,7 @@ for (const transport of ['within a process', 'on RabbitMQ']) {
       await eventing.start();
       const timer = { key: 'a', at: new Date(), type: `invoice-${unique}.due`, subject: 'a', data: {} };
       await inTransaction(pool, (tx) => eventing.schedule(tx, timer));
-      while ((await pool.query('select 1 from eventing.timers')).rowCount !== 0) await new Promise(setImmediate);
+      await until(async () => (await pool.query('select 1 from eventing.timers')).rowCount === 0);
       expect(handled).to.have.length(1);
     });
 

@@ -1,3 +1,4 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { once } from 'node:events';
 import { connect } from 'node:net';
@@ -135,7 +136,7 @@ describe('The request log', () => {
   it('has one line for each request, without query and token', async () => {
     const { call, lines } = await serve(routes);
     await (await call('/api/things/1?card=sesame', { headers: { 'X-Request-Id': 'abc' } })).text();
-    while (lines.length === 0) await new Promise((resolve) => setImmediate(resolve));
+    await until(() => lines.length > 0);
     expect(lines).to.have.length(1);
     expect(lines[0]).to.include({ method: 'GET', path: '/api/things/1', status: 200, requestId: 'abc' });
     expect(JSON.stringify(lines)).to.not.match(/sesame|secret/);
@@ -146,7 +147,7 @@ describe('The request log', () => {
       router.get('/go', (ctx) => ctx.redirect('https://id.example/in?state=sesame')),
     );
     await (await call('/go', { redirect: 'manual' })).text();
-    while (lines.length === 0) await new Promise((resolve) => setImmediate(resolve));
+    await until(() => lines.length > 0);
     expect(lines[0]).to.include({ location: 'https://id.example/in' });
     expect(JSON.stringify(lines)).to.not.contain('sesame');
   });

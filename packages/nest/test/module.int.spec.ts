@@ -2,9 +2,9 @@ import { Global, Inject, Injectable, Module } from '@nestjs/common';
 import { type BatchContext, type CloudEvent, Eventing, PermanentError } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
 import { createEmptyDatabase } from '@ordermill/eventing/testing';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { once } from 'node:events';
-import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 import { Consumer, EventingHealthIndicator, EventingModule, Handle, Recurring } from '../src/index.js';
 import { Applications, eventingOf, failureOf, type Options } from './support.js';
@@ -13,9 +13,11 @@ describe('EventingModule', () => {
   const apps = new Applications();
   let steps: string[];
   beforeEach(() => void (steps = []));
-  const until = async (step: string): Promise<void> => {
-    while (!steps.includes(step)) await sleep(5);
-  };
+  const untilStep = (step: string) =>
+    until(
+      () => steps,
+      (all) => all.includes(step),
+    );
 
   for (const isGlobal of [false, true])
     it(`starts after all modules, and stops before a ${isGlobal ? 'global' : 'local'} pool closes`, async () => {
@@ -43,8 +45,8 @@ describe('EventingModule', () => {
         @Handle('app.started')
         async work(): Promise<void> {
           steps.push('handler begins');
-          await until('shutdown');
-          while ((await this.eventing.status()).ready) await sleep(5);
+          await untilStep('shutdown');
+          await until(async () => !(await this.eventing.status()).ready);
           await pool.query('select');
           steps.push('handler ends');
         }
@@ -56,7 +58,7 @@ describe('EventingModule', () => {
       const useFactory = (injected: Pool): Options => apps.options({ database: fromPg(injected), stopTimeoutMs: 600_000 });
       const eventing = EventingModule.forRootAsync({ imports: [Database], inject: [Pool], useFactory });
       const app = await apps.init({ imports: [Database, eventing], providers: [Worker] });
-      await until('handler begins');
+      await untilStep('handler begins');
       steps.push('shutdown');
       await app.close();
       expect(steps).to.deep.equal([
@@ -80,7 +82,7 @@ describe('EventingModule', () => {
     }
     const app = await apps.start({ providers: [Endless] }, { stopTimeoutMs: 1 });
     await apps.publish(app, 'order.sent');
-    await until('begins');
+    await untilStep('begins');
     await app.close();
     expect(apps.errors.join()).to.contain('timed out after 1 ms');
   });

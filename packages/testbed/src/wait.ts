@@ -1,5 +1,5 @@
 // The one place where tests poll. Prefer an event that can be awaited, and poll only for state that announces nothing.
-import { performance } from 'node:perf_hooks';
+import { clearTimeout, setTimeout } from 'node:timers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 
@@ -17,6 +17,7 @@ type Read<Value> = () => Value | PromiseLike<Value>;
 const defaultTimeoutMs = 120_000;
 const firstPauseMs = 10;
 const maxPauseMs = 100;
+const timedOut = Symbol('timed out');
 
 /**
  * Waits until a condition is true, or until `read` returns a value that is wanted, and resolves with that value. An error ends the wait at
@@ -53,12 +54,22 @@ const poll = async (
   isWanted: (value: unknown) => boolean,
   { goal, timeoutMs = defaultTimeoutMs, pauseMs }: WaitOptions,
 ): Promise<unknown> => {
-  const deadline = performance.now() + timeoutMs;
-  for (let growingMs = firstPauseMs; ; growingMs = Math.min(growingMs * 1.1, maxPauseMs)) {
-    const value = await read();
-    if (isWanted(value)) return value;
-    if (performance.now() > deadline)
-      throw new Error(`Timed out after ${timeoutMs} ms waiting until ${goal}\nLast seen: ${inspect(value, { depth: 5 })}`);
-    await sleep(pauseMs ?? growingMs);
+  let describeLast = (): string => 'nothing, because the first check has not returned';
+  let timer: NodeJS.Timeout | undefined;
+  // A timer also ends a check that never returns.
+  const deadline = new Promise<typeof timedOut>((resolve) => {
+    timer = setTimeout(resolve, timeoutMs, timedOut);
+  });
+  try {
+    for (let growingMs = firstPauseMs; ; growingMs = Math.min(growingMs * 1.1, maxPauseMs)) {
+      const value = await Promise.race([deadline, read()]);
+      if (value === timedOut)
+        throw new Error(`Timed out after ${timeoutMs} ms waiting until ${goal}\nLast seen: ${describeLast()}`);
+      if (isWanted(value)) return value;
+      describeLast = () => inspect(value, { depth: 5 });
+      await sleep(pauseMs ?? growingMs);
+    }
+  } finally {
+    clearTimeout(timer);
   }
 };

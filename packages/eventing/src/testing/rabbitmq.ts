@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type ConfirmChannel, connect } from 'amqplib';
 import type { TcpProxy } from './tcp-proxy.js';
 
@@ -19,6 +20,8 @@ export const withChannel = async <Result>(url: string, work: (channel: ConfirmCh
   }
 };
 
+const pollMs = 10;
+
 /** Waits until a queue exists and has at least `count` messages. */
 export const untilWaiting = async (url: string, queue: string, count: number): Promise<void> => {
   const enough = (): Promise<boolean> =>
@@ -26,5 +29,5 @@ export const untilWaiting = async (url: string, queue: string, count: number): P
       channel.on('error', () => undefined);
       return (await channel.checkQueue(queue)).messageCount >= count;
     }).catch(() => false);
-  while (!(await enough())) await new Promise((resolve) => setImmediate(resolve));
+  while (!(await enough())) await sleep(pollMs);
 };

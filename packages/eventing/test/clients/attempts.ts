@@ -1,3 +1,4 @@
+import { until } from '@ordermill/testbed';
 import { expectWithin } from '../support/services.js';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -10,7 +11,7 @@ import { migrateDatabase } from '../../src/postgres/schema.js';
 import { listNamedTimers } from '../../src/queue/stored-timers.js';
 import { readSaga, requestSagaFailure } from '../../src/sagas/stored-sagas.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
-import { endBackends, until } from '../support/test-log.js';
+import { endBackends } from '../support/test-log.js';
 import type { Service } from './service.js';
 import { failureOf } from './loans.js';
 

@@ -1,3 +1,4 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { CompiledQuery, type DatabaseConnection, PostgresDriver } from 'kysely';
 import pg from 'pg';
@@ -7,7 +8,6 @@ import { LogSignal } from '../../src/outbox/log-signal.js';
 import { testServerUrl } from '../../src/testing/test-database.js';
 import * as services from '../support/client-services.js';
 import { Services, writeEffect } from '../support/services.js';
-import { until } from '../support/test-log.js';
 import { behavesAsDatabaseClient } from './behaviour.js';
 import { survivesKills } from './kills.js';
 import type { Service } from './service.js';

@@ -1,10 +1,9 @@
-import { programOrSkip, startPgbouncer } from '@ordermill/testbed';
+import { programOrSkip, startPgbouncer, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { withServices } from '../jobs/support.js';
 import { subjects, writeEffect } from '../support/services.js';
-import { until } from '../support/test-log.js';
 import { divide, keptPlans, withConnection } from './kept-plans.js';
 
 describe('The plans that fromPg keeps', () => {

@@ -1,6 +1,6 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { gate, Services, writeEffect } from '../support/services.js';
-import { until } from '../support/test-log.js';
 
 /** The handlers before and after a deploy, and the effects that they must leave. */
 type Deploy = readonly [before: string, after: string, effects: string];

@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { PermanentError, type ReceivedMessage } from '../../src/index.js';
 import { republish } from '../../src/outbox/republish.js';
 import { Arrivals, withChannel } from '../../src/testing/index.js';
 import { gate, Services, subjects, textOf, transports, writeEffect } from '../support/services.js';
-import { until } from '../support/test-log.js';
 
 for (const transport of transports)
   describe(`Consumers, ${transport}${transport === 'on RabbitMQ' ? '' : ' @long'}`, () => {

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type pg from 'pg';
 import { InvalidValue } from '../../src/index.js';
 import { Arrivals, withChannel } from '../../src/testing/index.js';
 import { gate, Services, writeEffect } from '../support/services.js';
-import { until } from '../support/test-log.js';
 import { commitsEachHandlerOnce } from './changed-handlers.js';
 
 commitsEachHandlerOnce([

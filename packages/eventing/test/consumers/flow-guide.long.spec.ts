@@ -4,9 +4,9 @@ import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { Services, subjects, countOf } from '../support/services.js';
-import { until } from '../support/test-log.js';
 
 const guide = await readFile(new URL('../../../../../docs/guides/library/control-the-flow.md', import.meta.url), 'utf8');
 const [program, pause, resume] = [...guide.matchAll(/^```js\n([^]*?)^```$/gm)].map(([, code]) => code);

@@ -1,3 +1,4 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { PermanentError } from '../../src/index.js';
 import { discardHeldEvent, retryHeldEvent } from '../../src/queue/ordered.js';
@@ -6,7 +7,6 @@ import { redriveHeaders } from '../../src/transports/rabbitmq/messages.js';
 import { withChannel } from '../../src/testing/index.js';
 import { peek } from '../support/rabbitmq.js';
 import { Services, textOf, transports, writeEffect } from '../support/services.js';
-import { until } from '../support/test-log.js';
 import { bySubject, checkOrderUnderFaults } from './order-under-faults.js';
 
 for (const transport of transports)

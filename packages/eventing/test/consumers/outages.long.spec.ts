@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
@@ -8,7 +9,6 @@ import { JobStore } from '../../src/queue/store.js';
 import { defaultTimersTable } from '../../src/queue/timers.js';
 import { TcpProxy, withChannel } from '../../src/testing/index.js';
 import { gate, Services, subjects, writeEffect } from '../support/services.js';
-import { until } from '../support/test-log.js';
 import { brokenSteps, expectWorkOrProblem } from './stalls.js';
 
 const noRetry = { attempts: 1, delays: [] };

@@ -1,7 +1,7 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { withChannel } from '../../src/testing/index.js';
 import { gate, Services, subjects, transports, writeEffect, countOf } from '../support/services.js';
-import { until } from '../support/test-log.js';
 
 describe('a paused consumer', () => {
   let services: Services;

@@ -1,3 +1,4 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type pg from 'pg';
 import type { ConsumerOptions } from '../../src/index.js';
@@ -35,10 +36,6 @@ const breakFunctions = async (pool: pg.Pool, pattern: string): Promise<() => Pro
     pool.query(rows.map(({ name, types }) => `alter function eventing.lost_${name}(${types}) rename to ${name}`).join(';'));
 };
 
-const poll = async (isDone: () => Promise<boolean>): Promise<void> => {
-  while (!(await isDone())) await new Promise((resolve) => setTimeout(resolve, 500));
-};
-
 /** Gives every kind of consumer work while some functions are broken. Each must finish its work, or be named by `status()`. */
 export const expectWorkOrProblem = async (services: Services, pattern: string): Promise<void> => {
   const eventing = services.open({ broker: 'postgres' });
@@ -73,20 +70,29 @@ export const expectWorkOrProblem = async (services: Services, pattern: string): 
   });
 
   const consumers = ['shop', ...[...Object.keys(kinds), 'batched', 'timers', 'grouped-timers'].map((name) => `shop.${name}`)];
-  await poll(async () => {
-    const effects = await services.effects();
-    const stalls = (await eventing.status()).problems.filter(
-      ({ code, message }) => code === 'stalled' && message.includes('does not exist'),
-    );
-    const isExplained = (consumer: string) =>
-      stalls.some(({ message }) => message.includes(` ${consumer} `) || message.includes('look for due work'));
-    const hasFinished = (consumer: string) => effects.filter((text) => text.startsWith(`${consumer} `)).length === eventCount;
-    const areSchedulesFine = runs > runsBefore + 2 || isExplained('shop.schedules');
-    return stalls.length > 0 && areSchedulesFine && consumers.every((consumer) => hasFinished(consumer) || isExplained(consumer));
-  });
+  await until(
+    async () => {
+      const effects = await services.effects();
+      const stalls = (await eventing.status()).problems.filter(
+        ({ code, message }) => code === 'stalled' && message.includes('does not exist'),
+      );
+      const isExplained = (consumer: string) =>
+        stalls.some(({ message }) => message.includes(` ${consumer} `) || message.includes('look for due work'));
+      const hasFinished = (consumer: string) => effects.filter((text) => text.startsWith(`${consumer} `)).length === eventCount;
+      const areSchedulesFine = runs > runsBefore + 2 || isExplained('shop.schedules');
+      return (
+        stalls.length > 0 && areSchedulesFine && consumers.every((consumer) => hasFinished(consumer) || isExplained(consumer))
+      );
+    },
+    { pauseMs: 500 },
+  );
 
   await restore();
-  await poll(async () => (await eventing.status()).problems.length === 0);
+  await until(
+    () => eventing.status(),
+    ({ problems }) => problems.length === 0,
+    { pauseMs: 500 },
+  );
   const effects = await services.effects(consumers.length * eventCount);
   expect(effects).to.have.members(consumers.flatMap((consumer) => subjects(eventCount).map((text) => `${consumer} ${text}`)));
 };

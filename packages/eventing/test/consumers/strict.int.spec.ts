@@ -1,8 +1,8 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { z } from 'zod';
 import { type ErrorContext, InvalidValue } from '../../src/index.js';
 import { Services, transports, writeEffect } from '../support/services.js';
-import { until } from '../support/test-log.js';
 
 const text = z.object({ text: z.string() });
 /** As a program without types passes them. */

@@ -1,3 +1,4 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type pg from 'pg';
 import type { CloudEvent, ErrorContext } from '../../src/index.js';
@@ -7,7 +8,6 @@ import { withChannel } from '../../src/testing/index.js';
 import { redriveHeaders } from '../../src/transports/rabbitmq/messages.js';
 import { peek } from '../support/rabbitmq.js';
 import { countOf, Services, transports, writeEffect } from '../support/services.js';
-import { until } from '../support/test-log.js';
 import { eventOf } from './thing-events.js';
 
 describe('Extensions and ids', () => {

@@ -1,7 +1,7 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { type CronEvent, type CronOptions, InvalidValue } from '../../src/index.js';
 import { Services } from '../support/services.js';
-import { until } from '../support/test-log.js';
 import { start, stored, writeTime, yearly } from './report-schedule.js';
 
 const thisYear = new Date().getUTCFullYear();

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { gate, Services, subjects, writeEffect, countOf } from '../support/services.js';
-import { until } from '../support/test-log.js';
 
 /** Work that waits for this long without a reason is a stall. */
 const stallMs = 31_000;

@@ -3,10 +3,10 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import { countOf, Services } from '../support/services.js';
-import { until } from '../support/test-log.js';
 
 const guide = await readFile(new URL('../../../../../docs/guides/library/tenants-and-logs.md', import.meta.url), 'utf8');
 const codeOf = (language: string): string =>

@@ -1,8 +1,8 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type pg from 'pg';
 import type { Middleware } from '../../src/index.js';
 import { Services, transports, writeEffect } from '../support/services.js';
-import { until } from '../support/test-log.js';
 
 const note = (tx: pg.PoolClient | undefined, text: string) => tx && writeEffect({ data: { text } }, tx);
 

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { namesOf, RabbitMqEventBus, Relay } from '../../src/event-sourcing/index.js';
 import { credit } from '../../src/testing/accounts.js';
@@ -20,7 +20,7 @@ describe('A message that crashes the process', () => {
     const bus = new RabbitMqEventBus({ urls: [url], topology });
     const relay = new Relay({ log: accounts.service.unitOfWork, bus });
     relay.start();
-    while ((await relay.status()).pending > 0) await sleep(20);
+    await until(async () => (await relay.status()).pending === 0);
     await relay.drain();
     await bus.close();
   };

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { type Accounts, credit, openAccounts } from '../../src/testing/accounts.js';
 
@@ -36,7 +36,7 @@ export const openPoisonedAccounts = async (): Promise<PoisonedAccounts> => {
     for (let crashes = 0; ;) {
       const running = (child = start(env));
       const ended = once(running, 'exit').then(() => true);
-      while (!(await Promise.race([ended, condition()]))) await sleep(20);
+      await until(() => Promise.race([ended, condition()]));
       if (running.signalCode === null && running.exitCode === null) return crashes;
       expect(running.signalCode).to.equal('SIGKILL');
       crashes += 1;

@@ -1,7 +1,7 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { RetryAfter } from '../../src/index.js';
 import { Services, textOf, transports, writeEffect, countOf } from '../support/services.js';
-import { until } from '../support/test-log.js';
 
 const hourMs = 3_600_000;
 const once = { attempts: 1, delays: [] };

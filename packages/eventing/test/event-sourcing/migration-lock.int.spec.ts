@@ -1,10 +1,9 @@
-import { programOrSkip, startPgbouncer } from '@ordermill/testbed';
+import { programOrSkip, startPgbouncer, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import type { QueryRunner } from 'typeorm';
 import { Database } from '../../src/event-sourcing/index.js';
 import { Arrivals, createEmptyDatabase } from '../../src/testing/index.js';
-import { until } from '../support/test-log.js';
 
 describe('The migration lock', () => {
   let steps: Arrivals<string>;

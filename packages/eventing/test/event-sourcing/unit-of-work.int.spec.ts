@@ -1,3 +1,4 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { type CloudEvent, type Database, dataSchemaOf, readEvents, Relay } from '../../src/event-sourcing/index.js';
 import type { TimerId } from '../../src/queue/timers.js';
@@ -110,7 +111,7 @@ describe('PostgresUnitOfWork', () => {
     await other.query('select 1 from accounts for update');
     const waiting = `select 1 from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'`;
     const untilWaiting = async (count: number): Promise<void> => {
-      while ((await service.database.query({ text: waiting })).length < count) await new Promise(setImmediate);
+      await until(async () => (await service.database.query({ text: waiting })).length >= count);
     };
     const cancelled = replica.accounts.change('a', () => [credit(1)]);
     await untilWaiting(1);
@@ -150,7 +151,7 @@ describe('PostgresUnitOfWork', () => {
         unitOfWork.append(transaction, await unitOfWork.stream(transaction, name), 'x', [credit(1)]);
     });
     const waiting = `select 1 from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'`;
-    while ((await database.query({ text: waiting })).length === 0) await new Promise(setImmediate);
+    await until(async () => (await database.query({ text: waiting })).length > 0);
     const second = await insert('plain-b').catch((error: unknown) => error);
     await other.query('commit');
     other.release();

@@ -1,10 +1,10 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { type CloudEvent, type EraseFilter, PermanentError } from '../../src/index.js';
 import { countOf, gate, type Services, textOf, writeEffect } from '../support/services.js';
-import { until } from '../support/test-log.js';
 import { numbered, publish, withServices } from './support.js';
 
 const hour = 3_600_000;

@@ -1,10 +1,10 @@
 // Draws combinations of a job queue's options and of what happens to its jobs, runs them, and checks the promises of the guide against the times
 // at which handlers really start. It uses only the public API.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '@ordermill/testbed';
 import fc from 'fast-check';
 import type { ConsumerOptions } from '../../src/index.js';
 import { countOf, gate, type Services } from '../support/services.js';
-import { until } from '../support/test-log.js';
 import type { Shop } from './support.js';
 
 const job = fc.record({
@@ -104,7 +104,7 @@ export const runScenario = async (services: Services, drawn: Scenario): Promise<
   const settle = async (): Promise<void> => {
     const isQuiet = () => running().every((call) => call.job.kind === 'slow') && !waiting().some(canStart);
     const endsAt = performance.now() + patienceMs;
-    while (!isQuiet() && performance.now() < endsAt) await sleep(20);
+    await until(() => isQuiet() || performance.now() > endsAt);
     for (const { kind } of waiting().filter(canStart))
       broken.add(`${kind === 'timer' ? 'a timer' : 'an event'} waited although its limits and a worker had room`);
   };
@@ -156,7 +156,7 @@ export const runScenario = async (services: Services, drawn: Scenario): Promise<
     const queued = waiting().filter(({ kind }) => kind !== 'timer');
     const states = () => Promise.all(queued.map(async ({ id }) => (await shop.getJob({ consumer: 'work', eventId: id }))?.state));
     const endsAt = performance.now() + patienceMs;
-    while ((await states()).some((state) => state !== 'waiting') && performance.now() < endsAt) await sleep(50);
+    await until(states, (all) => all.every((state) => state === 'waiting') || performance.now() > endsAt, { pauseMs: 50 });
     if ((await states()).includes('running')) broken.add('a job that could not start was kept out of the queue');
 
     const [toCancel] = queued;

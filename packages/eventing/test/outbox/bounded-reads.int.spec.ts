@@ -1,10 +1,11 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { readLog } from '../../src/outbox/log.js';
 import { firstCheckpoint, readMark } from '../../src/outbox/log-mark.js';
 import { readStoredRelay } from '../../src/outbox/relay-checkpoint.js';
 import { countHeld } from '../../src/queue/held-subjects.js';
 import { RecordingBus } from '../support/recording-bus.js';
-import { type TestLog, until } from '../support/test-log.js';
+import { type TestLog } from '../support/test-log.js';
 import { counting, insert, record, recordsOf, startRetention, useTestLog } from './large-database.js';
 
 describe('Work on a large database', () => {

@@ -1,3 +1,4 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { RefusedEvent } from '../../src/core/ports.js';
 import { readLog } from '../../src/outbox/log.js';
@@ -6,7 +7,7 @@ import { Relay } from '../../src/outbox/relay.js';
 import { readRelayStatus } from '../../src/outbox/relay-status.js';
 import { republish } from '../../src/outbox/republish.js';
 import { RecordingBus } from '../support/recording-bus.js';
-import { idsOf, type TestLog, until } from '../support/test-log.js';
+import { idsOf, type TestLog } from '../support/test-log.js';
 import { counting, insert, record, recordsOf, startRetention, useTestLog } from './large-database.js';
 
 describe('Work on a large database', () => {

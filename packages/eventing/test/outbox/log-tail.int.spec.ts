@@ -1,3 +1,4 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { isRead, type LogCursor, LogTail } from '../../src/event-sourcing/index.js';
@@ -16,9 +17,6 @@ describe('LogTail', () => {
       seen.push(...entries);
       reached.push(cursor);
     }));
-  const until = async (condition: () => boolean): Promise<void> => {
-    while (!condition()) await new Promise((resolve) => setImmediate(resolve));
-  };
   const subjects = () => seen.map(({ event }) => event.subject);
 
   beforeEach(async () => {

@@ -1,9 +1,10 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { RefusedEvent } from '../../src/core/ports.js';
 import { discardRefusedEvent, listRefusedEvents } from '../../src/outbox/refused-events.js';
 import { readRelayProblems, readRelayStatus } from '../../src/outbox/relay-status.js';
 import { RecordingBus } from '../support/recording-bus.js';
-import { idsOf, TestLog, until } from '../support/test-log.js';
+import { idsOf, TestLog } from '../support/test-log.js';
 
 describe('An event that the broker refuses', () => {
   let log: TestLog;

@@ -1,9 +1,10 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { restore, stub } from 'sinon';
 import { readRelayProblems } from '../../src/outbox/relay-status.js';
 import { Relay } from '../../src/outbox/relay.js';
 import { RecordingBus } from '../support/recording-bus.js';
-import { TestLog, until } from '../support/test-log.js';
+import { TestLog } from '../support/test-log.js';
 
 describe('Problems of the relay', () => {
   afterEach(() => restore());

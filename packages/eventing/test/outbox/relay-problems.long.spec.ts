@@ -1,6 +1,6 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { Services } from '../support/services.js';
-import { until } from '../support/test-log.js';
 
 describe('Problems of the relay', () => {
   it('do not count an event that waits for its retry in the process', async function () {

@@ -1,3 +1,4 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { Relay } from '../../src/event-sourcing/index.js';
 import { republish } from '../../src/outbox/republish.js';
@@ -34,7 +35,7 @@ describe('republish', () => {
     await append('recent');
     relay.start();
     await bus.count(2);
-    while ((await relay.status()).pending > 0); // until the checkpoint is written
+    await until(async () => (await relay.status()).pending === 0); // until the checkpoint is written
     expect(await republish(service.database, new Date(Date.now() - hour))).to.deep.equal([{ service: 'test', events: 1 }]);
     await bus.count(3);
     await append('new');

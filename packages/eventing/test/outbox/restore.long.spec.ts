@@ -1,13 +1,13 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { programOrSkip } from '@ordermill/testbed';
+import { programOrSkip, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { LogTail } from '../../src/outbox/log-tail.js';
 import { readRelayStatus } from '../../src/outbox/relay-status.js';
 import { PostgresCluster } from '../support/postgres-cluster.js';
 import { RecordingBus } from '../support/recording-bus.js';
-import { idsOf, TestLog, until } from '../support/test-log.js';
+import { idsOf, TestLog } from '../support/test-log.js';
 
 const named = (prefix: string, count: number): string[] => Array.from({ length: count }, (_, n) => `${prefix}-${n}`);
 const appendEach = async (log: TestLog, ids: readonly string[]): Promise<void> => {

@@ -1,3 +1,4 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { Retention } from '../../src/event-sourcing/index.js';
 import { type Accounts, openAccounts } from '../../src/testing/accounts.js';
@@ -28,7 +29,7 @@ describe('Retention', () => {
     return rows.map(({ id }) => id);
   };
   const untilGone = async (count: () => Promise<readonly string[]>, left: number): Promise<void> => {
-    while ((await count()).length > left) await new Promise((resolve) => setImmediate(resolve));
+    await until(async () => (await count()).length <= left);
   };
 
   it('deletes only expired rows of the inbox, in several batches', async () => {

@@ -1,7 +1,7 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { withServices } from '../jobs/support.js';
 import { countOf, type Services } from '../support/services.js';
-import { until } from '../support/test-log.js';
 
 /** Adds a sorted job with the subject `report` to each group. */
 const addJobs = async ({ pool }: Services, groups: readonly string[], priority: number): Promise<void> => {

@@ -1,3 +1,4 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import sinon from 'sinon';
@@ -7,7 +8,7 @@ import { defaultRetryPolicy } from '../../src/engine/retries.js';
 import { Lease } from '../../src/outbox/relay-lease.js';
 import { readSchemaVersion, schemaVersions } from '../../src/postgres/schema.js';
 import { RecordingBus } from '../support/recording-bus.js';
-import { TestLog, until } from '../support/test-log.js';
+import { TestLog } from '../support/test-log.js';
 
 describe('Locks of other connections', () => {
   let log: TestLog;

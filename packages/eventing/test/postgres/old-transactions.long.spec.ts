@@ -1,9 +1,9 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { readOldTransactionProblems } from '../../src/postgres/old-transactions.js';
 import { Services } from '../support/services.js';
-import { until } from '../support/test-log.js';
 
 describe('an old transaction', () => {
   let services: Services;

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { Sampler } from '../../src/postgres/samples.js';
 import { openAccounts } from '../../src/testing/index.js';
@@ -18,7 +18,7 @@ describe('Sampler', () => {
       return database.query<{ failed: number; dead_letters: number }>({ text });
     };
     const sum = (numbers: readonly number[]) => numbers.reduce((total, each) => total + each, 0);
-    while (sum((await read()).map(({ failed }) => failed)) < 4) await sleep(10);
+    await until(async () => sum((await read()).map(({ failed }) => failed)) >= 4);
     await Promise.all(samplers.map((sampler) => sampler.drain()));
     const samples = await read();
     await database.close();

@@ -1,11 +1,10 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { startPostgres, temporaryDirectory } from '@ordermill/testbed';
+import { startPostgres, temporaryDirectory, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import { connectorOf } from '../../src/clients/pg-connection.js';
 import { Wakeups } from '../../src/postgres/wakeups.js';
-import { until } from '../support/test-log.js';
 
 describe('A wake-up while another commit holds the lock of NOTIFY', () => {
   it('leaves no backend waiting, because each would take a connection', async () => {

@@ -1,6 +1,6 @@
 import Module from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { programOrSkip, startPgbouncer } from '@ordermill/testbed';
+import { programOrSkip, startPgbouncer, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import sinon from 'sinon';
@@ -12,7 +12,6 @@ import { TcpProxy } from '../../src/testing/index.js';
 import { onKnex } from '../support/client-services.js';
 import { PostgresCluster } from '../support/postgres-cluster.js';
 import { Services, subjects, transports, writeEffect } from '../support/services.js';
-import { until } from '../support/test-log.js';
 
 const type = 'thing.made';
 

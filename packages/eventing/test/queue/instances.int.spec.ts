@@ -1,10 +1,10 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { endLostTransactions } from '../../src/postgres/lost-instances.js';
 import { slotsOf } from '../../src/postgres/rates.js';
 import { countOf, gate, Services } from '../support/services.js';
-import { until } from '../support/test-log.js';
 import { settings, version } from './versions.js';
 
 const day = 86_400_000;

@@ -1,9 +1,9 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import { endLostTransactions } from '../../src/postgres/lost-instances.js';
 import { gate, Services, writeEffect } from '../support/services.js';
-import { until } from '../support/test-log.js';
 import { settings, version } from './versions.js';
 
 describe('Instances that share a database', () => {

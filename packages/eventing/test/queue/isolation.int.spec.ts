@@ -1,9 +1,9 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { longestStatementMs, type Queryable, sqlStateOf, withDeadlines } from '../../src/core/database-client.js';
 import { countOf, Services, subjects, writeEffect } from '../support/services.js';
-import { until } from '../support/test-log.js';
 
 describe('A statement that keeps meeting concurrent changes', () => {
   it('is repeated at once the first time, and then lets the event loop run between its tries', async () => {

@@ -1,8 +1,8 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type { Statement } from '../../src/index.js';
 import { readMetrics } from '../../src/event-sourcing/internal.js';
 import { Services, subjects, writeEffect } from '../support/services.js';
-import { until } from '../support/test-log.js';
 
 const rows = 100_000;
 /** PostgreSQL compiles a statement whose estimated cost is above `jit_above_cost`, by default 100,000. */

@@ -1,11 +1,11 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type pg from 'pg';
 import { z } from 'zod';
 import { listNamedTimers } from '../../src/event-sourcing/internal.js';
 import { createEventing, type DatabaseClient, type Eventing, InvalidValue } from '../../src/index.js';
 import { gate, Services, subjects, textOf, writeEffect } from '../support/services.js';
-import { until } from '../support/test-log.js';
 import { hour, once, setTimers, timer, timerKeys, withHandler } from './mail-timers.js';
 
 describe('A timer of a named consumer', () => {

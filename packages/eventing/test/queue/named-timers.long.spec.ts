@@ -1,9 +1,9 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type pg from 'pg';
 import { cancelTimer, listNamedTimers, runTimerNow } from '../../src/event-sourcing/internal.js';
 import type { CloudEvent, Eventing } from '../../src/index.js';
 import { gate, Services, transports, writeEffect } from '../support/services.js';
-import { until } from '../support/test-log.js';
 import { hour, setTimers, timer, timerKeys, withHandler } from './mail-timers.js';
 
 describe('A timer of a named consumer', () => {

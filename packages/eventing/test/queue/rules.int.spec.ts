@@ -1,7 +1,7 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { PermanentError, RetryAfter } from '../../src/index.js';
 import { countOf, gate, Services, subjects } from '../support/services.js';
-import { until } from '../support/test-log.js';
 import { forEveryKind, type Kind, kinds, type Rule } from './kinds.js';
 
 const keepsCounting: Rule = async (services, kind) => {

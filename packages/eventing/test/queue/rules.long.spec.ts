@@ -1,6 +1,6 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { gate, subjects } from '../support/services.js';
-import { until } from '../support/test-log.js';
 import { forEveryKind } from './kinds.js';
 
 describe('Every kind of waiting work', () => {

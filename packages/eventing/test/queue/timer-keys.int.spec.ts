@@ -1,9 +1,9 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type pg from 'pg';
 import { cancelTimer } from '../../src/event-sourcing/internal.js';
 import type { CloudEvent, Eventing } from '../../src/index.js';
 import { gate, Services, textOf } from '../support/services.js';
-import { until } from '../support/test-log.js';
 
 const hour = 3_600_000;
 

@@ -1,10 +1,9 @@
 import { spawn } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
-import { startProgram } from '@ordermill/testbed';
+import { startProgram, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { Services } from '../support/services.js';
-import { until } from '../support/test-log.js';
 
 const guide = await readFile(new URL('../../../../../docs/guides/library/replay-events.md', import.meta.url), 'utf8');
 const [publisher, ...steps] = [...guide.matchAll(/^```js\n([^]*?)^```$/gm)].map(([, code]) => code);

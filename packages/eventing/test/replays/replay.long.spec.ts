@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { type CloudEvent, PermanentError } from '../../src/index.js';
 import { planReplay } from '../../src/replays/replay.js';
@@ -8,7 +9,7 @@ import { withChannel } from '../../src/testing/index.js';
 import { removeConsumer } from '../../src/features.js';
 import { findRoute } from '../../src/replays/recipients.js';
 import { countOf, Services, subjects, textOf, transports, writeEffect } from '../support/services.js';
-import { TestLog, until } from '../support/test-log.js';
+import { TestLog } from '../support/test-log.js';
 
 const day = 86_400_000;
 const ago = (ms: number): Date => new Date(Date.now() - ms);

@@ -1,9 +1,9 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { eventsTable } from '../../src/queue/events.js';
 import { JobStore } from '../../src/queue/store.js';
 import { Services } from '../support/services.js';
-import { until } from '../support/test-log.js';
 
 const hour = 3_600_000;
 

@@ -1,5 +1,6 @@
 import { metrics } from '@opentelemetry/api';
 import { MeterProvider, MetricReader } from '@opentelemetry/sdk-metrics';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import sinon from 'sinon';
@@ -8,7 +9,6 @@ import { PermanentError } from '../../src/index.js';
 import { withChannel } from '../../src/testing/index.js';
 import { peek } from '../support/rabbitmq.js';
 import { gate, Services, textOf, writeEffect } from '../support/services.js';
-import { until } from '../support/test-log.js';
 
 describe('The runtime of createEventing', () => {
   let services: Services;

@@ -2,10 +2,10 @@ import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import fc from 'fast-check';
 import { countOf, Services, transports } from '../support/services.js';
-import { until } from '../support/test-log.js';
 import { column, declareSignup, never, published, send } from './signup.js';
 
 type World = ReturnType<Services['open']>;

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { Channel } from 'amqplib';
-import { mayDoWithoutRabbitmq, type PrivateRabbitmq, startRabbitmq } from '@ordermill/testbed';
+import { type PrivateRabbitmq, skipWithoutRabbitmq, startRabbitmq } from '@ordermill/testbed';
 import { type CloudEvent, namesOf, RabbitMqEventBus } from '../../src/event-sourcing/index.js';
 import type { RabbitMqOptions } from '../../src/transports/rabbitmq/bus.js';
 import { Arrivals, TcpProxy, urlThrough } from '../../src/testing/index.js';
@@ -14,8 +14,7 @@ let node: Promise<RabbitmqNode> | undefined;
  * the test fails instead.
  */
 export const privateRabbitmq = (test: Mocha.Context): Promise<RabbitmqNode> => {
-  // `npm test` reports skipped tests.
-  if (mayDoWithoutRabbitmq()) test.skip();
+  skipWithoutRabbitmq(test);
   return (node ??= startRabbitmq());
 };
 

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
@@ -9,7 +10,6 @@ import { createEventing, type EventingOptions, type NewEvent, type RateLimit } f
 import { Arrivals, testServerUrl, withChannel } from '../../src/testing/index.js';
 import { createDatabase } from './databases.js';
 import { peek, sharedRabbitmqUrl } from './rabbitmq.js';
-import { until } from './test-log.js';
 
 export const transports = ['within a process', 'on PostgreSQL', 'on RabbitMQ'] as const;
 
@@ -63,7 +63,7 @@ export class Services {
   /** Waits for at least `count` effects, and returns all in their order. */
   async effects(count = 0): Promise<string[]> {
     const read = async () => (await this.pool.query<{ text: string }>('select text from effect order by position')).rows;
-    await until(async () => (await read()).length >= count);
+    await until(read, (rows) => rows.length >= count);
     return (await read()).map(({ text }) => text);
   }
 
@@ -77,7 +77,7 @@ export class Services {
     }
     const text = `select coalesce(subject, '?') || ' ' || reason as letter from eventing.dead_letters where service = $1 order by id`;
     const read = async () => (await this.pool.query<{ letter: string }>(text, [consumer])).rows;
-    await until(async () => (await read()).length >= count);
+    await until(read, (rows) => rows.length >= count);
     return (await read()).map(({ letter }) => letter);
   }
 

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '@ordermill/testbed';
 import pg from 'pg';
 import { fromPg } from '../../src/clients/pg.js';
 import type { DatabaseClient } from '../../src/core/database-client.js';
@@ -90,10 +90,6 @@ export class TestLog implements ServiceLog {
 }
 
 export const idsOf = (events: readonly CloudEvent[]): string[] => events.map(({ id }) => id);
-
-export const until = async (condition: () => boolean | Promise<boolean>): Promise<void> => {
-  while (!(await condition())) await sleep(20);
-};
 
 /** Ends the server processes with this `pid` or `usename`, and waits until they are gone. PostgreSQL 13 cannot wait for that itself. */
 export const endBackends = async (server: pg.Client, column: 'pid' | 'usename', value: unknown): Promise<void> => {

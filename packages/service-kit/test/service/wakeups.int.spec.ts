@@ -1,9 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Database, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { Signal } from '@ordermill/eventing/internal';
 import { Arrivals, createEmptyDatabase } from '@ordermill/eventing/testing';
-import { startPgbouncer } from '@ordermill/testbed';
+import { startPgbouncer, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { createLogger, defineTypeOrmService, startServices, TypeOrmUnitOfWork } from '../../src/index.js';
@@ -96,10 +95,11 @@ describe('Two replicas of a service', () => {
     const follower = await start(kind.module, database, env);
 
     // A wake-up is lost if the leader does not listen yet.
-    while (heard.all.length === 0) {
-      await kind.commit(follower);
-      await sleep(50);
-    }
+    const commitUnlessHeard = async (): Promise<boolean> => {
+      if (heard.all.length === 0) await kind.commit(follower);
+      return heard.all.length > 0;
+    };
+    await until(commitUnlessHeard, { pauseMs: 50 });
     expect(heard.all[0]).to.equal(kind.type);
   };
 

@@ -1,6 +1,5 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import Router from '@koa/router';
 import { catalog } from '@ordermill/contracts';
 import { createEmptyDatabase } from '@ordermill/eventing/testing';
@@ -71,7 +70,3 @@ export const failureOf = (work: () => unknown): Promise<string> =>
       () => 'it did not fail',
       (error: unknown) => (error as Error).message,
     );
-
-export const until = async (isTrue: () => boolean | Promise<boolean>) => {
-  while (!(await isTrue())) await sleep(20);
-};

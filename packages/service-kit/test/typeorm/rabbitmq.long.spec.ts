@@ -4,11 +4,11 @@ import { promisify } from 'node:util';
 import { defineEvent } from '@ordermill/contracts';
 import { Database } from '@ordermill/eventing/event-sourcing';
 import { Arrivals, createEmptyDatabase, untilWaiting, withChannel } from '@ordermill/eventing/testing';
-import { type PrivateRabbitmq, repository, skipWithoutRabbitmq, startRabbitmq } from '@ordermill/testbed';
+import { type PrivateRabbitmq, repository, skipWithoutRabbitmq, startRabbitmq, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { z } from 'zod';
 import { defineTypeOrmService, extendService, TypeOrmUnitOfWork } from '../../src/index.js';
-import { bareService, startHost, stopHosts, until } from '../support/host.js';
+import { bareService, startHost, stopHosts } from '../support/host.js';
 import { appendOrderEvent, basics } from '../support/orders.js';
 
 describe('Extended and added services on RabbitMQ', () => {

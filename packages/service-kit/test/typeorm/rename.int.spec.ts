@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Arrivals } from '@ordermill/eventing/testing';
-import { repository } from '@ordermill/testbed';
+import { repository, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import { defineTypeOrmService, type ShopEventing, TypeOrmUnitOfWork } from '../../src/index.js';
-import { failureOf, startHost, stopHosts, until } from '../support/host.js';
+import { failureOf, startHost, stopHosts } from '../support/host.js';
 
 describe('An added service that is renamed', () => {
   afterEach(stopHosts);

@@ -4,6 +4,7 @@ import { PermanentError } from '@ordermill/eventing';
 import { Database } from '@ordermill/eventing/event-sourcing';
 import { Arrivals } from '@ordermill/eventing/testing';
 import { DomainError } from '@ordermill/kernel';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { pino } from 'pino';
 import { EntitySchema, type QueryRunner } from 'typeorm';
@@ -14,7 +15,7 @@ import {
   type TypeOrmServiceDefinition,
   TypeOrmUnitOfWork,
 } from '../../src/index.js';
-import { bareService, failureOf, startHost, stopHosts, until } from '../support/host.js';
+import { bareService, failureOf, startHost, stopHosts } from '../support/host.js';
 import { appendOrderEvent } from '../support/orders.js';
 
 const Note = new EntitySchema<{ text: string }>({ name: 'note', columns: { text: { type: 'text', primary: true } } });

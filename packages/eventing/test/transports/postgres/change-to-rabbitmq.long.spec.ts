@@ -1,7 +1,7 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { withChannel } from '../../../src/testing/index.js';
 import { gate, Services, subjects, textOf, writeEffect } from '../../support/services.js';
-import { until } from '../../support/test-log.js';
 
 describe("The change from broker: 'postgres' to RabbitMQ", () => {
   let services: Services;

@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { randomUUID } from 'node:crypto';
-import { type PrivatePostgres, startPostgres, temporaryDirectory } from '@ordermill/testbed';
+import { type PrivatePostgres, startPostgres, temporaryDirectory, until } from '@ordermill/testbed';
 import pg from 'pg';
 import { fromPg } from '../../../src/clients/pg.js';
 import { migrateDatabase } from '../../../src/postgres/schema.js';
@@ -8,7 +8,6 @@ import { Arrivals, type BusHarness, type DeadLetter, eventBusConformance, TcpPro
 import { PostgresBus } from '../../../src/transports/postgres/bus.js';
 import { storeCopies } from '../../../src/transports/postgres/copies.js';
 import { bindQueues } from '../../../src/transports/postgres/queues.js';
-import { until } from '../../support/test-log.js';
 
 describe('on PostgreSQL', () => {
   let directory: string;

@@ -1,7 +1,7 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { PermanentError } from '../../../src/index.js';
 import { Services, subjects, textOf, writeEffect } from '../../support/services.js';
-import { until } from '../../support/test-log.js';
 
 const yearly = { pattern: '0 0 1 1 *' };
 

@@ -1,7 +1,7 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { InvalidValue } from '../../../src/index.js';
 import { gate, Services, subjects, textOf, writeEffect, countOf } from '../../support/services.js';
-import { until } from '../../support/test-log.js';
 
 const codesOf = async (eventing: { status(): Promise<{ readonly problems: readonly { code: string }[] }> }) =>
   (await eventing.status()).problems.map(({ code }) => code);

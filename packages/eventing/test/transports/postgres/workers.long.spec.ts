@@ -1,8 +1,7 @@
 import { fileURLToPath } from 'node:url';
-import { startProgram } from '@ordermill/testbed';
+import { startProgram, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { Services, textOf, writeEffect, countOf } from '../../support/services.js';
-import { until } from '../../support/test-log.js';
 
 describe("Workers with broker: 'postgres'", () => {
   let services: Services;

@@ -1,3 +1,4 @@
+import { until } from '@ordermill/testbed';
 import type { Options } from 'amqplib';
 import { expect } from 'chai';
 import { message } from '../../../src/testing/accounts.js';
@@ -7,7 +8,6 @@ import { checkProperties } from '../../../src/transports/rabbitmq/fields.js';
 import { senderHeaders } from '../../../src/transports/rabbitmq/messages.js';
 import { outcomesOf, peek } from '../../support/rabbitmq.js';
 import { Services, writeEffect } from '../../support/services.js';
-import { until } from '../../support/test-log.js';
 
 const circular: Record<string, unknown> = {};
 Object.assign(circular, { left: circular, right: circular });

@@ -1,15 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { RabbitMqEventBus } from '../../../src/transports/rabbitmq/bus.js';
 import type { Topology } from '../../../src/transports/rabbitmq/topology.js';
 import { publishSurely, serve, testEvents } from '../../../src/testing/conformance/fixtures.js';
 import { Arrivals, TcpProxy, urlThrough, withChannel } from '../../../src/testing/index.js';
 import { privateRabbitmq, type RabbitmqNode } from '../../support/rabbitmq.js';
-
-const until = async (isTrue: () => boolean | Promise<boolean>): Promise<void> => {
-  while (!(await isTrue())) await sleep(100);
-};
 
 describe('RabbitMqEventBus after a loss on the broker', () => {
   const closing: (() => Promise<void>)[] = [];

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
+import { until } from '@ordermill/testbed';
 import { connect } from 'amqplib';
 import { expect } from 'chai';
 import { stub } from 'sinon';
@@ -71,7 +72,7 @@ describe('RabbitMqEventBus @long', () => {
     expect(consumer.attached).to.equal(true);
     await deleteQueue(names().queue);
     await errors.count(1);
-    while (!consumer.attached) await new Promise((resolve) => setImmediate(resolve));
+    await until(() => consumer.attached);
     await bus.publish(event(2));
     await failedDeliveries.count(2);
     expect(String(errors.all[0])).to.include('its queue is gone');

@@ -1,3 +1,4 @@
+import { until } from '@ordermill/testbed';
 import { connect } from 'amqplib';
 import { expect } from 'chai';
 import type { CloudEvent } from '../../../src/index.js';
@@ -7,7 +8,6 @@ import { testEvent, testEvents } from '../../../src/testing/conformance/fixtures
 import { withChannel } from '../../../src/testing/index.js';
 import { outcomesOf, peek, rabbitmqBuses } from '../../support/rabbitmq.js';
 import { Services, writeEffect } from '../../support/services.js';
-import { until } from '../../support/test-log.js';
 
 describe('Routing on RabbitMQ', () => {
   const { open, running, names } = rabbitmqBuses();
