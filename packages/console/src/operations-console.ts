@@ -39,7 +39,7 @@ import { InProcessBroker } from './in-process.js';
 import { findJourney } from './journey.js';
 import { onlyFromThisSite, pageRoutes } from './pages.js';
 import { readProblems } from './problems.js';
-import { readQueues } from './queues.js';
+import { listQueues, readQueues } from './queues.js';
 import { mountGuarded } from './read-only.js';
 import { RedriveJobs } from './redrive-jobs.js';
 import { readReplays, Replays } from './replays.js';
@@ -192,15 +192,13 @@ export class OperationsConsole {
     const { readOnly = false } = this.options;
     const activities = new Map(this.databases.map((database) => [database, new Activity(database)]));
     const waitingFor = async (database: ServiceDatabase): Promise<number | null> => {
-      const read = await readQueues(broker, [database]).catch(() => undefined);
-      if (!read || read.unavailable.length > 0) return null;
-      const queues = read.data.filter(({ role }) => role === 'events');
+      const queues = (await readQueues(broker, [database]).catch(() => [])).filter(({ role }) => role === 'events');
       return queues.length === 0 ? null : queues.reduce((sum, { ready }) => sum + ready, 0);
     };
     return this.mount(systemOperations, {
       getConsole: () =>
         Promise.resolve({ services: this.databases.map(({ service }) => service), namespace: this.namespace, readOnly }),
-      listQueues: ({ query }) => readQueues(broker, this.databasesOf(query.service)),
+      listQueues: ({ query }) => listQueues(broker, this.databasesOf(query.service)),
       listRelays: async ({ query }) => {
         const { results, unavailable } = await readAll(this.databasesOf(query.service), (database) => database.relay());
         return { data: results, unavailable };

@@ -1,5 +1,6 @@
 import type { QueueResponse } from '@ordermill/contracts/library';
 import { countQueues, countWaitingEvents, type QueueCounts } from '@ordermill/eventing/internal';
+import { DomainError } from '@ordermill/kernel';
 import type { Broker, QueueStatus } from './dead-letters.js';
 import { InProcessBroker } from './in-process.js';
 import { isOfService, type ServiceDatabase } from './service-database.js';
@@ -21,7 +22,7 @@ type Queue = Omit<QueueResponse, 'service'>;
  * The queues of all consumers of these services, on the broker and in their tables. Their `service` is the consumer. An `unavailable`
  * service has only what RabbitMQ knows of the consumers that were read earlier, which leaves out pauses and busy instances.
  */
-export const readQueues = async (
+export const listQueues = async (
   broker: Broker | undefined,
   databases: readonly ServiceDatabase[],
 ): Promise<{ readonly data: readonly QueueResponse[]; readonly unavailable: readonly string[] }> => {
@@ -48,6 +49,16 @@ export const readQueues = async (
     return isUnused && isEmpty && !own?.isFilled ? [] : queues.map((queue) => ({ service, ...queue }));
   });
   return { data, unavailable };
+};
+
+/** As `listQueues`, for a caller that must not take unread queues for empty ones. Rejects with `service_unavailable` instead. */
+export const readQueues = async (
+  broker: Broker | undefined,
+  databases: readonly ServiceDatabase[],
+): Promise<readonly QueueResponse[]> => {
+  const { data, unavailable } = await listQueues(broker, databases);
+  if (unavailable.length === 0) return data;
+  throw new DomainError('unavailable', 'service_unavailable', `No answer from ${unavailable.join(', ')}. Try again in a moment.`);
 };
 
 /** `stored` is undefined if any read of the database fails. */

@@ -138,11 +138,16 @@ export class ServiceDatabase implements Queryable {
     return this.lastConsumers;
   }
 
+  /** As `consumers`, but falls back to the last read. */
+  knownConsumers(): Promise<readonly KnownConsumer[]> {
+    return this.consumers().catch(() => this.lastConsumers);
+  }
+
   /** The consumers that can have dead letters. Letters in the table outlast their consumer. */
   async consumerNames(): Promise<readonly string[]> {
     const text = `select service as consumer from eventing.dead_letters where ${isOfService('$1')} group by service order by service`;
     const [known, withLetters] = await Promise.all([
-      this.consumers().catch(() => this.lastConsumers),
+      this.knownConsumers(),
       this.query<{ consumer: string }>({ text, values: [this.service] }).catch(() => []),
     ]);
     return [...new Set([this.service, ...[...known, ...withLetters].map(({ consumer }) => consumer)])];

@@ -2,6 +2,7 @@ import type { QueueResponse } from '@ordermill/contracts/library';
 import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
 import sinon from 'sinon';
+import { readQueues } from '../src/queues.js';
 import { ServiceDatabase } from '../src/service-database.js';
 import { brokenServer } from './support/broken-server.js';
 import type { TestConsole } from './support/console.js';
@@ -30,6 +31,13 @@ describe('A database that the console cannot read', () => {
       sinon.stub(ServiceDatabase.prototype, part).rejects(new DomainError('unavailable', 'store_unavailable', 'timeout'));
       expect((await ops.call('GET', '/queues?service=billing')).body).to.deep.include({ unavailable: ['billing'] });
     });
+
+  it('fails a read that needs all queues, such as the check before an erasure', async () => {
+    const database = new ServiceDatabase('depot', `postgres://${brokenServer}/none`);
+    const failure = await readQueues(undefined, [database]).catch((error: unknown) => error);
+    await database.close();
+    expect(failure).to.have.property('code', 'service_unavailable');
+  });
 
   it('is no reason to say that a consumer or its dead letter does not exist', async () => {
     for (const path of ['/dead-letters?consumer=depot.stock', '/dead-letters/depot.stock.01a1fcaa-8b52-7417-a60b-52b7150fb667'])

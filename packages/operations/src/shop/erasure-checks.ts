@@ -64,11 +64,8 @@ export const expectAllHandled = async (orderIds: readonly string[], { databases,
   const actions = await Promise.all(databases.map((database) => database.auditOf(events.map(({ id }) => id))));
   const audit = groupBy(actions.flat(), ({ eventId }) => eventId);
   for (const database of databases) {
-    const { data: queues, unavailable } = await readQueues(broker, [database]);
-    if (unavailable.length > 0)
-      throw new DomainError('unavailable', 'service_unavailable', `No answer from ${database.service}. Try again in a moment.`);
     // Another consumer, such as that of webhooks, may be newer than an event. Nothing waits for it when its queues are empty.
-    const filled = queues.filter(({ role, ready }) => role !== 'dead letters' && ready > 0);
+    const filled = (await readQueues(broker, [database])).filter(({ role, ready }) => role !== 'dead letters' && ready > 0);
     const behind = (await database.consumers()).filter(({ consumer }) => filled.some(({ service }) => service === consumer));
     const handled = (await readHandled(database, events)).filter(({ handledAt }) => handledAt.getTime() < Date.now() - restMs);
     const atRest = new Set([...handled, ...(await readHeld(database, orderIds))].map(({ consumer, id }) => `${consumer} ${id}`));
