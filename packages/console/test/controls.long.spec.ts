@@ -1,9 +1,10 @@
 import type { AuditEntry, JourneyResponse, QueueResponse, ScheduleResponse, TimerResponse } from '@ordermill/contracts/library';
 import { RetryAfter } from '@ordermill/eventing';
 import { readMetrics } from '@ordermill/eventing/internal';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type { TestConsole } from './support/console.js';
-import { openTeam, type Service, type Team, until } from './support/team.js';
+import { openTeam, type Service, type Team } from './support/team.js';
 
 const day = 86_400_000;
 const yearly = { pattern: '0 0 29 2 *', timeZone: 'Europe/Berlin' };

@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import type { AuditEntry, JobList } from '@ordermill/contracts/library';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type { TestConsole } from './support/console.js';
-import { openTeam, type Service, type Team, until } from './support/team.js';
+import { openTeam, type Service, type Team } from './support/team.js';
 
 describe('Jobs in the console', () => {
   let team: Team;

@@ -1,8 +1,9 @@
 import type { JourneyResponse } from '@ordermill/contracts/library';
 import { PermanentError } from '@ordermill/eventing';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type { TestConsole } from './support/console.js';
-import { openTeam, type Service, type Team, until } from './support/team.js';
+import { openTeam, type Service, type Team } from './support/team.js';
 
 describe('The error of a redriven dead letter', () => {
   let team: Team;

@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type ActivityResponse,
   crashTestOperations,
@@ -7,6 +6,7 @@ import {
   type RedriveJob,
   userOperations,
 } from '@ordermill/contracts';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { DeadLetterActions } from '../src/dead-letter-actions.js';
 import { RabbitMqBroker } from '../src/rabbitmq/broker.js';
@@ -171,7 +171,7 @@ describe('The operations API', () => {
     expect(counts).to.include({ matched: 0, redriven: 0, remaining: 0, tooOld: 1 });
     expect(await audit()).to.deep.equal([]);
     expect((await system.call('POST', '/dead-letters/redrive', { all: true, force: true })).body).to.include({ redriven: 1 });
-    while ((await idsOf()).length === 0) await sleep(5); // it fails again
+    await until(idsOf, ({ length }) => length > 0); // it fails again
   });
 
   it('discards one or many letters, and records the operator', async () => {
@@ -298,11 +298,9 @@ describe('The operations API', () => {
     for (let n = 0; n < 3; n += 1) await park(n);
     const { status, body } = await system.call('POST', '/dead-letters/redrives', { type: 'order.sent' });
     expect([status, body['total']]).to.deep.equal([202, 3]);
-    let job: Partial<RedriveJob> = {};
-    while (job.status !== 'done' || job.failedAgain !== 3) {
-      job = (await system.call('GET', `/dead-letters/redrives/${String(body['id'])}`)).body as unknown as RedriveJob;
-      await sleep(50);
-    }
+    const readJob = async () =>
+      (await system.call('GET', `/dead-letters/redrives/${String(body['id'])}`)).body as unknown as RedriveJob;
+    const job = await until(readJob, (read) => read.status === 'done' && read.failedAgain === 3);
     expect(job).to.include({ sent: 3, failedAgain: 3, actor: 'ann', error: null });
     expect(await codeOf('GET', `/dead-letters/redrives/${randomUUID()}`)).to.deep.equal([404, 'redrive_not_found']);
     expect(await codeOf('GET', '/dead-letters/redrives/unknown')).to.deep.equal([400, 'invalid_id']);
@@ -332,7 +330,7 @@ describe('The operations API', () => {
       [two.event.id, 2],
       [three.event.id, 3],
     ]);
-    while ((await idsOf()).length > 0) await sleep(5);
+    await until(idsOf, ({ length }) => length === 0);
     expect(await audit()).to.deep.equal([
       ['ann', 'redrive', three.id],
       ['ann', 'redrive', two.id],

@@ -1,11 +1,12 @@
 import type { SystemProblem } from '@ordermill/contracts/library';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { readProblems } from '../src/problems.js';
 import { ServiceDatabase } from '../src/service-database.js';
 import { stalledQueues } from '../src/stalled-queues.js';
 import type { TestConsole } from './support/console.js';
-import { openTeam, type Service, type Team, until } from './support/team.js';
+import { openTeam, type Service, type Team } from './support/team.js';
 
 describe('The problems in the console', () => {
   let team: Team;

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import type { DeadLetterActions } from '../src/dead-letter-actions.js';
@@ -19,7 +20,10 @@ describe('A redrive job', () => {
     for (const [call, each] of results.entries()) redriveMany.onCall(call).resolves(each);
     const jobs = new RedriveJobs({ redriveMany } as unknown as DeadLetterActions);
     const { id } = await jobs.start({ all: true, force: false, limit: 10 } as never, 'admin');
-    while ((await jobs.find(id)).status === 'running') await sleep(20);
+    await until(
+      () => jobs.find(id),
+      ({ status }) => status !== 'running',
+    );
     return { job: await jobs.find(id), calls: redriveMany.callCount };
   };
 
@@ -47,7 +51,10 @@ describe('A redrive job', () => {
     const jobs = new RedriveJobs({ redriveMany, read } as unknown as DeadLetterActions);
     const { id } = await jobs.start({ all: true, force: false } as never, 'admin');
     expect(await jobs.find(id)).to.include({ status: 'running', sent: 0, failedAgain: 0 });
-    while ((await jobs.find(id)).failedAgain === 0) await sleep(5);
+    await until(
+      () => jobs.find(id),
+      ({ failedAgain }) => failedAgain !== 0,
+    );
     expect(read.callCount).to.equal(0); // it would delay the job
     const { sent } = await jobs.find(id);
     expect(await jobs.stop(id)).to.include({ status: 'stopped', sent: sent + 1 });

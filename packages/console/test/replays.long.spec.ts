@@ -1,6 +1,7 @@
 import type { AuditEntry, ConsumerReplay } from '@ordermill/contracts/library';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { openTeam, type Team, until } from './support/team.js';
+import { openTeam, type Team } from './support/team.js';
 
 describe('Replays in the console', () => {
   let team: Team;

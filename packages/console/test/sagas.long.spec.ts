@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { type AuditEntry, sagaPage, sagaResponse, type TimerResponse } from '@ordermill/contracts/library';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { z } from 'zod';
 import type { TestConsole } from './support/console.js';
-import { openTeam, type Service, type Team, until } from './support/team.js';
+import { openTeam, type Service, type Team } from './support/team.js';
 
 const day = 86_400_000;
 const path = '/sagas/billing.signup';

@@ -1,6 +1,7 @@
 import type { SystemProblem } from '@ordermill/contracts/library';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { openTeam, type Team, until } from './support/team.js';
+import { openTeam, type Team } from './support/team.js';
 
 describe('A service without rows in its database', () => {
   let team: Team;

@@ -1,7 +1,8 @@
 import type { JourneyResponse, SystemProblem, TimerResponse } from '@ordermill/contracts/library';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type { TestConsole } from './support/console.js';
-import { openTeam, type Service, type Team, until } from './support/team.js';
+import { openTeam, type Service, type Team } from './support/team.js';
 
 describe('The console', () => {
   let team: Team;

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ServiceDatabase } from '@ordermill/console/internal';
 import { eventStoreModule } from '@ordermill/event-store-core';
 import { eraseEvents } from '@ordermill/event-store-core/operations';
@@ -6,6 +5,7 @@ import { createEmptyDatabase } from '@ordermill/eventing/testing';
 import { CancelOrder, ManageOrder, orderModule, PlaceOrder, ReadOrders } from '@ordermill/order-core';
 import { orderData } from '@ordermill/order-core/operations';
 import { createLogger, defineTypeOrmService, type EmbeddedServices, startServices } from '@ordermill/service-kit';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { eraseIn } from '../src/shop/erasure-sql.js';
 import { orderProblems } from '../src/shop/order-problems.js';
@@ -97,7 +97,7 @@ describe('Approvals, for an operator', () => {
       const inArchive = await archive.query<{ type: string }>({ text: `select type from archive where event::text ~ 'Zoe'` });
       return [...inLog, ...inArchive].map(({ type }) => type);
     };
-    while ((await typesWithName()).length < 4) await sleep(10);
+    await until(typesWithName, ({ length }) => length >= 4);
     const erasure = { userId: 'zoe', pseudonym: 'erased-1', ids: [id] };
     await eraseIn(archive, erasure, { erase: eraseEvents });
     await eraseIn(orders, erasure, orderData);

@@ -1,22 +1,17 @@
 import { auditEntry, type JourneyResponse, type SystemProblem } from '@ordermill/contracts';
 import { schemaVersions } from '@ordermill/eventing/internal';
 import { createEmptyDatabase } from '@ordermill/eventing/testing';
-import { type PrivateRabbitmq, skipWithoutRabbitmq, startRabbitmq } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
-import { operationsOptions, RabbitMqBroker } from '../src/index.js';
+import { operationsOptions } from '../src/index.js';
 import { openShopConsole, type ShopConsole } from './support.js';
 
 describe('The console on a database with version 2 of the schema @long', () => {
   let ops: ShopConsole;
-  let node: PrivateRabbitmq | undefined;
   let url: string;
   let close: (() => Promise<void>) | undefined;
 
-  before(async function () {
-    skipWithoutRabbitmq(this);
-    node = await startRabbitmq();
-    const broker = new RabbitMqBroker([node.url]);
+  before(async () => {
     url = await createEmptyDatabase();
     const client = new pg.Client(url);
     await client.connect();
@@ -30,11 +25,10 @@ describe('The console on a database with version 2 of the schema @long', () => {
       insert into eventing.operations (id, at, actor, action) values (gen_random_uuid(), now(), 'ann', 'erase')`);
     await client.end();
     const settings = operationsOptions({ NODE_ENV: 'production', FULFILMENT: 'manual' });
-    ops = await openShopConsole({ databases: { billing: url, order: url, payment: url }, broker, ...settings });
+    ops = await openShopConsole({ databases: { billing: url, order: url, payment: url }, broker: 'none', ...settings });
     ({ close } = ops);
   });
   after(() => close?.());
-  after(() => node?.kill());
 
   it('reads all lists, and journeys', async () => {
     for (const list of [

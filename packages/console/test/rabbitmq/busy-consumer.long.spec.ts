@@ -1,9 +1,10 @@
 import type { QueueResponse } from '@ordermill/contracts/library';
 import { withChannel } from '@ordermill/eventing/testing';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { RabbitMqBroker } from '../../src/rabbitmq/broker.js';
 import { privateRabbitmq } from '../support/rabbitmq.js';
-import { openTeam, type Team, until } from '../support/team.js';
+import { openTeam, type Team } from '../support/team.js';
 
 describe('The queue of a consumer that takes no messages from RabbitMQ because of its rate limit', () => {
   let team: Team | undefined;

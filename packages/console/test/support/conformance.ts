@@ -1,7 +1,7 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { encodeEvent, type EventBus, type Failure, type Message, type Processor } from '@ordermill/eventing/event-sourcing';
 import { Arrivals, testEvent, type TestType } from '@ordermill/eventing/testing';
 import { DomainError } from '@ordermill/kernel';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type { DeadLetter, DeadLetters, LetterSelection } from '../../src/dead-letters.js';
 
@@ -43,13 +43,7 @@ export const deadLettersConformance = (name: string, open: () => Promise<DeadLet
         await deadLetters.read('one', (letter) => void letters.push(letter));
         return letters;
       };
-      const untilLeft = async (count: number): Promise<readonly DeadLetter[]> => {
-        for (;;) {
-          const letters = await list();
-          if (letters.length === count) return letters;
-          await sleep(5);
-        }
-      };
+      const untilLeft = (count: number): Promise<readonly DeadLetter[]> => until(list, ({ length }) => length === count);
       /** Parks events, one after the other, and resolves with their ids, oldest first. */
       const park = async (count: number, as = failure('exhausted', 'Error: not now'), type: TestType = 'stock.moved') => {
         const before = (await list()).length;
@@ -57,7 +51,7 @@ export const deadLettersConformance = (name: string, open: () => Promise<DeadLet
         fail(as);
         for (const [index, event] of events.entries()) {
           await inject(encodeEvent(event));
-          while ((await list()).length <= before + index) await sleep(5);
+          await until(list, ({ length }) => length > before + index);
         }
         fail(undefined);
         return events.map(({ id }) => id);
@@ -118,7 +112,7 @@ export const deadLettersConformance = (name: string, open: () => Promise<DeadLet
       fail(failure('rejected', 'Error: still not'));
       await deadLetters.redrive('one', select());
       const isNew = ({ error }: DeadLetter): boolean => error.includes('still');
-      while (!(await list()).some(isNew)) await sleep(5);
+      await until(list, (letters) => letters.some(isNew));
       const after = await untilLeft(1);
       expect(idsOf(after)).to.deep.equal([before?.eventId]);
       expect(after[0]?.id).not.to.equal(before?.id);
@@ -157,8 +151,7 @@ export const deadLettersConformance = (name: string, open: () => Promise<DeadLet
       const { list, inject, fail } = await start();
       fail(failure('unparseable', 'UnreadableMessage: the body is not JSON'));
       await inject(Buffer.from('{"type": 1'));
-      let letters = await list();
-      while (letters.length === 0) letters = await list();
+      const letters = await until(list, ({ length }) => length > 0);
       expect(letters[0]).to.deep.include({ type: null, subject: null, eventId: null, reason: 'unparseable' });
     });
   });

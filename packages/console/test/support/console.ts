@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { createLogger, HttpServer } from '@ordermill/http-kit';
+import { until } from '@ordermill/testbed';
 import { OperationsConsole, type ConsoleOptions } from '../../src/operations-console.js';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -36,13 +36,13 @@ export const openConsole = async (
   return {
     url,
     call,
-    list: async (path, isExpected = () => true) => {
-      for (;;) {
+    list: (path, isExpected = () => true) => {
+      const read = async (): Promise<never[]> => {
         const { status, body } = await call<{ data: never[]; unavailable: string[] }>('GET', path);
         if (status !== 200 || body.unavailable.length > 0) throw new Error(`${path}: ${JSON.stringify(body)}`);
-        if (isExpected(body.data)) return body.data;
-        await sleep(100);
-      }
+        return body.data;
+      };
+      return until(read, isExpected, { goal: `${path} meets ${String(isExpected)}`, pauseMs: 100 });
     },
     close: async () => {
       await server.drain(0);

@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { createEventing, type Eventing } from '@ordermill/eventing';
 import { fromPg } from '@ordermill/eventing/pg';
 import { createEmptyDatabase } from '@ordermill/eventing/testing';
@@ -47,8 +46,4 @@ export const openTeam = async (): Promise<Team> => {
       await pool.end();
     },
   };
-};
-
-export const until = async (isMet: () => boolean | Promise<boolean>): Promise<void> => {
-  while (!(await isMet())) await sleep(20);
 };

@@ -1,10 +1,11 @@
 import type { DeadLetterSummaryResponse as Letter, QueueResponse } from '@ordermill/contracts/library';
 import { PermanentError } from '@ordermill/eventing';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { RabbitMqBroker } from '../src/rabbitmq/broker.js';
-import { brokenServer } from './support/broken-server.js';
-import { privateRabbitmq } from './support/rabbitmq.js';
-import { openTeam, type Service, type Team, until } from './support/team.js';
+import { RabbitMqBroker } from '../../src/rabbitmq/broker.js';
+import { brokenServer } from '../support/broken-server.js';
+import { privateRabbitmq } from '../support/rabbitmq.js';
+import { openTeam, type Service, type Team } from '../support/team.js';
 
 describe('Dead letters in the table', () => {
   let team: Team;

@@ -1,11 +1,12 @@
 import { testEvent, untilWaiting, withChannel } from '@ordermill/eventing/testing';
 import { DomainError } from '@ordermill/kernel';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type { DeadLetter, DeadLetters, LetterSelection } from '../../src/dead-letters.js';
 import { RabbitMqBroker } from '../../src/rabbitmq/broker.js';
 import { rabbitmqBuses } from '../support/rabbitmq-buses.js';
 
-describe('Dead letters on RabbitMQ @long', () => {
+describe('Dead letters on RabbitMQ', () => {
   const { open, running, names, connections } = rabbitmqBuses();
 
   const codeOf = (error: unknown): unknown => (error instanceof DomainError ? error.code : error);
@@ -49,10 +50,12 @@ describe('Dead letters on RabbitMQ @long', () => {
     await withChannel(running().node.url, async (channel) => {
       channel.sendToQueue(names().queue, Buffer.from('{}'), { persistent: true });
       await channel.waitForConfirms();
-      while ((await channel.checkQueue(names().deadLetters)).messageCount === 0) {
+      const rejectAndCount = async (): Promise<number> => {
         const message = await channel.get(names().queue);
         if (message) channel.reject(message, true);
-      }
+        return (await channel.checkQueue(names().deadLetters)).messageCount;
+      };
+      await until(rejectAndCount, (letters) => letters > 0);
     });
     const letters = await lettersOf(deadLetters);
     expect(letters[0]).to.deep.include({ reason: 'delivery_limit', type: null });
