@@ -23,15 +23,14 @@ const timedOut = Symbol('timed out');
  * Waits until a condition is true, or until `read` returns a value that is wanted, and resolves with that value. An error ends the wait at
  * once. After the deadline, it rejects with what it waited for and what it saw last.
  */
-export function until(condition: Read<boolean>, options?: WaitOptions): Promise<void>;
 export function until<Value>(read: Read<Value>, isWanted: (value: Value) => boolean, options?: WaitOptions): Promise<Value>;
+export function until(condition: Read<boolean>, options?: WaitOptions): Promise<void>;
 export async function until(
   read: Read<unknown>,
   second?: WaitOptions | ((value: unknown) => boolean),
   options?: WaitOptions,
 ): Promise<unknown> {
-  if (typeof second === 'function')
-    return await poll(read, second, { goal: `${String(read)} meets ${String(second)}`, ...options });
+  if (typeof second === 'function') return poll(read, second, { goal: `${String(read)} meets ${String(second)}`, ...options });
   await poll(read, Boolean, { goal: String(read), ...second });
   return undefined;
 }

@@ -5,7 +5,7 @@ import { firstCheckpoint, readMark } from '../../src/outbox/log-mark.js';
 import { readStoredRelay } from '../../src/outbox/relay-checkpoint.js';
 import { countHeld } from '../../src/queue/held-subjects.js';
 import { RecordingBus } from '../support/recording-bus.js';
-import { type TestLog } from '../support/test-log.js';
+import type { TestLog } from '../support/test-log.js';
 import { counting, insert, record, recordsOf, startRetention, useTestLog } from './large-database.js';
 
 describe('Work on a large database', () => {
