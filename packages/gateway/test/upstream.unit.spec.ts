@@ -1,3 +1,4 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { once } from 'node:events';
 import { get, type IncomingMessage, request, type RequestListener, type ServerResponse } from 'node:http';
@@ -187,7 +188,7 @@ describe('HTTP upstream with several replicas', () => {
     };
     const { url } = await gatewayTo([await listening(crashing), await listening(respondWith('running'))]);
     const ask = async () => (await fetch(`${url}/api/orders`)).text().catch(() => 'aborted');
-    while ((await ask()) !== 'aborted');
+    await until(ask, (answer) => answer === 'aborted', { timeoutMs: 15_000 });
     for (let round = 0; round < 4; round += 1) expect(await ask()).to.equal('running');
   });
 

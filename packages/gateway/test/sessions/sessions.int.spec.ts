@@ -157,9 +157,10 @@ describe('Session', () => {
     const { browser } = await startGateways();
     const planted = 'A'.repeat(43);
     browser.setCookie('ordermill', planted);
+    const attacker = browser.at(browser.url);
     await browser.post('/auth/sign-in', { name: 'demo' });
     expect(browser.session).to.not.equal(planted);
-    expect(await new Browser(browser.url).user()).to.equal(null);
+    expect(await attacker.user()).to.equal(null);
   });
 
   it('rejects a changed, shortened or invented cookie', async () => {

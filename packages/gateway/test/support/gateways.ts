@@ -9,9 +9,13 @@ import { echo, endAfterTest, listening } from './servers.js';
 
 export const staticEnv = { AUTH_STATIC_TOKENS: 'user-token=demo,admin-token=admin:admin' };
 
+/** An earlier job may have left a database of another release. Later tests only empty the tables, which is quicker. */
+let dropped: Promise<void> | undefined;
+
 /** Starts gateways with access control on one empty database. Each has its own proxy to the database, and an echo service behind it. */
 export const startGateways = async (env: Readonly<Record<string, string>> = staticEnv, count = 1) => {
-  await dropDatabase();
+  dropped ??= dropDatabase();
+  await dropped;
   const service = await listening(echo);
   const log = createLogger('silent');
   const proxies: TcpProxy[] = [];
@@ -34,6 +38,7 @@ export const startGateways = async (env: Readonly<Record<string, string>> = stat
   }
   const database = await Database.open({ url: testServerUrl(), name: 'ordermill_gateway', entities: [], migrations: [] });
   endAfterTest(() => database.close());
+  await database.query({ text: 'truncate sessions, sign_ins, rate_limits' });
   const [url = ''] = urls;
   const disconnectDatabase = (gateway = 0): void => {
     proxies[gateway]?.refuse();
