@@ -1,16 +1,12 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { lutimes, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setImmediate } from 'node:timers/promises';
 import pg from 'pg';
 import { startEmbeddedPostgres } from '../../src/embedded-postgres.js';
-import { inTemporaryDirectory, isRunning, Owner, postmasterPid, query, rejection } from './support.js';
-
-const until = async (condition: () => Promise<boolean>): Promise<void> => {
-  while (!(await condition())) await setImmediate();
-};
+import { inTemporaryDirectory, inUsedDirectory, isRunning, Owner, postmasterPid, query, rejection } from './support.js';
 
 const isHalfway = async (dataDir: string): Promise<boolean> => {
   const entries = await readdir(dataDir, { recursive: true }).catch(() => []);
@@ -19,7 +15,7 @@ const isHalfway = async (dataDir: string): Promise<boolean> => {
 
 describe('The process that starts embedded PostgreSQL', () => {
   it('leaves its server running when it is killed; the next process stops it and keeps all committed data', () =>
-    inTemporaryDirectory(async (dataDir) => {
+    inUsedDirectory(async (dataDir) => {
       const killed = Owner.spawn(dataDir);
       await query(await killed.line(), `CREATE TABLE kept AS SELECT 'committed' AS value`);
       const orphan = await postmasterPid(dataDir);
@@ -37,7 +33,7 @@ describe('The process that starts embedded PostgreSQL', () => {
     }));
 
   it('has its directory for itself: a second process is refused, and can start later', () =>
-    inTemporaryDirectory(async (dataDir) => {
+    inUsedDirectory(async (dataDir) => {
       const first = Owner.spawn(dataDir);
       const url = await first.line();
       const refusal = await rejection(startEmbeddedPostgres({ dataDir }));
@@ -57,13 +53,13 @@ describe('The process that starts embedded PostgreSQL', () => {
     }));
 
   it('takes over the directory of a dead process, even if another program has its pid', () =>
-    inTemporaryDirectory(async (dataDir) => {
+    inUsedDirectory(async (dataDir) => {
       await symlink(`${process.pid} 1`, join(dataDir, 'owner'));
       await (await startEmbeddedPostgres({ dataDir })).stop();
     }));
 
   it('takes over the directory of another container only when that has ended', () =>
-    inTemporaryDirectory(async (dataDir) => {
+    inUsedDirectory(async (dataDir) => {
       const owner = join(dataDir, 'owner');
       await symlink('1 1 pid:[1]', owner);
       expect(await rejection(startEmbeddedPostgres({ dataDir }))).to.include('in use by a process in another container');
@@ -73,7 +69,7 @@ describe('The process that starts embedded PostgreSQL', () => {
     }));
 
   it('ignores the pid of another program in the lock file, and does not stop that program', () =>
-    inTemporaryDirectory(async (dataDir) => {
+    inUsedDirectory(async (dataDir) => {
       const server = await startEmbeddedPostgres({ dataDir });
       const path = join(dataDir, 'postgres', 'cluster', 'postmaster.pid');
       const [, ...rest] = (await readFile(path, 'utf8')).split('\n');
@@ -91,15 +87,14 @@ describe('The process that starts embedded PostgreSQL', () => {
     ['dead', '4194305\n'],
   ]) {
     it(`ignores a lock file that is ${kind}`, () =>
-      inTemporaryDirectory(async (dataDir) => {
-        await (await startEmbeddedPostgres({ dataDir })).stop();
+      inUsedDirectory(async (dataDir) => {
         await writeFile(join(dataDir, 'postgres', 'cluster', 'postmaster.pid'), content ?? '', { mode: 0o600 });
         await (await startEmbeddedPostgres({ dataDir })).stop();
       }));
   }
 
   it('waits for connections of a dead server to end', () =>
-    inTemporaryDirectory(async (dataDir) => {
+    inUsedDirectory(async (dataDir) => {
       const first = await startEmbeddedPostgres({ dataDir });
       const client = new pg.Client({ connectionString: first.url }).on('error', () => undefined);
       await client.connect();
@@ -117,7 +112,7 @@ describe('The process that starts embedded PostgreSQL', () => {
   it('creates the database again when the first start was killed', () =>
     inTemporaryDirectory(async (dataDir) => {
       const killed = Owner.spawn(dataDir);
-      await until(() => isHalfway(dataDir));
+      await until(() => isHalfway(dataDir), { pauseMs: 1 });
       await killed.kill();
       const { url, stop } = await startEmbeddedPostgres({ dataDir });
       expect(await query(url, 'SELECT 1 AS value')).to.deep.equal([1]);
@@ -126,7 +121,7 @@ describe('The process that starts embedded PostgreSQL', () => {
     }));
 
   it('can use the server after Ctrl-C, which the server does not receive', () =>
-    inTemporaryDirectory(async (dataDir) => {
+    inUsedDirectory(async (dataDir) => {
       const owner = Owner.spawn(dataDir, { detached: true });
       const url = await owner.line();
       process.kill(-Number(owner.process.pid), 'SIGINT');

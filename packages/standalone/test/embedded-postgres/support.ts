@@ -1,4 +1,4 @@
-import { spawn, type ChildProcess, type SpawnOptions } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn, type SpawnOptions } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect } from 'chai';
 import pg from 'pg';
+import { startEmbeddedPostgres } from '../../src/embedded-postgres.js';
 import { startTimeOf } from '../../src/embedded-postgres/processes.js';
 import { removeLeftovers } from '../../src/embedded-postgres/server.js';
 
@@ -21,6 +22,23 @@ export const inTemporaryDirectory = async (body: (directory: string) => Promise<
     await rm(directory, { recursive: true, force: true, maxRetries: 10 });
   }
 };
+
+let template: string | undefined;
+
+after('delete the template of clusters', async () => {
+  if (template !== undefined) await rm(template, { recursive: true });
+});
+
+/** As `inTemporaryDirectory`, but a server has run in the directory before. Copying a cluster is much quicker than creating one. */
+export const inUsedDirectory = (body: (directory: string) => Promise<void>): Promise<void> =>
+  inTemporaryDirectory(async (directory) => {
+    if (template === undefined) {
+      template = await mkdtemp(join(tmpdir(), 'ordermill-postgres-'));
+      await (await startEmbeddedPostgres({ dataDir: template })).stop();
+    }
+    execFileSync('cp', ['-Rp', join(template, 'postgres'), directory]);
+    await body(directory);
+  });
 
 /** The message of the promise's rejection. */
 export const rejection = (promise: Promise<unknown>): Promise<string> => promise.then(() => expect.fail('it resolved'), String);

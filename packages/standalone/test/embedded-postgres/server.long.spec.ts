@@ -4,10 +4,10 @@ import { mkdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import pg from 'pg';
-import { findPrograms, startEmbeddedPostgres } from '../src/embedded-postgres.js';
-import { findServerUser } from '../src/embedded-postgres/server-user.js';
-import { startServer } from '../src/embedded-postgres/server.js';
-import { inTemporaryDirectory, isRunning, Owner, postmasterPid, query, rejection } from './embedded-postgres/support.js';
+import { findPrograms, startEmbeddedPostgres } from '../../src/embedded-postgres.js';
+import { findServerUser } from '../../src/embedded-postgres/server-user.js';
+import { startServer } from '../../src/embedded-postgres/server.js';
+import { inTemporaryDirectory, inUsedDirectory, isRunning, Owner, postmasterPid, query, rejection } from './support.js';
 
 describe('Embedded PostgreSQL', () => {
   it('keeps its data and password after a restart', () =>
@@ -22,7 +22,7 @@ describe('Embedded PostgreSQL', () => {
     }));
 
   it('writes changes to the disk before it confirms them', () =>
-    inTemporaryDirectory(async (dataDir) => {
+    inUsedDirectory(async (dataDir) => {
       const { url, stop } = await startEmbeddedPostgres({ dataDir });
       const names = ['fsync', 'full_page_writes', 'synchronous_commit', 'data_checksums'];
       const settings = names.map((name) => query(url, `SELECT current_setting('${name}') AS value`));
@@ -31,7 +31,7 @@ describe('Embedded PostgreSQL', () => {
     }));
 
   it('rejects and reports a wrong password; only its user can read the right one', () =>
-    inTemporaryDirectory(async (dataDir) => {
+    inUsedDirectory(async (dataDir) => {
       const reports = new EventEmitter();
       const reported = once(reports, 'line');
       const { url, stop } = await startEmbeddedPostgres({ dataDir, log: (line) => reports.emit('line', line) });
@@ -56,7 +56,7 @@ describe('Embedded PostgreSQL', () => {
     }));
 
   it('stops in spite of an open connection, and can be stopped twice', () =>
-    inTemporaryDirectory(async (dataDir) => {
+    inUsedDirectory(async (dataDir) => {
       const lines: string[] = [];
       const { url, stop, exited } = await startEmbeddedPostgres({ dataDir, log: (line) => lines.push(line) });
       const pid = await postmasterPid(dataDir);
@@ -70,7 +70,7 @@ describe('Embedded PostgreSQL', () => {
     }));
 
   it('reports an unexpected end, and starts again', () =>
-    inTemporaryDirectory(async (dataDir) => {
+    inUsedDirectory(async (dataDir) => {
       const lines: string[] = [];
       const first = await startEmbeddedPostgres({ dataDir, log: (line) => lines.push(line) });
       await query(first.url, `CREATE TABLE kept AS SELECT 1 AS value`);
@@ -84,7 +84,7 @@ describe('Embedded PostgreSQL', () => {
     }));
 
   it('keeps committed data after a crash, and starts again on the same port', () =>
-    inTemporaryDirectory(async (dataDir) => {
+    inUsedDirectory(async (dataDir) => {
       const lines: string[] = [];
       const log = (line: string) => lines.push(line);
       const first = await startEmbeddedPostgres({ dataDir, log });
@@ -100,8 +100,7 @@ describe('Embedded PostgreSQL', () => {
     }));
 
   it('reports why it cannot start and what to do', () =>
-    inTemporaryDirectory(async (dataDir) => {
-      await (await startEmbeddedPostgres({ dataDir })).stop();
+    inUsedDirectory(async (dataDir) => {
       const version = join(dataDir, 'postgres', 'cluster', 'PG_VERSION');
       const right = await readFile(version);
       await writeFile(version, '9\n');
@@ -113,8 +112,7 @@ describe('Embedded PostgreSQL', () => {
     }));
 
   it('takes another port when another program has taken the first one', () =>
-    inTemporaryDirectory(async (dataDir) => {
-      await (await startEmbeddedPostgres({ dataDir })).stop();
+    inUsedDirectory(async (dataDir) => {
       const taken = createServer().listen(0, '127.0.0.1');
       const free = createServer().listen(0, '127.0.0.1');
       await Promise.all([once(taken, 'listening'), once(free, 'listening')]);
