@@ -11,9 +11,10 @@ import {
   startRabbitmq,
   stopPrograms,
   temporaryDirectory,
+  until,
 } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { type Client, clientOf, eventually } from './support/client.js';
+import { type Client, clientOf } from './support/client.js';
 
 const ready = /^ordermill ready on (http:\/\/localhost:\d+)\n/m;
 
@@ -39,7 +40,7 @@ const redriveSample = async (admin: Client): Promise<void> => {
     (await read<Page<VoucherResponse>>(admin, '/api/vouchers?userId=demo')).data.filter(({ orderId }) => orderId === subject);
   expect(await findVouchers()).to.deep.equal([]);
   await admin.call(`/api/ops/dead-letters/${id}/redrive`, { method: 'POST', body: '{}' });
-  const vouchers = await eventually(findVouchers, (found) => found.length > 0);
+  const vouchers = await until(findVouchers, (found) => found.length > 0);
   expect(vouchers.map(({ status }) => status)).to.deep.equal(['issued']);
 };
 
@@ -126,14 +127,14 @@ describe('The demo', () => {
     // The bank ends its inquiry after a full refund, also in a later process.
     const inquiry = cases.find(({ refundable }) => refundable) ?? expect.fail('no inquiry');
     await admin.call(`/api/payments/${inquiry.orderId}/refunds`, { method: 'POST', body: '{}' });
-    const left = await eventually(
+    const left = await until(
       () => listCases(admin),
       (open) => open.every(({ id }) => id !== inquiry.id),
     );
     expect(left).to.deep.equal(cases.filter((each) => each !== inquiry));
   });
 
-  it('keeps its dead letter in RabbitMQ, in the virtual host that the guide creates', async function () {
+  it('keeps its dead letter in RabbitMQ, in the virtual host that the guide creates @release', async function () {
     skipWithoutRabbitmq(this);
     const guide = await readFile(new URL('../../../../docs/guides/shop/try-the-demo.md', import.meta.url), 'utf8');
     const commands = [...guide.matchAll(/^rabbitmqctl (.*)/gm)].map(([, line = '']) => line.replaceAll("'", '').split(' '));
@@ -144,7 +145,7 @@ describe('The demo', () => {
       await broker.rabbitmqctl(...permit);
       const AMQP_URL = /^AMQP_URL=(\S+)/m.exec(guide)?.[1]?.replace('localhost', `127.0.0.1:${broker.port}`) ?? '';
       const url = await startDemo({ AMQP_URL }).says(ready);
-      const queues = await eventually(
+      const queues = await until(
         () => broker.rabbitmqctl(...listQueues),
         (listing) => /^ordermill\.voucher\.dlq\s+1$/m.test(listing),
       );

@@ -1,9 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { testServerUrl } from '@ordermill/eventing/testing';
-import { freePorts, startProgram } from '@ordermill/testbed';
+import { eventually, freePorts, startProgram, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 
@@ -50,13 +49,16 @@ describe('The order service in a Koa application @long', () => {
       const answer = await fetch(`http://127.0.0.1:${port}${path}`, { headers, ...options });
       return { status: answer.status, body: (await answer.json().catch(() => ({}))) as Readonly<Record<string, unknown>> };
     };
-    while (!(await call('/', '').catch(() => undefined))) await sleep(50);
+    await eventually(() => call('/', ''));
 
     expect((await call('/api/orders', '', { amount: '207.00' })).status).to.equal(401);
     const placed = await call('/api/orders', 'ann', { amount: '207.00' });
     expect(placed).to.deep.include({ status: 201 }).and.to.have.nested.property('body.userId', 'ann');
     const path = `/api/orders/${String(placed.body['id'])}`;
-    while ((await call(path, 'ann')).body['status'] !== 'delivered') await sleep(50);
+    await until(
+      () => call(path, 'ann'),
+      ({ body }) => body['status'] === 'delivered',
+    );
     expect((await call(path, 'bob')).status).to.equal(404);
     expect((await call('/of-the-application', 'ann')).status).to.equal(404);
     child.kill('SIGTERM');

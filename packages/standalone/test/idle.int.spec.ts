@@ -3,6 +3,7 @@ import { type ServiceName, serviceNames } from '@ordermill/contracts';
 import type { InProcessEventBus } from '@ordermill/eventing/event-sourcing';
 import { testServerUrl } from '@ordermill/eventing/testing';
 import { createLogger, inProcessBus } from '@ordermill/service-kit';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import sinon from 'sinon';
@@ -53,9 +54,10 @@ describe('Idle services @long', () => {
       );
     };
     await sleep(2_000); // polls slow down while nothing happens
-    let counts = await count();
     // On a slow machine, the work of the start has not ended yet.
-    for (let left = 3; left > 0 && Math.max(...Object.values(counts)) > maxPerSecond * seconds; left -= 1) counts = await count();
+    const counts = await until(count, (seen) => Math.max(...Object.values(seen)) <= maxPerSecond * seconds, {
+      timeoutMs: 15_000,
+    });
     for (const name of serviceNames) expect(counts[name], name).to.be.within(1, maxPerSecond * seconds);
   });
 });

@@ -16,11 +16,11 @@ import {
   startServices,
   TypeOrmUnitOfWork,
 } from '@ordermill/service-kit';
+import { until } from '@ordermill/testbed';
 import { voucherModule } from '@ordermill/voucher-core';
 import { expect } from 'chai';
 import Koa from 'koa';
 import pg from 'pg';
-import { eventually } from './support/client.js';
 
 describe("A team's code beside the order service @long", () => {
   const databases = new Map<string, string>();
@@ -70,13 +70,13 @@ describe("A team's code beside the order service @long", () => {
     (await shop.get(orderModule, PlaceOrder).execute({ userId: 'ada', amount: '207.00', ...more })).id;
   const read = () => shop.get(orderModule, ReadOrders);
   const reaching = (orderId: string, wanted: Order['status']): Promise<Order> =>
-    eventually(
+    until(
       () => read().find({ orderId }),
       ({ status }) => status === wanted,
     );
   const historyWith = async (orderId: string, wanted: string) =>
     (
-      await eventually(
+      await until(
         () => read().history({ orderId }),
         ({ data }) => data.some(({ type }) => type === wanted),
       )
@@ -96,7 +96,7 @@ describe("A team's code beside the order service @long", () => {
   };
   const deadLetterAbout = async (subject: string): Promise<string> => {
     const text = `select letter::text || encode(body, 'escape') as text from eventing.dead_letters letter where encode(body, 'escape') ~ $1`;
-    const { rows } = await eventually(
+    const { rows } = await until(
       () => orderPool.query<{ text: string }>(text, [subject]),
       ({ rowCount }) => rowCount === 1,
     );
@@ -106,7 +106,7 @@ describe("A team's code beside the order service @long", () => {
   it('lets a paid order leave after the last approval, although its dispatch timer has fired before', async () => {
     const orderId = await place();
     await reaching(orderId, 'confirmed');
-    await eventually(
+    await until(
       () => orderPool.query('select from eventing.timers where subject = $1', [orderId]),
       ({ rowCount }) => rowCount === 0,
     );
@@ -131,7 +131,7 @@ describe("A team's code beside the order service @long", () => {
     await approve(first);
     await reaching(first, 'delivered');
     const voucherPool = new pg.Pool({ connectionString: databases.get('voucher') });
-    const { rows } = await eventually(
+    const { rows } = await until(
       () => voucherPool.query<{ code: string }>('select code from vouchers where order_id = $1 and locked is not true', [first]),
       ({ rowCount }) => rowCount === 1,
     );
@@ -155,7 +155,7 @@ describe("A team's code beside the order service @long", () => {
       const orderId = await place();
       await publish('inventory', 'inventory.order-rejected', orderId);
       const order = await reaching(orderId, 'cancelled');
-      const { payment } = await eventually(
+      const { payment } = await until(
         () => read().describe(order),
         (described) => described.payment?.status === 'refunded' || described.payment?.status === 'voided',
       );
@@ -203,8 +203,8 @@ describe("A team's code beside the order service @long", () => {
       throw new Error('The first attempt fails.');
     };
     const cause = await place({ description: 'call' });
-    await eventually(
-      () => Promise.resolve(attempts.length),
+    await until(
+      () => attempts.length,
       (count) => count > 1,
     );
     expect(await reaching(orderId, 'confirmed')).to.include({ reference: cause });

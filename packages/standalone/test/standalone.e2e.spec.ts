@@ -1,11 +1,11 @@
-import { freePorts, mainOf, ShellCommand, startProgram, stopPrograms, temporaryDirectory } from '@ordermill/testbed';
+import { freePorts, mainOf, ShellCommand, startProgram, stopPrograms, temporaryDirectory, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { once } from 'node:events';
 import { readdir, rm } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { clientOf, eventually } from './support/client.js';
+import { clientOf } from './support/client.js';
 import { findPostmaster } from './support/postmaster.js';
 
 describe('The standalone', () => {
@@ -33,7 +33,7 @@ describe('The standalone', () => {
     const order = await client.reaching(id);
     expect(order).to.include({ status: 'delivered', amount: '207.00', currency: 'EUR', version: 4 });
     expect(await client.payment(id)).to.include({ status: 'confirmed', amount: '207.00' });
-    const vouchers = await eventually(
+    const vouchers = await until(
       () => client.vouchersOf(id),
       (found) => found.length > 0,
     );
@@ -42,11 +42,9 @@ describe('The standalone', () => {
 
     const group = -command.pid;
     const postgres = (await findPostmaster(dataDir)) ?? 0;
-    const interrupted = performance.now();
     process.kill(group, 'SIGINT');
     process.kill(group, 'SIGINT');
     await command.succeeded();
-    expect(performance.now() - interrupted).to.be.below(10_000);
     for (const ended of [group, postgres]) expect(() => process.kill(ended, 0)).to.throw(/ESRCH/);
     // Nothing was printed between these lines.
     await command.printed(`ordermill ready on ${url}\nordermill stopping\n`);

@@ -1,7 +1,8 @@
-import { mainOf, startProgram, stopPrograms, temporaryDirectory } from '@ordermill/testbed';
+import { join } from 'node:path';
+import { mainOf, startProgram, stopPrograms, temporaryDirectory, until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { rm } from 'node:fs/promises';
-import { eventually } from './support/client.js';
+import { readFile, rm } from 'node:fs/promises';
+import { withDatabase } from './support/histories.js';
 import { startStandalone } from './support/system.js';
 import { findPostmaster } from './support/postmaster.js';
 
@@ -15,17 +16,24 @@ describe('The standalone', () => {
   after(() => rm(dataDir, { recursive: true }));
 
   const start = (env: Readonly<Record<string, string>> = {}) => startStandalone({ DATA_DIR: dataDir, ...env });
+  const readServerUrl = async (): Promise<string> => {
+    const password = await readFile(join(dataDir, 'postgres/password'), 'utf8');
+    const [, , , port] = (await readFile(join(dataDir, 'postgres/cluster/postmaster.pid'), 'utf8')).split('\n');
+    return `postgres://postgres:${password}@127.0.0.1:${port}`;
+  };
 
   it('delivers an order once after it was killed before the dispatch', async () => {
-    const first = await start({ DISPATCH_DELAY_MS: '1500' });
+    const first = await start({ DISPATCH_DELAY_MS: '3600000' });
     const { id } = await first.client.place({ amount: 207, description: 'test' });
     await first.client.reaching(id, new Set(['confirmed']));
     first.child.kill('SIGKILL');
     expect(await first.exited).to.equal('SIGKILL');
     const { client } = await start();
+    expect(await client.order(id)).to.include({ status: 'confirmed' });
+    await withDatabase(await readServerUrl(), 'order', (database) => database.query('update eventing.timers set due = now()'));
     expect(await client.reaching(id)).to.include({ status: 'delivered', version: 4 });
     expect(
-      await eventually(
+      await until(
         () => client.vouchersOf(id),
         (found) => found.length > 0,
       ),
@@ -44,7 +52,7 @@ describe('The standalone', () => {
 
   it('reports the end of PostgreSQL and exits with 1', async () => {
     const { exited, stderr } = await start();
-    process.kill((await findPostmaster(dataDir)) ?? 0, 'SIGKILL');
+    process.kill((await findPostmaster(dataDir)) ?? expect.fail('PostgreSQL does not run'), 'SIGKILL');
     expect(await exited).to.equal(1);
     expect(stderr()).to.contain('PostgreSQL ended unexpectedly');
   });

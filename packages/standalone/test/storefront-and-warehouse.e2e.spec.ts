@@ -1,8 +1,8 @@
 import type { OrderHistory, OrderResponse, Page, PaymentTotal, Problem, VoucherResponse } from '@ordermill/contracts';
-import { mainOf, startProgram } from '@ordermill/testbed';
+import { mainOf, startProgram, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { cleanUp } from './support/clean-up.js';
-import { type Client, clientOf, eventually } from './support/client.js';
+import { type Client, clientOf } from './support/client.js';
 import { withDatabase } from './support/histories.js';
 import { listenAt } from './support/live-updates.js';
 import { sharedPostgres, startStandalone, tokens } from './support/system.js';
@@ -56,7 +56,7 @@ describe('A shop with a storefront and a warehouse @long', () => {
   const step = (id: string, name: 'send' | 'deliver', shipment?: object): Promise<Response> =>
     post(warehouse, `/api/orders/${id}/${name}`, shipment);
   const voucherOf = async (id: string, status: VoucherResponse['status']): Promise<string> => {
-    const [voucher] = await eventually(
+    const [voucher] = await until(
       () => customer.vouchersOf(id),
       ([first]) => first?.status === status && !first.locked,
     );
@@ -152,10 +152,7 @@ describe('A shop with a storefront and a warehouse @long', () => {
     const end = { status: 'delivered', shipment: { carrier: null, trackingNumber: 'PX2', trackingUrl: null }, version: 5 };
     for (const name of ['deliver', 'deliver', 'send'] as const)
       expect(await bodyOf(step(id, name, { trackingNumber: 'PX2' }))).to.deep.include(end);
-    const changed = await eventually(
-      () => Promise.resolve(updates.find(({ type }) => type === 'order.shipment-changed')),
-      Boolean,
-    );
+    const changed = await until(() => updates.find(({ type }) => type === 'order.shipment-changed'), Boolean);
     expect(changed).to.include({ status: 'sent', version: 4 });
   });
 
@@ -176,7 +173,7 @@ describe('A shop with a storefront and a warehouse @long', () => {
          from (values ('dispatch', $1), ('delivery', $2)) step (step, id)`,
         [confirmed, sent],
       );
-      await eventually(
+      await until(
         () => database.query('select from eventing.timers'),
         ({ rowCount }) => rowCount === 0,
       );
@@ -274,7 +271,7 @@ describe('A shop with a storefront and a warehouse @long', () => {
     await post(admin, `/api/orders/${id}/hold`, { note: 'secret 1' });
     expect(await post(admin, `/api/orders/${id}/notes`, { text: 'secret 2' })).to.have.property('status', 201);
     await post(admin, `/api/payments/${id}/refunds`, { amount: 5, note: 'secret 3' });
-    await eventually(
+    await until(
       () => customer.order(id),
       ({ payment }) => payment?.refunded === '5.00',
     );
@@ -305,7 +302,7 @@ describe('A shop with a storefront and a warehouse @long', () => {
     const returned = await paidOrder({ currency: 'CHF', amount: 20 });
     await storefront.place({ currency: 'CHF', amount: 40, customer: { id: 'demo', name }, paymentMode: 'manual' });
     await post(admin, `/api/payments/${returned}/refunds`, { amount: '2.25' });
-    await eventually(
+    await until(
       () => admin.order(returned),
       ({ payment }) => payment?.refunded === '2.25',
     );

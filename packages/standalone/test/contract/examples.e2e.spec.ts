@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { type Operation, operations, problems, type RequestExample } from '@ordermill/contracts';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { clientOf, eventually } from '../support/client.js';
+import { clientOf } from '../support/client.js';
 import { ownPostgres, startStandalone } from '../support/system.js';
 import { exampleDataIn } from './support/example-data.js';
 import { oidcSettings } from './support/oidc-settings.js';
@@ -76,7 +77,7 @@ describe('The documented API @long', () => {
     const { getOrder: operation } = operations;
     const [example] = Object.values(operation?.examples ?? {});
     if (!operation || !example) return expect.fail('there is no such operation');
-    const seen = await eventually(
+    const seen = await until(
       () => send(urls.limited, operation, example, { token: tokens.user }),
       ({ status }) => status === 429,
     );

@@ -1,9 +1,10 @@
 import type { Problem } from '@ordermill/contracts';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { cleanUp } from '../support/clean-up.js';
-import { type Client, clientOf, eventually } from '../support/client.js';
+import { type Client, clientOf } from '../support/client.js';
 import { withDatabase } from '../support/histories.js';
-import { ownPostgres, startStandalone } from '../support/system.js';
+import { sharedPostgres, startStandalone } from '../support/system.js';
 import { tokens } from './support/send.js';
 
 type Item = Readonly<Record<string, unknown>>;
@@ -20,23 +21,24 @@ describe('Lists', () => {
   let admin: Client;
 
   before(async () => {
-    databaseUrl = await ownPostgres();
+    databaseUrl = await sharedPostgres();
     const { url, client: user } = await startStandalone({ DATABASE_URL: databaseUrl });
     client = user;
     admin = clientOf(url, tokens.admin);
+    await several(8, place);
   });
   after(cleanUp);
 
   const place = async (): Promise<void> => {
     const { id } = await client.place({ amount: 207, description: 'test' });
-    await eventually(
+    await until(
       () => client.vouchersOf(id),
       ([voucher]) => voucher?.locked === false,
     );
   };
   const placeBroken = async (): Promise<void> => {
     const { id } = await client.place({ amount: 207, description: 'test' });
-    await eventually(
+    await until(
       () => pageAt(`/api/ops/dead-letters?subject=${id}`),
       ({ data }) => data.length > 0,
     );
@@ -73,7 +75,6 @@ describe('Lists', () => {
     ['/api/vouchers', 'code'],
   ] as const)
     it(`show every item at ${path} once, newest first, while more are added`, async () => {
-      await several(8, place);
       const { before, seen, pages } = await readWhileItGrows(path, key, place);
       expect(pages).to.be.above(2);
       expect(seen).to.deep.equal(before);

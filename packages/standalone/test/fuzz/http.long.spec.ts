@@ -1,17 +1,21 @@
 import { serviceNames } from '@ordermill/contracts';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { inspect } from 'node:util';
 import { cleanUp } from '../support/clean-up.js';
-import { type Client, eventually } from '../support/client.js';
+import type { Client } from '../support/client.js';
 import { withDatabase } from '../support/histories.js';
-import { ownPostgres, startStandalone } from '../support/system.js';
+import { sharedPostgres, startStandalone } from '../support/system.js';
 import { expectByContract, expectSane } from './support/answers.js';
 import { answersIn, converse, rawExchanges } from './support/raw-requests.js';
 import { httpClient, requests } from './support/requests.js';
 import { generate, seed } from './support/seed.js';
 
 const connections = 16;
-const counts = { wellFormed: 18_000, raw: 2_000 };
+const runs = [
+  { wellFormed: 3_000, raw: 400, tag: '' },
+  { wellFormed: 18_000, raw: 2_000, tag: ' @release' },
+];
 
 /** Runs `work` for every item, 16 at a time. Fails with the first three errors. */
 const expectEach = async <Item>(items: Iterable<Item>, work: (item: Item) => Promise<void>): Promise<void> => {
@@ -35,7 +39,7 @@ describe(`HTTP requests of any kind (FUZZ_SEED=${seed})`, function () {
   let client: Client;
 
   before(async () => {
-    databaseUrl = await ownPostgres();
+    databaseUrl = await sharedPostgres();
     standalone = await startStandalone({ DATABASE_URL: databaseUrl });
     port = Number(new URL(standalone.url).port);
     ({ client } = standalone);
@@ -45,27 +49,12 @@ describe(`HTTP requests of any kind (FUZZ_SEED=${seed})`, function () {
   const countIn = (service: string, sql: string): Promise<number> =>
     withDatabase(databaseUrl, service, async (database) => (await database.query<{ n: number }>(sql)).rows[0]?.n ?? -1);
 
-  it('get documented responses when they are well-formed', async () => {
-    const orders = await Promise.all(Array.from({ length: 20 }, () => client.place({ amount: 207, description: 'test' })));
-    const http = httpClient(port, connections);
-    const all = generate(requests(orders.map(({ id }) => id)), counts.wellFormed);
-    await expectEach(all, async (request) => expectByContract(request.method, request.target, await http.send(request)));
-    http.close();
-  });
-
-  it('get a response or a closed connection when they are malformed', async () => {
-    await expectEach(generate(rawExchanges, counts.raw), async (exchange) => {
-      const answers = answersIn(await converse(port, exchange));
-      for (const answer of answers) expectSane(answer);
-      if (exchange.answers !== undefined) expect(answers).to.have.length(exchange.answers);
-    });
-  });
-
-  it('harm no order, and cause no dead letter or error', async () => {
+  /** Orders are still delivered, and there is no dead letter or error. */
+  const expectNoHarm = async (): Promise<void> => {
     const { id } = await client.place({ amount: 207, description: 'test' });
     expect(await client.reaching(id)).to.include({ status: 'delivered' });
     const open = `select count(*)::int as n from orders where payment_mode = 'auto' and status not in ('delivered', 'cancelled')`;
-    await eventually(
+    await until(
       () => countIn('order', open),
       (count) => count === 0,
     );
@@ -79,5 +68,25 @@ describe(`HTTP requests of any kind (FUZZ_SEED=${seed})`, function () {
         .split('\n')
         .filter((line) => /"level":(50|60)/.test(line)),
     ).to.deep.equal([]);
-  });
+  };
+
+  for (const { wellFormed, raw, tag } of runs) {
+    it(`get documented responses when ${wellFormed} are well-formed, and do no harm${tag}`, async () => {
+      const orders = await Promise.all(Array.from({ length: 20 }, () => client.place({ amount: 207, description: 'test' })));
+      const http = httpClient(port, connections);
+      const all = generate(requests(orders.map(({ id }) => id)), wellFormed);
+      await expectEach(all, async (request) => expectByContract(request.method, request.target, await http.send(request)));
+      http.close();
+      await expectNoHarm();
+    });
+
+    it(`get a response or a closed connection when ${raw} are malformed, and do no harm${tag}`, async () => {
+      await expectEach(generate(rawExchanges, raw), async (exchange) => {
+        const answers = answersIn(await converse(port, exchange));
+        for (const answer of answers) expectSane(answer);
+        if (exchange.answers !== undefined) expect(answers).to.have.length(exchange.answers);
+      });
+      await expectNoHarm();
+    });
+  }
 });

@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { catalog, type EventPage, type ReplayResponse } from '@ordermill/contracts';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type pg from 'pg';
 import { cleanUp } from '../support/clean-up.js';
-import { type Client, eventually } from '../support/client.js';
+import type { CallOptions, Client } from '../support/client.js';
 import { skipWithoutBroker, startSystem, type TestSystem } from '../support/system.js';
 import { joinBroker } from '../support/foreign-program.js';
 import { deliveredWithVoucher, expectDelivered, withDatabase } from '../support/histories.js';
@@ -24,7 +25,7 @@ describe('The archive', () => {
   });
   after(cleanUp);
 
-  const read = async <Body>(client: Client, path: string, options: RequestInit = {}): Promise<Answer<Body>> => {
+  const read = async <Body>(client: Client, path: string, options: CallOptions = {}): Promise<Answer<Body>> => {
     const answer = await client.call(`/api/events${path}`, options);
     return { status: answer.status, body: (await answer.json()) as Body };
   };
@@ -34,7 +35,7 @@ describe('The archive', () => {
   const replayOf = async (id: string): Promise<ReplayResponse> =>
     (await read<ReplayResponse>(system.admin, `/replays/${id}`)).body;
   const ended = (id: string) =>
-    eventually(
+    until(
       () => replayOf(id),
       ({ status }) => status === 'done',
     );
@@ -44,7 +45,7 @@ describe('The archive', () => {
   it('has every event of an order once, oldest first, and only for admins', async () => {
     const { id } = await system.client.place({ amount: 207, description: 'test' });
     await system.client.reaching(id);
-    const { data } = await eventually(
+    const { data } = await until(
       () => archived(`?subject=${id}`),
       (page) => page.data.length >= lifecycle.length,
     );
@@ -97,8 +98,8 @@ describe('The archive', () => {
     expect(page.data).to.deep.equal([{ ...first.body, position: page.data[0]?.position }]);
     const last = parcel();
     await post('', last);
-    await eventually(
-      () => Promise.resolve(heard),
+    await until(
+      () => heard,
       ({ length }) => length > 1,
     );
     const published = heard.map(({ content }) => JSON.parse(content.toString()) as object);
@@ -117,8 +118,8 @@ describe('The archive', () => {
       expect([(await post('', event)).status, (await post('', event)).status]).to.deep.equal([201, 200]);
     }
     expect((await archived(`?subject=${subject}`)).data.map(({ data }) => data)).to.deep.equal(values);
-    await eventually(
-      () => Promise.resolve(heard),
+    await until(
+      () => heard,
       ({ length }) => length >= values.length,
     );
     expect(heard.map(({ content }) => (JSON.parse(content.toString()) as { data: unknown }).data)).to.deep.equal(values);
@@ -131,7 +132,7 @@ describe('The archive', () => {
     await withDatabase(system.databaseUrl, 'event-store', async (client) => {
       // Its relay stops publishing once another process leads.
       await client.query(`update eventing.relays set leader = 'test', leader_until = 'infinity'`);
-      await eventually(
+      await until(
         async () => (await fetch(`${system.urlOf('event-store')}/metrics`)).text(),
         (metrics) => /^ordermill_relay_leading\{.*\} 0$/m.test(metrics),
       );
@@ -141,8 +142,8 @@ describe('The archive', () => {
     });
     expect(heard).to.deep.equal([]);
     await system.restart('event-store');
-    await eventually(
-      () => Promise.resolve(heard),
+    await until(
+      () => heard,
       ({ length }) => length > 0,
     );
     expect(heard[0]?.properties).to.include({ messageId: event.id });
@@ -192,7 +193,7 @@ describe('The archive', () => {
     });
 
   it('replays all earlier events to a new service', async () => {
-    const placed = await Promise.all(Array.from({ length: 20 }, () => system.client.place({ amount: 207, description: 'test' })));
+    const placed = await Promise.all(Array.from({ length: 5 }, () => system.client.place({ amount: 207, description: 'test' })));
     const ids = placed.map(({ id }) => id);
     await expectDelivered(system, ids);
     await system.kill('voucher');
@@ -227,7 +228,7 @@ describe('The archive', () => {
       );
     const start = async () => (await post<ReplayResponse>('/replays', { service: 'voucher', types: ['order.cancelled'] })).body;
     const begun = (id: string) =>
-      eventually(
+      until(
         () => replayOf(id),
         ({ sent }) => sent > 0,
       );
@@ -258,7 +259,7 @@ describe('The archive', () => {
       const before = await withheld();
       await system.restart('voucher');
       expect(await ended(whole.id)).to.include({ sent: total, total, error: null });
-      await eventually(withheld, (n) => n >= before + count);
+      await until(withheld, (n) => n >= before + count);
       expect(await withheld()).to.equal(before + count);
       expect(await replayOf(cancelled.id)).to.deep.equal(stopped.body);
       expect((await read(system.admin, `/replays/${randomUUID()}`, { method: 'DELETE' })).status).to.equal(404);

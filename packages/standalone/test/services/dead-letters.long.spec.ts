@@ -1,11 +1,11 @@
+import { until } from '@ordermill/testbed';
 import { useBrokenPayments } from '../support/broken-payments.js';
-import { eventually } from '../support/client.js';
 
 describe('Dead letters after the fix of a bug', () => {
   const { system, placeBroken, repairPayments, lettersOfPayment, confirmedSoFar, expectEachPaidOnce, redriveAll } =
     useBrokenPayments();
 
-  it('go back with one command, and each is handled once', () => redriveAll(1_000));
+  it('go back with one command, and each of 1,000 is handled once @release', () => redriveAll(1_000));
 
   it('are handled once, also when the service and the operations API are killed meanwhile', async () => {
     const ids = await placeBroken(150);
@@ -17,10 +17,14 @@ describe('Dead letters after the fix of a bug', () => {
         body: JSON.stringify({ service: 'payment', limit }),
       });
     const interrupted = redrive(150).catch(() => undefined);
-    await eventually(confirmedSoFar, (confirmed) => confirmed > before);
+    await until(confirmedSoFar, (confirmed) => confirmed > before);
     await Promise.all([system().restart('operations'), system().restart('payment')]);
     await interrupted;
-    for (let left = await lettersOfPayment(); left !== 0; left = await lettersOfPayment()) await redrive(100);
+    const redriveRest = async (): Promise<number> => {
+      await redrive(100);
+      return lettersOfPayment();
+    };
+    await until(redriveRest, (left) => left === 0);
     await expectEachPaidOnce(ids);
   });
 });

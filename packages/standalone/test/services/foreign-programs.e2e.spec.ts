@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import type { OrderResponse } from '@ordermill/contracts';
+import { until } from '@ordermill/testbed';
 import type { ConsumeMessage } from 'amqplib';
 import { expect } from 'chai';
 import { CloudEvent, HTTP } from 'cloudevents';
 import { cleanUp } from '../support/clean-up.js';
-import { eventually } from '../support/client.js';
 import { skipWithoutBroker, startSystem, type TestSystem, tokens } from '../support/system.js';
 import { type ForeignProgram, headersOf, joinBroker } from '../support/foreign-program.js';
 import { deliveredWithVoucher, expectDelivered } from '../support/histories.js';
@@ -56,8 +56,8 @@ describe('Other programs on the exchange', () => {
 
   /** Waits for all events of an order that is delivered and earns a voucher. */
   const lifecycleOf = (id: string, messages: readonly ConsumeMessage[]): Promise<readonly CloudEvent<unknown>[]> =>
-    eventually(
-      () => Promise.resolve(messages.filter(({ content }) => content.includes(id)).map(read)),
+    until(
+      () => messages.filter(({ content }) => content.includes(id)).map(read),
       (events) => events.length >= Object.keys(causes).length,
     );
   const placeManual = () => system.client.place({ amount: 207, description: 'cash', paymentMode: 'manual' });
@@ -107,8 +107,8 @@ describe('Other programs on the exchange', () => {
     const messages = await foreign.listen('order.*');
     const { id } = await system.client.place({ amount: 1, description: 'test' });
     await system.client.reaching(id);
-    await eventually(
-      () => Promise.resolve(messages.length),
+    await until(
+      () => messages.length,
       (count) => count >= 4,
     );
     for (const message of messages) {

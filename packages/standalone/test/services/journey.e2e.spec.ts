@@ -1,7 +1,7 @@
 import type { DeliveryResponse, JourneyResponse } from '@ordermill/contracts';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { cleanUp } from '../support/clean-up.js';
-import { eventually } from '../support/client.js';
 import { skipWithoutBroker, startSystem, type TestSystem } from '../support/system.js';
 import { withDatabase } from '../support/histories.js';
 
@@ -26,7 +26,7 @@ describe("An order's journey", () => {
 
   /** Waits until all events are handled by all services. */
   const arrived = (id: string): Promise<JourneyResponse> =>
-    eventually(
+    until(
       () => journey(id),
       ({ events }) =>
         events.some(({ type }) => type === 'voucher.unlocked') &&
@@ -83,7 +83,7 @@ describe("An order's journey", () => {
       create trigger bug before insert on eventing.event_log for each row
         when (new.data ->> 'amount' = '144.44') execute function refuse()`);
     const { id } = await system.client.place({ amount: 144.44, description: 'test' });
-    const found = await eventually(
+    const found = await until(
       () => journey(id),
       (each) => deliveryOf(each, 'order.created', 'payment')?.status === 'dead',
     );

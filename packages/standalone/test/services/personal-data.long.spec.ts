@@ -2,11 +2,12 @@ import { createHash, randomUUID } from 'node:crypto';
 import { text as readText } from 'node:stream/consumers';
 import { grantedVoucherResponse, heldSubjectList, orderResponse, type UserExport, userExport } from '@ordermill/contracts';
 import { HttpServer } from '@ordermill/service-kit';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { atEnd, cleanUp } from '../support/clean-up.js';
-import { type Client, clientOf, eventually } from '../support/client.js';
+import { type Client, clientOf } from '../support/client.js';
 import { withDatabase } from '../support/histories.js';
-import { ownPostgres, skipWithoutBroker, startStandalone, startSystem, type TestSystem, tokens } from '../support/system.js';
+import { sharedPostgres, skipWithoutBroker, startStandalone, startSystem, type TestSystem, tokens } from '../support/system.js';
 
 const services = ['order', 'payment', 'voucher', 'event-store'] as const;
 
@@ -51,18 +52,19 @@ describe('Personal data', () => {
 
   const { query, dump, letTimePass } = inDatabases(() => system.databaseUrl, services);
   const exported = async (userId: string): Promise<UserExport> => {
-    const { code, stdout, stderr } = await system.ordermill('users', 'export', userId);
-    expect(code, stderr).to.equal(0);
-    return JSON.parse(stdout) as UserExport;
+    const answer = await system.admin.call(`/api/ops/users/${encodeURIComponent(userId)}`);
+    expect(answer.status).to.equal(200);
+    return (await answer.json()) as UserExport;
   };
-  const erase = () => system.ordermill('users', 'erase', 'ann+1', '--yes');
+  const erase = () => system.admin.call('/api/ops/users/ann%2B1', { method: 'DELETE' });
+  const eraseByCommand = () => system.ordermill('users', 'erase', 'ann+1', '--yes');
   const expectBlocked = async (reason: RegExp): Promise<void> => {
-    const { code, stderr } = await erase();
-    expect(code).to.equal(1);
-    expect(stderr).to.match(reason);
+    const answer = await erase();
+    expect(answer.status).to.equal(409);
+    expect(await answer.text()).to.match(reason);
   };
   const pay = (id: string, number: string) =>
-    eventually(
+    until(
       () =>
         ann.call(`/api/payments/pay/${id}`, {
           method: 'POST',
@@ -81,7 +83,7 @@ describe('Personal data', () => {
       });
     const delivered = orderResponse.parse(await (await placeFirst()).json());
     await ann.reaching(delivered.id);
-    const [voucher] = await eventually(
+    const [voucher] = await until(
       () => ann.vouchersOf(delivered.id),
       ([issued]) => issued?.locked === false,
     );
@@ -113,13 +115,15 @@ describe('Personal data', () => {
     await post(`/orders/${manual.id}/notes`, { text: 'Call "Zoe"\\' });
     expect(await (await admin.call('/api/orders?search=zoe')).text()).to.include(manual.id);
 
-    await expectBlocked(new RegExp(`not finished, or their payments are open: ${manual.id}`));
+    const blocked = await eraseByCommand();
+    expect(blocked.code).to.equal(1);
+    expect(blocked.stderr).to.include(`not finished, or their payments are open: ${manual.id}`);
     await pay(manual.id, '5555555555554444');
     await ann.reaching(manual.id);
     await expectBlocked(/ has not handled these events, or only just now: .* Try again in two minutes/);
 
     const orderIds = [delivered, discounted, declined, manual].map(({ id }) => id);
-    const before = await eventually(
+    const before = await until(
       () => exported('ann+1'),
       ({ events }) => events.filter(({ type }) => /^order\.(delivered|cancelled)$/.test(type)).length === orderIds.length,
     );
@@ -149,7 +153,7 @@ describe('Personal data', () => {
       create function refuse() returns trigger language plpgsql as $$ begin raise exception 'interrupted'; end $$;
       create trigger interruption before update on orders for each row execute function refuse()`,
     );
-    expect(await erase()).to.include({ code: 1 });
+    expect(await erase()).to.have.property('status', 500);
     await query('order', 'drop function refuse cascade');
     const setNewestEvent = (time: string) =>
       query(
@@ -165,7 +169,7 @@ describe('Personal data', () => {
     const headers = { Authorization: `Bearer ${tokens.admin}`, 'If-None-Match': etag, 'Cache-Control': 'max-age=0' };
     const revalidate = (): Promise<Response> => fetch(`${system.url}/api/orders/${delivered.id}`, { headers });
     expect(await revalidate()).to.have.property('status', 304);
-    expect(await erase()).to.include({ code: 0, stdout: 'Erased the personal data in 4 orders.\n' });
+    expect(await eraseByCommand()).to.include({ code: 0, stdout: 'Erased the personal data in 4 orders.\n' });
     expect(await revalidate()).to.have.property('status', 200);
 
     const scanned = { specversion: '1.0', id: 'late', source: '/depot', type: 'parcel.scanned', subject: manual.id };
@@ -216,8 +220,46 @@ describe('Personal data', () => {
 
     const repeated = await placeFirst();
     expect(await repeated.json()).to.include({ id: delivered.id, description: 'erased' });
-    expect(await erase()).to.include({ code: 0, stdout: 'Erased the personal data in 0 orders.\n' });
-    expect(await exported(String(pseudonym))).to.deep.equal(after);
+    expect(await (await erase()).json()).to.deep.equal({ orders: 0 });
+    const { stdout } = await system.ordermill('users', 'export', String(pseudonym));
+    expect(JSON.parse(stdout)).to.deep.equal(after);
+  });
+
+  it('includes the granted vouchers of a customer without orders, which are exported and erased', async () => {
+    const { url, admin } = system;
+    const post = async (path: string, key: string, body: object = {}) => {
+      const headers = { Authorization: `Bearer ${tokens.admin}`, 'Content-Type': 'application/json', 'Idempotency-Key': key };
+      const response = await fetch(url + path, { method: 'POST', headers, body: JSON.stringify(body) });
+      return grantedVoucherResponse.parse(await response.json());
+    };
+    const grant = (userId: string, key: string) => post('/api/vouchers', key, { userId, amount: '10.00' });
+    const [kept, revoked] = [await grant('zoelie', 'kept'), await grant('zoelie', 'revoked')];
+    await post(`/api/vouchers/${revoked.code}/revoke`, 'revoke');
+    const other = await grant('bob', 'other');
+
+    const exportOf = async (userId: string) => userExport.parse(await (await admin.call(`/api/ops/users/${userId}`)).json());
+    const { vouchers } = await until(
+      () => exportOf('zoelie'),
+      ({ events }) => events.length === 3,
+    );
+    expect(vouchers.map(({ code, isGranted, status }) => [code, isGranted, status])).to.deep.equal([
+      [kept.code, true, 'issued'],
+      [revoked.code, true, 'revoked'],
+    ]);
+    const tablesWithUser = async () => (await dump()).filter((row) => row.includes('zoelie')).map((row) => row.split(' (')[0]);
+    await until(tablesWithUser, (tables) => tables.includes('order eventing.event_log'));
+    expect(await tablesWithUser()).to.include('voucher eventing.answers');
+
+    const eraseLater = async (): Promise<Response> => {
+      await letTimePass();
+      return admin.call('/api/ops/users/zoelie', { method: 'DELETE' });
+    };
+    expect(await (await until(eraseLater, ({ ok }) => ok)).json()).to.deep.equal({ orders: 0, grantedVouchers: 2 });
+    expect(await tablesWithUser()).to.deep.equal([]);
+    expect(await grant('zoelie', 'kept')).to.include({ code: kept.code });
+    expect(await tablesWithUser()).to.deep.equal([]);
+    expect(await grant('bob', 'other')).to.deep.equal(other);
+    expect((await exportOf('bob')).vouchers).to.have.length(1);
   });
 
   it('is not erased while a dead letter has it', async () => {
@@ -228,21 +270,22 @@ describe('Personal data', () => {
       create trigger bug before insert on eventing.event_log for each row execute function refuse()`,
     );
     const { id } = await ann.place({ amount: 50, description: 'test Zoe' });
-    const letter = await eventually(
-      async () => (await system.ordermill('dead-letters', 'list', '--subject', id)).stdout.match(/payment\.[\da-f-]{36}/)?.[0],
+    const letter = await until(
+      async () =>
+        (await (await system.admin.call(`/api/ops/dead-letters?subject=${id}`)).text()).match(/payment\.[\da-f-]{36}/)?.[0],
       (found) => found !== undefined,
     );
     await query('payment', 'drop function refuse cascade');
     await ann.call(`/api/orders/${id}`, { method: 'DELETE' });
-    await eventually(
+    await until(
       () => ann.call(`/api/payments/${id}`),
       ({ ok }) => ok,
     );
     await expectBlocked(new RegExp(`Redrive or discard these dead letters first: ${letter}`));
     await system.ordermill('dead-letters', 'discard', String(letter), '--yes');
-    await eventually(
+    await until(
       () => letTimePass().then(erase),
-      ({ code }) => code === 0,
+      ({ ok }) => ok,
     );
     expect((await dump()).filter((row) => /Zoe|\bann\+1/.test(row))).to.deep.equal([]);
   });
@@ -258,7 +301,7 @@ describe("Personal data in a merchant's shop", () => {
     });
     atEnd(() => receiver.drain(0));
     const WEBHOOK_URL = `http://127.0.0.1:${await receiver.listen('127.0.0.1', 0)}`;
-    const DATABASE_URL = await ownPostgres();
+    const DATABASE_URL = await sharedPostgres();
     const key = `omk_${'k'.repeat(43)}`;
     const { url } = await startStandalone({
       API_KEYS: `shop:storefront:${createHash('sha256').update(key).digest('hex')}`,
@@ -287,7 +330,7 @@ describe("Personal data in a merchant's shop", () => {
       metadata: { Zoelie: 'gift', id: 'Zoelie', customer: '{Zoelie}' },
     };
     const { id } = orderResponse.parse(await post('/api/orders', order, key));
-    await eventually(
+    await until(
       () => admin.call(`/api/payments/${id}`),
       ({ ok }) => ok,
     );
@@ -317,7 +360,7 @@ describe("Personal data in a merchant's shop", () => {
     const data = { subject: 'A parcel', name: 'Zoelie', userId };
     await post('/api/events', { specversion: '1.0', id: 'signed', source: '/carrier', type: 'parcel.signed', data, subject: id });
     expect(userExport.parse(await get(`/api/ops/users/${userId}`)).orders).to.deep.equal([await admin.order(id)]);
-    await eventually(
+    await until(
       async () => heldSubjectList.parse(await get('/api/ops/held-subjects')).data,
       (held) => held.length === 3 && held.some(({ source, events }) => source === '/order' && events === 12),
     );
@@ -335,7 +378,7 @@ describe("Personal data in a merchant's shop", () => {
          '{"envelope":{"properties":{"headers":{"name":"Zoelie"}}}}' from eventing.held_events where type = 'order.created'`,
     );
     // As if RabbitMQ had refused the last event, so that it has not reached the archive.
-    await eventually(
+    await until(
       () => query('event-store', `delete from archive where id = 'signed' returning 1`),
       ({ length }) => length === 1,
     );
@@ -346,7 +389,7 @@ describe("Personal data in a merchant's shop", () => {
     );
     expect(await erase()).to.include('discard them first: signed of event-store');
     await admin.call('/api/ops/refused-events/event-store/signed', { method: 'DELETE' });
-    expect(await eventually(erase, (answer) => !answer.includes('Try again'))).to.equal('{"orders":1}');
+    expect(await until(erase, (answer) => !answer.includes('Try again'))).to.equal('{"orders":1}');
     const rows = await dump();
     expect(rows.filter((row) => /zoelie/i.test(row))).to.deep.equal([]);
     expect(rows.join()).to.include('transfer 17');
@@ -354,14 +397,14 @@ describe("Personal data in a merchant's shop", () => {
 
     const view = await query('order', 'select * from orders');
     await post('/api/ops/projections/order/rebuild');
-    await eventually(
+    await until(
       () => query('order', `select from eventing.rebuilds where status = 'done'`),
       ({ length }) => length === 1,
     );
     expect(await query('order', 'select * from orders')).to.deep.equal(view);
 
     const webhooks: string[] = (received = []);
-    await eventually(
+    await until(
       () =>
         query(
           'webhook',
@@ -376,49 +419,5 @@ describe("Personal data in a merchant's shop", () => {
       .and.include('order.parcel-tracking-changed')
       .and.include('order.return-opened')
       .and.not.match(/zoelie/i);
-  });
-});
-
-describe('The granted vouchers of a customer without orders', () => {
-  after(cleanUp);
-
-  it('are exported, and erased from all databases', async () => {
-    const DATABASE_URL = await ownPostgres();
-    const { url } = await startStandalone({ DATABASE_URL });
-    const { dump, letTimePass } = inDatabases(() => DATABASE_URL, services);
-    const admin = clientOf(url, tokens.admin);
-    const post = async (path: string, key: string, body: object = {}) => {
-      const headers = { Authorization: `Bearer ${tokens.admin}`, 'Content-Type': 'application/json', 'Idempotency-Key': key };
-      const response = await fetch(url + path, { method: 'POST', headers, body: JSON.stringify(body) });
-      return grantedVoucherResponse.parse(await response.json());
-    };
-    const grant = (userId: string, key: string) => post('/api/vouchers', key, { userId, amount: '10.00' });
-    const [kept, revoked] = [await grant('zoelie', 'kept'), await grant('zoelie', 'revoked')];
-    await post(`/api/vouchers/${revoked.code}/revoke`, 'revoke');
-    const other = await grant('bob', 'other');
-
-    const exportOf = async (userId: string) => userExport.parse(await (await admin.call(`/api/ops/users/${userId}`)).json());
-    const { vouchers } = await eventually(
-      () => exportOf('zoelie'),
-      ({ events }) => events.length === 3,
-    );
-    expect(vouchers.map(({ code, isGranted, status }) => [code, isGranted, status])).to.deep.equal([
-      [kept.code, true, 'issued'],
-      [revoked.code, true, 'revoked'],
-    ]);
-    const tablesWithUser = async () => (await dump()).filter((row) => row.includes('zoelie')).map((row) => row.split(' (')[0]);
-    await eventually(tablesWithUser, (tables) => tables.includes('order eventing.event_log'));
-    expect(await tablesWithUser()).to.include('voucher eventing.answers');
-
-    const erase = async (): Promise<Response> => {
-      await letTimePass();
-      return admin.call('/api/ops/users/zoelie', { method: 'DELETE' });
-    };
-    expect(await (await eventually(erase, ({ ok }) => ok)).json()).to.deep.equal({ orders: 0, grantedVouchers: 2 });
-    expect(await tablesWithUser()).to.deep.equal([]);
-    expect(await grant('zoelie', 'kept')).to.include({ code: kept.code });
-    expect(await tablesWithUser()).to.deep.equal([]);
-    expect(await grant('bob', 'other')).to.deep.equal(other);
-    expect((await exportOf('bob')).vouchers).to.have.length(1);
   });
 });

@@ -1,7 +1,7 @@
 import type { QueueResponse } from '@ordermill/contracts';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { cleanUp } from './clean-up.js';
-import { eventually } from './client.js';
 import { skipWithoutBroker, startSystem, type TestSystem } from './system.js';
 import { withDatabase } from './histories.js';
 
@@ -43,7 +43,7 @@ export const useBrokenPayments = () => {
       );
       ids.push(...placed.map(({ id }) => id));
     }
-    await eventually(lettersOfPayment, (ready) => ready === orders);
+    await until(lettersOfPayment, (ready) => ready === orders);
     return ids;
   };
 
@@ -56,7 +56,7 @@ export const useBrokenPayments = () => {
       const counts = new Map(rows.map(({ subject, count }) => [subject, count]));
       return ids.map((id) => counts.get(id) ?? 0);
     };
-    await eventually(
+    await until(
       () => countsOf('payment.confirmed'),
       (counts) => !counts.includes(0),
     );

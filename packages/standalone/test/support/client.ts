@@ -1,11 +1,11 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { OrderResponse, Page, PaymentResponse, VoucherResponse } from '@ordermill/contracts';
+import { until } from '@ordermill/testbed';
 
 const settled = new Set(['delivered', 'cancelled']);
 
 /** A user of the API at `url`. */
-export const clientOf = (url: string, token = 'thisisajwttoken') => {
-  const call = (path: string, options: RequestInit = {}) =>
+export const clientOf = (url: string, token = 'thisisajwttoken'): Client =>
+  createClient((path, options = {}) =>
     fetch(url + path, {
       ...options,
       headers: {
@@ -13,7 +13,17 @@ export const clientOf = (url: string, token = 'thisisajwttoken') => {
         'content-type': 'application/json',
         ...Object.fromEntries(new Headers(options.headers)),
       },
-    });
+    }),
+  );
+
+export interface CallOptions {
+  readonly method?: string;
+  readonly body?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
+/** A user of the API whose requests are sent by `call`. */
+export const createClient = (call: (path: string, options?: CallOptions) => Promise<Response>) => {
   const get = async <Body>(path: string): Promise<Body> => {
     const answer = await call(path);
     if (!answer.ok) throw new Error(`${path} answered ${answer.status}: ${await answer.text()}`);
@@ -35,9 +45,10 @@ export const clientOf = (url: string, token = 'thisisajwttoken') => {
     },
     /** Waits until the order has one of these statuses. Default: delivered or cancelled. */
     reaching: (id: string, statuses: ReadonlySet<string> = settled): Promise<OrderResponse> =>
-      eventually(
+      until(
         () => order(id),
         ({ status }) => statuses.has(status),
+        { goal: `order ${id} is ${[...statuses].join(' or ')}` },
       ),
     vouchersOf: async (id: string): Promise<readonly VoucherResponse[]> => {
       const { data } = await get<Page<VoucherResponse>>('/api/vouchers?limit=100');
@@ -46,13 +57,4 @@ export const clientOf = (url: string, token = 'thisisajwttoken') => {
   };
 };
 
-export type Client = ReturnType<typeof clientOf>;
-
-/** Calls `ask` until its result is `wanted`. The pause grows, so that a long wait leaves the CPU to the system. */
-export const eventually = async <T>(ask: () => Promise<T>, wanted: (answer: T) => boolean): Promise<T> => {
-  for (let pauseMs = 10; ; pauseMs = Math.min(pauseMs * 1.1, 100)) {
-    const answer = await ask();
-    if (wanted(answer)) return answer;
-    await sleep(pauseMs);
-  }
-};
+export type Client = ReturnType<typeof createClient>;

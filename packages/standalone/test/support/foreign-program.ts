@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '@ordermill/testbed';
 import { type ConsumeMessage, connect, type GetMessage, type Options } from 'amqplib';
 import { type CloudEvent, HTTP } from 'cloudevents';
 import { atEnd } from './clean-up.js';
@@ -31,11 +31,8 @@ export const joinBroker = async (url: string) => {
       send('', queue, content, { contentType: String(properties.contentType), headers }),
     /** Waits for the next message of a queue. */
     take: async (queue: string): Promise<GetMessage> => {
-      for (;;) {
-        const message = await channel.get(queue);
-        if (message) return message;
-        await sleep(10);
-      }
+      const message = await until(() => channel.get(queue), Boolean, { goal: `${queue} has a message` });
+      return message as GetMessage;
     },
     ack: (message: GetMessage): void => channel.ack(message),
     putBack: (message: GetMessage): void => channel.reject(message, true),

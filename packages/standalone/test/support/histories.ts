@@ -1,6 +1,7 @@
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
-import { type Client, eventually } from './client.js';
+import type { Client } from './client.js';
 
 const services = ['order', 'payment', 'voucher'] as const;
 
@@ -79,7 +80,7 @@ export const expectDelivered = async (
   history = deliveredWithVoucher,
 ): Promise<void> => {
   for (const id of ids) expect(await client.reaching(id)).to.include({ status: 'delivered' });
-  const histories = await eventually(
+  const histories = await until(
     () => readHistories(databaseUrl),
     (found) => ids.every((id) => services.every((service) => (found.get(id)?.[service].length ?? 0) >= history[service].length)),
   );

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { type ServiceName, serviceNames } from '@ordermill/contracts';
 import { defaultRetryPolicy, namesOf } from '@ordermill/eventing/event-sourcing';
-import { testServerUrl } from '@ordermill/eventing/testing';
+import { TcpProxy, testServerUrl } from '@ordermill/eventing/testing';
 import {
   type Environment,
   mainOf,
@@ -18,7 +18,6 @@ import { connect } from 'amqplib';
 import pg from 'pg';
 import { atEnd, postponeCleanUp } from './clean-up.js';
 import { clientOf } from './client.js';
-import { withDatabase } from './histories.js';
 
 export const tokens = {
   user: 'thisisajwttoken',
@@ -27,7 +26,7 @@ export const tokens = {
   admin: 'thisisanadmintoken',
 };
 
-/** Starts a PostgreSQL server that ends with the suite. */
+/** Starts a PostgreSQL server that ends with the suite, for a second shop beside the one on `sharedPostgres`. */
 export const ownPostgres = async (): Promise<string> => {
   const dataDir = await temporaryDirectory('ordermill-tests-');
   atEnd(() => rm(dataDir, { recursive: true }));
@@ -44,8 +43,9 @@ const dropShopDatabases = async (): Promise<void> => {
   await server.end();
 };
 
-/** The running PostgreSQL server of the tests, without the databases of an earlier shop. It has room for one shop at a time. */
+/** The running PostgreSQL server of the tests, without the databases of an earlier shop. It has room for one shop, so a shared system ends. */
 export const sharedPostgres = async (): Promise<string> => {
+  await endSharedSystem();
   await dropShopDatabases();
   atEnd(dropShopDatabases);
   return testServerUrl();
@@ -73,10 +73,9 @@ export const skipWithoutBroker = (suite: Mocha.Context): void => {
   if (givenBroker === undefined) skipWithoutRabbitmq(suite);
 };
 
-/** Starts PostgreSQL for this suite and provides RabbitMQ without messages. Returns the environment of services that use them. */
+/** Provides PostgreSQL without orders and RabbitMQ without messages. Returns the environment of services that use them. */
 export const startServers = async () => {
-  await endSharedSystem();
-  const databaseUrl = await ownPostgres();
+  const databaseUrl = await sharedPostgres();
   const brokerUrl = givenBroker ?? (await (broker ??= startRabbitmq())).url;
   await deleteQueues(brokerUrl);
   const env = {
@@ -92,28 +91,34 @@ export const startServers = async () => {
 const deleteQueues = async (url: string): Promise<void> => {
   const connection = await connect(url);
   const channel = await connection.createChannel();
-  for (const service of serviceNames) {
+  for (const service of [...serviceNames, 'webhook.deliveries']) {
     const { queue, deadLetters, retryQueue } = namesOf('ordermill', service);
     for (const name of [queue, deadLetters, ...defaultRetryPolicy.delays.map(retryQueue)]) await channel.deleteQueue(name);
   }
   await connection.close();
 };
 
-interface TestSystemOptions {
-  /** Processes of each service, default 1. */
-  readonly replicas?: number;
-  readonly env?: Environment;
-  /** What differs for each service. */
-  readonly envOf?: (servers: Awaited<ReturnType<typeof startServers>>) => Promise<Partial<Record<ServiceName, Environment>>>;
-}
-
-/** Two replicas of each service. Orders are neither sent nor delivered until a test does it. */
-export const heldOrders: TestSystemOptions = {
-  replicas: 2,
-  env: { DISPATCH_DELAY_MS: '3600000', DELIVERY_DELAY_MS: '3600000', GATEWAY_DELAY_MS: '200' },
+/** Starts a proxy in front of a server. */
+export const startProxy = async (url: string): Promise<{ readonly proxy: TcpProxy; readonly url: string }> => {
+  const proxied = new URL(url);
+  const proxy = await TcpProxy.listen(Number(proxied.port));
+  atEnd(() => proxy.close());
+  proxied.port = String(proxy.port);
+  return { proxy, url: proxied.href };
 };
 
-let shared: { readonly key: string; readonly system: TestSystem; readonly end: () => Promise<void> } | undefined;
+type Servers = Awaited<ReturnType<typeof startServers>>;
+
+export interface TestSystemOptions {
+  /** Processes of each service, default 1. */
+  readonly replicas?: number;
+  /** Starts what else the system needs, and returns more variables for all processes or for those of one service. */
+  readonly prepare?: (servers: Servers) => Promise<Partial<Record<ServiceName | 'all', Environment>>>;
+}
+
+let shared:
+  | { readonly options: TestSystemOptions | undefined; readonly system: TestSystem; readonly end: () => Promise<void> }
+  | undefined;
 
 const endSharedSystem = async (): Promise<void> => {
   await shared?.end();
@@ -123,26 +128,24 @@ const endSharedSystem = async (): Promise<void> => {
 after('stop the services', endSharedSystem);
 
 /**
- * Starts services as processes behind a gateway. Consecutive suites with the same options share a system, with all orders that were placed.
+ * Starts services as processes behind a gateway. Consecutive suites with the same object of options, or with none, share a system and its orders.
  */
-export const startSystem = async (options: TestSystemOptions = {}): Promise<TestSystem> => {
-  if (options.envOf) return startOwnSystem(options);
-  const key = JSON.stringify([options.replicas, options.env]);
-  if (shared?.key === key) await shared.system.revive();
+export const startSystem = async (options?: TestSystemOptions): Promise<TestSystem> => {
+  if (shared && shared.options === options) await shared.system.revive();
   else {
     const system = await startOwnSystem(options);
-    shared = { key, system, end: postponeCleanUp() };
+    shared = { options, system, end: postponeCleanUp() };
   }
   return shared.system;
 };
 
 export type TestSystem = Awaited<ReturnType<typeof startOwnSystem>>;
 
-const startOwnSystem = async ({ replicas = 1, env, envOf }: TestSystemOptions) => {
+const startOwnSystem = async ({ replicas = 1, prepare }: TestSystemOptions = {}) => {
   const servers = await startServers();
-  const own = (await envOf?.(servers)) ?? {};
-  const system = await System.start({ replicas, env: { ...servers.env, ...env }, envOf: (service) => own[service] ?? {} });
-  atEnd(() => system.end('SIGTERM'));
+  const own = (await prepare?.(servers)) ?? {};
+  const system = await System.start({ replicas, env: { ...servers.env, ...own.all }, envOf: (service) => own[service] ?? {} });
+  atEnd(() => system.end('SIGKILL'));
   const { gateway, operations, services } = system;
   const processOf = (name: ServiceName | 'operations', index = 0): ServiceProcess => {
     const found = { ...services, operations: [operations] }[name][index];
@@ -155,6 +158,9 @@ const startOwnSystem = async ({ replicas = 1, env, envOf }: TestSystemOptions) =
     urlOf: (name: ServiceName | 'operations', index?: number): string => processOf(name, index).url,
     client: clientOf(gateway.url, tokens.user),
     admin: clientOf(gateway.url, tokens.admin),
+    webhooks: system.webhooks,
+    /** Asks a process to stop, and resolves with its exit code. */
+    stop: (name: ServiceName) => processOf(name).end('SIGTERM'),
     /** Ends a process as a crash would. */
     kill: (name: ServiceName | 'operations', index?: number) => processOf(name, index).end('SIGKILL'),
     /** Ends a process as a crash would, if it still runs, and starts it again. */
@@ -173,10 +179,5 @@ const startOwnSystem = async ({ replicas = 1, env, envOf }: TestSystemOptions) =
     },
     /** What all processes have written. */
     output: (): string => system.processes.map(({ output }) => output).join(''),
-    /** Makes the timers of an order due now. */
-    fireTimersOf: (id: string) =>
-      withDatabase(servers.databaseUrl, 'order', (client) =>
-        client.query('update eventing.timers set due = now() where subject = $1', [id]),
-      ),
   };
 };

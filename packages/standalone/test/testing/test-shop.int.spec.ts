@@ -5,12 +5,12 @@ import { chmod, mkdtemp, readdir, readFile, rmdir } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { orderModule, PlaceOrder } from '@ordermill/order-core';
 import { Clock } from '@ordermill/kernel';
 import { defineTypeOrmService, type ShopEventing, TypeOrmUnitOfWork } from '@ordermill/service-kit';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { startTestShop, type TestShop } from '../../src/testing/index.js';
 
@@ -184,7 +184,10 @@ describe('startTestShop', () => {
     const [dataDir = ''] = await readdir(folder);
     const [, , , port] = (await readFile(join(folder, dataDir, 'postgres/cluster/postmaster.pid'), 'utf8')).split('\n');
     child.kill('SIGKILL');
-    while ((await readdir(folder)).length > 0) await sleep(100);
+    await until(
+      () => readdir(folder),
+      ({ length }) => length === 0,
+    );
     await rmdir(folder);
     const [error] = (await once(connect(Number(port), '127.0.0.1'), 'error')) as [NodeJS.ErrnoException];
     expect(error.code).to.equal('ECONNREFUSED');

@@ -3,10 +3,10 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
 import type { CloudEvent } from '@ordermill/eventing';
-import { freePort } from '@ordermill/testbed';
+import { freePort, until } from '@ordermill/testbed';
+import { expect } from 'chai';
 import { Webhook } from 'standardwebhooks';
 import { atEnd } from '../support/clean-up.js';
-import { eventually } from '../support/client.js';
 
 type Answer = number | 'hang';
 
@@ -47,13 +47,22 @@ export const startStorefront = async () => {
     about,
     /** Waits for an event of this type and answer. Resolves with all requests for its source and subject. */
     until: async (subject: string, type: string, answer: Answer = 204): Promise<readonly Received[]> => {
-      const last = await eventually(
-        async () => about(subject).find((each) => each.event.type === type && each.answer === answer),
-        Boolean,
-      );
+      const last = await until(() => about(subject).find((each) => each.event.type === type && each.answer === answer), Boolean, {
+        goal: `the storefront has answered ${type} of ${subject} with ${answer}`,
+      });
       return about(subject).filter(({ event }) => event.source === last?.event.source);
     },
   };
 };
 
 export type Storefront = Awaited<ReturnType<typeof startStorefront>>;
+
+export const steps = ['order.created', 'order.confirmed', 'order.sent', 'order.delivered'];
+
+/** A crash may repeat a webhook, but not after a later one. */
+export const expectInOrder = async (storefront: Storefront, id: string): Promise<void> => {
+  const types = (await storefront.until(id, 'order.delivered'))
+    .filter(({ answer }) => answer === 204)
+    .map(({ event }) => event.type);
+  expect(types.filter((type, index) => type !== types[index - 1])).to.deep.equal(steps);
+};

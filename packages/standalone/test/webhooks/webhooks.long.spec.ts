@@ -1,31 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import {
-  type Environment,
-  freePort,
-  type PrivateRabbitmq,
-  skipWithoutRabbitmq,
-  startProgram,
-  startRabbitmq,
-  System,
-} from '@ordermill/testbed';
-import { connect } from 'amqplib';
+import { type Environment, freePort, startProgram, until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { atEnd, cleanUp } from '../support/clean-up.js';
-import { clientOf, eventually } from '../support/client.js';
-import { ownPostgres, startStandalone, tokens } from '../support/system.js';
-import { startStorefront, type Storefront } from './storefront.js';
+import { cleanUp } from '../support/clean-up.js';
+import { clientOf } from '../support/client.js';
+import { sharedPostgres, startStandalone, tokens } from '../support/system.js';
+import { expectInOrder, startStorefront, steps, type Storefront } from './storefront.js';
 
 const order = { amount: '207.00', description: 'test für Müller' };
-const steps = ['order.created', 'order.confirmed', 'order.sent', 'order.delivered'];
-
-/** A crash may repeat a webhook, but not after a later one. */
-const expectInOrder = async (storefront: Storefront, id: string): Promise<void> => {
-  const types = (await storefront.until(id, 'order.delivered'))
-    .filter(({ answer }) => answer === 204)
-    .map(({ event }) => event.type);
-  expect(types.filter((type, index) => type !== types[index - 1])).to.deep.equal(steps);
-};
 
 describe('Webhooks of the standalone', () => {
   let storefront: Storefront;
@@ -35,7 +17,7 @@ describe('Webhooks of the standalone', () => {
   before(async () => {
     storefront = await startStorefront();
     const WEBHOOK_TYPES = 'order.*,order.sent,voucher.*,stock.#,payment.refund-failed';
-    env = { ...storefront.env, DATABASE_URL: await ownPostgres(), WEBHOOK_TYPES };
+    env = { ...storefront.env, DATABASE_URL: await sharedPostgres(), WEBHOOK_TYPES };
     shop = await startStandalone(env);
   });
   beforeEach(() => storefront.answer(() => 204));
@@ -76,7 +58,7 @@ describe('Webhooks of the standalone', () => {
   it('posts a refund that has failed, without its note', async () => {
     const { id } = await shop.client.place({ ...order, paymentMode: 'manual' });
     const body = JSON.stringify({ creditCardDetails: { number: '4000000000005126', cvt: '123', expiry: '12/99' } });
-    await eventually(
+    await until(
       () => shop.client.call(`/api/payments/pay/${id}`, { method: 'POST', body }),
       ({ ok }) => ok,
     );
@@ -119,78 +101,11 @@ describe('The guide to webhooks', () => {
     const [PORT, WEBHOOK_SECRET] = [String(await freePort()), `whsec_${btoa(randomUUID())}`];
     const receiver = startProgram('--input-type=module', { PORT, WEBHOOK_SECRET }, ['--eval', source]);
     const shop = await startStandalone({
-      DATABASE_URL: await ownPostgres(),
+      DATABASE_URL: await sharedPostgres(),
       WEBHOOK_URL: `http://127.0.0.1:${PORT}`,
       WEBHOOK_SECRET,
     });
     const { id } = await shop.client.place(order);
     expect(await receiver.says(/order\.delivered (\S+)\n/)).to.equal(id);
-  });
-});
-
-describe('Webhooks of separate services', () => {
-  let storefront: Storefront;
-  let broker: PrivateRabbitmq;
-  let system: System;
-
-  before(async function () {
-    skipWithoutRabbitmq(this);
-    [storefront, broker] = await Promise.all([startStorefront(), startRabbitmq()]);
-    atEnd(broker.kill);
-    const env = {
-      ...storefront.env,
-      DATABASE_URL: await ownPostgres(),
-      AMQP_URL: broker.url,
-      AUTH_STATIC_TOKENS: `${tokens.user}=demo,${tokens.admin}=admin:admin`,
-      DISPATCH_DELAY_MS: '0',
-      DELIVERY_DELAY_MS: '0',
-    };
-    system = await System.start({ env, replicas: 2 });
-    atEnd(() => system.end('SIGKILL'));
-  });
-  after(cleanUp);
-
-  const deliver = async (): Promise<string> => {
-    const client = clientOf(system.gateway.url);
-    return (await client.reaching((await client.place(order)).id)).id;
-  };
-
-  it('keeps events for a webhook service that has not declared its queue', async () => {
-    await Promise.all(system.webhooks.map((each) => each.end('SIGTERM')));
-    await broker.rabbitmqctl('delete_queue', 'ordermill.webhook.deliveries');
-    await broker.stop();
-    await broker.start();
-    const id = await deliver();
-    for (const each of system.webhooks) each.start();
-    await expectInOrder(storefront, id);
-    await system.ready();
-  });
-
-  it('keeps the order while the receiver fails and both instances are killed', async () => {
-    storefront.answer(({ type }) => (type === 'order.confirmed' ? 500 : 204));
-    const ids = await Promise.all(Array.from({ length: 10 }, deliver));
-    for (const id of ids) await storefront.until(id, 'order.confirmed', 500);
-    storefront.answer(() => 204);
-    for (const each of system.webhooks) await each.restart();
-    for (const id of ids) await expectInOrder(storefront, id);
-  });
-
-  it('signs no payment event of another source', async () => {
-    const event = {
-      specversion: '1.0',
-      id: randomUUID(),
-      source: '/till',
-      type: 'payment.confirmed',
-      subject: randomUUID(),
-      data: {},
-    };
-    const connection = await connect(broker.url);
-    const channel = await connection.createConfirmChannel();
-    channel.publish('ordermill.events', event.type, Buffer.from(JSON.stringify(event)));
-    await channel.waitForConfirms();
-    await connection.close();
-    const letters = async () => (await clientOf(system.gateway.url, tokens.admin).call('/api/ops/dead-letters')).text();
-    await eventually(letters, (listed) => listed.includes('webhook.deliveries'));
-    expect(storefront.about(event.subject)).to.deep.equal([]);
   });
 });

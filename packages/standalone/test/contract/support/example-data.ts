@@ -1,5 +1,6 @@
 import { exampleIds, type ReplayResponse, type RequestExample } from '@ordermill/contracts';
-import { type Client, eventually } from '../../support/client.js';
+import { until } from '@ordermill/testbed';
+import type { Client } from '../../support/client.js';
 import { withDatabase } from '../../support/histories.js';
 
 type Thing = Exclude<keyof typeof exampleIds, `unknown${string}`>;
@@ -15,7 +16,7 @@ const bodyOf = async <Body>(asked: Promise<Response>): Promise<Body> => (await (
 /** Creates the orders, vouchers and so on that the examples of requests name. Needs a system with manual fulfilment. */
 export const exampleDataIn = ({ client, admin, databaseUrl }: ExampleDataOptions) => {
   const paymentOf = (id: string) =>
-    eventually(
+    until(
       () => client.call(`/api/payments/${id}`),
       ({ ok }) => ok,
     );
@@ -54,7 +55,7 @@ export const exampleDataIn = ({ client, admin, databaseUrl }: ExampleDataOptions
       const creditCardDetails = { number: '4000000000005126', cvt: '123', expiry: '12/99' };
       await client.call(`/api/payments/pay/${id}`, { method: 'POST', body: JSON.stringify({ creditCardDetails }) });
       await admin.call(`/api/payments/${id}/refunds`, { method: 'POST', body: JSON.stringify({ amount: 7 }) });
-      const payment = await eventually(
+      const payment = await until(
         () => client.payment(id),
         ({ refunds }) => refunds[0]?.status === 'failed',
       );
@@ -64,7 +65,7 @@ export const exampleDataIn = ({ client, admin, databaseUrl }: ExampleDataOptions
     stoppedRefund: () => Promise.resolve(stoppedRefund),
     voucherCode: async () => {
       const id = await delivered();
-      const [voucher] = await eventually(
+      const [voucher] = await until(
         () => client.vouchersOf(id),
         ({ length }) => length > 0,
       );
@@ -85,7 +86,7 @@ export const exampleDataIn = ({ client, admin, databaseUrl }: ExampleDataOptions
         create function refuse() returns trigger language plpgsql as $$ begin raise exception using errcode = '22021'; end $$;
         create trigger bug before insert on eventing.event_log for each row execute function refuse()`);
       const order = await client.place({ amount: 50, description: 'test' });
-      const { data } = await eventually(list, (page) => page.data.some(({ subject }) => subject === order.id));
+      const { data } = await until(list, (page) => page.data.some(({ subject }) => subject === order.id));
       await inPayments('drop function refuse cascade');
       return data.find(({ subject }) => subject === order.id)?.id ?? '';
     },

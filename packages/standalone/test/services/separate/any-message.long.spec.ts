@@ -1,16 +1,14 @@
 import { archiveService, serviceNames } from '@ordermill/contracts';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import type { ConsumeMessage } from 'amqplib';
 import { inspect } from 'node:util';
 import { cleanUp } from '../../support/clean-up.js';
-import { eventually } from '../../support/client.js';
 import { skipWithoutBroker, startServers, startStandalone } from '../../support/system.js';
 import { expectDelivered, withDatabase } from '../../support/histories.js';
 import { brokerClient, Ledger } from '../../fuzz/support/deliveries.js';
 import { messages } from '../../fuzz/support/messages.js';
 import { generate, seed } from '../../fuzz/support/seed.js';
-
-const longestWait = 120_000;
 
 /** The reason of RabbitMQ if it dead-lettered the message itself, otherwise that of the service. */
 const reasonOf = ({ properties: { headers } }: ConsumeMessage): unknown =>
@@ -32,7 +30,7 @@ describe(`AMQP messages of any kind (FUZZ_SEED=${seed})`, () => {
   const sendMessages = async (count: number): Promise<void> => {
     const { brokerUrl, databaseUrl, env } = await startServers();
     const { client, child, exited, stderr } = await startStandalone({ ...env, LOG_LEVEL: 'fatal' });
-    await eventually(
+    await until(
       () => client.call('/health/ready'),
       ({ ok }) => ok,
     );
@@ -51,14 +49,13 @@ describe(`AMQP messages of any kind (FUZZ_SEED=${seed})`, () => {
     const ids = orders.map(({ id }) => id);
     await expectDelivered({ client, databaseUrl }, ids);
 
-    const deadline = Date.now() + longestWait;
     const ledgers = new Map(serviceNames.map((service) => [service, new Ledger(service, published)]));
     for (const [service, ledger] of ledgers) {
-      const lost = await eventually(
+      await until(
         async () => ledger.lost(parked.get(service) ?? [], await inboxOf(databaseUrl, service)),
-        (left) => left.length === 0 || Date.now() > deadline,
+        (left) => left.length === 0,
+        { goal: `${service} has handled or dead-lettered every message` },
       );
-      expect(lost, service).to.deep.equal([]);
     }
     for (const { id } of victims) expect(await client.order(id)).to.include({ status: 'created', version: 1 });
     expect((await client.call('/health/ready')).status).to.equal(200);
@@ -88,8 +85,9 @@ describe(`AMQP messages of any kind (FUZZ_SEED=${seed})`, () => {
   };
 
   for (const [count, tag] of [
-    [200, ''],
-    [5_000, ''],
+    [500, ''],
+    [5_000, ' @release'],
   ] as const)
-    it(`are handled, ignored as repeats or dead-lettered with a reason, and harm no order${tag}`, () => sendMessages(count));
+    it(`are handled, ignored as repeats or dead-lettered with a reason, and harm no order (${count} messages)${tag}`, () =>
+      sendMessages(count));
 });

@@ -1,21 +1,12 @@
 import { serviceNames } from '@ordermill/contracts';
 import { defaultRetryPolicy, namesOf } from '@ordermill/eventing/event-sourcing';
-import { TcpProxy } from '@ordermill/eventing/testing';
+import type { TcpProxy } from '@ordermill/eventing/testing';
+import { until } from '@ordermill/testbed';
 import { connect } from 'amqplib';
 import { expect } from 'chai';
-import { atEnd, cleanUp } from '../../support/clean-up.js';
-import { eventually } from '../../support/client.js';
-import { skipWithoutBroker, startSystem, type TestSystem } from '../../support/system.js';
+import { cleanUp } from '../../support/clean-up.js';
+import { skipWithoutBroker, startProxy, startSystem, type TestSystem } from '../../support/system.js';
 import { expectDelivered } from '../../support/histories.js';
-
-/** Starts a proxy in front of a server. */
-const through = async (url: string): Promise<{ readonly proxy: TcpProxy; readonly url: string }> => {
-  const proxied = new URL(url);
-  const proxy = await TcpProxy.listen(Number(proxied.port));
-  atEnd(() => proxy.close());
-  proxied.port = String(proxy.port);
-  return { proxy, url: proxied.href };
-};
 
 describe('An outage', () => {
   let system: TestSystem;
@@ -25,9 +16,9 @@ describe('An outage', () => {
   before(async function () {
     skipWithoutBroker(this);
     system = await startSystem({
-      envOf: async (servers) => {
-        const amqp = await through(servers.brokerUrl);
-        const postgres = await through(servers.databaseUrl);
+      prepare: async (servers) => {
+        const amqp = await startProxy(servers.brokerUrl);
+        const postgres = await startProxy(servers.databaseUrl);
         [broker, database] = [amqp.proxy, postgres.proxy];
         const behind = { AMQP_URL: amqp.url };
         return { order: behind, voucher: behind, payment: { ...behind, DATABASE_URL: postgres.url } };
@@ -72,7 +63,7 @@ describe('An outage', () => {
       begin();
       const ids = await place(30);
       const [payment, order] = [system.urlOf('payment'), system.urlOf('order')];
-      const unready = await eventually(
+      const unready = await until(
         () => readinessOf(payment),
         ({ status }) => status === 503,
       );
@@ -83,7 +74,7 @@ describe('An outage', () => {
       end();
       await expectDelivered(system, ids);
       expect(await setAside()).to.equal(0);
-      await eventually(
+      await until(
         () => readinessOf(payment),
         ({ status }) => status === 200,
       );
@@ -98,23 +89,23 @@ describe('An outage', () => {
       const ids = await place(30);
       const order = system.urlOf('order');
       expect(
-        await eventually(
+        await until(
           () => lagOf(order),
           (pending) => pending >= 30,
         ),
       ).to.equal(30);
-      await eventually(
+      await until(
         () => readinessOf(order),
         ({ status }) => status === 503,
       );
       end();
       await expectDelivered(system, ids);
-      await eventually(
+      await until(
         () => lagOf(order),
         (pending) => pending === 0,
       );
       expect(await setAside()).to.equal(0);
-      await eventually(
+      await until(
         () => readinessOf(order),
         ({ status }) => status === 200,
       );

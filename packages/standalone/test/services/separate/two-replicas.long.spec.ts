@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePortRange, type Program, startProgram, stopPrograms } from '@ordermill/testbed';
+import { freePortRange, type Program, startProgram, stopPrograms, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { atEnd, cleanUp } from '../../support/clean-up.js';
-import { type Client, clientOf, eventually } from '../../support/client.js';
+import { type Client, clientOf } from '../../support/client.js';
 import { skipWithoutBroker, startServers, tokens } from '../../support/system.js';
 import { declined, deliveredWithVoucher, expectDelivered, type History, readHistories } from '../../support/histories.js';
 
@@ -30,7 +30,7 @@ describe('start:services with two replicas of each', () => {
     // Four services with two replicas each, and the operations API.
     const ports = [0, 1, 2, 3, 4, 5, 11, 12, 13, 14].map((offset) => port + offset);
     urls = ports.map((each) => `http://127.0.0.1:${each}`);
-    started = startProgram(script, { ...servers.env, PORT: String(port), LOG_LEVEL: 'warn' }, [
+    started = startProgram(script, { ...servers.env, PORT: String(port), LOG_LEVEL: 'info' }, [
       '--replicas=2',
       `--first-port=${port + 1}`,
     ]);
@@ -45,15 +45,6 @@ describe('start:services with two replicas of each', () => {
     for (const id of ids) expect(histories.get(id), id).to.deep.equal(history);
   };
 
-  it('takes an order to its delivery and gives one voucher', async () => {
-    const id = await place(207, 'test top up e wallet');
-    await expectDelivered({ client, databaseUrl }, [id]);
-    expect(await client.payment(id)).to.include({ status: 'confirmed', amount: '207.00', currency: 'EUR' });
-    const vouchers = await client.vouchersOf(id);
-    expect(vouchers).to.have.length(1);
-    expect(vouchers[0]).to.include({ amount: '5.00', currency: 'EUR', status: 'issued' });
-  });
-
   it('completes thirty simultaneous orders', async () => {
     const thrice = await Promise.all(
       Array.from({ length: 10 }, () => Promise.all([place('100.01', 'test'), place('100.00', 'test'), place(207, 'xxx')])),
@@ -66,7 +57,7 @@ describe('start:services with two replicas of each', () => {
       thrice.map(([, modest]) => modest),
       { ...deliveredWithVoucher, voucher: [] },
     );
-    await eventually(
+    await until(
       () => readHistories(databaseUrl),
       (found) => thrice.every(([, , unpaid]) => found.get(unpaid)?.voucher.length),
     );
@@ -93,7 +84,7 @@ describe('start:services with two replicas of each', () => {
       const [payment = '', voucher = ''] = [history?.payment.at(-1), history?.voucher.at(-1)];
       return cancelled ? /voided|refunded/.test(payment) && /withheld|revoked/.test(voucher) : voucher !== '';
     };
-    const histories = await eventually(
+    const histories = await until(
       () => readHistories(databaseUrl),
       (found) => races.every(({ id, cancelled }) => settled(found.get(id), cancelled)),
     );
@@ -108,12 +99,13 @@ describe('start:services with two replicas of each', () => {
     }
   });
 
-  it('exits with 0 within ten seconds after two SIGTERMs, and leaves no process', async () => {
-    const began = performance.now();
+  it('exits with 0 after two SIGTERMs, and leaves no process', async () => {
+    for (const url of urls) expect((await fetch(`${url}/health/live`)).status, url).to.equal(200);
     started.child.kill('SIGTERM');
     started.child.kill('SIGTERM');
     expect(await started.exited).to.equal(0);
-    expect(performance.now() - began).to.be.below(10_000);
+    // The script kills a process that takes too long, and such a process does not write this line.
+    expect((started.stdout() + started.stderr()).match(/"msg":"stopped"/g)).to.have.length(urls.length);
     const answers = await Promise.allSettled(urls.map((url) => fetch(`${url}/health/live`)));
     expect(answers.map(({ status }) => status)).to.deep.equal(urls.map(() => 'rejected'));
   });

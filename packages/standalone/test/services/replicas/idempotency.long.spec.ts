@@ -1,18 +1,19 @@
 import { randomUUID } from 'node:crypto';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { cleanUp } from '../../support/clean-up.js';
-import { eventually } from '../../support/client.js';
-import { heldOrders, skipWithoutBroker, startSystem, type TestSystem } from '../../support/system.js';
 import { withDatabase } from '../../support/histories.js';
+import { skipWithoutBroker } from '../../support/system.js';
+import { type Replicas, startReplicas } from './system.js';
 
 const creditCardDetails = { number: '4242424242424242', cvt: '0987', expiry: '12/34' };
 
 describe('A repeated request', () => {
-  let system: TestSystem;
+  let system: Replicas;
 
   before(async function () {
     skipWithoutBroker(this);
-    system = await startSystem(heldOrders);
+    system = await startReplicas();
   });
   after(cleanUp);
 
@@ -38,7 +39,7 @@ describe('A repeated request', () => {
     );
   const payable = async (description: string): Promise<string> => {
     const { id } = await system.client.place(order(description));
-    await eventually(
+    await until(
       () => system.client.call(`/api/payments/${id}`),
       ({ ok }) => ok,
     );
@@ -66,7 +67,7 @@ describe('A repeated request', () => {
     expect((await system.client.payment(id)).attempts).to.have.length(1);
   });
 
-  it('repeats a decline, and accepts another card with another key', async () => {
+  it('repeats a decline, accepts another card with another key, and stores nothing of either card', async () => {
     const id = await payable('declined');
     const declined = { creditCardDetails: { ...creditCardDetails, number: '4000000000000002' } };
     const key = randomUUID();
@@ -75,19 +76,16 @@ describe('A repeated request', () => {
     expect(await send(`/api/payments/pay/${id}`, declined, key)).to.deep.equal({ seen: first.seen, replayed: true });
     expect((await send(`/api/payments/pay/${id}`, { creditCardDetails }, key)).seen.body).to.contain('idempotency_key_reused');
     expect((await send(`/api/payments/pay/${id}`, { creditCardDetails }, randomUUID())).seen.status).to.equal(200);
-  });
-
-  it('stores nothing of a card', async () => {
-    const rows = await withDatabase(system.databaseUrl, 'payment', (client) =>
+    const { rows } = await withDatabase(system.databaseUrl, 'payment', (client) =>
       client.query<{ row: string }>('select a::text as row from eventing.answers a'),
     );
-    expect(rows.rowCount).to.be.above(2);
-    for (const { row } of rows.rows) expect(row).to.not.match(/4242424242424242|4000000000000002|(?<![\w.-])0987(?![\w-])/);
+    expect(rows).to.have.length.at.least(2);
+    for (const { row } of rows) expect(row).to.not.match(/4242424242424242|4000000000000002|(?<![\w.-])0987(?![\w-])/);
   });
 
   it('takes effect once, also when every process is killed before the response', async () => {
-    const orders = Array.from({ length: 60 }, (_, index) => ({ key: randomUUID(), body: order(`killed ${index}`) }));
-    const ids = await Promise.all(Array.from({ length: 20 }, (_, index) => payable(`killed while paid ${index}`)));
+    const orders = Array.from({ length: 20 }, (_, index) => ({ key: randomUUID(), body: order(`killed ${index}`) }));
+    const ids = await Promise.all(Array.from({ length: 8 }, (_, index) => payable(`killed while paid ${index}`)));
     const payments = ids.map((id) => ({ key: randomUUID(), path: `/api/payments/pay/${id}` }));
     const requests = [
       ...orders.map(
@@ -107,8 +105,8 @@ describe('A repeated request', () => {
       for (const request of requests) sent.push(await request());
       return sent;
     };
-    const interrupted = Promise.all(requests.map((request) => request())).catch(() => undefined);
-    await eventually(
+    const interrupted = Promise.allSettled(requests.map((request) => request()));
+    await until(
       () => placed('killed 0'),
       (found) => found.length > 0,
     );

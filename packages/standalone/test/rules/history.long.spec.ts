@@ -1,29 +1,20 @@
-import { type HistoryEntry, orderHistory, type OrderResponse } from '@ordermill/contracts';
+import { type HistoryEntry, orderHistory } from '@ordermill/contracts';
 import { expect } from 'chai';
-import { cleanUp } from '../../support/clean-up.js';
-import { eventually } from '../../support/client.js';
-import { heldOrders, skipWithoutBroker, startSystem, type TestSystem } from '../../support/system.js';
+import { deliveryMs, earnVoucher, type Shop, theShop } from './shop.js';
 
 const cards = { good: '4242424242424242', declined: '4000000000000002' };
 
 describe('The history of an order', () => {
-  let system: TestSystem;
+  let shop: Shop;
 
-  before(async function () {
-    skipWithoutBroker(this);
-    system = await startSystem(heldOrders);
+  before(async () => {
+    shop = await theShop();
   });
-  after(cleanUp);
 
   const history = async (id: string): Promise<readonly HistoryEntry[]> => {
-    const answer = await system.client.call(`/api/orders/${id}/history`);
+    const answer = await shop.client.call(`/api/orders/${id}/history`);
     return orderHistory.parse(await answer.json()).data;
   };
-  const whole = (id: string, ...last: readonly string[]) =>
-    eventually(
-      () => history(id),
-      (events) => last.every((wanted) => events.some(({ type }) => type === wanted)),
-    );
   const typesOf = (events: readonly HistoryEntry[]) => events.map(({ type }) => type);
   const at = (events: readonly HistoryEntry[], wanted: string): HistoryEntry => {
     const [found, ...others] = events.filter(({ type }) => type === wanted);
@@ -32,27 +23,11 @@ describe('The history of an order', () => {
   };
   const pay = async (id: string, number: string): Promise<number> => {
     const creditCardDetails = { number, cvt: '123', expiry: '12/34' };
-    const answer = await system.client.call(`/api/payments/pay/${id}`, {
+    const answer = await shop.client.call(`/api/payments/pay/${id}`, {
       method: 'POST',
       body: JSON.stringify({ creditCardDetails }),
     });
     return answer.status;
-  };
-  const confirmed = (id: string) => system.client.reaching(id, new Set(['confirmed']));
-  const deliver = async ({ id }: OrderResponse): Promise<void> => {
-    await confirmed(id);
-    expect((await system.admin.call(`/api/orders/${id}/send`, { method: 'POST' })).status).to.equal(200);
-    await system.fireTimersOf(id);
-    await system.client.reaching(id, new Set(['delivered']));
-  };
-  /** Delivers an order, and returns the code of its voucher when it can be redeemed. */
-  const earn = async (order: OrderResponse): Promise<string> => {
-    await deliver(order);
-    const [voucher] = await eventually(
-      () => system.client.vouchersOf(order.id),
-      ([earned]) => earned?.locked === false,
-    );
-    return voucher?.code ?? expect.fail('no voucher was earned');
   };
   const expectCausal = (events: readonly HistoryEntry[]): void => {
     const before = new Set<string>();
@@ -61,18 +36,15 @@ describe('The history of an order', () => {
       before.add(id);
     }
   };
-  const place = (body: object) => system.client.place({ amount: '207.00', description: 'test', ...body });
-
-  let earnedByCard: string;
 
   it('has the events of voucher, payment, dispatch and delivery, with their actors', async () => {
-    const voucherCode = await earn(await place({}));
-    const order = await place({ paymentMode: 'manual', voucherCode });
-    await whole(order.id, 'payment.requested');
-    expect(await pay(order.id, cards.declined)).to.equal(402);
-    expect(await pay(order.id, cards.good)).to.equal(200);
-    earnedByCard = await earn(order);
-    const events = await whole(order.id, 'order.delivered', 'voucher.issued');
+    const id = await shop.place({ paymentMode: 'manual', voucherCode: await earnVoucher(shop) });
+    expect(await pay(id, cards.declined)).to.equal(402);
+    expect(await pay(id, cards.good)).to.equal(200);
+    await shop.idle();
+    await shop.send(id);
+    await shop.advance(deliveryMs);
+    const events = await history(id);
     expect(typesOf(events.filter(({ type }) => type !== 'voucher.issued'))).to.deep.equal([
       'order.created',
       'voucher.redeemed',
@@ -89,15 +61,14 @@ describe('The history of an order', () => {
     expect(at(events, 'order.sent')).to.include({ actor: 'admin' });
     expect(at(events, 'payment.confirmed')).to.include({ actor: 'payment', source: '/payment' });
     expect(at(events, 'payment.confirmed').data).to.deep.include({ amount: '202.00' });
-    expect(at(events, 'order.delivered').version).to.equal((await system.client.order(order.id)).version);
+    expect(at(events, 'order.delivered').version).to.equal((await shop.client.order(id)).version);
     expect(JSON.stringify(events)).to.not.include(cards.good);
   });
 
   it('has the refund of a cancelled order, with the reasons', async () => {
-    const { id } = await place({ amount: '20.00', voucherCode: earnedByCard });
-    await confirmed(id);
-    expect((await system.client.call(`/api/orders/${id}`, { method: 'DELETE' })).status).to.equal(200);
-    const events = await whole(id, 'payment.refunded', 'voucher.released');
+    const id = await shop.place({ amount: '20.00', voucherCode: await earnVoucher(shop) });
+    await shop.cancel(id);
+    const events = await history(id);
     expect(typesOf(events.slice(0, -2))).to.deep.equal([
       'order.created',
       'voucher.redeemed',
@@ -116,8 +87,8 @@ describe('The history of an order', () => {
   });
 
   it('needs the id of an order', async () => {
-    const { id } = await place({});
-    const status = async (path: string) => (await system.client.call(`/api/orders/${path}/history`)).status;
+    const id = await shop.place();
+    const status = async (path: string) => (await shop.client.call(`/api/orders/${path}/history`)).status;
     expect(await status(id)).to.equal(200);
     expect(await status('00000000-0000-4000-8000-000000000000')).to.equal(404);
     expect(await status('nonsense')).to.equal(400);

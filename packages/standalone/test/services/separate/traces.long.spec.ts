@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { atEnd, cleanUp } from './support/clean-up.js';
-import { eventually } from './support/client.js';
-import { skipWithoutBroker, startSystem, type TestSystem, tokens } from './support/system.js';
+import { atEnd, cleanUp } from '../../support/clean-up.js';
+import { skipWithoutBroker, startSystem, type TestSystem, tokens } from '../../support/system.js';
 
 interface Span {
   readonly traceId: string;
@@ -80,20 +80,24 @@ describe('The trace of an order', () => {
 
   before(async function () {
     skipWithoutBroker(this);
-    const collector = await startCollector();
-    spans = collector.spans;
-    const exporter = { OTEL_EXPORTER_OTLP_ENDPOINT: collector.url, OTEL_EXPORTER_OTLP_PROTOCOL: 'http/json' };
-    system = await startSystem({ env: { ...exporter, OTEL_BSP_SCHEDULE_DELAY: '50' } });
+    system = await startSystem({
+      prepare: async () => {
+        const collector = await startCollector();
+        spans = collector.spans;
+        const exporter = { OTEL_EXPORTER_OTLP_ENDPOINT: collector.url, OTEL_EXPORTER_OTLP_PROTOCOL: 'http/json' };
+        return { all: { ...exporter, OTEL_BSP_SCHEDULE_DELAY: '50' } };
+      },
+    });
   });
   after(cleanUp);
 
   it('has each request, publication, handler and timer below its cause', async () => {
     await system.client.place({ amount: 207, description: 'test' });
-    const ofOrder = (): Promise<readonly Span[]> => {
+    const ofOrder = (): readonly Span[] => {
       const traceId = spans.find(({ name }) => name === 'POST /api/orders')?.traceId;
-      return Promise.resolve(spans.filter((span) => span.traceId === traceId));
+      return spans.filter((span) => span.traceId === traceId);
     };
-    const found = await eventually(ofOrder, ({ length }) => length >= expected.trim().split('\n').length);
+    const found = await until(ofOrder, ({ length }) => length >= expected.trim().split('\n').length);
     expect(treeOf(found)).to.deep.equal([expected.trim()]);
   });
 
@@ -113,19 +117,19 @@ describe('The trace of an order', () => {
       return ((await response.json()) as { id: string }).id;
     };
     const [paid, cancelled] = [await place(), await place()];
-    await eventually(
+    await until(
       () => client.call(`/api/payments/${paid}`),
       ({ ok }) => ok,
     );
     const body = JSON.stringify({ creditCardDetails: { number: '4242424242424242', cvt: '123', expiry: '12/2099' } });
     await client.call(`/api/payments/pay/${paid}`, { method: 'POST', body });
     await system.restart('order'); // so that it reads the first trace from the database
-    await eventually(
+    await until(
       () => client.call(`/api/orders/${cancelled}`, { method: 'DELETE' }),
       ({ ok }) => ok,
     );
     for (const request of ['POST /api/payments/pay/', 'DELETE /api/orders/']) {
-      const span = await eventually(() => Promise.resolve(spans.find(({ name }) => name.startsWith(request))), Boolean);
+      const span = await until(() => spans.find(({ name }) => name.startsWith(request)), Boolean);
       expect(
         span?.links?.map((link) => link.traceId),
         request,

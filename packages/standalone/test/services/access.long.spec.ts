@@ -8,9 +8,10 @@ import {
   type ServiceName,
   type VoucherResponse,
 } from '@ordermill/contracts';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { cleanUp } from '../support/clean-up.js';
-import { type Client, clientOf, eventually } from '../support/client.js';
+import { type Client, clientOf } from '../support/client.js';
 import { skipWithoutBroker, startSystem, type TestSystem, tokens } from '../support/system.js';
 import { listenAt } from '../support/live-updates.js';
 
@@ -91,7 +92,7 @@ const isHere = ({ path }: Operation): boolean => path !== '/api/ops/crash-test';
 const ofAccess = (access: Operation['access']) =>
   everyOperation.filter(([, operation]) => operation.access === access && isHere(operation));
 
-describe('Access @long', () => {
+describe('Access', () => {
   let system: TestSystem;
   let eve: Client;
   let belongings: Belongings;
@@ -103,15 +104,24 @@ describe('Access @long', () => {
     const open = await system.client.place({ amount: '30.00', paymentMode: 'manual' });
     const { id } = await system.client.place({ amount: '207.00', description: 'test' });
     const delivered = await system.client.reaching(id);
-    const [voucher] = await eventually(
+    const [voucher] = await until(
       () => system.client.vouchersOf(id),
       ([earned]) => earned?.locked === false,
     );
     if (!voucher) throw new Error('no voucher was earned');
-    await eventually(
+    await until(
       () => system.client.call(`/api/payments/${open.id}`),
       ({ ok }) => ok,
     );
+    // The order service records the events of the other services later, which changes its responses.
+    for (const [order, type] of [
+      [open, 'payment.requested'],
+      [delivered, 'voucher.issued'],
+    ] as const)
+      await until(
+        async () => (await system.client.call(`/api/orders/${order.id}/history`)).text(),
+        (history) => history.includes(type),
+      );
     belongings = { open, delivered, voucher };
   });
   after(cleanUp);
@@ -131,6 +141,11 @@ describe('Access @long', () => {
   };
 
   it('is defined for every operation', () => {
+    const untested = [...ofAccess('user'), ...ofAccess('admin')].filter(([, operation]) => requestsOf(operation).length === 0);
+    expect(
+      untested.map(([id]) => id),
+      'operations without a request to try',
+    ).to.deep.equal([]);
     expect(Object.keys(scopes)).to.have.members(ofAccess('user').map(([id]) => id));
     const withoutParams = ofAccess('user').filter(([, { params }]) => params === undefined);
     expect(withoutParams.map(([id]) => id)).to.have.members(Object.keys(scopes).filter((id) => scopes[id]?.of !== 'one thing'));
@@ -161,7 +176,7 @@ describe('Access @long', () => {
     expect(await seenByOwner()).to.deep.equal(before);
   });
 
-  for (const [id, operation] of ofAccess('anyone'))
+  for (const [id, operation] of ofAccess('anyone').filter(([, each]) => requestsOf(each).length > 0))
     it(`to ${id} needs no token`, async () => {
       for (const { path, options } of requestsOf(operation)) {
         const answer = await fetch(system.url + path, { ...options, redirect: 'manual' });
@@ -273,8 +288,8 @@ describe('Access @long', () => {
     const { updates } = await listenAt(system.url, tokens.stranger, '0-0');
     await system.client.place({ amount: '21.00', paymentMode: 'manual' });
     const last = await eve.place({ amount: '22.00', paymentMode: 'manual' });
-    await eventually(
-      () => Promise.resolve(updates),
+    await until(
+      () => updates,
       (seen) => seen.some(({ orderId }) => orderId === last.id),
     );
     const { data } = (await (await eve.call('/api/orders?limit=100')).json()) as Page<OrderResponse>;
