@@ -1,6 +1,7 @@
 import type { OrderListQuery } from '@ordermill/contracts';
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import { openTestDatabase } from '@ordermill/eventing/testing';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
 import { OrderKeys } from '../../src/adapters/keys/order-keys.js';
@@ -81,7 +82,7 @@ describe('Lists of orders', () => {
     const keys = new OrderKeys(database, new PostgresPaymentSummaries(database));
     const measureAfter = async (from: number, to: number): Promise<readonly number[]> => {
       await database.pool.query(generate(from, to));
-      while (!(await keys.catchUp().then(() => true, whileStarting)));
+      await until(() => keys.catchUp().then(() => true, whileStarting), { goal: 'all orders have their keys' });
       await database.pool.query('vacuum analyze');
       const buffers: number[] = [];
       for (const query of combinations) buffers.push(await buffersOf(database, query));

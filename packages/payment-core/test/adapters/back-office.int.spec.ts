@@ -1,8 +1,8 @@
 import { type PaymentCaseList, paymentCaseList, paymentTotalList } from '@ordermill/contracts';
 import type { OperatedDatabase } from '@ordermill/service-kit';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { randomUUID } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
 import sinon from 'sinon';
 import { listKeyRefusals } from '../../src/adapters/operations.js';
 import { stripeClient } from '../../src/adapters/stripe/gateway.js';
@@ -206,7 +206,7 @@ describe('The back office of payments', () => {
       const created = { ...order, customer, paymentMode: 'manual', discount: '0.00', description: '', items: [] };
       const change = sinon.spy(service.get(ChangeEmail), 'execute');
       const correction = service.publish('order.customer-changed', id, corrected, 1, '2');
-      while (!change.called) await sleep(10);
+      await until(() => change.called);
       await Promise.allSettled(change.returnValues);
       change.restore();
       await Promise.all([correction, service.publish('order.created', id, created)]);
@@ -244,7 +244,7 @@ describe('The back office of payments', () => {
       const database: OperatedDatabase = { columnsOf: async () => ['request'], query: (each) => service.database.query(each) };
       const refusalsBecome = async (expected: string): Promise<void> => {
         const current = async () => (await listKeyRefusals(database)).map(({ request, status }) => `${request} ${status}`).join();
-        while ((await current()) !== expected) await sleep(5);
+        await until(current, (refusals) => refusals === expected);
       };
       const id = await service.place();
       stripe.refusesKey = { request: /./, status: 401 };

@@ -1,7 +1,7 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { openTestDatabase } from '@ordermill/eventing/testing';
 import type { Service } from '@ordermill/service-kit';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { createSandbox } from 'sinon';
 import { PostgresCreditRepository, PostgresPaymentQueries, PostgresPaymentRepository } from '../../src/adapters/postgres.js';
@@ -109,7 +109,7 @@ describe('Stored payments', () => {
     service.start();
     const isDone = async () =>
       (await service.database.query({ text: `select 1 from eventing.rebuilds where status = 'done'` })).length > 0;
-    while (!(await isDone())) await sleep(5);
+    await until(isDone);
     expect(await payments()).to.deep.equal(before);
     for (const policy of stubs) expect(policy.called).to.equal(false);
   });

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { Stripe } from 'stripe';
 import type { FakeStripe } from '../support/fake-stripe.js';
@@ -94,7 +95,7 @@ describe('Payments through Stripe', () => {
     await service.pay(id, '4000000000007726');
     await service.call('POST', `/${id}/refunds`, '{}', { authorization: 'admin' });
     const refund = () => [...stripe.objects.refunds.values()].find(({ metadata }) => metadata['orderId'] === id);
-    while (!refund()) await service.paymentOf(id);
+    await until(() => refund() !== undefined);
     await sendEvent('refund.updated', refund());
     expect(await service.paymentOf(id)).to.include({ status: 'confirmed' });
     stripe.objects.completeRefunds();
@@ -111,9 +112,12 @@ describe('Payments through Stripe', () => {
     const hasArrived = () => [...stripe.objects.refunds.values()].some(({ metadata }) => metadata['orderId'] === hanging);
     stripe.failNext(/refunds$/, 'after', 'hang');
     await refund(hanging);
-    while (!hasArrived()) await service.paymentOf(hanging);
+    await until(hasArrived);
     await refund(other);
-    while ((await service.paymentOf(other)).status !== 'refunded');
+    await until(
+      () => service.paymentOf(other),
+      ({ status }) => status === 'refunded',
+    );
     expect((await service.paymentOf(hanging)).status).to.equal('confirmed');
     await stripe.resume();
   });

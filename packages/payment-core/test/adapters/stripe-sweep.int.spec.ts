@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { stripeClient } from '../../src/adapters/stripe/gateway.js';
@@ -31,7 +31,10 @@ describe('The sweep of Stripe', () => {
     for (const event of stripe.webhooks.events) event.created -= 86_400;
     for (const request of [/^GET .*events/, /^GET .*payment_intents/]) stripe.failNext(request, 'before', 'disconnect');
     const news = async (id: string): Promise<readonly string[]> => (await service.published(id)).slice(2).map(({ type }) => type);
-    while ((await news(refunded)).length === 0) await elapse();
+    await until(
+      () => elapse().then(() => news(refunded)),
+      ({ length }) => length > 0,
+    );
     expect(await news(refunded)).to.deep.equal(['payment.refunded', 'payment.reversed']);
     expect(await news(disputed)).to.deep.equal(['payment.disputed']);
   });
@@ -43,7 +46,10 @@ describe('The sweep of Stripe', () => {
     const card = stripe.objects.createMethod({ 'card[number]': '4242424242424242' }).body;
     stripe.objects.confirm(reference, { payment_method: String(Reflect.get(card, 'id')) });
     const reports = (): readonly string[] => service.output().filter((line) => line.includes(`money for the order ${orderId}`));
-    for (; reports().length === 0; await sleep(10)) await elapse();
+    await until(
+      () => elapse().then(reports),
+      ({ length }) => length > 0,
+    );
     expect(reports()).to.have.length(1);
     expect(reports()[0]).to.contain(reference);
 
@@ -93,7 +99,10 @@ describe('The sweep of Stripe', () => {
     // The sweep reads the newest event first, so this one shows its end.
     stripe.objects.dispute(disputed, 'needs_response');
     stripe.sessions.pay(stripe.sessions.of(id)[0]?.id ?? '');
-    while ((await service.published(disputed)).length < 3) await elapse();
+    await until(
+      () => elapse().then(() => service.published(disputed)),
+      ({ length }) => length >= 3,
+    );
     expect(await service.settled(id)).to.include({ status: 'refunded' });
     expect(stripe.objects.refundsFor(id).map(({ amount }) => amount)).to.deep.equal([2_000]);
   });

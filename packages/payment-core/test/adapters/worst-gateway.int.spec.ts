@@ -1,6 +1,6 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { LedgerEntry, Refund } from '@ordermill/contracts';
 import { extendService } from '@ordermill/service-kit';
+import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { PaymentGateway, paymentModule, PaymentProviders, SyncPayment } from '../../src/index.js';
 import { type PaymentService, startPaymentService } from '../support/payment-service.js';
@@ -159,11 +159,12 @@ class Story {
 
   /** A timer that is always due again at once ends this wait through the limit on calls. */
   private async waitForTimers(): Promise<void> {
-    const text = 'select from eventing.timers where subject = $1 and due <= now()';
-    while ((await this.service.database.query({ text, values: [this.orderId] })).length > 0) {
+    const text = 'select type, error from eventing.timers where subject = $1 and due <= now()';
+    const readDueTimers = () => {
       for (const { calls } of this.accounts.values()) expect(calls, 'calls').to.be.at.most(maxCallsPerOrder);
-      await sleep(40);
-    }
+      return this.service.database.query({ text, values: [this.orderId] });
+    };
+    await until(readDueTimers, ({ length }) => length === 0, { pauseMs: 100 });
   }
 }
 

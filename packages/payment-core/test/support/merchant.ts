@@ -9,7 +9,6 @@ import {
   type Program,
   repository,
   ServiceProcess,
-  startPostgres,
   startProgram,
   temporaryDirectory,
 } from '@ordermill/testbed';
@@ -39,8 +38,8 @@ export interface Merchant {
 export const startMerchant = async (mode: 'development' | 'production', ends: (() => Promise<unknown>)[]): Promise<Merchant> => {
   const directory = await temporaryDirectory('ordermill-storefront-');
   ends.push(() => rm(directory, { recursive: true }));
-  const postgres = await startPostgres(join(directory, 'database'));
-  ends.push(postgres.stop);
+  await dropShopDatabases(); // an earlier job may have left some
+  ends.push(dropShopDatabases);
   const [port = 0, storefrontPort = 0] = await freePorts(2);
   const [ordermillUrl, storefrontUrl] = [`http://localhost:${port}`, `http://localhost:${storefrontPort}`];
 
@@ -73,7 +72,7 @@ export const startMerchant = async (mode: 'development' | 'production', ends: ((
         OIDC_AUDIENCE: 'shop',
       }
     : { GATEWAY_DELAY_MS: '300' };
-  const env = { ...exported, ...settings, DATABASE_URL: postgres.url };
+  const env = { ...exported, ...settings, DATABASE_URL: urlOf('postgres') };
   const ordermill = new ServiceProcess({ name: 'ordermill', program: mainOf('standalone'), port, env });
   ordermill.start();
   ends.push(() => ordermill.end('SIGKILL'));
@@ -88,23 +87,31 @@ export const startMerchant = async (mode: 'development' | 'production', ends: ((
   });
   await Promise.all([ordermill.ready(), storefront.says(/storefront ready/)]);
 
-  const select = async (service: string, text: string): Promise<readonly string[]> => {
-    const client = new pg.Client(Object.assign(new URL(postgres.url), { pathname: `ordermill_${service}` }).href);
-    await client.connect();
-    try {
-      return (await client.query<[string]>({ text, rowMode: 'array' })).rows.map(([value]) => value);
-    } finally {
-      await client.end();
-    }
-  };
   return {
     ordermill,
     storefront,
     storefrontUrl,
     stripe,
-    select,
+    select: (service, text) => query(`ordermill_${service}`, text),
     warehouse: (step, ORDER) => runBlock(`/${step}`, { ...exported, ORDER }),
   };
+};
+
+const urlOf = (database: string): string => new URL(`/${database}`, process.env['TEST_DATABASE_URL']).href;
+
+const query = async (database: string, text: string): Promise<readonly string[]> => {
+  const client = new pg.Client(urlOf(database));
+  await client.connect();
+  try {
+    return (await client.query<[string]>({ text, rowMode: 'array' })).rows.map(([value]) => value);
+  } finally {
+    await client.end();
+  }
+};
+
+const dropShopDatabases = async (): Promise<void> => {
+  const names = await query('postgres', `select datname from pg_database where starts_with(datname, 'ordermill_')`);
+  for (const name of names) await query('postgres', `drop database ${pg.escapeIdentifier(name)} with (force)`);
 };
 
 /** Production refuses a Stripe without TLS. */

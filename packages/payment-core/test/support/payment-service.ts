@@ -1,8 +1,8 @@
 import { createHash, randomUUID } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { CheckoutResponse, OrderDetails, PaymentMode, PaymentResponse, Problem } from '@ordermill/contracts';
 import { testServerUrl } from '@ordermill/eventing/testing';
 import { createService, HttpServer, inProcessBus, type Service, type ServiceModule } from '@ordermill/service-kit';
+import { until } from '@ordermill/testbed';
 import { pino } from 'pino';
 import { paymentModule } from '../../src/index.js';
 import { FakeStripe, secretKey } from './fake-stripe.js';
@@ -75,8 +75,9 @@ export const startPaymentService = async (
       sequence,
     });
   const settled = async (id: string): Promise<PaymentResponse> => {
-    const text = 'select from eventing.timers where subject = $1 and (due <= now() or error is not null)';
-    while ((await service.database.query({ text, values: [id] })).length > 0) await sleep(10);
+    const text = 'select type, error from eventing.timers where subject = $1 and (due <= now() or error is not null)';
+    const readDueTimers = () => service.database.query({ text, values: [id] });
+    await until(readDueTimers, ({ length }) => length === 0, { goal: 'the payment has no due or failed timer' });
     return (await call('GET', `/${id}`)).body;
   };
   return {

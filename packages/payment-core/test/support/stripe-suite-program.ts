@@ -1,7 +1,7 @@
 // `npm run test:stripe`: runs the gateway suite against Stripe's test mode, with a merchant's own key.
-import { setTimeout as sleep } from 'node:timers/promises';
 import { SystemClock } from '@ordermill/kernel';
 import { readEnvironment } from '@ordermill/service-kit';
+import { until } from '@ordermill/testbed';
 import { paymentSettings } from '../../src/adapters/settings.js';
 import { fromStripeAmount, stripeAmount } from '../../src/adapters/stripe/amounts.js';
 import { stripeClient, StripeGateway } from '../../src/adapters/stripe/gateway.js';
@@ -72,7 +72,7 @@ const checks = gatewaySuite({
     const isOpen = async (): Promise<boolean> => (await stripe.checkout.sessions.retrieve(pageId)).status === 'open';
     if (!(await isOpen())) return;
     print(`Pay with the card 4242 4242 4242 4242 at ${url}`);
-    while (await isOpen()) await sleep(250);
+    await until(isOpen, (open) => !open, { goal: 'somebody has paid on the page', timeoutMs: 3_600_000, pauseMs: 250 });
   },
   chargesOf: async (orderId) => {
     const amounts: string[] = [];
