@@ -1,9 +1,10 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { succeeds } from './commands.js';
 import { installDocker } from './programs/install-docker.js';
 import { dockerWorks } from './rabbitmq/docker.js';
+import { until } from './wait.js';
 
 // The folders are fixed, so that a run finds the images and the build cache of the run before, and an engine that it left running.
 const dataDirectory = '/var/lib/ordermill-docker';
@@ -14,7 +15,6 @@ const socket = `unix://${runDirectory}/docker.sock`;
 
 const DEBIAN_CLIENT = '/usr/bin/docker';
 const TIMEOUT_MS = 120_000;
-const POLL_MS = 250;
 
 export interface DockerEngine {
   /** Variables for the commands that use the engine. */
@@ -34,10 +34,9 @@ export const startDockerEngine = async (): Promise<DockerEngine> => {
     spawnSync('docker', args, { env: { ...process.env, ...env }, stdio: 'ignore', timeout: TIMEOUT_MS });
 
   const engine = spawnEngine();
-  const deadline = Date.now() + TIMEOUT_MS;
-  while (docker('info').status !== 0) {
-    await sleep(POLL_MS);
-    if (engine.exitCode === null && engine.signalCode === null && Date.now() < deadline) continue;
+  const hasEnded = (): boolean => engine.exitCode !== null || engine.signalCode !== null;
+  const isInTime = await succeeds(until(() => hasEnded() || docker('info').status === 0, { pauseMs: 250 }));
+  if (!isInTime || hasEnded()) {
     await stopEngine();
     throw new Error(
       `dockerd does not start. ${logFile} ends with: ${readFileSync(logFile, 'utf8').trim().split('\n').slice(-3).join('\n')}`,
@@ -81,11 +80,9 @@ const stopEngine = async (): Promise<void> => {
   const pid = Number(readOrNothing(pidFile));
   const isRunning = (): boolean => readOrNothing(`/proc/${pid}/cmdline`).split('\0').includes(pidFile);
   if (isRunning()) process.kill(pid, 'SIGTERM');
-  const deadline = Date.now() + TIMEOUT_MS;
-  while (isRunning()) {
-    if (Date.now() > deadline) process.kill(pid, 'SIGKILL');
-    await sleep(POLL_MS);
-  }
+  if (await succeeds(until(() => !isRunning()))) return;
+  process.kill(pid, 'SIGKILL');
+  await until(() => !isRunning(), { goal: 'dockerd has ended' });
 };
 
 const readOrNothing = (path: string): string => {

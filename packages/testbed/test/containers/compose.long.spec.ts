@@ -2,11 +2,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { serviceNames } from '@ordermill/contracts';
 import { expect } from 'chai';
-import { type DockerEngine, repository, startDockerEngine } from '../../src/index.js';
+import { type DockerEngine, repository, startDockerEngine, until } from '../../src/index.js';
 import { type Compose, docker, prepareCompose } from './compose.js';
 
 const headers = { Authorization: 'Bearer thisisanadmintoken', 'Content-Type': 'application/json' };
-const WAIT_MS = 300_000;
+const patiently = { timeoutMs: 300_000, pauseMs: 500 };
 
 interface Order {
   readonly id: string;
@@ -38,11 +38,15 @@ describe('Docker Compose', function () {
     await compose.run('build', '--quiet');
     await compose.run('up', '--detach');
     url = `http://127.0.0.1:${(await compose.run('port', 'gateway', '8000')).trim().split(':')[1]}`;
-    await until('the gateway is ready', isReady);
+    await until(isReady, { ...patiently, goal: 'the gateway is ready' }).catch(async (error: unknown) => {
+      process.stdout.write(await logs());
+      throw error;
+    });
   });
 
   afterEach(async function () {
     if (this.currentTest?.isFailed()) process.stdout.write(await logs());
+    await expectNoCrash();
   });
 
   after(async () => {
@@ -56,23 +60,11 @@ describe('Docker Compose', function () {
   const down = (): Promise<string> => compose.run('down', '--volumes', '--remove-orphans', '--timeout', '0');
   const logs = (): Promise<string> => compose.run('logs', '--no-color', '--tail', '30');
 
-  /** Rejects at the first error, and when a program has ended by itself. */
-  const until = async (goal: string, isReached: () => Promise<boolean>): Promise<void> => {
-    const deadline = Date.now() + WAIT_MS;
-    while (!(await isReached())) {
-      const crashed = await docker(
-        'ps',
-        '--filter',
-        'name=ordermill-test',
-        '--filter',
-        'status=restarting',
-        '--format',
-        '{{.Names}}',
-      );
-      if (crashed) throw new Error(`A container has ended: ${crashed}${await logs()}`);
-      if (Date.now() > deadline) throw new Error(`Waited in vain until ${goal}:\n${await logs()}`);
-      await sleep(500);
-    }
+  /** Docker restarts a program that has ended by itself, which would hide the crash from the tests. */
+  const expectNoCrash = async (): Promise<void> => {
+    const ids = (await docker('ps', '--all', '--quiet', '--filter', 'name=ordermill-test')).trim().split('\n');
+    const restarted = (await docker('inspect', '--format', '{{if .RestartCount}}{{.Name}}{{end}}', ...ids)).trim();
+    if (restarted) throw new Error(`A container has ended: ${restarted}\n${await logs()}`);
   };
   // Docker accepts connections before the gateway does, and leaves them without an answer.
   const isReady = (): Promise<boolean> =>
@@ -88,14 +80,19 @@ describe('Docker Compose', function () {
   const get = async <Body>(path: string): Promise<Body> => bodyOf<Body>(await fetch(url + path, { headers }), 200);
   const place = (): Promise<Response> =>
     fetch(`${url}/api/orders`, { method: 'POST', headers, body: JSON.stringify({ amount: '207.00', description: 'test' }) });
-  const untilDelivered = (id: string): Promise<void> =>
-    until(`${id} is delivered`, async () => (await get<Order>(`/api/orders/${id}`)).status === 'delivered');
+  const untilDelivered = (id: string): Promise<Order> =>
+    until(
+      () => get<Order>(`/api/orders/${id}`),
+      ({ status }) => status === 'delivered',
+      patiently,
+    );
 
   it('runs a shop that delivers an order with its voucher', async () => {
     const { id } = await bodyOf<Order>(await place(), 201);
     await untilDelivered(id);
-    await until('there is a voucher', async () => (await get<List<object>>('/api/vouchers')).data.length > 0);
-    expect((await get<List<object>>('/api/vouchers')).data[0]).to.include({ orderId: id, amount: '5.00' });
+    const findVoucher = async () =>
+      (await get<List<{ readonly orderId: string }>>('/api/vouchers')).data.find(({ orderId }) => orderId === id);
+    expect(await until(findVoucher, Boolean, patiently)).to.include({ amount: '5.00' });
   });
 
   it('shows operators the queues of all services', async () => {
@@ -116,7 +113,7 @@ describe('Docker Compose', function () {
       }
     };
     const untilAccepted = (count: number): Promise<void> =>
-      until(`${count} orders are accepted`, () => Promise.resolve(ending.signal.aborted || accepted.length >= count));
+      until(() => ending.signal.aborted || accepted.length >= count, { ...patiently, goal: `${count} orders are accepted` });
     const kill = async (): Promise<void> => {
       await untilAccepted(20);
       wasKilled = true;
