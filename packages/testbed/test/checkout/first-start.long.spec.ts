@@ -46,7 +46,7 @@ describe('A new clone', function () {
   });
   after(() => rm(directory, { recursive: true }));
 
-  it('starts without the development tools, also beside another command', async () => {
+  it('delivers an order with its voucher after npm start, without the development tools and beside another command', async () => {
     const [, printed] = await Promise.all([start(), version()]);
     expect(printed).to.match(/^\d+\.\d+\.\d+/);
     const id = await deliverOrder(`http://localhost:${port}`);
@@ -77,7 +77,7 @@ describe('A new clone', function () {
     }
   });
 
-  it('restarts after each edit with npm run dev, also after a syntax error, and keeps its orders', async () => {
+  it('restarts after each edit with npm run dev, also after a syntax error, and keeps its orders @release', async () => {
     const url = `http://localhost:${port}`;
     const file = join(clone, 'packages/standalone/src/standalone.ts');
     const text = await readFile(file, 'utf8');
@@ -96,7 +96,7 @@ describe('A new clone', function () {
     expect(toolsAndTests.filter(has)).to.deep.equal([]);
   });
 
-  it('runs an edit with a type error, and then the earlier text in an older file', async () => {
+  it('runs an edit with a type error, and then the earlier text in an older file @release', async () => {
     // The command line loads the first package, and the portal the second.
     const files = ['packages/contracts/src/index.ts', 'packages/kernel/src/index.ts'];
     for (const file of files) await appendFile(join(clone, file), "console.log('an edit' satisfies number);\n");
@@ -119,7 +119,8 @@ describe('A new clone', function () {
     expect(await failureOf(version())).to.contain('ERR_MODULE_NOT_FOUND');
   });
 
-  it('repairs an install that was interrupted', async () => {
+  it('repairs an install that was interrupted @release', async () => {
+    await version(); // installs the product's packages
     const installing = new ShellCommand('exec npm run build', { cwd: clone, env });
     await installing.printed('installing');
     await installing.end('SIGINT');
@@ -128,7 +129,7 @@ describe('A new clone', function () {
     expect(await version()).to.match(/^\d+\.\d+\.\d+/);
   });
 
-  it('installs the tools when it packs a library, checks its types also in an older file, and keeps the tools', async () => {
+  it('installs the tools when it packs a library, checks its types also in an older file, and keeps the tools @release', async () => {
     const pack = () => run(`cd ..; tar -xzOf "$(node '${clone}/scripts/pack.mjs' contracts)" package/dist/src/index.js`);
     const file = join(clone, 'packages/contracts/src/index.ts');
     const text = await readFile(file, 'utf8');

@@ -1,18 +1,26 @@
 import { execFile } from 'node:child_process';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { expect } from 'chai';
-import { repository } from '../../src/index.js';
+import { repository, until } from '../../src/index.js';
+
+/** npm asks the registry only for what its cache lacks. */
+export const npmSettings = {
+  npm_config_prefer_offline: 'true',
+  npm_config_audit: 'false',
+  npm_config_fund: 'false',
+  npm_config_update_notifier: 'false',
+  // npx must fail when the command is missing, and not fetch a package of that name.
+  npm_config_yes: 'false',
+};
 
 /** A user's shell has neither the tokens of the tests nor their programs, such as PostgreSQL. */
 export const env = {
+  ...npmSettings,
   PATH: process.env['PATH']
     ?.split(':')
     .filter((path) => !path.startsWith(repository))
     .join(':'),
   AUTH_STATIC_TOKENS: undefined,
-  // npx must fail when the command is missing, and not fetch a package of that name.
-  npm_config_yes: 'false',
 };
 
 export const shell = async (command: string, cwd: string): Promise<string> =>
@@ -33,12 +41,20 @@ export const portalScript = async (url: string): Promise<string> => {
   return response.text();
 };
 
-/** Places an order, and resolves with its id when it is delivered. */
+/** Places an order, and resolves with its id when it is delivered and has earned its voucher. */
 export const deliverOrder = async (url: string): Promise<string> => {
   const headers = { Authorization: 'Bearer thisisajwttoken', 'Content-Type': 'application/json' };
   const placed = await fetch(`${url}/api/orders`, { method: 'POST', headers, body: '{"amount":"207.00","description":"test"}' });
   expect(placed.status).to.equal(201);
   const { id } = (await placed.json()) as { readonly id: string };
-  while (!(await (await fetch(`${url}/api/orders/${id}/status`, { headers })).text()).includes('delivered')) await sleep(50);
+  const get = async <Body>(path: string) => (await (await fetch(url + path, { headers })).json()) as Body;
+  await until(
+    () => get<{ status?: string }>(`/api/orders/${id}`),
+    ({ status }) => status === 'delivered',
+  );
+  await until(
+    () => get<{ data?: { orderId: string; amount: string }[] }>('/api/vouchers'),
+    ({ data = [] }) => data.some(({ orderId, amount }) => orderId === id && amount === '5.00'),
+  );
   return id;
 };
