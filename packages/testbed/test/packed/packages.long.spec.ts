@@ -182,7 +182,7 @@ describe('the published packages, installed outside of the repository', () => {
     });
   });
 
-  describe('@ordermill/operations', () => {
+  describe('@ordermill/operations @release', () => {
     const cores = ['order-core', 'payment-core', 'voucher-core', 'event-store-core'];
     before(() => installOwn(...consolePackages, ...cores, 'operations', 'service-kit'));
 

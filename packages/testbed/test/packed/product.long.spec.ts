@@ -1,8 +1,15 @@
 import { mkdir, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
-import { freePort, isTaken, repository as root, ShellCommand, skipWithoutRabbitmq, temporaryDirectory } from '../../src/index.js';
+import {
+  freePort,
+  isTaken,
+  repository as root,
+  ShellCommand,
+  skipWithoutRabbitmq,
+  temporaryDirectory,
+  until,
+} from '../../src/index.js';
 import { commitFiles, deliverOrder, env, portalScript, shell } from '../support/newcomer.js';
 import { sharedBroker } from './support.js';
 
@@ -94,7 +101,10 @@ describe('Ordermill without a checkout', function () {
       it('stops with its PostgreSQL when only npx gets SIGTERM', async () => {
         process.kill(system.pid, 'SIGTERM');
         await system.printed('ordermill stopping');
-        while ((await readdir(join(project, '.data/postgres/cluster'))).includes('postmaster.pid')) await sleep(50);
+        await until(
+          () => readdir(join(project, '.data/postgres/cluster')),
+          (files) => !files.includes('postmaster.pid'),
+        );
         expect(await isTaken({ host: '127.0.0.1', port })).to.equal(false);
       });
     });

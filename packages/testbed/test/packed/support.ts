@@ -1,11 +1,14 @@
-// The specs below this folder run in one process, and share what is slow to make: the tarballs, the installed examples and a broker.
-import { cp, rm, symlink } from 'node:fs/promises';
-import { join } from 'node:path';
+// The specs below this folder run in one process, and share what is slow to make: the tarballs, one installed project and a broker.
+import { cp, mkdir, rm, symlink, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { expect } from 'chai';
 import { type PrivateRabbitmq, repository, ShellCommand, startRabbitmq, temporaryDirectory } from '../../src/index.js';
-import { createOwnShop } from '../../src/own-shop.js';
 import { packPackages } from '../../src/pack.js';
 import { readJson } from '../../src/releases/checkout.js';
+import { npmSettings } from '../support/newcomer.js';
+
+const examples = ['billing', 'converter', 'loyalty', 'nest', 'signup'] as const;
+const packagesOfGuides = { '@nestjs/terminus': '12', '@nestjs/testing': '12' };
 
 let directory: Promise<string> | undefined;
 let broker: Promise<PrivateRabbitmq> | undefined;
@@ -35,41 +38,37 @@ export const sharedBroker = (): Promise<PrivateRabbitmq> => {
   return broker;
 };
 
-/** The folder of a copy of an example. */
-export const copiedExample = (name: string): Promise<string> =>
-  once(name, async (cwd) => {
+/** The folder of a project that has installed the packed library, and the packages of all its examples. Specs work in subfolders of their own. */
+export const sharedProject = (): Promise<string> =>
+  once('project', async (cwd) => {
+    const dependencies: Record<string, string> = { ...packagesOfGuides };
+    for (const example of examples)
+      for (const [name, range] of Object.entries(dependenciesOf(example))) {
+        const source = (await sharedTarballs())[name] ?? range;
+        dependencies[name] ??= source;
+        expect(source, `${example} must use the same ${name} as the other examples`).to.equal(dependencies[name]);
+      }
+    await mkdir(cwd);
+    await writeFile(join(cwd, 'package.json'), JSON.stringify({ dependencies }));
+    await new ShellCommand('npm install', { cwd, env: npmSettings }).succeeded();
+    return cwd;
+  });
+
+/** The folder of a copy of an example. It links only the packages that the example declares, so that an undeclared import fails. */
+export const installedExample = (example: (typeof examples)[number]): Promise<string> =>
+  once(example, async (cwd) => {
     const filter = (path: string): boolean => !/[\\/](?:node_modules|dist|package-lock\.json)$/.test(path);
-    await cp(join(repository, 'examples', name), cwd, { recursive: true, filter });
-    return cwd;
-  });
-
-/** That folder, with its packages installed. */
-export const installedExample = (name: string): Promise<string> =>
-  once(`${name}-installed`, async () => {
-    const cwd = await copiedExample(name);
-    if (name === 'loyalty') {
-      expect(dependenciesOf(name), 'loyalty borrows the packages of converter').to.deep.equal(dependenciesOf('converter'));
-      await symlink(join(await installedExample('converter'), 'node_modules'), join(cwd, 'node_modules'));
-      return cwd;
+    await cp(join(repository, 'examples', example), cwd, { recursive: true, filter });
+    for (const name of ['.bin', ...Object.keys(dependenciesOf(example))]) {
+      const link = join(cwd, 'node_modules', name);
+      await mkdir(dirname(link), { recursive: true });
+      await symlink(join(await sharedProject(), 'node_modules', name), link);
     }
-    const tarballs = [await tarballOf('eventing'), ...(name === 'nest' ? [await tarballOf('nest')] : [])];
-    await new ShellCommand(`npm install --no-audit --no-fund ${tarballs.join(' ')}`, { cwd }).succeeded();
-    return cwd;
-  });
-
-/**
- * The folder of a project as `npm run new` creates it, installed and built. Specs share it, so they must leave its files as they are, and
- * set a DATA_DIR of their own.
- */
-export const installedOwnShop = (): Promise<string> =>
-  once('own-shop', async (cwd) => {
-    await createOwnShop(cwd, await sharedTarballs());
-    await new ShellCommand('npm install --no-audit --no-fund && npm run build', { cwd }).succeeded();
     return cwd;
   });
 
 /** The version range of each package that an example installs. */
-export const dependenciesOf = (example: string): Readonly<Record<string, string>> => {
+const dependenciesOf = (example: string): Readonly<Record<string, string>> => {
   const manifest = readJson(repository, 'examples', example, 'package.json') as Record<string, object>;
   return { ...manifest['dependencies'], ...manifest['devDependencies'] };
 };

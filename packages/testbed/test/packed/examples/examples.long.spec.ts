@@ -1,13 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { mkdir, symlink } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { RabbitMqEventBus } from '@ordermill/eventing/event-sourcing';
 import { createEmptyDatabase, TcpProxy } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
 import pg from 'pg';
-import { freePorts, mayDoWithoutRabbitmq, type PrivateRabbitmq, ShellCommand } from '../../../src/index.js';
-import { copiedExample, dependenciesOf, installedExample, sharedBroker } from '../support.js';
+import { freePorts, mayDoWithoutRabbitmq, type PrivateRabbitmq, ShellCommand, until } from '../../../src/index.js';
+import { installedExample, sharedBroker } from '../support.js';
 
 const names = ['billing', 'loyalty', 'nest'] as const;
 type Name = (typeof names)[number];
@@ -35,7 +32,7 @@ describe('examples', function () {
     const [billing = 0, loyalty = 0, nest = 0] = await freePorts(3);
     ports = { billing, loyalty, nest };
     await Promise.all([...names.map(installedExample), startServers()]);
-    await Promise.all(names.map(start));
+    await Promise.all(names.map((name) => start(name, 'npm start')));
   });
 
   after(async () => {
@@ -52,10 +49,11 @@ describe('examples', function () {
     closing.push(() => pool.end());
   };
 
-  const start = async (name: Name): Promise<void> => {
+  /** `npm start` also compiles the example, which a restart does not need. */
+  const start = async (name: Name, command = 'exec node dist/main.js'): Promise<void> => {
     const amqpUrl = Object.assign(new URL(broker.url), { port: name === 'billing' ? proxy.port : broker.port }).href;
     const env = { DATABASE_URL: databaseUrl, AMQP_URL: amqpUrl, PORT: `${ports[name]}` };
-    const program = new ShellCommand('npm start', { cwd: await installedExample(name), env });
+    const program = new ShellCommand(command, { cwd: await installedExample(name), env });
     programs.set(name, program);
     await program.printed(name === 'nest' ? 'successfully started' : 'listens on');
   };
@@ -75,15 +73,15 @@ describe('examples', function () {
   };
   const invoice = async (id: string) => (await request('billing', `/invoices/${id}`)).body as Invoice;
   const rewards = async (customerId: string) => (await request('nest', `/rewards/${customerId}`)).body as { id: string }[];
-  const until = async (isTrue: () => Promise<boolean>): Promise<void> => {
-    while (!(await isTrue())) await sleep(50);
-  };
   const count = async (rows: string, ...values: string[]): Promise<number> =>
     (await pool.query<{ count: number }>(`select count(*)::integer as count from ${rows}`, values)).rows[0]?.count ?? 0;
 
   /** Waits for the last effect of so many invoices, and checks that there is no other. */
   const expectEffectsOf = async (invoices: number, customerId: string): Promise<void> => {
-    await until(async () => (await rewards(customerId)).length >= invoices);
+    await until(
+      () => rewards(customerId),
+      ({ length }) => length >= invoices,
+    );
     expect(await rewards(customerId)).to.have.length(invoices);
     expect((await request('loyalty', `/points/${customerId}`)).body).to.deep.equal({ customerId, points: 20 * invoices });
     expect(await count(`eventing.event_log where type = 'points.earned' and subject = $1`, customerId)).to.equal(invoices);
@@ -129,9 +127,15 @@ describe('examples', function () {
     const [lateInvoice, paidInvoice] = [await createInvoice('joe', late), await createInvoice('joe', paid)];
     await sendOrder(late, new Date(Date.now() - 14 * 86_400_000));
     await sendOrder(paid, new Date());
-    await until(async () => (await invoice(paidInvoice)).dueAt !== null);
+    await until(
+      () => invoice(paidInvoice),
+      ({ dueAt }) => dueAt !== null,
+    );
     expect((await request('billing', `/invoices/${paidInvoice}/payment`, {})).status).to.equal(204);
-    await until(async () => (await invoice(lateInvoice)).remindedAt !== null);
+    await until(
+      () => invoice(lateInvoice),
+      ({ remindedAt }) => remindedAt !== null,
+    );
     expect(await count('eventing.timers')).to.equal(0);
   });
 
@@ -139,39 +143,33 @@ describe('examples', function () {
     const services = new Map<string, ShellCommand>();
     let port: number | undefined;
 
-    /** Links what other examples have installed in the same versions. */
-    const borrowPackages = async (): Promise<void> => {
-      const { zod, '@ordermill/eventing': library, ...others } = dependenciesOf('signup');
-      expect(library).to.be.a('string');
-      expect(dependenciesOf('loyalty')).to.include(others);
-      expect(dependenciesOf('billing')).to.include({ zod });
-      for (const name of ['.bin', '@ordermill/eventing', 'zod', ...Object.keys(others)]) {
-        const link = join(await copiedExample('signup'), 'node_modules', name);
-        await mkdir(dirname(link), { recursive: true });
-        await symlink(join(await installedExample(name === 'zod' ? 'billing' : 'loyalty'), 'node_modules', name), link);
-      }
-    };
     const restart = async (name: string, settings: object = {}): Promise<void> => {
       await services.get(name)?.end('SIGTERM');
       const env = { DATABASE_URL: databaseUrl, AMQP_URL: undefined, PORT: `${port}`, ...settings };
-      const program = new ShellCommand(`exec node dist/${name}.js`, { cwd: await copiedExample('signup'), env });
+      const program = new ShellCommand(`exec node dist/${name}.js`, { cwd: await installedExample('signup'), env });
       services.set(name, program);
       await program.printed('has started');
     };
     const signUp = async (name: string, cents: number): Promise<number> =>
       (await fetch(`http://localhost:${port}/signups/${name}`, { method: 'POST', body: JSON.stringify({ cents }) })).status;
-    const reaching = async (name: string, step: string): Promise<object> => {
-      for (; ; await sleep(50)) {
-        const saga = (await (await fetch(`http://localhost:${port}/signups/${name}`)).json()) as { step?: string };
-        if (saga.step === step) return saga;
-      }
-    };
-    const untilOne = (rows: string): Promise<void> => until(async () => (await count(rows)) === 1);
+    const readSaga = async (name: string) =>
+      (await (await fetch(`http://localhost:${port}/signups/${name}`)).json()) as { step?: string };
+    const reaching = (name: string, step: string) =>
+      until(
+        () => readSaga(name),
+        (saga) => saga.step === step,
+        { goal: `${name} is ${step}` },
+      );
+    const untilOne = (rows: string) =>
+      until(
+        () => count(rows),
+        (found) => found === 1,
+        { goal: `there is one row in ${rows}` },
+      );
 
     before(async () => {
       [port] = await freePorts(1);
-      await borrowPackages();
-      await new ShellCommand('npm run build', { cwd: await copiedExample('signup') }).succeeded();
+      await new ShellCommand('npm run build', { cwd: await installedExample('signup') }).succeeded();
     });
     after(() => Promise.all([...services.values()].map((program) => program.end('SIGKILL'))));
 

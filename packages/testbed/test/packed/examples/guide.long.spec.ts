@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { createEmptyDatabase } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
 import { ShellCommand } from '../../../src/shell-command.js';
+import { npmSettings } from '../../support/newcomer.js';
 import { tarballOf } from '../support.js';
 
 const guides = ['use-eventing', 'consumers', 'timers-and-schedules', 'test-your-handlers'].map(
@@ -33,7 +34,7 @@ describe('guide to eventing', function () {
 
   before(async () => {
     directory = await mkdtemp(join(tmpdir(), 'ordermill-guide-'));
-    env = { DATABASE_URL: await createEmptyDatabase() };
+    env = { ...npmSettings, DATABASE_URL: await createEmptyDatabase() };
   });
   after(() => rm(directory, { recursive: true, force: true }));
 

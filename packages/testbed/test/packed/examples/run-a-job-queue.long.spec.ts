@@ -1,12 +1,12 @@
 import { exec } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { createEmptyDatabase } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
 import pg from 'pg';
-import { freePort, ShellCommand } from '../../../src/index.js';
+import { freePort, ShellCommand, until } from '../../../src/index.js';
+import { npmSettings } from '../../support/newcomer.js';
 import { installedExample } from '../support.js';
 
 const guide = await readFile(new URL('../../../../../../docs/guides/library/run-a-job-queue.md', import.meta.url), 'utf8');
@@ -31,7 +31,12 @@ describe('guide to a job queue', function () {
 
   before(async () => {
     cwd = await installedExample('converter');
-    env = { ...process.env, DATABASE_URL: await createEmptyDatabase(), PORT: `${await freePort()}` };
+    env = {
+      ...process.env,
+      ...npmSettings,
+      DATABASE_URL: await createEmptyDatabase(),
+      PORT: `${await freePort()}`,
+    };
     pool = new pg.Pool({ connectionString: env['DATABASE_URL'] });
     await new ShellCommand('npm run build', { cwd }).succeeded();
   });
@@ -57,10 +62,13 @@ describe('guide to a job queue', function () {
       const [command = '', ...lines] = step.split('\n');
       const expected = lines.join('\n');
       // Books outlast the test, so every state that the guide shows stays until the next command, and a GET can wait for it.
-      const endsAt = command.includes('curl localhost') ? Date.now() + 120_000 : 0;
-      let output = await outputOf(command);
-      while (output !== expected && Date.now() < endsAt) output = await sleep(100).then(() => outputOf(command));
-      expect(output, command).to.equal(expected);
+      if (command.includes('curl localhost'))
+        await until(
+          () => outputOf(command),
+          (output) => output === expected,
+          { goal: `${command} prints ${expected}` },
+        );
+      else expect(await outputOf(command), command).to.equal(expected);
     }
 
     const stored = await pool?.query<{ tenant: string }>(

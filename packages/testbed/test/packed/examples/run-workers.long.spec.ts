@@ -7,15 +7,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { createEmptyDatabase } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
 import pg from 'pg';
-import { freePort, ShellCommand, skipWithoutRabbitmq } from '../../../src/index.js';
-import { installedExample, sharedBroker } from '../support.js';
+import { freePort, ShellCommand, skipWithoutRabbitmq, until } from '../../../src/index.js';
+import { sharedBroker, sharedProject } from '../support.js';
 
 const guide = await readFile(new URL('../../../../../../docs/guides/library/run-workers.md', import.meta.url), 'utf8');
 const blocks = [...guide.matchAll(/^```(\w+)\n((?:\/\/ (\S+)\n)?[^]*?)^```$/gm)];
-
-const until = async (condition: () => boolean | Promise<boolean>): Promise<void> => {
-  while (!(await condition())) await sleep(50);
-};
 
 describe('guide to workers on PostgreSQL', function () {
   this.timeout(900_000); // installing from npm may take long on the first run
@@ -43,12 +39,15 @@ describe('guide to workers on PostgreSQL', function () {
     expect((await fetch(`http://127.0.0.1:${port}`, { method: 'POST', body: email })).status).to.equal(201);
   };
   const count = async (rows: string) => (await pool.query(`select from ${rows}`)).rowCount ?? 0;
-  const untilMailed = () => until(async () => (await count('account where mails = 0')) === 0);
+  const untilMailed = () =>
+    until(
+      () => count('account where mails = 0'),
+      (rows) => rows === 0,
+    );
 
   before(async function () {
     skipWithoutRabbitmq(this);
-    // The guide needs the library and pg, which this example has installed.
-    cwd = await mkdtemp(join(await installedExample('converter'), 'workers-'));
+    cwd = await mkdtemp(join(await sharedProject(), 'workers-'));
     brokerUrl = (await sharedBroker()).url;
     const port = await freePort();
     const server = createServer((request, response) => {
@@ -71,6 +70,7 @@ describe('guide to workers on PostgreSQL', function () {
       else if (language === 'sql') await pool.query(code);
   });
   after(async () => {
+    provider.isHanging = false;
     for (const close of closing) await close();
   });
 
@@ -80,14 +80,20 @@ describe('guide to workers on PostgreSQL', function () {
     provider.refusals = 1;
     let workers = [await start('node worker.mjs'), await start('node worker.mjs')];
     await untilMailed();
-    await until(async () => (await count('eventing.jobs')) === 0);
+    await until(
+      () => count('eventing.jobs'),
+      (rows) => rows === 0,
+    );
     const [command = '', listed = ''] = blocks.find(([, language]) => language === 'console')?.[2]?.split('\n') ?? [];
     await new ShellCommand(command.slice(2), { cwd, env }).printed(listed);
 
     // Ten calls at once fill the places of both workers.
     provider.isHanging = true;
     for (let n = 0; n < 30; n += 1) await signUp(web);
-    await until(() => provider.hanging === 10);
+    await until(
+      () => provider.hanging,
+      (calls) => calls === 10,
+    );
     await workers[0]?.program.end('SIGKILL');
     provider.isHanging = false;
     await untilMailed();
@@ -112,7 +118,10 @@ describe('guide to workers on PostgreSQL', function () {
     await request;
     await stop(old);
     await changeWorker(workers[1]);
-    await until(async () => (await count(`eventing.queues where consumer = 'accounts.mail' and has_broker`)) === 1);
+    await until(
+      () => count(`eventing.queues where consumer = 'accounts.mail' and has_broker`),
+      (rows) => rows === 1,
+    );
     load.abort();
     await signingUp;
     await signUp(web);

@@ -4,27 +4,25 @@ import { fileURLToPath } from 'node:url';
 import { createEmptyDatabase } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
 import { ShellCommand } from '../../../src/shell-command.js';
-import { installedExample, tarballOf } from '../support.js';
+import { sharedProject, tarballOf } from '../support.js';
 
 const root = fileURLToPath(new URL('../../../../../../', import.meta.url));
 
 const run = async (cwd: string, command: string, env: NodeJS.ProcessEnv = {}): Promise<void> =>
   new ShellCommand(command, { cwd, env }).succeeded();
 
-/** Writes the files of the guide into a folder of the installed example, which has all packages but these. */
-const createProject = async (type: 'module' | 'commonjs', packages: string): Promise<string> => {
-  const example = await installedExample('nest');
-  const project = join(example, type);
+/** Writes the files of the guide into a folder of the shared project, which has Nest 12. */
+const createProject = async (type: 'module' | 'commonjs'): Promise<string> => {
+  const project = join(await sharedProject(), type);
   await mkdir(join(project, 'src'), { recursive: true });
   await writeFile(join(project, 'package.json'), JSON.stringify({ type }));
-  await cp(join(example, 'tsconfig.json'), join(project, 'tsconfig.json'));
+  await cp(join(root, 'examples/nest/tsconfig.json'), join(project, 'tsconfig.json'));
   const guide = await readFile(join(root, 'docs/guides/library/use-nestjs.md'), 'utf8');
   for (const [, code = ''] of guide.matchAll(/^```ts\n([^]*?)^```$/gm)) {
     const name = /^\/\/ (\S+\.ts)\n/.exec(code)?.[1];
     expect(name, `the file name of ${code}`).to.be.a('string');
     await writeFile(join(project, `src/${name}`), code);
   }
-  await run(project, `npm install --no-audit --no-fund --prefer-offline --legacy-peer-deps ${packages}`);
   return project;
 };
 
@@ -38,14 +36,18 @@ describe('guide to NestJS', function () {
   this.timeout(900_000); // installing from npm may take long on the first run
 
   it('works with Nest 12 in ES modules', async () => {
-    await testGuide(await createProject('module', '@nestjs/terminus@12 @nestjs/testing@12'));
+    await testGuide(await createProject('module'));
   });
 
-  describe('with Nest 11', () => {
+  describe('with Nest 11 @release', () => {
     let project: string;
     before(async () => {
       const nest = ['common', 'core', 'terminus', 'testing', 'typeorm'].map((name) => `@nestjs/${name}@11`);
-      project = await createProject('commonjs', `${nest.join(' ')} ${await tarballOf('nest')}`);
+      project = await createProject('commonjs');
+      await run(
+        project,
+        `npm install --no-audit --no-fund --prefer-offline --legacy-peer-deps ${nest.join(' ')} ${await tarballOf('nest')}`,
+      );
     });
 
     // With this flag Node takes the builds in CommonJS, as Jest does.

@@ -1,14 +1,10 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { expect } from 'chai';
-import { freePort, repository, ShellCommand, temporaryDirectory } from '../../../src/index.js';
-import { env, portalScript, shell } from '../../support/newcomer.js';
-import { installedOwnShop, tarballOf } from '../support.js';
-import { eventually } from './shop-client.js';
-
-/** Runs a script of the clone from another folder. */
-const inClone = (script: string): string => `npm --prefix '${repository}' run ${script}`;
+import { temporaryDirectory } from '../../src/index.js';
+import { shell } from '../support/newcomer.js';
+import { createdOwnShop, inClone, installedOwnShop } from './new-project.js';
 
 const failureOf = (command: Promise<unknown>): Promise<string> => command.then(() => 'it succeeded', String);
 
@@ -23,8 +19,7 @@ describe('A project of your own', function () {
 
   describe('npm run new', () => {
     it('creates it in a relative folder with a space, with all of our packages that it needs in vendor', async () => {
-      await shell(inClone("new -- 'shops/Tea Shop'"), directory);
-      const project = join(directory, 'shops/Tea Shop');
+      const project = await createdOwnShop();
       expect(await readdir(project)).to.include.members(['.gitignore', 'Dockerfile', 'README.md', 'src', 'test']);
       expect(existsSync(join(project, 'dist'))).to.equal(false);
       const { name, dependencies } = JSON.parse(await readFile(join(project, 'package.json'), 'utf8')) as {
@@ -55,7 +50,7 @@ describe('A project of your own', function () {
       expect(await shell('npm test', cwd)).to.match(/ [1-9]\d* passing/);
     });
 
-    it('generates a migration that compiles and that leaves nothing to generate', async () => {
+    it('generates a migration that compiles and that leaves nothing to generate @release', async () => {
       const copy = join(directory, 'generated');
       await shell(`mkdir '${copy}'; cp -R src package.json tsconfig.json '${copy}'; ln -s "$PWD/node_modules" '${copy}'`, cwd);
       const edit = async (file: string, change: (text: string) => string) =>
@@ -71,30 +66,6 @@ describe('A project of your own', function () {
       );
       expect(await shell('npm run db:generate -- invoices', copy)).to.contain('The migrations of invoices match its entities.');
     });
-
-    it('migrates its databases, serves the portal, and answers npx ordermill status', async () => {
-      const port = await freePort();
-      const options = { cwd, env: { ...env, DATA_DIR: join(directory, 'data'), PORT: String(port) } };
-      await new ShellCommand('npm run db:migrate', options).succeeded();
-      expect(existsSync(join(directory, 'data/postgres'))).to.equal(true);
-
-      const shop = new ShellCommand('npm start', options);
-      try {
-        await shop.printed('ready on');
-        expect(await portalScript(`http://127.0.0.1:${port}`)).to.not.be.empty;
-        // The console allows three seconds for a connection, and a busy machine can need longer for the first ones. Until the
-        // console has read a database, it does not know the named consumers either. Any other problem fails at once.
-        const status = await eventually(async () => {
-          const command = new ShellCommand('npx ordermill status', options);
-          expect(await failureOf(command.succeeded())).to.not.match(/be reached|no instance is receiving/);
-          return command;
-        });
-        await status.printed('No problems.');
-        await status.succeeded();
-      } finally {
-        await shop.end('SIGTERM');
-      }
-    });
   });
 
   describe('npm run vendor', () => {
@@ -103,8 +74,10 @@ describe('A project of your own', function () {
       const project = join(directory, 'Old Shop');
       await mkdir(join(project, 'vendor'), { recursive: true });
       await writeFile(join(project, 'package.json'), '{}');
-      const kernel = await tarballOf('kernel');
-      const outdated = `./vendor/${basename(kernel)}`;
+      const vendor = join(await createdOwnShop(), 'vendor');
+      const [file = ''] = (await readdir(vendor)).filter((name) => name.startsWith('ordermill-kernel-'));
+      const kernel = join(vendor, file);
+      const outdated = `./vendor/${file.replace(/-\w+\.tgz$/, '.tgz')}`;
       await shell(`tar -xzf '${kernel}'; touch package/outdated; tar -czf ${outdated} package; rm -r package`, project);
       await shell(`npm install ${outdated}; cp -R . ../colleague`, project);
       const isOutdated = (folder: string): boolean =>

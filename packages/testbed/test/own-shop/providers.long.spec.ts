@@ -3,10 +3,18 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect } from 'chai';
 import { type Browser, chromium, type Page } from 'playwright-core';
-import { freePort, programOrSkip, repository, requireProgram, ShellCommand, temporaryDirectory } from '../../../src/index.js';
-import { env as newcomer } from '../../support/newcomer.js';
-import { installedOwnShop } from '../support.js';
-import { clientOf, eventually } from './shop-client.js';
+import {
+  eventually,
+  freePort,
+  programOrSkip,
+  repository,
+  requireProgram,
+  ShellCommand,
+  temporaryDirectory,
+} from '../../src/index.js';
+import { env as newcomer } from '../support/newcomer.js';
+import { installedOwnShop } from './new-project.js';
+import { clientOf } from './shop-client.js';
 
 type Settings = Readonly<Record<string, string>>;
 
@@ -38,7 +46,7 @@ const loadFakes = async (project: string): Promise<Fakes> => {
   } as Fakes;
 };
 
-describe('A shop of your own that began with Paywell, and then got a Stripe key', function () {
+describe('A shop of your own that began with Paywell, and then got a Stripe key @release', function () {
   this.timeout(900_000);
   const closers: (() => Promise<unknown>)[] = [];
   let paywell: FakePaywell;

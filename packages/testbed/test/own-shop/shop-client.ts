@@ -1,19 +1,6 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { OrderResponse, PaymentResponse } from '@ordermill/contracts';
 import { expect } from 'chai';
-
-const waitMs = 240_000;
-
-/** Repeats the check until it passes, and fails with its last error. */
-export const eventually = async <Result>(check: () => Promise<Result>): Promise<Result> => {
-  for (const endsAt = Date.now() + waitMs; ; await sleep(200)) {
-    try {
-      return await check();
-    } catch (error) {
-      if (Date.now() > endsAt) throw error;
-    }
-  }
-};
+import { eventually } from '../../src/index.js';
 
 /** A customer and an admin of the example shop. */
 export const clientOf = (port: number) => {

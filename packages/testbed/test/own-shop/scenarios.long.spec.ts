@@ -1,13 +1,14 @@
 import { exec } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import type { OrderResponse } from '@ordermill/contracts';
 import { expect } from 'chai';
 import pg from 'pg';
 import { chromium } from 'playwright-core';
 import {
+  eventually,
   freePort,
   freePorts,
   programOrSkip,
@@ -19,10 +20,11 @@ import {
   skipWithoutRabbitmq,
   startServers,
   temporaryDirectory,
-} from '../../../src/index.js';
-import { env as newcomer } from '../../support/newcomer.js';
-import { installedOwnShop } from '../support.js';
-import { clientOf, eventually } from './shop-client.js';
+  until,
+} from '../../src/index.js';
+import { env as newcomer, portalScript } from '../support/newcomer.js';
+import { installedOwnShop } from './new-project.js';
+import { clientOf } from './shop-client.js';
 
 const readGuide = (name: string) => readFile(join(repository, 'docs/guides/extending', `${name}.md`), 'utf8');
 const blocksOf = (guide: string, language: string) =>
@@ -99,12 +101,24 @@ describe('A shop of your own', function () {
     }
   });
 
-  it('follows its guide in one process, and puts a returned piece back in stock', async () => {
+  it('migrates its databases, serves the portal, follows its guide in one process, and puts a returned piece back in stock', async () => {
     const port = await freePort();
     const env = { ...newcomer, PORT: String(port), DATA_DIR: join(directory, 'one') };
+    await new ShellCommand('npm run db:migrate', { cwd, env }).succeeded();
+    expect(existsSync(join(env.DATA_DIR, 'postgres'))).to.equal(true);
+
     const running = new ShellCommand('npm start', { cwd, env });
     try {
       await running.printed('ready on');
+      expect(await portalScript(`http://127.0.0.1:${port}`)).to.not.be.empty;
+      // The console allows three seconds for a connection, and a busy machine can need longer for the first ones. Any other problem
+      // fails at once.
+      const status = await until(
+        () => new ShellCommand('npx ordermill status', { cwd, env }).succeeded().then(() => 'healthy', String),
+        (outcome) => !outcome.includes('be reached'),
+      );
+      expect(status).to.equal('healthy');
+
       const id = await followGuide(port);
       const shop = clientOf(port);
       await shop.asAdmin(`/api/orders/${id}/returns`, { lines: [{ line: 0, quantity: 1 }] });
@@ -121,15 +135,15 @@ describe('A shop of your own', function () {
     expect(failure).to.contain('ORDER_APPROVALS: there is no service "fraud"');
   });
 
-  describe('as separate processes on RabbitMQ', () => {
+  describe('as separate processes on RabbitMQ @release', () => {
     const others = ['gateway', 'order', 'payment', 'voucher', 'event-store', 'operations', 'invoices', 'rewards', 'mail'];
+    const timeoutMs = 240_000;
     let servers: Servers | undefined;
     let running: ShellCommand | undefined;
     let inventory: ServiceProcess | undefined;
     let database: pg.Pool | undefined;
     let port: number;
     let shop: ReturnType<typeof clientOf>;
-    let blockedOrder: string;
 
     before(async function () {
       skipWithoutRabbitmq(this);
@@ -153,10 +167,14 @@ describe('A shop of your own', function () {
       });
       inventory.start();
       for (const each of ports)
-        await eventually(async () => expect((await fetch(`http://127.0.0.1:${each}/health/ready`)).status).to.equal(200));
+        await eventually(async () => expect((await fetch(`http://127.0.0.1:${each}/health/ready`)).status).to.equal(200), {
+          timeoutMs,
+        });
       shop = clientOf(port);
       const url = Object.assign(new URL(shared.DATABASE_URL), { pathname: 'ordermill_inventory' });
       database = new pg.Pool({ connectionString: url.href });
+      // The gateway avoids a service for a moment after it has failed to reach it.
+      await eventually(() => shop.available('MUG'));
     });
 
     after(async () => {
@@ -166,17 +184,12 @@ describe('A shop of your own', function () {
     });
 
     it('follows its guide', async () => {
-      // The gateway avoids a service for a moment after it has failed to reach it.
-      await eventually(() => shop.available('MUG'));
       await followGuide(port);
-      // The retries of this order take over a minute, in which the next test runs.
-      await database?.query(`alter table reservations add constraint no_vases check (pieces::text not like '%VASE%')`);
-      await shop.stock('VASE', 1);
-      blockedOrder = await shop.place('VASE');
-      await shop.pay(blockedOrder);
     });
 
     it('sends 10 of 50 paid orders for 10 pieces, and refunds the others, while the inventory service is killed', async () => {
+      const earlier = await shop.asCustomer<{ data: OrderResponse[] }>('/api/orders');
+      const firstInvoice = earlier.data.filter(({ status }) => status === 'delivered').length + 1;
       await shop.stock('TEAPOT', 10);
       await inventory?.end('SIGKILL');
       const ids = await Promise.all(Array.from({ length: 50 }, () => shop.place('TEAPOT')));
@@ -192,7 +205,7 @@ describe('A shop of your own', function () {
       };
       for (const answers of [3, 12]) {
         inventory?.start();
-        while ((await countAnswers()) < answers) await sleep(10);
+        await until(countAnswers, (count) => count >= answers, { pauseMs: 10 });
         await inventory?.end('SIGKILL');
       }
       await database?.query('drop trigger slow_down on eventing.event_log');
@@ -204,10 +217,13 @@ describe('A shop of your own', function () {
       };
       const refunded = Array<string>(40).fill('cancelled rejected refunded');
       const delivered = Array<string>(10).fill('delivered null confirmed');
-      await eventually(async () => {
-        const outcomes = await Promise.all(ids.map(readOutcome));
-        expect(outcomes.toSorted()).to.deep.equal([...refunded, ...delivered]);
-      });
+      await eventually(
+        async () => {
+          const outcomes = await Promise.all(ids.map(readOutcome));
+          expect(outcomes.toSorted()).to.deep.equal([...refunded, ...delivered]);
+        },
+        { timeoutMs, pauseMs: 500 },
+      );
       expect(await countAnswers()).to.equal(50);
       expect(await eventually(() => shop.available('TEAPOT'))).to.equal(0);
       const refundsAtProvider = async (page: string) => {
@@ -221,7 +237,7 @@ describe('A shop of your own', function () {
         const sent = (await Promise.all(ids.map(shop.order))).filter(({ status }) => status === 'delivered');
         return Promise.all(sent.map(async ({ id }) => Number((await shop.invoice(id)).split(' ')[1])));
       });
-      expect(numbers).to.have.members([2, 3, 4, 5, 6, 7, 8, 9, 10, 11]);
+      expect(numbers).to.have.members(Array.from({ length: 10 }, (_, index) => firstInvoice + index));
       await eventually(async () => {
         const { data } = await shop.asCustomer<{ data: { isGranted?: boolean }[] }>('/api/vouchers');
         expect(data.filter(({ isGranted }) => isGranted)).to.have.lengthOf(1);
@@ -229,8 +245,13 @@ describe('A shop of your own', function () {
     });
 
     it('reports a dead letter of the inventory service, whose redrive in the browser lets the order continue', async () => {
+      await database?.query(`alter table reservations add constraint no_vases check (pieces::text not like '%VASE%')`);
+      await shop.stock('VASE', 1);
+      const blockedOrder = await shop.place('VASE');
+      await shop.pay(blockedOrder);
       const status = () => outputOf('npx ordermill status', port);
-      await eventually(async () => expect(await status()).to.match(/inventory.*dead letter/i));
+      // The retries take over a minute.
+      await until(status, (output) => /inventory.*dead letter/i.test(output), { timeoutMs, pauseMs: 5_000 });
       expect(await shop.order(blockedOrder)).to.deep.include({ status: 'confirmed', pendingApprovals: ['inventory'] });
       await database?.query('alter table reservations drop constraint no_vases');
 
