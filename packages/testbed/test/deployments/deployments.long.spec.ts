@@ -2,17 +2,17 @@ import { once } from 'node:events';
 import { rm } from 'node:fs/promises';
 import { type IncomingMessage, request } from 'node:http';
 import { json } from 'node:stream/consumers';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import {
-  programOrSkip,
   freePorts,
   mainOf,
+  programOrSkip,
   type Servers,
   ServiceProcess,
   skipWithoutRabbitmq,
   startServers,
   temporaryDirectory,
+  until,
 } from '../../src/index.js';
 import { chartDeployment, composeDeployment, type Deployment } from './settings.js';
 
@@ -78,16 +78,21 @@ describe('The programs, without containers', () => {
       expect(response.statusCode, `${path}: ${JSON.stringify(answer)}`).to.equal(status);
       return answer as Body;
     };
-    const until = async (path: string, isDone: (body: Body) => boolean): Promise<void> => {
-      const signal = AbortSignal.timeout(120_000);
-      while (!isDone(await call(path))) await sleep(50, undefined, { signal });
-    };
 
     const unpaid = await call('/api/orders', 201, { amount: '207.00', paymentMode: 'manual' });
     const { id } = await call('/api/orders', 201, { amount: '207.00', description: 'test' });
-    await until(`/api/orders/${id}`, ({ status }) => status === 'delivered');
-    await until('/api/vouchers', ({ data }) => data.some(({ orderId, amount }) => orderId === id && amount === '5.00'));
-    await until('/api/payments', ({ data }) => data.some(({ orderId }) => orderId === unpaid.id));
+    await until(
+      () => call(`/api/orders/${id}`),
+      ({ status }) => status === 'delivered',
+    );
+    await until(
+      () => call('/api/vouchers'),
+      ({ data }) => data.some(({ orderId, amount }) => orderId === id && amount === '5.00'),
+    );
+    await until(
+      () => call('/api/payments'),
+      ({ data }) => data.some(({ orderId }) => orderId === unpaid.id),
+    );
     const page = await call(`/api/payments/${unpaid.id}/checkout`, 200, {});
     expect(new URL(page.url).origin).to.equal(publicUrl);
     for (const path of ['/api/events', '/api/ops/dead-letters']) await call(path);
@@ -100,7 +105,7 @@ describe('The programs, without containers', () => {
     return chartDeployment(helm, [...values, ...delays]);
   };
 
-  it('deliver an order with the settings and host names of Compose, and refuse a foreign host', async () => {
+  it('deliver an order with the settings and host names of Compose, and refuse a foreign host @release', async () => {
     const call = await expectShop(composeDeployment(withoutDelays), 'http://localhost:8000');
     await call('/api/orders', 421, undefined, 'foreign.example:8000');
   });
@@ -110,7 +115,7 @@ describe('The programs, without containers', () => {
     await call('/api/orders', 421, undefined, 'foreign.example');
   });
 
-  it('deliver an order with those of the trial chart behind a forwarded port', async function () {
+  it('deliver an order with those of the trial chart behind a forwarded port @release', async function () {
     await expectShop(await trialChart(this), 'http://localhost:8000');
   });
 });
