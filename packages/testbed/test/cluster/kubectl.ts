@@ -1,9 +1,8 @@
 import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { IPod } from 'kubernetes-models/v1';
 import { outputOf } from '../../src/commands.js';
-import { repository, ShellCommand } from '../../src/index.js';
+import { repository, ShellCommand, until } from '../../src/index.js';
 import { clusterDirectory } from '../../src/kubernetes.js';
 
 // These specs create and delete namespaces, so they must never reach a cluster of the user's.
@@ -36,22 +35,18 @@ export const nameOf = ({ metadata }: IPod): string => metadata?.name ?? '';
 export const restartedPods = async (): Promise<readonly string[]> =>
   (await pods()).filter(({ status }) => status?.containerStatuses?.some(({ restartCount }) => restartCount > 0)).map(nameOf);
 
-/** Rejects at the first error, or if the goal is not reached in time. */
-export const until = async (goal: string, isReached: () => Promise<boolean> | boolean): Promise<void> => {
-  const deadline = Date.now() + WAIT_MS;
-  while (!(await isReached())) {
-    if (Date.now() > deadline) throw new Error(`Timed out waiting until ${goal}`);
-    await sleep(1_000);
-  }
-};
+/** The options for `until`. Pods take minutes to start, and most checks start kubectl. */
+export const patiently = (goal: string) => ({ goal, timeoutMs: WAIT_MS, pauseMs: 1_000 });
 
 /** Waits until all new pods are ready and all old pods have gone. `rollout status` alone returns while old pods are still stopping. */
 export const untilSettled = async (): Promise<void> => {
   await kubectl('rollout', 'status', 'deployment,statefulset', '--selector', release, '--timeout', `${WAIT_MS}ms`);
-  await until('all pods are ready, and none is stopping', async () =>
-    (await pods()).every(
-      ({ metadata, status }) => !metadata?.deletionTimestamp && status?.containerStatuses?.every((c) => c.ready),
-    ),
+  await until(
+    async () =>
+      (await pods()).every(
+        ({ metadata, status }) => !metadata?.deletionTimestamp && status?.containerStatuses?.every((c) => c.ready),
+      ),
+    patiently('all pods are ready, and none is stopping'),
   );
 };
 

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
-import { followLogs, until } from './kubectl.js';
+import { until } from '../../src/index.js';
+import { followLogs, patiently } from './kubectl.js';
 import type { Order, ShopClient } from './shop.js';
 
 const CLIENTS = 3;
@@ -39,7 +40,7 @@ export const expectNoFailedRequest = async (
   };
   const untilMoreRequests = (): Promise<void> => {
     const goal = requests + 20;
-    return until('the clients have sent more requests', () => requests >= goal);
+    return until(() => requests >= goal, patiently('the clients have sent more requests'));
   };
 
   const stopLogs = followLogs();

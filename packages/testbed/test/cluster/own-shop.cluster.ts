@@ -5,10 +5,10 @@ import { expect } from 'chai';
 import { parse, parseDocument } from 'yaml';
 import { ownShopImage } from '../../src/chart-images.js';
 import { succeeds } from '../../src/commands.js';
-import { repository } from '../../src/index.js';
+import { repository, until } from '../../src/index.js';
 import { clusterDirectory } from '../../src/kubernetes.js';
 import { fromGuide, shell } from './guide.js';
-import { addressOf, kubectl, restartedPods, until, untilSettled, useNamespace } from './kubectl.js';
+import { addressOf, kubectl, patiently, restartedPods, untilSettled, useNamespace } from './kubectl.js';
 import { query, startPostgresPod, startRabbitmqPod, startServer } from './servers.js';
 import { digestOf, gatewayUrl, type List, newKey, type Order, ShopClient } from './shop.js';
 import { certificateFile, startMailServer, startOpenIdProvider, stopThirdParties } from './third-parties.js';
@@ -74,20 +74,23 @@ describe('The example own-shop, as the guide describes it', function () {
   it("takes an order through the shop's inventory, payment provider, voucher policy and mail", async () => {
     await admin.post('/api/inventory/stock/grinder/adjustments', { quantity: 1 });
     const { id } = await storefront.post<Order>('/api/orders', { items: [grinder], customer });
-    await until('the payment service knows the order', () => succeeds(storefront.get(`/api/payments/${id}`)));
+    await until(() => succeeds(storefront.get(`/api/payments/${id}`)), patiently('the payment service knows the order'));
     const page = await storefront.post<{ readonly url: string }>(`/api/payments/${id}/checkout`);
     expect((await fetch(page.url, { method: 'POST', redirect: 'manual' })).status).to.equal(303);
     // The fake logs a webhook that the shop has not accepted. The shop would still find the payment by polling.
     expect(await kubectl('logs', 'paywell')).not.to.include('webhook failed');
     await storefront.untilStatus(id, 'confirmed');
-    await until('the inventory has approved', async () => !(await admin.get<{ onHold: boolean }>(`/api/orders/${id}`)).onHold);
+    await until(
+      async () => !(await admin.get<{ onHold: boolean }>(`/api/orders/${id}`)).onHold,
+      patiently('the inventory has approved'),
+    );
     expect(await admin.get('/api/inventory/stock/grinder')).to.include({ available: 0 });
 
     await admin.post(`/api/orders/${id}/send`);
     await storefront.untilVoucherFor(id, `?userId=${customer.id}`);
     const vouchers = await storefront.get<List<object>>(`/api/vouchers?userId=${customer.id}`);
     expect(vouchers.data[0]).to.include({ amount: '20.00' });
-    await until('the mails for the shipment and the voucher have arrived', () => mailServer.recipients.length >= 2);
+    await until(() => mailServer.recipients.length >= 2, patiently('the mails for the shipment and the voucher have arrived'));
     expect(mailServer.recipients).to.deep.equal([customer.email, customer.email]);
   });
 

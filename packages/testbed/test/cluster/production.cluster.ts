@@ -4,10 +4,10 @@ import { serviceNames } from '@ordermill/contracts';
 import { expect } from 'chai';
 import { parseDocument } from 'yaml';
 import { succeeds } from '../../src/commands.js';
-import { repository } from '../../src/index.js';
+import { repository, until } from '../../src/index.js';
 import { clusterDirectory } from '../../src/kubernetes.js';
 import { fromGuide, shell } from './guide.js';
-import { kubectl, pods, restartedPods, until, untilSettled, useNamespace } from './kubectl.js';
+import { kubectl, patiently, pods, restartedPods, untilSettled, useNamespace } from './kubectl.js';
 import { expectNoFailedRequest } from './load.js';
 import { databases, query, startPostgresPod, startRabbitmqPod } from './servers.js';
 import { digestOf, gatewayUrl, type List, newKey, type Order, ShopClient } from './shop.js';
@@ -79,7 +79,7 @@ describe('A shop with values-production.yaml', function () {
       .replace('oidc-client-secret=…', `oidc-client-secret=${oidcClient.secret}`);
     expect(await shell(withValues(commands))).to.include(`The shop is at ${shopUrl}`);
     for (const program of [...serviceNames, 'webhook', 'gateway'])
-      await until(`${program} has two pods`, async () => (await pods(program)).length === 2);
+      await until(async () => (await pods(program)).length === 2, patiently(`${program} has two pods`));
     await untilSettled();
     expect(await restartedPods()).to.deep.equal([]);
     gateway = await gatewayUrl();
@@ -96,7 +96,7 @@ describe('A shop with values-production.yaml', function () {
     const storefront = ShopClient.withToken(gateway, keys.storefront);
     const warehouse = ShopClient.withToken(gateway, keys.warehouse);
     const { id } = await storefront.post<Order>('/api/orders', order);
-    await until('the payment service knows the order', () => succeeds(storefront.get(`/api/payments/${id}`)));
+    await until(() => succeeds(storefront.get(`/api/payments/${id}`)), patiently('the payment service knows the order'));
     const page = await storefront.post<{ readonly url: string }>(`/api/payments/${id}/checkout`);
     const paid = await fetch(page.url, { method: 'POST', body: 'number=4242424242424242', redirect: 'manual' });
     expect(paid.headers.get('location')).to.include(`${shopUrl}/`);
@@ -105,7 +105,7 @@ describe('A shop with values-production.yaml', function () {
     await warehouse.post(`/api/orders/${id}/send`);
     await warehouse.post(`/api/orders/${id}/deliver`);
     await storefront.untilVoucherFor(id, `?userId=${order.customer.id}`);
-    await until('the storefront has received the webhook', () => receiver.received.has(`order.delivered ${id}`));
+    await until(() => receiver.received.has(`order.delivered ${id}`), patiently('the storefront has received the webhook'));
   });
 
   it('signs in through the OpenID provider, and shows operations only to the admin', async () => {

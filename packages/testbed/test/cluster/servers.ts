@@ -5,8 +5,8 @@ import pg from 'pg';
 import { parseAllDocuments } from 'yaml';
 import { baseImages } from '../../src/base-images.js';
 import { succeeds } from '../../src/commands.js';
-import { repository } from '../../src/index.js';
-import { addressOf, create, kubectl, until } from './kubectl.js';
+import { repository, until } from '../../src/index.js';
+import { addressOf, create, kubectl, patiently } from './kubectl.js';
 
 // Plain pods replace the operators of PostgreSQL and RabbitMQ. They get the accounts that docker/helm/examples asks those operators for.
 
@@ -43,7 +43,7 @@ const superuser = { user: 'postgres', password: newPassword() };
 export const startPostgresPod = async (): Promise<void> => {
   const env = [{ name: 'POSTGRES_PASSWORD', value: superuser.password }];
   await startServer('ordermill-postgresql-rw', 5432, { image: baseImages.postgres, env }, '/var/lib/postgresql');
-  await until('PostgreSQL accepts connections', () => succeeds(query('postgres', 'select 1')));
+  await until(() => succeeds(query('postgres', 'select 1')), patiently('PostgreSQL accepts connections'));
   for (const { name, inRoles = [], passwordSecret } of examplesOf('Cluster').flatMap(({ spec }) => spec.managed.roles)) {
     const encoded = await kubectl('get', 'secret', passwordSecret.name, '--output', 'jsonpath={.data.password}');
     await query('postgres', `create role "${name}" login password '${Buffer.from(encoded, 'base64').toString()}'`);
@@ -119,7 +119,7 @@ export const startServer = async (
     containers: [server],
     volumes: [{ name: 'data', emptyDir: {} }, ...(configuration ? [{ name: 'files', secret: { secretName: name } }] : [])],
   };
-  await until('the namespace can have pods', () => succeeds(kubectl('get', 'serviceaccount', 'default')));
+  await until(() => succeeds(kubectl('get', 'serviceaccount', 'default')), patiently('the namespace can have pods'));
   await create([
     { apiVersion: 'v1', kind: 'Pod', metadata: { name, labels }, spec },
     { apiVersion: 'v1', kind: 'Service', metadata: { name }, spec: { selector: labels, ports: [{ port }] } },

@@ -1,7 +1,8 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { apiKeyPrefix } from '@ordermill/contracts';
 import { expect } from 'chai';
-import { addressOf, until } from './kubectl.js';
+import { until } from '../../src/index.js';
+import { addressOf, patiently } from './kubectl.js';
 
 export interface Order {
   readonly id: string;
@@ -42,12 +43,17 @@ export class ShopClient {
   }
 
   untilStatus(id: string, status: string): Promise<void> {
-    return until(`order ${id} is ${status}`, async () => (await this.get<Order>(`/api/orders/${id}`)).status === status);
+    return until(
+      async () => (await this.get<Order>(`/api/orders/${id}`)).status === status,
+      patiently(`order ${id} is ${status}`),
+    );
   }
 
   untilVoucherFor(id: string, query = ''): Promise<void> {
-    return until(`order ${id} has earned a voucher`, async () =>
-      (await this.get<List<{ readonly orderId: string }>>(`/api/vouchers${query}`)).data.some(({ orderId }) => orderId === id),
+    return until(
+      async () =>
+        (await this.get<List<{ readonly orderId: string }>>(`/api/vouchers${query}`)).data.some(({ orderId }) => orderId === id),
+      patiently(`order ${id} has earned a voucher`),
     );
   }
 

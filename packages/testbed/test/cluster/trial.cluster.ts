@@ -1,10 +1,10 @@
 import { serviceNames } from '@ordermill/contracts';
 import { expect } from 'chai';
 import { succeeds } from '../../src/commands.js';
-import { repository, ShellCommand } from '../../src/index.js';
+import { repository, ShellCommand, until } from '../../src/index.js';
 import { portalScript } from '../support/newcomer.js';
 import { fromGuide, shell } from './guide.js';
-import { kubectl, restartedPods, until, untilSettled, useNamespace } from './kubectl.js';
+import { kubectl, patiently, restartedPods, untilSettled, useNamespace } from './kubectl.js';
 import { type List, type Order, ShopClient, trialOrder } from './shop.js';
 
 describe('The trial, as the guide describes it', function () {
@@ -48,7 +48,7 @@ describe('The trial, as the guide describes it', function () {
     const { id: earlier } = await demo.post<Order>('/api/orders', trialOrder);
     await kubectl('delete', 'pod', 'ordermill-postgresql-0', 'ordermill-rabbitmq-0');
     await untilSettled();
-    await until('the shop answers again', () => succeeds(demo.get(`/api/orders/${earlier}`)));
+    await until(() => succeeds(demo.get(`/api/orders/${earlier}`)), patiently('the shop answers again'));
     const { id: later } = await demo.post<Order>('/api/orders', trialOrder);
     for (const id of [earlier, later]) await demo.untilStatus(id, 'delivered');
   });
@@ -56,6 +56,6 @@ describe('The trial, as the guide describes it', function () {
   it('deletes everything when it is uninstalled, including the data', async () => {
     await shell(fromGuide(/helm uninstall [^`]*/));
     const remaining = (): Promise<string> => kubectl('get', 'all,secrets,persistentvolumeclaims', '--output', 'name');
-    await until('the namespace is empty', async () => (await remaining()) === '');
+    await until(async () => (await remaining()) === '', patiently('the namespace is empty'));
   });
 });
