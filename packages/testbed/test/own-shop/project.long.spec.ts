@@ -75,7 +75,7 @@ describe('A project of your own', function () {
       await mkdir(join(project, 'vendor'), { recursive: true });
       await writeFile(join(project, 'package.json'), '{}');
       const vendor = join(await createdOwnShop(), 'vendor');
-      const [file = ''] = (await readdir(vendor)).filter((name) => name.startsWith('ordermill-kernel-'));
+      const file = (await readdir(vendor)).find((name) => name.startsWith('ordermill-kernel-')) ?? '';
       const kernel = join(vendor, file);
       const outdated = `./vendor/${file.replace(/-\w+\.tgz$/, '.tgz')}`;
       await shell(`tar -xzf '${kernel}'; touch package/outdated; tar -czf ${outdated} package; rm -r package`, project);
