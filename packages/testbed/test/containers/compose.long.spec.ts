@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { serviceNames } from '@ordermill/contracts';
 import { expect } from 'chai';
-import { type DockerEngine, repository, startDockerEngine, until } from '../../src/index.js';
+import { type DockerEngine, repository, skipBecause, startDockerEngine, until } from '../../src/index.js';
 import { type Compose, docker, prepareCompose } from './compose.js';
 
 const headers = { Authorization: 'Bearer thisisanadmintoken', 'Content-Type': 'application/json' };
@@ -26,11 +26,8 @@ describe('Docker Compose', function () {
   let url: string;
 
   before(async function () {
-    engine = await startDockerEngine().catch((error: unknown) => {
-      // Many CI machines cannot run containers, so this is no failure even with CI=true.
-      process.stderr.write(`ordermill: the containers are not tested: ${(error as Error).message}\n`);
-      return this.skip();
-    });
+    // Many CI machines cannot run containers, so this is no failure even with CI=true.
+    engine = await startDockerEngine().catch((error: unknown) => skipBecause(this, `The containers are not tested: ${(error as Error).message}`));
     Object.assign(process.env, engine.env);
     compose = await prepareCompose();
     isPrepared = true;
