@@ -4,7 +4,6 @@ import { parseArgs } from 'node:util';
 import { bootstrap } from '../build/bootstrap.mjs';
 import { root } from '../shared/checkout.mjs';
 import { onInterrupt } from '../shared/processes.mjs';
-import { forgetShopSettings } from '../shared/shop-settings.mjs';
 
 const SUITES = {
   fast: 'from 16 producers to a handler that only inserts',
@@ -100,8 +99,9 @@ const main = async () => {
   const { help, json, write, names, ...options } = optionsOrExit();
   if (help) return console.log(usage);
   const ignoreInterrupts = onInterrupt(130);
-  forgetShopSettings();
   await bootstrap();
+  const { forgetShopSettings } = await import('../shared/shop-settings.mjs');
+  forgetShopSettings();
   const { hasBlock, runSuites, suites, updateDocument } = await import('../../packages/bench/dist/src/index.js');
   const stopping = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => stopping.abort());

@@ -1,10 +1,10 @@
 import { bootstrap } from '../build/bootstrap.mjs';
 import { onInterrupt, untilHandled } from '../shared/processes.mjs';
-import { forgetShopSettings } from '../shared/shop-settings.mjs';
 
 const ignoreInterrupts = onInterrupt(130);
-forgetShopSettings();
 await bootstrap({ quiet: true });
+const { forgetShopSettings } = await import('../shared/shop-settings.mjs');
+forgetShopSettings();
 
 untilHandled(ignoreInterrupts);
 await import('../../packages/chaos/dist/src/main.js');

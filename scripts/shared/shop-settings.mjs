@@ -1,17 +1,40 @@
 // @ts-check
+// Tests, benchmarks and fault runs delete and consume what they find, so they must never reach a developer's own shop.
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { root } from './checkout.mjs';
+import { isAbsolute, join, normalize } from 'node:path';
+import { fail, root } from './checkout.mjs';
+import groups from './environment.mjs';
 
 /**
- * Removes the shop's settings from the environment of this process, and so of its children. A developer's shell may name a real database,
- * broker, webhook or Stripe account, and tests, benchmarks and fault runs delete and consume what they find. The reference is generated
- * from the code, so it covers new settings too.
+ * Removes the shop's settings from the environment of this process, and so of its children. The reference is generated from the code, so it
+ * covers new settings too.
  * @type {() => void}
  */
 export const forgetShopSettings = () => {
+  refuseServersInFile();
   const reference = readFileSync(join(root, 'docs/reference/settings.md'), 'utf8');
   for (const [, name = ''] of reference.matchAll(/^\| `([A-Z][A-Z\d_]+)`/gm)) {
     if (name !== 'PATH') delete process.env[name];
   }
+};
+
+/**
+ * The settings in .env-cmdrc cannot be ignored, because the tests run `npm start` and other commands that read the file themselves.
+ * @type {() => void}
+ */
+const refuseServersInFile = () => {
+  for (const group of ['defaults', 'embedded', 'local', 'test']) {
+    for (const [name, value] of Object.entries(groups[group] ?? {})) {
+      const isSetByTests = group === 'local' && ['DATABASE_URL', 'AMQP_URL'].includes(name);
+      if (!isSetByTests && leadsOutside(name, value))
+        fail(`${name} in "${group}" of .env-cmdrc would let this command change your own data. Set it in your shell instead`);
+    }
+  }
+};
+
+/** @type {(name: string, value: unknown) => boolean} */
+const leadsOutside = (name, value) => {
+  if (typeof value !== 'string' || value === '') return false;
+  if (name === 'DATA_DIR') return isAbsolute(value) || normalize(value).startsWith('..');
+  return value.includes('://') || name === 'STRIPE_SECRET_KEY';
 };

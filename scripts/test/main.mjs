@@ -149,6 +149,8 @@ const main = async () => {
   }
   const ignoreInterrupts = onInterrupt(130);
   await bootstrap();
+  const { forgetShopSettings } = await import('../shared/shop-settings.mjs');
+  forgetShopSettings();
   const { stopTestPostgres } = await import('@ordermill/testbed');
   ignoreInterrupts();
   onInterrupt(130, { cleanUp: stopTestPostgres });

@@ -19,8 +19,7 @@ const isJob = process.env.ORDERMILL_TEST_JOB === 'true';
 /** Tests drop databases and delete queues, so they must not reach the servers of a developer's shop. */
 const prepareEnvironment = () => {
   forgetShopSettings();
-  // The defaults in .env-cmdrc may have been edited to name servers too.
-  const unwanted = ['NODE_ENV', 'DATABASE_URL', 'AMQP_URL', 'ORDERMILL_TEST_JOB'];
+  const unwanted = ['ORDERMILL_TEST_JOB'];
   if (!isJob) unwanted.push('TEST_DATABASE_URL', 'TEST_AMQP_URL');
   // These come from our .npmrc, but specs must install packages as users do.
   unwanted.push('npm_config_legacy_peer_deps', 'npm_config_package_lock');

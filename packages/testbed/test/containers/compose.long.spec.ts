@@ -27,7 +27,9 @@ describe('Docker Compose', function () {
 
   before(async function () {
     // Many CI machines cannot run containers, so this is no failure even with CI=true.
-    engine = await startDockerEngine().catch((error: unknown) => skipBecause(this, `The containers are not tested: ${(error as Error).message}`));
+    engine = await startDockerEngine().catch((error: unknown) =>
+      skipBecause(this, `The containers are not tested: ${(error as Error).message}`),
+    );
     Object.assign(process.env, engine.env);
     compose = await prepareCompose();
     isPrepared = true;
@@ -127,7 +129,15 @@ describe('Docker Compose', function () {
 
   it('runs the command line', async () => {
     const settings = ['SERVICE=cli', `BASE=${compose.base}`].flatMap((setting) => ['--build-arg', setting]);
-    await docker('build', '--file', join(repository, 'docker/Dockerfile'), ...settings, '--tag', 'ordermill/cli', repository);
-    expect(await docker('run', '--rm', '--read-only', 'ordermill/cli', '--help')).to.include('dead-letters');
+    await docker(
+      'build',
+      '--file',
+      join(repository, 'docker/Dockerfile'),
+      ...settings,
+      '--tag',
+      'ordermill-test/cli',
+      repository,
+    );
+    expect(await docker('run', '--rm', '--read-only', 'ordermill-test/cli', '--help')).to.include('dead-letters');
   });
 });

@@ -7,6 +7,7 @@ import { repository } from '../../src/index.js';
 
 const composeFile = join(repository, 'docker/compose.yaml');
 const overrideFile = join(repository, '.artifacts/compose.override.json');
+const envFile = join(repository, '.artifacts/compose.env');
 const settings = { PORT: '0', DISPATCH_DELAY_MS: '0', DELIVERY_DELAY_MS: '0' };
 
 const run = (command: string, ...args: readonly string[]): Promise<string> =>
@@ -29,14 +30,16 @@ export const prepareCompose = async (): Promise<Compose> => {
     readonly services: Record<string, object>;
   };
   const programs = Object.entries(services).filter(([, service]) => 'build' in service);
+  // The developer's own shop may run on this engine, so the test uses neither its image names nor its docker/.env.
   const overrides = {
-    ...Object.fromEntries(programs.map(([name]) => [name, { build: { args: { BASE: base } } }])),
+    ...Object.fromEntries(programs.map(([name]) => [name, { image: `ordermill-test/${name}`, build: { args: { BASE: base } } }])),
     postgres: { image: prefix + images.postgres },
     rabbitmq: { image: prefix + images.rabbitmq },
   };
   await mkdir(dirname(overrideFile), { recursive: true });
   await writeFile(overrideFile, JSON.stringify({ services: overrides }));
-  const options = ['--project-name', 'ordermill-test', '--file', composeFile, ...(prefix ? ['--file', overrideFile] : [])];
+  await writeFile(envFile, '');
+  const options = ['--project-name', 'ordermill-test', '--file', composeFile, '--file', overrideFile, '--env-file', envFile];
   const hasPlugin = await succeeds(docker('compose', 'version'));
   return {
     base,

@@ -46,6 +46,20 @@ describe('.env-cmdrc', () => {
       expect(stderr.trim()).to.contain(`.env-cmdrc${message}`).and.not.contain('\n');
     });
 
+  for (const [group, name, value] of [
+    ['defaults', 'AMQP_URL', 'amqp://127.0.0.1:1'],
+    ['local', 'STRIPE_SECRET_KEY', 'sk_test_1'],
+    ['embedded', 'DATA_DIR', '../shop'],
+  ] as const)
+    it(`keeps the tests from starting if it has a developer's ${name}`, async () => {
+      await writeFile(join(checkout, '.env-cmdrc'), JSON.stringify({ [group]: { [name]: value } }));
+      const program = join(checkout, 'tests.mjs');
+      await writeFile(program, `(await import('./scripts/shared/shop-settings.mjs')).forgetShopSettings();`);
+      const { exited, stderr } = startProgram(program, {});
+      expect(await exited).to.equal(1);
+      expect(stderr()).to.contain(`${name} in "${group}" of .env-cmdrc would let this command change your own data`);
+    });
+
   it('is read instead of .env, with a note', async () => {
     await writeFile(join(checkout, '.env'), 'DATA_DIR=other\n');
     const { stdout, stderr } = await read(clean);
