@@ -12,7 +12,6 @@ export { provideChartImages } from './chart-images.js';
 export {
   canStartRabbitmq,
   type ClusterNode,
-  mayDoWithoutRabbitmq,
   type PrivateCluster,
   skipWithoutRabbitmq,
   startCluster,

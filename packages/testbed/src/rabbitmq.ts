@@ -22,12 +22,9 @@ export interface PrivateCluster {
 
 export const canStartRabbitmq = (): boolean => findProgram('rabbitmq-server') !== undefined || dockerWorks();
 
-/** Whether to skip tests that need a broker: none can be started, and CI is not set to true. */
-export const mayDoWithoutRabbitmq = (): boolean => !canStartRabbitmq() && process.env['CI'] !== 'true';
-
 /** Skips a suite when neither a binary nor Docker can start RabbitMQ. With CI=true the suite fails instead. */
 export const skipWithoutRabbitmq = (suite: Mocha.Context): void => {
-  if (mayDoWithoutRabbitmq()) skipBecause(suite, describeMissing('rabbitmq-server'));
+  if (!canStartRabbitmq() && process.env['CI'] !== 'true') skipBecause(suite, describeMissing('rabbitmq-server'));
 };
 
 const newDirectory = () => mkdtempSync(join(tmpdir(), 'ordermill-rabbitmq-'));

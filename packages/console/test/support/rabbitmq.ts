@@ -1,4 +1,4 @@
-import { mayDoWithoutRabbitmq, type PrivateRabbitmq, startRabbitmq } from '@ordermill/testbed';
+import { type PrivateRabbitmq, skipWithoutRabbitmq, startRabbitmq } from '@ordermill/testbed';
 
 export type RabbitmqNode = PrivateRabbitmq;
 
@@ -9,8 +9,7 @@ let node: Promise<RabbitmqNode> | undefined;
  * the test fails instead.
  */
 export const privateRabbitmq = (test: Mocha.Context): Promise<RabbitmqNode> => {
-  // `npm test` reports skipped tests.
-  if (mayDoWithoutRabbitmq()) test.skip();
+  skipWithoutRabbitmq(test);
   return (node ??= startRabbitmq());
 };
 

@@ -1,3 +1,4 @@
+import { skipBecause } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { chmod, chown, mkdir, readFile, stat, symlink } from 'node:fs/promises';
@@ -13,7 +14,7 @@ const reaches = (uid: number, path: string) => spawnSync(path, ['--version'], { 
 async function skipUnlessUsersCanChange(this: Mocha.Context): Promise<void> {
   const { postgres } = await findPrograms();
   const canChange = process.geteuid?.() === 0 && reaches(ordinary, postgres) && reaches(ordinary, process.execPath);
-  if (!canChange) this.skip();
+  if (!canChange) skipBecause(this, 'The tests of other users need root, and a Node and PostgreSQL that every user may run.');
 }
 
 const ownerOf = async (dataDir: string) => (await stat(join(dataDir, 'postgres'))).uid;

@@ -3,7 +3,7 @@ import { RabbitMqEventBus } from '@ordermill/eventing/event-sourcing';
 import { createEmptyDatabase, TcpProxy } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
 import pg from 'pg';
-import { freePorts, mayDoWithoutRabbitmq, type PrivateRabbitmq, ShellCommand, until } from '../../../src/index.js';
+import { freePorts, type PrivateRabbitmq, ShellCommand, skipWithoutRabbitmq, until } from '../../../src/index.js';
 import { installedExample, sharedBroker } from '../support.js';
 
 const names = ['billing', 'loyalty', 'nest'] as const;
@@ -28,7 +28,7 @@ describe('examples', function () {
 
   before(async function () {
     // No RabbitMQ can be started: there is nothing to test with.
-    if (mayDoWithoutRabbitmq()) return this.skip();
+    skipWithoutRabbitmq(this);
     const [billing = 0, loyalty = 0, nest = 0] = await freePorts(3);
     ports = { billing, loyalty, nest };
     await Promise.all([...names.map(installedExample), startServers()]);
