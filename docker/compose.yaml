@@ -62,6 +62,7 @@ services:
       <<: *settings
       PAYMENT_POLICY:
       PAYMENT_EXPIRY_MS:
+      PAYMENT_WAIVER_LIMITS:
       PAYMENT_GATEWAY:
       STRIPE_SECRET_KEY:
       STRIPE_WEBHOOK_SECRET:
