@@ -1,10 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { serviceNames } from '@ordermill/contracts';
-import { archiveName, releasesWith, repository, unpackRelease } from '@ordermill/testbed';
+import { archiveName, eventually, releasesWith, repository, unpackRelease } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { withServiceDatabase } from '../../src/stored-state.js';
-import { eventually } from '../support/eventually.js';
-import { previousRelease, type Shop, startShop, useServers } from './support.js';
+import { previousRelease } from './dumps.js';
+import { type Shop, startShop, untilStatus } from './shop.js';
+import { useServers } from './support.js';
 
 const card = { creditCardDetails: { number: '5555555555554444', cvt: '123', expiry: '12/2099' } };
 const address = { name: 'Zoelie', line1: '1 Zoelie Road', city: 'Zoelie', country: 'DE' };
@@ -45,23 +46,25 @@ describe('Erasure after an update', () => {
       if (answer.status >= 300) refused.push(`${path} ${JSON.stringify(answer.body)}`);
       return answer;
     };
-    const until = (path: string, status: string) =>
-      eventually(async () => expect((await shop.call(path)).body).to.include({ status }));
     const manual = { ...order, paymentMode: 'manual' };
     const detailed = await post('/api/orders', { ...manual, ...details });
     const { id } = (detailed.status === 201 ? detailed : await post('/api/orders', manual)).body;
-    await until(`/api/payments/${id}`, 'pending');
+    await untilStatus(shop, `/api/payments/${id}`, 'pending');
     await post(`/api/orders/${id}/address`, { ...address, company: 'Zoelie Ltd', phone: 'Zoelie 2' });
     await post(`/api/orders/${id}/notes`, { text: 'Zoelie called.' });
     await post(`/api/payments/pay/${id}`, card);
-    await until(`/api/orders/${id}`, 'sent');
+    await untilStatus(shop, `/api/orders/${id}`, 'sent');
     await post(`/api/orders/${id}/send`, { carrier: 'Zoelie Post', trackingNumber: 'Zoelie 3' });
     await query('order', `update eventing.timers set due = due - interval '1 hour'`);
-    await until(`/api/orders/${id}`, 'delivered');
+    await untilStatus(shop, `/api/orders/${id}`, 'delivered');
     await post(`/api/orders/${id}/returns`, { lines: [{ line: 0, quantity: 1 }], reason: 'Zoelie has two.' });
     await post(`/api/orders/${id}/returns/1/receive`, { note: 'From Zoelie.' });
     await post(`/api/payments/${id}/refunds`, { amount: 1, note: 'For Zoelie.' });
-    await until(`/api/orders/${(await post('/api/orders', { ...order, description: 'xxx Zoelie' })).body.id}`, 'cancelled');
+    await untilStatus(
+      shop,
+      `/api/orders/${(await post('/api/orders', { ...order, description: 'xxx Zoelie' })).body.id}`,
+      'cancelled',
+    );
     return refused;
   };
 

@@ -8,16 +8,81 @@ import type pg from 'pg';
 
 export const current = 'this version';
 
+const instances: { readonly stop: () => Promise<void> }[] = [];
+
+/** Stops every service that this file has started. */
+export const stopServices = () => Promise.all(instances.splice(0).map((instance) => instance.stop()));
+
 const load = (version: string, entry: string): Promise<unknown> =>
   import(
     version === current ? entry : pathToFileURL(createRequire(join(unpackRelease(version), 'program.js')).resolve(entry)).href
   );
 
 /** The library of this checkout, or that of a release. */
-export const libraryOf = async (version: string): Promise<typeof Library & typeof Pg> => ({
+const libraryOf = async (version: string): Promise<typeof Library & typeof Pg> => ({
   ...((await load(version, '@ordermill/eventing')) as typeof Library),
   ...((await load(version, '@ordermill/eventing/pg')) as typeof Pg),
 });
+
+/** Starts a service that handles its own events, and that needs only what the first `createEventing` had. */
+export const startBilling = async (
+  version: string,
+  pool: pg.Pool,
+  broker: string | undefined,
+  { hasBugs = false, inboxMs = 0 } = {},
+) => {
+  const { createEventing, PermanentError, fromPg } = await libraryOf(version);
+  const database = fromPg(pool);
+  const errors: unknown[] = [];
+  const eventing = createEventing({
+    service: 'billing',
+    database,
+    broker,
+    ...(inboxMs > 0 && { retention: { inboxMs } }),
+    onError: (error) => void errors.push(error),
+  });
+  eventing.on('invoice.*', async ({ subject }, tx) => {
+    await tx.query('insert into effects values ($1, $2)', [subject, version]);
+    if (hasBugs && subject === 'parked') throw new PermanentError('parked');
+    if (hasBugs && subject === 'retried') throw new Error('retried');
+  });
+  instances.push(eventing);
+  await eventing.start();
+  return {
+    eventing,
+    errors,
+    publish: (subject: string, type = 'invoice.created') =>
+      database.transaction((tx) => eventing.publish(tx, { type, subject, data: {} })),
+    schedule: (subject: string) =>
+      database.transaction((tx) =>
+        eventing.schedule(tx, { key: subject, at: new Date(), type: 'invoice.due', subject, data: {} }),
+      ),
+  };
+};
+
+/** Starts an ordered consumer, and a consumer with two handlers that commit separately. In a release, both fail halfway. */
+export const startDepot = async (version: string, pool: pg.Pool, broker: string | undefined) => {
+  const { createEventing, fromPg } = await libraryOf(version);
+  const database = fromPg(pool);
+  const failed = new Set<string>();
+  const eventing = createEventing({ service: 'depot', database, broker, onError: () => undefined });
+  const write = async (tx: pg.PoolClient, name: string): Promise<void> => {
+    await tx.query('insert into effects values ($1, $2)', [name, version]);
+    if (version === current || !['second handler', 'stock 1'].includes(name)) return;
+    failed.add(name);
+    throw new Error('a bug of the old version');
+  };
+  const retry = { attempts: 1, delays: Array.from({ length: 100 }, () => 1_000) };
+  eventing
+    .consumer('stock', { ordered: true, retry })
+    .on('stock.*', ({ data }, tx) => write(tx, `stock ${(data as { n: number }).n}`));
+  const labels = eventing.consumer('labels', { transaction: false, retry });
+  for (const name of ['first handler', 'second handler'])
+    labels.on('parcel.packed', (_, { transaction }) => transaction((tx) => write(tx, name)));
+  instances.push(eventing);
+  await eventing.start();
+  return { database, eventing, failed };
+};
 
 /** Work whose name starts with `prefix` fails in every instance. `failed` has the names that did. */
 export interface Hold {
@@ -88,6 +153,7 @@ export const startWorker = async (version: string, pool: pg.Pool, { broker, name
     await publish('trip.requested', `${prefix} deadline`),
   ];
 
+  instances.push(eventing);
   await eventing.start();
   return { eventing, errors, publish, schedule, cancel, addWork };
 };
@@ -115,6 +181,7 @@ export const startJobQueue = async (version: string, pool: pg.Pool, transport: T
       return { version };
     });
   eventing.consumer('digests').on('digest.due', ({ time }, tx) => record(tx, `run ${time}`));
+  instances.push(eventing);
   await eventing.start();
 
   const digest = { key: 'digest', consumer: 'digests', type: 'digest.due', subject: 'acme', data: {} };

@@ -1,0 +1,84 @@
+import { eventually, unpackRelease, until } from '@ordermill/testbed';
+import { expect } from 'chai';
+import { withServiceDatabase } from '../../src/stored-state.js';
+import { releasesSince, type ServerUrls } from './dumps.js';
+import { type Shop, startShop, untilStatus } from './shop.js';
+
+export const mugs = [{ name: 'mug', price: 69, quantity: 3 }];
+
+// Payments of 208 fail and are retried. Payments of 209 fail with an error that is not retried.
+const failures = `
+  create sequence attempts;
+  create function fail() returns trigger language plpgsql as $$
+  begin
+    if new.data ->> 'amount' = '208.00' then raise exception 'attempt %', nextval('attempts'); end if;
+    if new.data ->> 'amount' = '209.00' then raise character_not_in_repertoire; end if;
+    return new;
+  end $$;
+  create trigger failure before insert on eventing.event_log for each row execute function fail()`;
+
+/** Orders that are delivered, sent, unpaid, dead-lettered and being retried, and one whose event is not published yet. */
+export const unfinishedOrders = {
+  name: 'shop',
+  releases: releasesSince('c1d40ef'),
+  leave: async (release: string, servers: ServerUrls) => {
+    const env = { DATABASE_URL: servers.databaseUrl, AMQP_URL: servers.brokerUrl ?? '' };
+    const old = await startShop(unpackRelease(release), { ...env, DELIVERY_DELAY_MS: '3600000' });
+    const delivered = await deliverOrders(servers, old);
+    await query(servers, 'payment', failures);
+    const [sent, unpaid, parked] = [
+      await old.place({}),
+      await old.place({ paymentMode: 'manual' }),
+      await old.place({ amount: 209 }),
+    ];
+    await untilStatus(old, `/api/orders/${sent}`, 'sent');
+    await untilStatus(old, `/api/payments/${unpaid}`, 'pending');
+    await eventually(async () => expect((await old.call('/api/ops/dead-letters')).body.data).to.have.length(1));
+    const { body: before } = await old.call(`/api/orders/${sent}`);
+    const retried = await old.place({ amount: 208 });
+    await untilFound(servers, 'payment', 'select from attempts where last_value > 3');
+    await killDuring(servers, old, 'order', 'order.created', () =>
+      old.call('/api/orders', { amount: 210, description: 'test' }, 'key'),
+    );
+    await query(servers, 'payment', 'drop function fail cascade');
+    return { delivered, sent, unpaid, parked, retried, before };
+  },
+};
+
+export const query = ({ databaseUrl }: ServerUrls, service: string, sql: string) =>
+  withServiceDatabase(databaseUrl, service, async (client) => (await client.query<object>(sql)).rows);
+
+export const untilFound = (servers: ServerUrls, service: string, sql: string) =>
+  until(
+    () => query(servers, service, sql),
+    (rows) => rows.length > 0,
+    { goal: `${service} has a row for: ${sql}` },
+  );
+
+/** Kills the shop while the statement of a request waits. The statement then commits an event that no process has published. */
+export const killDuring = (servers: ServerUrls, shop: Shop, service: string, type: string, request: () => Promise<unknown>) =>
+  withServiceDatabase(servers.databaseUrl, service, async (client) => {
+    await client.query(`
+        select pg_advisory_lock(1);
+        create function hold() returns trigger language plpgsql set lock_timeout = 0 as $$
+          begin perform pg_advisory_xact_lock(1); return new; end $$;
+        create trigger hold before insert on eventing.event_log for each row when (new.type = '${type}') execute function hold()`);
+    const answered = Promise.allSettled([request()]);
+    await untilFound(servers, service, `select from pg_locks where locktype = 'advisory' and objid = 1 and not granted`);
+    await shop.end('SIGKILL');
+    await answered;
+    await client.query('select pg_advisory_unlock(1); drop function hold cascade');
+  });
+
+export const skipDeliveryDelay = (servers: ServerUrls) =>
+  query(servers, 'order', `update eventing.timers set due = due - interval '1 hour'`);
+
+/** Has the shop deliver an order of three mugs and an order without items, and issue their vouchers. */
+const deliverOrders = async (servers: ServerUrls, shop: Shop) => {
+  const ids = [await shop.place({ items: mugs }), await shop.place({})] as const;
+  for (const id of ids) await untilStatus(shop, `/api/orders/${id}`, 'sent');
+  await skipDeliveryDelay(servers);
+  for (const id of ids) await untilStatus(shop, `/api/orders/${id}`, 'delivered');
+  await eventually(async () => expect((await shop.call('/api/vouchers')).body.data).to.have.length(2));
+  return ids;
+};
