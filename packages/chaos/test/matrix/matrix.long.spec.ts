@@ -1,14 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { skipWithoutRabbitmq } from '@ordermill/testbed';
+import { type PrivateRabbitmq, skipWithoutRabbitmq, startRabbitmq, until } from '@ordermill/testbed';
 import { expect } from 'chai';
+import { type QuickPostgres, startQuickPostgres } from '../support/postgres.js';
 import type { Moment } from './breakpoints.js';
 import { type Cell, cells, nameOf } from './cells.js';
 import { type Store, stores } from './stores.js';
 import { type MatrixSystem, startMatrixSystem } from './system.js';
 
 const amount = 207;
-const longestRecoveryMs = 120_000;
 const breakpointTimeoutMs = 120_000;
+
+let database: QuickPostgres | undefined;
+let broker: PrivateRabbitmq | undefined;
 
 const matrixOf = (store: Store): void => {
   let system: MatrixSystem;
@@ -19,9 +22,14 @@ const matrixOf = (store: Store): void => {
 
   before(async function () {
     skipWithoutRabbitmq(this);
-    system = await startMatrixSystem(store);
+    database ??= await startQuickPostgres();
+    broker ??= await startRabbitmq();
+    // The stores use the same names for databases, but not for queues.
+    await database.empty();
+    system = await startMatrixSystem(store, { database, broker });
     ({ stop } = system);
   });
+  beforeEach(() => system.standalone.start());
   afterEach(() => system.breakpoints.clear());
   after(() => stop());
 
@@ -36,10 +44,23 @@ const matrixOf = (store: Store): void => {
     }
   };
   const expectNothingLost = async (): Promise<void> => {
-    const found = await system.check(accepted, failed, longestRecoveryMs);
-    const last = accepted.at(-1);
-    if (found.length > 0 && last !== undefined) failed.push(last);
-    expect(found).to.deep.equal([]);
+    try {
+      await until(
+        () => system.check(accepted, failed),
+        (found) => found.length === 0,
+        { goal: 'nothing is lost or repeated', pauseMs: 200 },
+      );
+    } catch (error) {
+      failed.push(...accepted.slice(-1));
+      throw error;
+    }
+  };
+  const completeOrder = async (): Promise<string> => {
+    const id =
+      (await system.standalone.place({ amount, description: 'test without a fault' })) ?? expect.fail('The order was refused.');
+    accepted.push(id);
+    await expectNothingLost();
+    return id;
   };
 
   for (const cell of cells) {
@@ -65,14 +86,17 @@ const matrixOf = (store: Store): void => {
   }
 
   it('leaves no work that is done later or when the process ends', async () => {
+    await completeOrder();
     expect(await system.standalone.end('SIGTERM')).to.equal(0);
     await expectNothingLost();
   });
 
   it('would find missing and unexpected effects', async () => {
-    const id = accepted.at(-1) ?? '';
+    const id = await completeOrder();
+    await system.standalone.end('SIGTERM');
     for (const [service, sql] of Object.entries(store.damage.statements)) await system.change(service, sql, [id]);
-    const found = await system.check(accepted, failed, 0);
+    const found = await system.check(accepted, failed);
+    failed.push(id);
     // A published event counts once for each repeat.
     const distinct = new Map(found.map((finding) => [JSON.stringify(finding), finding]));
     expect([...distinct.values()].map(({ kind, about }) => `${kind} ${about}`)).to.have.members(
@@ -82,5 +106,7 @@ const matrixOf = (store: Store): void => {
 };
 
 describe('The crash matrix', () => {
+  after(() => Promise.all([database?.stop(), broker?.kill()]));
+
   for (const store of stores) describe(`of ${store.name}`, () => matrixOf(store));
 });

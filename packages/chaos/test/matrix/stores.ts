@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { defaultRetryPolicy, namesOf } from '@ordermill/eventing/event-sourcing';
 import { withChannel } from '@ordermill/eventing/testing';
-import { mainOf, type Servers } from '@ordermill/testbed';
+import { mainOf } from '@ordermill/testbed';
 import pg from 'pg';
 import { checkServices, type Finding, type FindingKind } from '../../src/checks.js';
 import { checkDeadLetters, checkQueues, readDeadLetters } from '../../src/dead-letters.js';
@@ -9,6 +9,8 @@ import { deliveredWithVoucher } from '../../src/histories.js';
 import { Recorder } from '../../src/recorder.js';
 import { readArchive, readServices, unpublishedEvents, withServiceDatabase } from '../../src/stored-state.js';
 import { answer, type Breakpoint, commit, statement } from './breakpoints.js';
+
+export type MatrixServers = Readonly<Record<'database' | 'broker', { readonly url: string; readonly port: number }>>;
 
 /** A way to store events and effects, and a program that takes orders with it. */
 export interface Store {
@@ -20,7 +22,7 @@ export interface Store {
   /** Words of the statements that write the checkpoint and claim timers. */
   readonly words: { readonly checkpoint: string; readonly claim: string };
   /** Called before the program starts. `check` finds lost and repeated effects. */
-  readonly prepare: (servers: Servers) => Promise<{
+  readonly prepare: (servers: MatrixServers) => Promise<{
     readonly check: (accepted: readonly string[]) => Promise<readonly Finding[]>;
     readonly stop?: () => Promise<void>;
   }>;
@@ -37,6 +39,12 @@ const shop: Store = {
   prepare: async ({ database, broker }) => {
     const recorder = await Recorder.start(broker.url);
     const check = async (accepted: readonly string[]): Promise<readonly Finding[]> => {
+      // The whole check is expensive, and cannot pass before the newest order is delivered.
+      const newest = accepted.at(-1) ?? '';
+      const types = recorder.events.filter(({ subject }) => subject === newest).map(({ type }) => type);
+      if (!types.includes('order.delivered'))
+        return [{ kind: 'lost', about: newest, problem: `has published only [${types.join(', ')}]` }];
+
       const [services, archived, queues, letters] = await Promise.all([
         readServices(database.url),
         readArchive(database.url),

@@ -1,23 +1,18 @@
-import { rm } from 'node:fs/promises';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { TcpProxy } from '@ordermill/eventing/testing';
-import { type Environment, type Exit, type Program, startProgram, startServers, temporaryDirectory } from '@ordermill/testbed';
+import { type Environment, type Exit, type Program, startProgram } from '@ordermill/testbed';
 import type { Finding } from '../../src/checks.js';
 import { withServiceDatabase } from '../../src/stored-state.js';
 import { through } from '../../src/system.js';
 import { Breakpoints } from './breakpoints.js';
 import { watchBroker, watchDatabase } from './frames.js';
-import type { Store } from './stores.js';
+import type { MatrixServers, Store } from './stores.js';
 
-const pollMs = 25;
 const longestPauseMs = 2_000;
 const failingAmount = 208;
 const attemptsOfDelivery = 3;
 
-/** Starts all services in one process, on private servers, with breakpoints on every connection. */
-export const startMatrixSystem = async (store: Store) => {
-  const directory = await temporaryDirectory('ordermill-matrix-');
-  const servers = await startServers(directory);
+/** Starts all services in one process, on empty servers, with breakpoints on every connection. */
+export const startMatrixSystem = async (store: Store, servers: MatrixServers) => {
   const { url: databaseUrl } = servers.database;
   const { url: brokerUrl } = servers.broker;
   const breakpoints = new Breakpoints();
@@ -56,15 +51,9 @@ export const startMatrixSystem = async (store: Store) => {
     failAgain: () => change('payment', 'alter sequence attempts restart'),
     /** Changes the database of a service. */
     change,
-    /** Checks all orders but the excepted ones, until nothing is found or the time is over. */
-    check: async (accepted: readonly string[], excepted: readonly string[], withinMs: number): Promise<readonly Finding[]> => {
-      const deadline = performance.now() + withinMs;
-      for (;;) {
-        const found = (await check(accepted)).filter(({ about }) => !excepted.some((id) => about.includes(id)));
-        if (found.length === 0 || performance.now() > deadline) return found;
-        await sleep(pollMs);
-      }
-    },
+    /** Checks all orders but the excepted ones. */
+    check: async (accepted: readonly string[], excepted: readonly string[]): Promise<readonly Finding[]> =>
+      (await check(accepted)).filter(({ about }) => !excepted.some((id) => about.includes(id))),
     /** Returns the ids of the orders with this description. */
     ordersWith: async (description: string): Promise<readonly string[]> => {
       const created = `select subject from eventing.event_log where type = 'order.created' and data ->> 'description' = $1`;
@@ -74,8 +63,6 @@ export const startMatrixSystem = async (store: Store) => {
       await standalone.end('SIGKILL');
       await stop?.();
       await Promise.all([database.close(), broker.close()]);
-      await servers.stop();
-      await rm(directory, { recursive: true });
     },
   };
 };
@@ -92,14 +79,18 @@ class Standalone {
     private readonly env: Environment,
   ) {}
 
+  /** Does nothing when the process runs. */
   async start(): Promise<void> {
+    if (this.running) return;
     this.running = startProgram(this.program, { ...this.env, PORT: '0' });
     this.url = await this.running.says(/ready on (\S+)/);
   }
 
   async end(signal: 'SIGKILL' | 'SIGTERM'): Promise<Exit | undefined> {
-    this.running?.child.kill(signal);
-    return this.running?.exited;
+    const ending = this.running;
+    this.running = undefined;
+    ending?.child.kill(signal);
+    return ending?.exited;
   }
 
   /** Returns the id of the order if it was accepted. */
