@@ -15,6 +15,7 @@ import {
   skipWithoutRabbitmq,
   startRabbitmq,
   System,
+  until,
 } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { checkServices } from '../src/checks.js';
@@ -26,6 +27,8 @@ import { readArchive, readServices } from '../src/stored-state.js';
 
 const run = promisify(execFile);
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
+/** Spreads the orders, so that a fault meets them in different states. */
+const orderPauseMs = 200;
 
 const postgresProgram = (name: string): string => join(dirname(requireProgram('initdb')), name);
 
@@ -76,30 +79,39 @@ describe('A backup that is made while orders are placed', () => {
     broker = stopLater(await startRabbitmq(), (each) => each.kill());
     const { recorder, system, place } = await start(server.url, broker.url);
 
-    const over = new AbortController();
-    const placing = (async () => {
-      for (; !over.signal.aborted; await sleep(200)) accepted.all.push(await place());
-    })();
-    const untilPlaced = async (more: number): Promise<void> => {
-      for (const enough = accepted.all.length + more; accepted.all.length < enough;) await Promise.race([sleep(50), placing]);
+    const placeMore = async (count: number): Promise<void> => {
+      for (let placed = 0; placed < count; placed += 1) {
+        accepted.all.push(await place());
+        await sleep(orderPauseMs);
+      }
     };
-    await untilPlaced(30);
+    const untilPublished = (type: string, orders: readonly string[]) =>
+      until(
+        () => orders.filter((id) => !recorder.events.some((event) => event.type === type && event.subject === id)),
+        (missing) => missing.length === 0,
+        { goal: `no order lacks ${type}` },
+      );
+
+    await placeMore(5);
+    await untilPublished('order.delivered', accepted.all);
+    await placeMore(5);
     // At the backup's instant RabbitMQ has received events that no database knows as handled.
     const [payment] = system.services.payment;
     await payment?.end('SIGKILL');
-    await untilPlaced(20);
+    await placeMore(5);
+    await untilPublished('order.created', accepted.all);
     accepted.before.push(...accepted.all);
-    await run(process.execPath, [join(root, 'scripts/run/backup.mjs'), backup], {
+    const backingUp = run(process.execPath, [join(root, 'scripts/run/backup.mjs'), backup], {
       env: { ...process.env, PATH: `${dirname(requireProgram('initdb'))}:${process.env['PATH']}`, DATABASE_URL: server.url },
     });
+    await Promise.all([backingUp, placeMore(20)]);
     payment?.start();
-    await payment?.ready();
-    await untilPlaced(30);
+    await placeMore(5);
+    await untilPublished('payment.confirmed', accepted.all);
     // When the server is lost, the queues have events of orders that are newer than the backup.
     await payment?.end('SIGKILL');
-    await untilPlaced(10);
-    over.abort();
-    await placing;
+    await placeMore(5);
+    await untilPublished('order.created', accepted.all);
 
     await server.destroy();
     await rm(home, { recursive: true });
@@ -150,7 +162,7 @@ describe('A backup that is made while orders are placed', () => {
     expect([...accepted.all, later]).to.include.members(orders);
     expect(accepted.all.length).to.be.greaterThan(orders.length);
     expect(repeated.map(({ subject }) => subject)).to.include.members(accepted.before);
-    await system.end('SIGTERM');
+    await system.end('SIGKILL');
   };
 
   it('is restored with a new broker: each order in it is paid and delivered once @release', async () => {
@@ -179,13 +191,20 @@ const initialise = async (home: string): Promise<void> => {
   const file = `${home}.password`;
   await writeFile(file, password);
   await handOver(home);
-  const options = ['--username=postgres', `--pwfile=${file}`, '--auth=scram-sha-256', '--encoding=UTF8', '--locale=C'];
+  const options = [
+    '--username=postgres',
+    `--pwfile=${file}`,
+    '--auth=scram-sha-256',
+    '--encoding=UTF8',
+    '--locale=C',
+    '--no-sync',
+  ];
   await run(postgresProgram('initdb'), ['-D', home, ...options], { ...(await user()), cwd: '/' });
 };
 
 const startServer = async (home: string) => {
   const [port = 0] = await freePorts(1);
-  const settings = { port, listen_addresses: '127.0.0.1', unix_socket_directories: '', max_connections: 200 };
+  const settings = { port, listen_addresses: '127.0.0.1', unix_socket_directories: '', max_connections: 200, fsync: 'off' };
   const options = Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
   const server = spawn(postgresProgram('postgres'), ['-D', home, ...options], {
     ...(await user()),
