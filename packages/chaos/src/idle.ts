@@ -1,6 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type ServiceName, serviceNames } from '@ordermill/contracts';
-import type { Servers } from '@ordermill/testbed';
+import { type Servers, until } from '@ordermill/testbed';
 import { unpublishedEvents, withServiceDatabase } from './stored-state.js';
 
 export interface IdleOptions {
@@ -20,15 +19,15 @@ const soon = '10 minutes';
 
 /** Resolves when two polls in a row have found no work. Rejects when that takes too long, and names the work that is left. */
 export const untilIdle = async ({ servers, longestMs, signal, onPoll }: IdleOptions): Promise<void> => {
-  const deadline = Date.now() + longestMs;
-  for (let idle = 0; idle < 2;) {
+  let idlePolls = 0;
+  const readWork = async (): Promise<readonly string[]> => {
+    signal.throwIfAborted();
     const work = await workIn(servers).catch((error: unknown) => [String(error)]);
-    idle = work.length === 0 ? idle + 1 : 0;
+    idlePolls = work.length === 0 ? idlePolls + 1 : 0;
     onPoll?.(work.join(', '));
-    if (work.length > 0 && Date.now() > deadline)
-      throw new Error(`not idle ${longestMs / 1_000} s after the last order: ${work.join(', ')}`);
-    if (idle < 2) await sleep(pollMs, undefined, { signal });
-  }
+    return work;
+  };
+  await until(readWork, () => idlePolls >= 2, { goal: 'no work is left', timeoutMs: longestMs, pauseMs: pollMs });
 };
 
 const workIn = async ({ database, broker }: IdleOptions['servers']): Promise<readonly string[]> => {

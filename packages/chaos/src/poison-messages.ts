@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { EventType } from '@ordermill/contracts';
+import { until } from '@ordermill/testbed';
 import { connect } from 'amqplib';
 import type { Random } from './random.js';
 
@@ -13,6 +14,7 @@ export interface PoisonMessage {
 
 const exchange = 'ordermill.events';
 const pauseMs = 500;
+const maxOutageMs = 600_000;
 
 /** Plans messages that no service can handle. */
 export const planPoisonMessages = (random: Random, count: number, durationMs: number): readonly PoisonMessage[] =>
@@ -27,7 +29,11 @@ export const publishPoisonMessages = async (plan: readonly PoisonMessage[], url:
   const began = performance.now();
   for (const message of plan) {
     await sleep(Math.max(0, message.at - (performance.now() - began)), undefined, { signal });
-    while (!(await isConfirmed(url, message))) await sleep(pauseMs, undefined, { signal });
+    const publish = (): Promise<boolean> => {
+      signal.throwIfAborted();
+      return isConfirmed(url, message);
+    };
+    await until(publish, { goal: `RabbitMQ confirms "${message.body}"`, pauseMs, timeoutMs: maxOutageMs });
   }
 };
 

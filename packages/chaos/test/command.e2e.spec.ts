@@ -4,7 +4,7 @@ import { run } from './command.js';
 
 describe('npm run chaos', () => {
   it('lists its options and every kind of fault', async () => {
-    const { code, stdout } = await run('--help');
+    const { code, stdout } = await run(['--help']);
     expect(code).to.equal(0);
     for (const word of [
       '--orders',

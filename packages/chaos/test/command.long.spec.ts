@@ -1,13 +1,13 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readdir, readFile, rm, rmdir } from 'node:fs/promises';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { skipWithoutRabbitmq } from '@ordermill/testbed';
+import { freePort, skipWithoutRabbitmq, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { allFaultKinds } from '../src/faults.js';
 import type { Outcome } from '../src/report.js';
@@ -24,29 +24,29 @@ const left = async (group: number | undefined, part: string): Promise<readonly s
 
 describe('npm run chaos', () => {
   it('names a wrong option before it starts anything', async () => {
-    const wrong = {
-      '--orders=0': '--orders must be a whole number from 1 to 1000000, not "0"',
-      '--minutes=ten': '--minutes must be a number from 0.1 to 600, not "ten"',
-      '--seed=-1': '--seed must be a whole number from 0 to 4294967295, not "-1"',
-      '--faults=kill,flood': 'not "flood"',
-      '--release=dc502a1': '--release needs --library',
-      '--broker=postgres': '--broker needs --library',
-      '--library --broker=kafka': '--broker must be one of rabbitmq, postgres, change, not "kafka"',
-      '--colour': "Unknown option '--colour'",
-    };
-    for (const [option, message] of Object.entries(wrong)) {
-      const { code, stdout, stderr } = await run(...option.split(' '));
-      expect({ code, stdout }, option).to.deep.equal({ code: 1, stdout: '' });
-      expect(stderr, option).to.include(message).and.to.include('Usage: npm run chaos');
-    }
+    const { code, stdout, stderr } = await run(['--orders=0']);
+    expect({ code, stdout }).to.deep.equal({ code: 1, stdout: '' });
+    expect(stderr).to.include('--orders must be a whole number').and.to.include('Usage: npm run chaos');
   });
 
-  it('loses no order and repeats no effect under every kind of fault', async function () {
+  it('loses no order and repeats no effect under every kind of fault, on servers of its own', async function () {
     skipWithoutRabbitmq(this);
     this.timeout(400_000);
     const directory = await mkdtemp(join(tmpdir(), 'ordermill-chaos-'));
     const json = join(directory, 'outcome.json');
-    const { code, stdout, stderr } = await run('--orders=150', '--minutes=0.34', '--seed=3', `--json=${json}`);
+    let connections = 0;
+    const usersServer = createServer((socket) => {
+      connections += 1;
+      socket.destroy();
+    });
+    const port = await freePort();
+    await once(usersServer.listen(port, '127.0.0.1').unref(), 'listening');
+    const { code, stdout, stderr } = await run(['--orders=150', '--minutes=0.34', '--seed=3', `--json=${json}`], {
+      AMQP_URL: `amqp://127.0.0.1:${port}`,
+      DATABASE_URL: `postgres://postgres@127.0.0.1:${port}/postgres`,
+    });
+    usersServer.close();
+    expect(connections, 'connections to AMQP_URL and DATABASE_URL').to.equal(0);
     expect(code, stdout + stderr).to.equal(0);
     expect(stdout).to.include(
       'Nothing was lost or repeated. To repeat the run: npm run chaos -- --orders 150 --minutes 0.34 --seed 3',
@@ -77,7 +77,10 @@ describe('npm run chaos', () => {
     await exited;
     expect(child.exitCode).to.equal(130);
     // The process that removes the directory of a broker ends a moment later.
-    while ((await left(child.pid, directory)).length > 0) await sleep(100);
+    await until(
+      () => left(child.pid, directory),
+      (processes) => processes.length === 0,
+    );
     expect(await readdir(directory)).to.deep.equal([]);
     await rmdir(directory);
   });

@@ -2,7 +2,7 @@ import { rm } from 'node:fs/promises';
 import { Agent, request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { skipWithoutRabbitmq, temporaryDirectory } from '@ordermill/testbed';
+import { skipWithoutRabbitmq, temporaryDirectory, until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { z } from 'zod';
 import { checkServices } from '../src/checks.js';
@@ -152,12 +152,12 @@ const ask = (url: string): Promise<string> =>
   });
 
 /** Asks a replica over new connections until it refuses them. Returns the distinct answers in a row. */
-const watchReadiness = async (url: string): Promise<readonly string[]> => {
+const watchReadiness = (url: string): Promise<readonly string[]> => {
   const seen: string[] = [];
-  while (seen.at(-1) !== 'refused') {
+  const read = async (): Promise<readonly string[]> => {
     const said = await ask(url);
     if (said !== seen.at(-1)) seen.push(said);
-    await sleep(5);
-  }
-  return seen;
+    return seen;
+  };
+  return until(read, (answers) => answers.at(-1) === 'refused', { goal: `${url} refuses connections`, pauseMs: 5 });
 };
