@@ -1,53 +1,42 @@
-import { expect } from 'chai';
-import { screens, signIn, visitEachTime } from '../support/browser.js';
+import { expect, signIn, visitEachTime } from '../support/browser.js';
 import { customerOf } from '../support/customer.js';
-import { allScreens, judgeBothSchemes } from '../support/judge.js';
+import { judgeBothLooks } from '../support/judge.js';
 import { addressOf, lettersOf, poison } from '../support/operator.js';
-import { theShop } from '../support/shop.js';
-import { connectTo, holdView } from '../support/shop-database.js';
+import { queryService, whileViewIsHeld } from '../support/shop-database.js';
 
 describe('The operations pages of the portal', () => {
   const seen = visitEachTime();
 
   const confirm = (name: string | RegExp) => seen.page.getByRole('dialog').getByRole('button', { name }).click();
 
-  for (const screen of allScreens)
-    it(`are accessible on a ${screen}, light and dark`, async () => {
-      const { order, letter } = await poison('Espresso machine, paid in cash');
-      const { page } = seen;
-      await page.setViewportSize(screens[screen]);
-      await signIn(page, 'admin', '/ops');
-      const pages = {
-        '/ops': 'Running',
-        '/ops/dead-letters': 'the order costs 310.00 EUR',
-        [`/ops/dead-letters?subject=${order.id}`]: 'payment.confirmed',
-        [addressOf(letter)]: 'Stack trace',
-        '/ops/activity?minutes=15': 'Messages waiting',
-        [`/ops/journeys/${order.id}`]: 'payment.confirmed',
-        '/ops/archive': 'order.created',
-        '/ops/queues': 'Up to date',
-        '/ops/consumers': 'order.created',
-        '/ops/timers': 'payment.expiry-due',
-        '/ops/projections': 'View of the order service',
-        '/ops/audit': 'Service',
-      };
-      for (const [address, text] of Object.entries(pages)) {
-        await page.goto(address);
-        await page.getByRole('main').getByText(text).first().waitFor();
-        await judgeBothSchemes(
-          page,
-          `ops${address
-            .replace('/ops', '')
-            .replaceAll(/\/|\?.*/g, '-')
-            .slice(0, 15)}`,
-          screen,
-        );
-      }
-      await page.goto(addressOf(letter));
-      await page.getByRole('button', { name: 'Edit…' }).click();
-      await page.getByRole('textbox', { name: 'Event' }).waitFor();
-      await judgeBothSchemes(page, 'ops-dialog', screen, false);
-    });
+  it('are accessible', async () => {
+    const { order, letter } = await poison('Espresso machine, paid in cash');
+    const { page } = seen;
+    await signIn(page, 'admin', '/ops');
+    const pages = {
+      '/ops': 'Running',
+      '/ops/dead-letters': 'the order costs 310.00 EUR',
+      [`/ops/dead-letters?subject=${order.id}`]: 'payment.confirmed',
+      [addressOf(letter)]: 'Stack trace',
+      '/ops/activity?minutes=15': 'Messages waiting',
+      [`/ops/journeys/${order.id}`]: 'payment.confirmed',
+      '/ops/archive': 'order.created',
+      '/ops/queues': 'Up to date',
+      '/ops/consumers': 'order.created',
+      '/ops/timers': 'payment.expiry-due',
+      '/ops/projections': 'View of the order service',
+      '/ops/audit': 'Service',
+    };
+    for (const [address, text] of Object.entries(pages)) {
+      await page.goto(address);
+      await page.getByRole('main').getByText(text).first().waitFor();
+      await judgeBothLooks(page, address);
+    }
+    await page.goto(addressOf(letter));
+    await page.getByRole('button', { name: 'Edit…' }).click();
+    await page.getByRole('textbox', { name: 'Event' }).waitFor();
+    await judgeBothLooks(page, 'ops-dialog');
+  });
 
   it('are refused to customers', async () => {
     const { page } = seen;
@@ -55,7 +44,7 @@ describe('The operations pages of the portal', () => {
     page.on('request', (request) => asked.push(new URL(request.url()).pathname));
     await signIn(page, 'demo', '/ops/dead-letters');
     await page.getByText('This page is for admins').waitFor();
-    expect(asked.filter((path) => path.startsWith('/api/ops'))).to.deep.equal([]);
+    expect(asked.filter((path) => path.startsWith('/api/ops'))).toEqual([]);
   });
 
   it('redrive all letters with one cause, and count those that fail again', async () => {
@@ -66,7 +55,7 @@ describe('The operations pages of the portal', () => {
     await page.keyboard.press('Enter');
     await page.waitForURL(`**/ops/dead-letters?text=${one.order.id}`);
     await page.getByLabel('1 dead letter', { exact: true }).waitFor();
-    expect(await page.locator(':focus').getAttribute('type')).to.equal('search');
+    await expect(page.locator(':focus')).toHaveAttribute('type', 'search');
     await page.getByRole('link', { name: 'the order costs 310.00 EUR' }).click();
     await page.locator(`a[href="${addressOf(one.letter)}"]`).waitFor();
     await page.goBack();
@@ -74,10 +63,9 @@ describe('The operations pages of the portal', () => {
     await confirm('Redrive 1 dead letter');
     await page.getByRole('dialog').getByText('1 sent, 1 failed again').waitFor();
     const ids = async (orderId: string) => (await lettersOf(orderId)).map(({ id }) => id);
-    expect(await ids(one.order.id))
-      .to.have.length(1)
-      .and.not.include(one.letter.id);
-    expect(await ids(two.order.id)).to.deep.equal([two.letter.id]);
+    expect(await ids(one.order.id)).toHaveLength(1);
+    expect(await ids(one.order.id)).not.toContain(one.letter.id);
+    expect(await ids(two.order.id)).toEqual([two.letter.id]);
   });
 
   it('discard the selected letters, or all letters that match', async () => {
@@ -88,14 +76,12 @@ describe('The operations pages of the portal', () => {
     await page.getByRole('button', { name: 'Discard 1…' }).click();
     await confirm('Discard 1 dead letter');
     await page.getByText('1 dead letter discarded.').waitFor();
-    expect(await lettersOf(discarded.order.id)).to.deep.equal([]);
-    expect(await lettersOf(kept.order.id)).to.have.length(1);
+    expect(await lettersOf(discarded.order.id)).toEqual([]);
+    expect(await lettersOf(kept.order.id)).toHaveLength(1);
 
-    const database = await connectTo(await theShop(), 'order');
-    await database.query(`update eventing.dead_letters set parked_at = now() - interval '15 days' where subject = $1`, [
+    await queryService('order', `update eventing.dead_letters set parked_at = now() - interval '15 days' where subject = $1`, [
       kept.order.id,
     ]);
-    await database.end();
     await page.goto(`/ops/dead-letters?subject=${kept.order.id}`);
     await page.getByRole('button', { name: 'Discard all…' }).click();
     await confirm('Discard 1 dead letter');
@@ -123,9 +109,10 @@ describe('The operations pages of the portal', () => {
     await page.getByRole('button', { name: 'Edit…' }).click();
     await page.keyboard.press('Escape');
     await page.getByRole('dialog').waitFor({ state: 'hidden' });
-    expect(await page.locator(':focus').innerText()).to.equal('Edit…');
+    await expect(page.locator(':focus')).toHaveText('Edit…');
     await page.keyboard.press('Enter');
     const event = page.getByRole('textbox', { name: 'Event' });
+    // oxlint-disable-next-line no-restricted-properties -- the text is edited, not compared
     const text = await event.inputValue();
     await event.fill(text.replace('payment.confirmed', 'payment.lost'));
     await confirm('Redrive edited event');
@@ -152,17 +139,20 @@ describe('The operations pages of the portal', () => {
 
   it('show how far a rebuild is, and cancel it', async () => {
     const { page } = seen;
-    const view = await holdView(await theShop(), 'payment', 'payments');
+    const customer = customerOf(seen.url);
+    const { id } = await customer.place({ amount: '20.00', paymentMode: 'manual' });
+    await customer.paymentOf(id);
     await signIn(page, 'admin', '/ops/projections');
     const payments = page.getByRole('region', { name: 'Payments' });
-    await payments.getByRole('button', { name: 'Rebuild…' }).click();
-    await confirm('Rebuild');
-    await payments.getByText('Replacing the view').waitFor();
-    await payments.getByRole('progressbar', { name: 'Rebuild of payments' }).waitFor();
-    await payments.getByRole('button', { name: 'Cancel rebuild…' }).click();
-    await confirm('Cancel rebuild');
-    await payments.getByText('Cancelled').waitFor();
-    await view.letGo();
+    await whileViewIsHeld('payment', 'payments', async () => {
+      await payments.getByRole('button', { name: 'Rebuild…' }).click();
+      await confirm('Rebuild');
+      await payments.getByText('Replacing the view').waitFor();
+      await payments.getByRole('progressbar', { name: 'Rebuild of payments' }).waitFor();
+      await payments.getByRole('button', { name: 'Cancel rebuild…' }).click();
+      await confirm('Cancel rebuild');
+      await payments.getByText('Cancelled').waitFor();
+    });
   });
 
   it('crash a copy of the system, which then delivers every order once', async () => {
@@ -178,7 +168,7 @@ describe('The operations pages of the portal', () => {
     await signIn(page, 'admin', '/ops/activity');
     const events = page.getByRole('slider', { name: 'Events' });
     await events.press('ArrowLeft');
-    await page.waitForFunction((chart) => /^\d+:\d+:\d+: Order /.test(chart.ariaValueText ?? ''), await events.elementHandle());
+    await expect(events).toHaveAttribute('aria-valuetext', /^\d+:\d+:\d+: Order /);
   });
 
   it('offer no changes in read-only mode', async () => {
@@ -188,7 +178,7 @@ describe('The operations pages of the portal', () => {
     await signIn(page, 'admin', addressOf(letter));
     await page.getByText('Read-only mode', { exact: true }).waitFor();
     await page.getByText('Stack trace').waitFor();
-    expect(await page.getByRole('main').getByRole('button', { name: /…$/ }).count()).to.equal(0);
+    await expect(page.getByRole('main').getByRole('button', { name: /…$/ })).toHaveCount(0);
   });
 
   it('are the whole portal where there is no shop and no sign-in', async () => {
@@ -205,6 +195,6 @@ describe('The operations pages of the portal', () => {
     await page.getByText('Up to date').first().waitFor();
     await navigation.getByRole('link', { name: 'Events' }).click();
     await navigation.getByRole('link', { name: 'Projections' }).waitFor();
-    expect(await page.getByRole('link', { name: /Orders|Archive|Profile|Try a failure/ }).count()).to.equal(0);
+    await expect(page.getByRole('link', { name: /Orders|Archive|Profile|Try a failure/ })).toHaveCount(0);
   });
 });

@@ -1,6 +1,5 @@
-import { expect } from 'chai';
 import type { Route } from 'playwright-core';
-import { signIn, visitEachTime } from '../support/browser.js';
+import { expect, signIn, visitEachTime } from '../support/browser.js';
 import { customerOf } from '../support/customer.js';
 import { startAction } from '../support/staff.js';
 
@@ -8,7 +7,7 @@ describe('The list of orders', () => {
   const seen = visitEachTime();
 
   const rows = () => seen.page.getByRole('row').filter({ has: seen.page.getByRole('cell') });
-  const titles = () => rows().getByRole('link').allInnerTexts();
+  const titles = () => rows().getByRole('link');
 
   it('gets sample orders; a retry after a failure places each of them once', async () => {
     const { page } = seen;
@@ -26,9 +25,9 @@ describe('The list of orders', () => {
     await page.getByText('8 sample orders were placed.').waitFor();
     await page.getByText('sample orders are missing').waitFor({ state: 'detached' });
     await page.getByText('Cups and saucers').waitFor();
-    const all = await titles();
-    expect(all).to.have.length(8);
-    expect(new Set(all).size).to.equal(8);
+    await expect(titles()).toHaveCount(8);
+    // oxlint-disable-next-line no-restricted-properties -- the read is repeated
+    await expect.poll(async () => new Set(await titles().allInnerTexts()).size).toBe(8);
   });
 
   it('has pages and filters, which survive a reload', async () => {
@@ -41,15 +40,12 @@ describe('The list of orders', () => {
     const newest = names.toReversed();
 
     await signIn(page, 'ben');
-    await page.getByRole('link', { name: 'xxx 45' }).waitFor();
-    expect(await titles()).to.deep.equal(newest.slice(0, 20));
+    await expect(titles()).toHaveText(newest.slice(0, 20));
     await page.getByRole('button', { name: 'Older' }).click();
-    await page.getByRole('link', { name: 'xxx 25', exact: true }).waitFor();
-    expect(await titles()).to.deep.equal(newest.slice(20, 40));
+    await expect(titles()).toHaveText(newest.slice(20, 40));
     await page.getByRole('button', { name: 'Older' }).click();
-    await page.getByRole('link', { name: 'xxx 5', exact: true }).waitFor();
-    expect(await titles()).to.deep.equal(newest.slice(40));
-    expect(await page.getByRole('button', { name: 'Older' }).isDisabled()).to.equal(true);
+    await expect(titles()).toHaveText(newest.slice(40));
+    await expect(page.getByRole('button', { name: 'Older' })).toBeDisabled();
 
     await page.reload();
     await page.getByRole('link', { name: 'xxx 5', exact: true }).waitFor();
@@ -71,31 +67,32 @@ describe('The list of orders', () => {
     await page.route('**/api/orders?*cursor=*', clickAgain, { times: 1 });
     await older.click();
     await page.getByRole('link', { name: 'xxx 25', exact: true }).waitFor();
-    expect(new URL(page.url()).searchParams.get('status')).to.equal('cancelled');
+    await expect(page).toHaveURL(/[?&]status=cancelled(&|$)/);
     await page.getByRole('button', { name: 'Newer' }).click();
     await page.getByRole('link', { name: 'xxx 45' }).waitFor();
   });
 
   it('shows that it is loading, and why it failed', async () => {
-    const { page } = seen;
+    const { page, url } = seen;
+    await customerOf(url).place({ amount: '1.00', description: 'Worth the wait', paymentMode: 'manual' });
     const problem = { code: 'service_unavailable', status: 503, title: 'Service Unavailable', type: 'about:blank' };
     const detail = 'The order service cannot be reached. Try again in a moment.';
     await page.route('**/api/orders', async (route) => {
       await page.getByRole('status', { name: 'Loading your orders' }).waitFor();
       await route.fulfill({ status: 503, contentType: 'application/problem+json', json: { ...problem, detail } });
     });
-    await signIn(page, 'ben');
+    await signIn(page);
     const alert = page.getByRole('alert');
     await alert.getByText('Your orders could not be loaded').waitFor();
     await alert.getByText(detail).waitFor();
     await page.unroute('**/api/orders');
     await alert.getByRole('button', { name: 'Try again' }).click();
-    await page.getByRole('link', { name: 'xxx 45' }).waitFor();
+    await page.getByRole('link', { name: 'Worth the wait' }).waitFor();
   });
 
   it('shows admins the orders of all customers, to refund or cancel them', async () => {
     const { page, url } = seen;
-    const { place, reaching } = customerOf(url, 'token-of-ann');
+    const { place, reaching } = customerOf(url, 'token-of-cleo');
     const paid = await place({ amount: '60.00', description: 'test a refund' });
     await reaching(paid.id, 'delivered');
     const unpaid = await place({ amount: '70.00', description: 'Placed by mistake', paymentMode: 'manual' });
@@ -112,10 +109,10 @@ describe('The list of orders', () => {
     await page.getByRole('region', { name: 'Notes' }).getByText('One cup was broken.').waitFor();
 
     await page.getByRole('link', { name: 'Back to Orders' }).click();
-    await page.getByRole('searchbox', { name: 'Search' }).fill('ann');
+    await page.getByRole('searchbox', { name: 'Search' }).fill('cleo');
     await page.keyboard.press('Enter');
     await page.getByLabel('Status').selectOption('Created');
-    await page.waitForURL('**/shop/orders?search=ann&status=created');
+    await page.waitForURL('**/shop/orders?search=cleo&status=created');
     await page.locator(`a[href="/shop/orders/${unpaid.id}"]`).click();
     await startAction(page, 'Hold…');
     await page.getByRole('button', { name: 'Hold order' }).click();

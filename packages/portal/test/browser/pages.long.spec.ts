@@ -1,13 +1,13 @@
-import { signIn, skipWithoutBrowser } from '../support/browser.js';
+import { signIn, visitEachTime } from '../support/browser.js';
 import { customerOf } from '../support/customer.js';
-import { allScreens, judgeBothSchemes, visitOn } from '../support/judge.js';
+import { judgeBothLooks } from '../support/judge.js';
 import { theShop } from '../support/shop.js';
 
 describe('The pages of the portal', () => {
+  const seen = visitEachTime();
   const ids = { items: '', manual: '', cancelled: '' };
 
-  before(async function () {
-    skipWithoutBrowser(this);
+  before(async () => {
     const customer = customerOf((await theShop()).url);
     const items = [
       { name: 'Croissant', price: '2.10', quantity: 12 },
@@ -23,62 +23,59 @@ describe('The pages of the portal', () => {
     Object.assign(ids, { items: discounted.id, manual: manual.id, cancelled: declined.id });
   });
 
-  for (const screen of allScreens)
-    describe(`on a ${screen}, light and dark`, () => {
-      it('are accessible: sign-in, profile, unknown address', () =>
-        visitOn(screen, async (page) => {
-          await page.goto('/');
-          await page.getByRole('button', { name: 'Continue as demo' }).waitFor();
-          await judgeBothSchemes(page, 'sign-in', screen);
-          await signIn(page, 'demo', '/profile');
-          await page.getByRole('heading', { name: 'Appearance' }).waitFor();
-          await judgeBothSchemes(page, 'profile', screen);
-          await page.getByRole('button', { name: 'Account of demo' }).click();
-          await page.getByRole('menuitem', { name: 'Sign out' }).waitFor();
-          await judgeBothSchemes(page, 'account', screen, false);
-          await page.goto('/nowhere');
-          await page.getByText('There is nothing at this address').waitFor();
-          await judgeBothSchemes(page, 'not-found', screen);
-        }));
+  it('are accessible: sign-in, profile, unknown address', async () => {
+    const { page } = seen;
+    await page.goto('/');
+    await page.getByRole('button', { name: 'Continue as demo' }).waitFor();
+    await judgeBothLooks(page, 'sign-in');
+    await signIn(page, 'demo', '/profile');
+    await page.getByRole('heading', { name: 'Appearance' }).waitFor();
+    await judgeBothLooks(page, 'profile');
+    await page.getByRole('button', { name: 'Account of demo' }).click();
+    await page.getByRole('menuitem', { name: 'Sign out' }).waitFor();
+    await judgeBothLooks(page, 'account');
+    await page.goto('/nowhere');
+    await page.getByText('There is nothing at this address').waitFor();
+    await judgeBothLooks(page, 'not-found');
+  });
 
-      it('are accessible: orders, a new order, vouchers', () =>
-        visitOn(screen, async (page) => {
-          await signIn(page);
-          await page.getByText('Barista course for two').first().waitFor();
-          await judgeBothSchemes(page, 'orders', screen);
-          await page.getByLabel('From').fill('2020-01-01');
-          await page.getByLabel('To').fill('2020-01-02');
-          await page.getByText('No order matches').waitFor();
-          await judgeBothSchemes(page, 'orders-none', screen);
-          await page.getByRole('button', { name: 'New order' }).click();
-          await page.getByText('Line items').click();
-          await page.getByRole('button', { name: 'Place order' }).click();
-          await page.getByText('Enter a name').waitFor();
-          await judgeBothSchemes(page, 'new-order', screen, false);
-          await page.goto('/vouchers');
-          await page.getByText('€5.00').first().waitFor();
-          await judgeBothSchemes(page, 'vouchers', screen);
-        }));
+  it('are accessible: orders, a new order, vouchers', async () => {
+    const { page } = seen;
+    await signIn(page);
+    await page.getByText('Barista course for two').first().waitFor();
+    await judgeBothLooks(page, 'orders');
+    await page.getByLabel('From').fill('2020-01-01');
+    await page.getByLabel('To').fill('2020-01-02');
+    await page.getByText('No order matches').waitFor();
+    await judgeBothLooks(page, 'orders-none');
+    await page.getByRole('button', { name: 'New order' }).click();
+    await page.getByText('Line items').click();
+    await page.getByRole('button', { name: 'Place order' }).click();
+    await page.getByText('Enter a name').waitFor();
+    await judgeBothLooks(page, 'new-order');
+    await page.goto('/vouchers');
+    await page.getByText('€5.00').first().waitFor();
+    await judgeBothLooks(page, 'vouchers');
+  });
 
-      it('are accessible: an order, its payment and its cancellation', () =>
-        visitOn(screen, async (page) => {
-          await signIn(page, 'demo', `/orders/${ids.items}`);
-          await page.getByRole('region', { name: 'Payment' }).getByText('Paid').first().waitFor();
-          await judgeBothSchemes(page, 'order', screen);
-          await page.goto(`/orders/${ids.cancelled}`);
-          await page.getByText('This order was cancelled.').waitFor();
-          await judgeBothSchemes(page, 'order-cancelled', screen);
-          await page.goto(`/orders/${ids.manual}`);
-          await page.getByRole('region', { name: 'Payment' }).getByText('Waiting for the payment.').waitFor();
-          await judgeBothSchemes(page, 'order-unpaid', screen);
-          await page.getByRole('button', { name: 'Pay by card' }).click();
-          await page.getByRole('button', { name: 'Pay €310.00' }).click();
-          await page.getByText('Enter the 12 to 19 digits').waitFor();
-          await judgeBothSchemes(page, 'pay', screen, false);
-          await page.keyboard.press('Escape');
-          await page.getByRole('button', { name: 'Cancel order' }).click();
-          await page.getByRole('button', { name: 'Keep order' }).waitFor();
-          await judgeBothSchemes(page, 'cancel', screen, false);
-        }));
-    });
+  it('are accessible: an order, its payment and its cancellation', async () => {
+    const { page } = seen;
+    await signIn(page, 'demo', `/orders/${ids.items}`);
+    await page.getByRole('region', { name: 'Payment' }).getByText('Paid').first().waitFor();
+    await judgeBothLooks(page, 'order');
+    await page.goto(`/orders/${ids.cancelled}`);
+    await page.getByText('This order was cancelled.').waitFor();
+    await judgeBothLooks(page, 'order-cancelled');
+    await page.goto(`/orders/${ids.manual}`);
+    await page.getByRole('region', { name: 'Payment' }).getByText('Waiting for the payment.').waitFor();
+    await judgeBothLooks(page, 'order-unpaid');
+    await page.getByRole('button', { name: 'Pay by card' }).click();
+    await page.getByRole('button', { name: 'Pay €310.00' }).click();
+    await page.getByText('Enter the 12 to 19 digits').waitFor();
+    await judgeBothLooks(page, 'pay');
+    await page.keyboard.press('Escape');
+    await page.getByRole('button', { name: 'Cancel order' }).click();
+    await page.getByRole('button', { name: 'Keep order' }).waitFor();
+    await judgeBothLooks(page, 'cancel');
+  });
 });

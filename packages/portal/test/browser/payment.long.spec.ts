@@ -1,7 +1,6 @@
-import { expect } from 'chai';
 import type { Page } from 'playwright-core';
 import { customerOf } from '../support/customer.js';
-import { signIn, visitEachTime } from '../support/browser.js';
+import { asShown, expect, signIn, visitEachTime } from '../support/browser.js';
 
 describe('Paying and cancelling in the portal', () => {
   const seen = visitEachTime();
@@ -26,8 +25,8 @@ describe('Paying and cancelling in the portal', () => {
     await openUnpaid(page);
     await page.getByRole('button', { name: 'Pay by card' }).click();
     await enterCard(page, '4000000000000002');
-    expect(await number(page).inputValue()).to.equal('4000 0000 0000 0002');
-    expect(await number(page).getAttribute('autocomplete')).to.equal('cc-number');
+    await expect(number(page)).toHaveValue('4000 0000 0000 0002');
+    await expect(number(page)).toHaveAttribute('autocomplete', 'cc-number');
     await page.getByRole('button', { name: 'Pay €310.00' }).click();
     await page.getByRole('alert').getByText('Your bank declined the card.').waitFor();
     await enterCard(page, '4242424242424242');
@@ -35,7 +34,7 @@ describe('Paying and cancelling in the portal', () => {
     await page.getByRole('dialog').waitFor({ state: 'hidden' });
     await status(page, 'Delivered');
     const attempts = page.getByRole('region', { name: 'Payment' }).getByRole('listitem');
-    expect(await attempts.allInnerTexts()).to.have.length(2);
+    await expect(attempts).toHaveCount(2);
   });
 
   it('uses a new idempotency key for another card, and forgets the card when the dialog closes', async () => {
@@ -47,15 +46,15 @@ describe('Paying and cancelling in the portal', () => {
     await openUnpaid(page);
     for (const card of ['4000000000000002', '4000000000009995']) {
       await page.getByRole('button', { name: 'Pay by card' }).click();
-      expect(await number(page).inputValue()).to.equal('');
+      await expect(number(page)).toHaveValue('');
       await enterCard(page, card);
       await page.getByRole('button', { name: 'Pay €310.00' }).click();
       await page.getByRole('alert').waitFor();
       await page.keyboard.press('Escape');
       await page.getByRole('dialog').waitFor({ state: 'hidden' });
-      expect(await page.content()).not.to.include(card.slice(-8, -4));
+      await expect.poll(() => page.content()).not.toContain(card.slice(-8, -4));
     }
-    expect(new Set(keys).size).to.equal(2);
+    expect(new Set(keys).size).toBe(2);
   });
 
   it('cancels an order only after a confirmation, and only once', async () => {
@@ -70,8 +69,8 @@ describe('Paying and cancelling in the portal', () => {
     await page.getByText('You cancelled it.').waitFor();
     await page.getByRole('dialog').waitFor({ state: 'hidden' });
     const cancel = page.getByRole('button', { name: 'Cancel order' });
-    expect(await cancel.getAttribute('aria-disabled')).to.equal('true');
-    expect(await page.getByRole('button', { name: 'Pay by card' }).count()).to.equal(0);
+    await expect(cancel).toHaveAttribute('aria-disabled', 'true');
+    await expect(page.getByRole('button', { name: 'Pay by card' })).toHaveCount(0);
   });
 
   it('charges the card less the voucher', async () => {
@@ -84,7 +83,7 @@ describe('Paying and cancelling in the portal', () => {
     await page.getByRole('textbox', { name: 'Description' }).fill('Redeeming');
     await page.getByRole('combobox', { name: 'Voucher' }).click();
     await page.getByRole('option', { name: code }).click();
-    expect(await page.getByRole('status', { name: 'Total' }).innerText()).to.match(/€5\.00 voucher\s+€15\.00/);
+    await expect(page.getByRole('status', { name: 'Total' })).toContainText(/€5\.00 voucher\s+€15\.00/, asShown);
     await page.getByText('Pay by card').click();
     await page.getByRole('button', { name: 'Place order' }).click();
     await enterCard(page, '4242424242424242');

@@ -1,5 +1,4 @@
-import { expect } from 'chai';
-import { signIn, visitEachTime } from '../support/browser.js';
+import { expect, signIn, visitEachTime } from '../support/browser.js';
 import { customerOf } from '../support/customer.js';
 
 describe('A session in the portal', () => {
@@ -7,8 +6,9 @@ describe('A session in the portal', () => {
 
   it('starts on the page that was asked for', async () => {
     const { page, url } = seen;
-    await signIn(page, 'admin', '/vouchers?status=issued');
-    expect(page.url()).to.equal(`${url}/vouchers?status=issued`);
+    await page.goto('/vouchers?status=issued');
+    await page.getByRole('button', { name: 'Continue as admin' }).click();
+    await expect(page).toHaveURL(`${url}/vouchers?status=issued`);
     await page.getByRole('button', { name: 'Account of admin' }).click();
     await page.getByRole('menuitem', { name: 'Profile and colours' }).click();
     await page.getByText('Administrator').first().waitFor();
@@ -49,21 +49,19 @@ describe('A session in the portal', () => {
     const answer = page.waitForResponse((response) => response.url().includes('/api/orders'));
     await page.getByRole('button', { name: 'Execute' }).click();
     // No optional parameter is sent.
-    expect([(await answer).status(), (await answer).url()]).to.deep.equal([200, `${url}/api/orders`]);
-    expect(await page.getByText('You are not signed in').isVisible()).to.equal(false);
+    expect([(await answer).status(), (await answer).url()]).toEqual([200, `${url}/api/orders`]);
+    await expect(page.getByText('You are not signed in')).toBeHidden();
   });
 
   it('can be used with the keyboard alone', async () => {
     const { page } = seen;
-    await signIn(page);
-    await page.goto('/orders');
+    await signIn(page, 'demo', '/orders');
     await page.getByRole('button', { name: 'New order' }).waitFor();
     await page.keyboard.press('Tab');
-    expect(await page.locator(':focus').innerText()).to.equal('Skip to content');
+    await expect(page.locator(':focus')).toHaveText('Skip to content');
     await page.getByRole('button', { name: 'New order' }).focus();
     await page.keyboard.press('Enter');
-    await page.getByRole('textbox', { name: 'Amount' }).waitFor();
-    await page.waitForFunction(() => document.activeElement?.getAttribute('data-path') === 'amount');
+    await expect(page.getByRole('textbox', { name: 'Amount' })).toBeFocused();
     await page.keyboard.type('5');
     await page.keyboard.press('Tab');
     await page.keyboard.type('dollars');
@@ -71,10 +69,10 @@ describe('A session in the portal', () => {
     await page.keyboard.press('ControlOrMeta+A');
     await page.keyboard.type('usd');
     await page.keyboard.press('Enter');
-    expect(await page.getByRole('combobox', { name: 'Currency' }).inputValue()).to.equal('USD · US Dollar');
+    await expect(page.getByRole('combobox', { name: 'Currency' })).toHaveValue('USD · US Dollar');
     await page.keyboard.press('Escape');
     await page.getByRole('dialog').waitFor({ state: 'hidden' });
-    await page.waitForFunction(() => document.activeElement?.textContent.includes('New order'));
+    await expect(page.getByRole('button', { name: 'New order' })).toBeFocused();
   });
 
   it('keeps the chosen colours', async () => {

@@ -2,11 +2,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { expect } from 'chai';
-import { skipWithoutBrowser, visit } from '../support/browser.js';
-import { judge } from '../support/judge.js';
-import { theShop } from '../support/shop.js';
-import { connectTo } from '../support/shop-database.js';
+import { asShown, expect, skipWithoutBrowser, visit } from '../support/browser.js';
+import { judge, judgeBothLooks } from '../support/judge.js';
+import { createDatabase } from '../support/shop-database.js';
 
 const cwd = fileURLToPath(new URL('../../../../operations/', import.meta.url));
 
@@ -57,7 +55,6 @@ const sagas = `
   console.log('stopped');`;
 
 describe('The console for workers of a team', () => {
-  const look = { screen: 'desktop', scheme: 'light' } as const;
   const children: ChildProcess[] = [];
   let url: string;
   let database: string;
@@ -71,10 +68,7 @@ describe('The console for workers of a team', () => {
 
   before(async function () {
     skipWithoutBrowser(this);
-    const server = await connectTo(await theShop(), 'order');
-    await server.query('create database billing');
-    await server.end();
-    database = `postgres://postgres:${server.password}@127.0.0.1:${server.port}/billing`;
+    database = await createDatabase('portal_billing');
     await start('--input-type=module', '-e', worker, database);
     const line = await start('dist/src/main.js', '--database', `billing=${database}`, '--broker', 'postgres', '--port', '0');
     url = new URL(line.slice(line.indexOf('http'))).origin;
@@ -82,7 +76,7 @@ describe('The console for workers of a team', () => {
   after(() => children.forEach((child) => child.kill('SIGKILL')));
 
   it('pauses, runs, cancels and replays, and does not speak of orders', async () => {
-    const { page, complaints, leave } = await visit(url, look);
+    const { page, complaints } = await visit(url);
     const act = async (row: RegExp, button: string, confirmation: string): Promise<void> => {
       await page.getByRole('row', { name: row }).getByRole('button', { name: button }).click();
       if (confirmation === 'Pause') await page.getByLabel('How long').selectOption('For 2 hours');
@@ -91,9 +85,9 @@ describe('The console for workers of a team', () => {
     };
     const see = async (name: string, text: RegExp | string): Promise<void> => {
       await page.getByRole('main').getByText(text).first().waitFor();
-      expect(await page.getByRole('main').innerText(), name).to.not.match(/\borders?\b/i);
+      await expect(page.getByRole('main'), name).not.toContainText(/\borders?\b/i, asShown);
       // The spec of the shop's pages judges the others.
-      if (['timers', 'schedules', 'jobs'].includes(name)) await judge(page, `workers-${name}`, look);
+      if (['timers', 'schedules', 'jobs'].includes(name)) await judge(page, `workers-${name}`);
     };
 
     await page.goto('/ops/timers');
@@ -131,32 +125,26 @@ describe('The console for workers of a team', () => {
     await see('replay', /finished: 1 of 1 events sent/);
     await page.goto('/ops/audit');
     await see('audit', 'Resumed a consumer');
-    expect(complaints).to.deep.equal([]);
-    await leave();
+    expect(complaints).toEqual([]);
   });
 
-  it('finds a saga by its step, shows it and fails it, also on a phone', async () => {
+  it('finds a saga by its step, shows it and fails it', async () => {
     await start('--input-type=module', '-e', sagas, database);
-    for (const own of [look, { screen: 'phone', scheme: 'dark' }] as const) {
-      const { page, complaints, leave } = await visit(url, own);
-      await page.goto('/ops/sagas');
-      await page.getByRole('link', { name: 'bob' }).waitFor();
-      await judge(page, 'workers-sagas', own);
-      await page.getByRole('button', { name: 'charging: 1' }).click();
-      await page.getByRole('link', { name: 'bob' }).waitFor({ state: 'hidden' });
-      await page.getByRole('link', { name: markup }).click();
-      await page.getByRole('heading', { name: markup }).waitFor();
-      await page.reload();
-      await page.getByRole('region', { name: 'Waiting events' }).getByText('address.confirmed').waitFor();
-      await judge(page, 'workers-saga', own);
-      if (own !== look) {
-        await page.getByRole('button', { name: 'Fail…' }).click();
-        await page.getByRole('dialog').getByText('publishes seat.release').waitFor();
-        await page.getByRole('button', { name: 'Fail saga' }).click();
-        await page.getByText('This saga is about to fail').waitFor();
-      }
-      expect(complaints).to.deep.equal([]);
-      await leave();
-    }
+    const { page, complaints } = await visit(url);
+    await page.goto('/ops/sagas');
+    await page.getByRole('link', { name: 'bob' }).waitFor();
+    await judgeBothLooks(page, 'workers-sagas');
+    await page.getByRole('button', { name: 'charging: 1' }).click();
+    await page.getByRole('link', { name: 'bob' }).waitFor({ state: 'hidden' });
+    await page.getByRole('link', { name: markup }).click();
+    await page.getByRole('heading', { name: markup }).waitFor();
+    await page.reload();
+    await page.getByRole('region', { name: 'Waiting events' }).getByText('address.confirmed').waitFor();
+    await judgeBothLooks(page, 'workers-saga');
+    await page.getByRole('button', { name: 'Fail…' }).click();
+    await page.getByRole('dialog').getByText('publishes seat.release').waitFor();
+    await page.getByRole('button', { name: 'Fail saga' }).click();
+    await page.getByText('This saga is about to fail').waitFor();
+    expect(complaints).toEqual([]);
   });
 });

@@ -1,18 +1,47 @@
 import { programOrSkip, requireProgram } from '@ordermill/testbed';
-import { expect } from 'chai';
+import { expect as playwrightExpect } from '@playwright/test';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { theShop } from './shop.js';
 
-export const screens = { phone: { width: 360, height: 780 }, desktop: { width: 1280, height: 800 } } as const;
+const timeout = 60_000;
 
-export type Screen = keyof typeof screens;
+/** Its assertions on a page or locator, and `expect.poll`, retry until they hold. */
+export const expect = playwrightExpect.configure({ timeout });
 
-export interface Look {
-  readonly screen: Screen;
-  readonly scheme: 'light' | 'dark';
-}
+/** Makes an assertion compare the text that a user sees, with its line breaks and without hidden parts. */
+export const asShown = { useInnerText: true };
 
-const args = ['--no-sandbox', '--disable-gpu', '--disable-background-networking'];
+export const desktop = { screen: 'desktop', viewport: { width: 1280, height: 800 }, colorScheme: 'light' } as const;
+export const phone = { screen: 'phone', viewport: { width: 360, height: 780 }, colorScheme: 'dark' } as const;
+
+export type Look = typeof desktop | typeof phone;
+
+const disabledFeatures = [
+  // For each context, Chromium would render two hidden pages of its address bar, which cost as much as a short test.
+  'WebUIOmniboxPopup',
+  'WebUIOmniboxAimPopup',
+  // Chromium reads only the last --disable-features, so these repeat what Playwright disables for steady and offline tests.
+  'AimEnabled',
+  'AvoidCorsURLLoaderRestartOnRedirect',
+  'AvoidUnnecessaryBeforeUnloadCheckSync',
+  'DestroyProfileOnBrowserClose',
+  'HttpsFirstBalancedModeAutoEnable',
+  'HttpsUpgrades',
+  'LensOverlay',
+  'MediaRouter',
+  'NetworkTimeServiceQuerying',
+  'OptimizationHints',
+  'PaintHolding',
+  'PreconnectToSearch',
+  'ThirdPartyStoragePartitioning',
+];
+
+const args = [
+  '--no-sandbox',
+  '--disable-gpu',
+  '--disable-background-networking',
+  `--disable-features=${disabledFeatures.join(',')}`,
+];
 
 let browser: Promise<Browser> | undefined;
 
@@ -29,26 +58,24 @@ const watch = (page: Page, complaints: string[]): void => {
   });
 };
 
-const onADesk: Look = { screen: 'desktop', scheme: 'light' };
-
-/** Opens a page in a new browser context. */
-export const visit = async (url: string, { screen, scheme }: Look = onADesk, locale = 'en-GB', timezoneId = 'Europe/Berlin') => {
+/** Opens a page in a new browser context, which is closed after the test. */
+export const visit = async (url: string, { viewport, colorScheme }: Look = desktop, timezoneId = 'Europe/Berlin') => {
   browser ??= chromium.launch({ executablePath: requireProgram('chromium'), args });
   const context = await (
     await browser
   ).newContext({
     baseURL: url,
-    viewport: screens[screen],
-    colorScheme: scheme,
+    viewport,
+    colorScheme,
     reducedMotion: 'reduce',
-    locale,
+    locale: 'en-GB',
     timezoneId,
   });
-  context.setDefaultTimeout(60_000);
+  context.setDefaultTimeout(timeout);
   const page = await context.newPage();
   const complaints: string[] = [];
   watch(page, complaints);
-  return { page, complaints, leave: () => context.close() };
+  return { page, complaints };
 };
 
 export type Visit = Awaited<ReturnType<typeof visit>>;
@@ -64,22 +91,22 @@ export const visitEachTime = () => {
     const { url } = await theShop();
     Object.assign(seen, await visit(url), { url });
   });
-  afterEach(async () => {
-    expect(seen.complaints).to.deep.equal([]);
-    await seen.leave();
-  });
+  afterEach(() => expect(seen.complaints).toEqual([]));
   return seen;
 };
 
-export const signIn = async (
-  page: Page,
-  account: 'demo' | 'admin' | 'ann' | 'ben' | 'packer' = 'demo',
-  path = '/',
-): Promise<void> => {
+/** Opens a page as a development account. It skips the sign-in page, which the tests of sessions cover. */
+export const signIn = async (page: Page, account = 'demo', path = '/'): Promise<void> => {
+  await expect(
+    await page.request.post('/auth/sign-in', { data: { name: account }, headers: { 'Sec-Fetch-Site': 'same-origin' } }),
+  ).toBeOK();
   await page.goto(path);
-  await page.getByRole('button', { name: `Continue as ${account}` }).click();
   await page.getByRole('button', { name: `Account of ${account}` }).waitFor();
 };
+
+afterEach('close the pages', async () => {
+  for (const context of (await browser)?.contexts() ?? []) await context.close();
+});
 
 after('close the browser', async () => {
   await (await browser)?.close();

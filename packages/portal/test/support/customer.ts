@@ -1,5 +1,5 @@
 import type { OrderResponse, OrderStatus, Page, PaymentResponse, VoucherResponse } from '@ordermill/contracts';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '@ordermill/testbed';
 
 /** Calls the API as the user of a token. */
 export const apiOf = (url: string, token: string) => {
@@ -10,25 +10,32 @@ export const apiOf = (url: string, token: string) => {
     return (await answer.json()) as Body;
   };
   /** Reads a list until it has an item that is wanted. */
-  const until = async <Item>(path: string, isWanted: (item: Item) => boolean): Promise<Item> => {
-    for (;;) {
-      const item = (await call<Page<Item>>(path)).data.find(isWanted);
-      if (item) return item;
-      await sleep(20);
-    }
+  const waitForItem = async <Item>(path: string, isWanted: (item: Item) => boolean): Promise<Item> => {
+    const goal = `${path} has an item that meets ${String(isWanted)}`;
+    const { data } = await until(
+      () => call<Page<Item>>(path),
+      (page) => page.data.some(isWanted),
+      { goal },
+    );
+    return data.find(isWanted) as Item;
   };
-  return { call, until };
+  return { call, waitForItem };
 };
 
 /** Prepares orders over the API. */
 export const customerOf = (url: string, token = 'thisisajwttoken') => {
-  const { call, until } = apiOf(url, token);
+  const { call, waitForItem } = apiOf(url, token);
   return {
     place: (order: object) => call<OrderResponse>('/api/orders', order),
     reaching: (id: string, status: OrderStatus) =>
-      until('/api/orders?limit=100', (order: OrderResponse) => order.id === id && order.status === status),
-    paymentOf: (orderId: string) => until('/api/payments?limit=100', (payment: PaymentResponse) => payment.orderId === orderId),
+      until(
+        () => call<OrderResponse>(`/api/orders/${id}`),
+        (order) => order.status === status,
+        { goal: `the order is ${status}` },
+      ),
+    paymentOf: (orderId: string) =>
+      waitForItem('/api/payments?limit=100', (payment: PaymentResponse) => payment.orderId === orderId),
     voucherOf: (orderId: string) =>
-      until('/api/vouchers?limit=100', (voucher: VoucherResponse) => voucher.orderId === orderId && !voucher.locked),
+      waitForItem('/api/vouchers?limit=100', (voucher: VoucherResponse) => voucher.orderId === orderId && !voucher.locked),
   };
 };

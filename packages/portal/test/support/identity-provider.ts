@@ -1,23 +1,10 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { freePort } from '@ordermill/testbed';
 import { Provider } from 'oidc-provider';
 
 const audience = 'shop';
 const client = { id: 'portal', secret: 'secret-of-the-portal' };
-
-const listening = async () => {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  return { server, port: (server.address() as AddressInfo).port };
-};
-
-const freePort = async (): Promise<number> => {
-  const { server, port } = await listening();
-  server.close();
-  await once(server, 'close');
-  return port;
-};
 
 const servers: Server[] = [];
 
@@ -30,7 +17,9 @@ after('close the identity providers', () => {
 
 /** Starts an OpenID provider that accepts every login, and returns the environment of a shop that uses it. */
 export const startIdentityProvider = async () => {
-  const { server, port } = await listening();
+  const port = await freePort();
+  const server = createServer().listen(port, '127.0.0.1');
+  await once(server, 'listening');
   const shopPort = String(await freePort());
   const issuer = `http://localhost:${port}`;
   const shopUrl = `http://localhost:${shopPort}`;

@@ -1,9 +1,7 @@
-import axe from 'axe-core';
-import { expect } from 'chai';
-import { fileURLToPath } from 'node:url';
+import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
-import { type Look, type Screen, screens, visit } from './browser.js';
-import { theShop } from './shop.js';
+import type axe from 'axe-core';
+import { desktop, expect, type Look, phone } from './browser.js';
 
 declare global {
   interface Window {
@@ -11,45 +9,50 @@ declare global {
   }
 }
 
-export const allScreens = Object.keys(screens) as readonly Screen[];
-
-export const screenshots = fileURLToPath(new URL('../../../../../.artifacts/screenshots/', import.meta.url));
+const axeSource = readFileSync(new URL(import.meta.resolve('axe-core/axe.min.js')), 'utf8');
 const rules = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
 
-/** Expects no accessibility violation and no horizontal scrolling, and takes a screenshot. */
-export const judge = async (page: Page, name: string, { screen, scheme }: Look, fullPage = true): Promise<void> => {
-  await page.screenshot({ path: `${screenshots}${name}-${screen}-${scheme}.png`, fullPage });
-  if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe.source);
+/** Expects no accessibility violation and no horizontal scrolling. */
+export const judge = async (page: Page, name: string): Promise<void> => {
+  const view = `${name}, ${page.viewportSize()?.width} pixels wide`;
+  if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axeSource);
   // While a list loads, its old rows are pale.
-  await page.locator('[aria-busy=true]').first().waitFor({ state: 'detached' });
-  const violations = await page.evaluate(
-    async (values) => (await window.axe.run({ runOnly: { type: 'tag', values }, resultTypes: ['violations'] })).violations,
-    rules,
-  );
-  const found = violations.flatMap(({ id, nodes }) =>
-    nodes.map(({ html, failureSummary }) => `${id}: ${html}\n${failureSummary}`),
-  );
-  expect(found, name).to.deep.equal([]);
-  const hidden = await page.evaluate(() => document.documentElement.scrollWidth - window.innerWidth);
-  expect(hidden, `${name}, width`).to.be.at.most(0);
+  await expect(page.locator('[aria-busy=true]'), view).toHaveCount(0);
+  await expect.poll(() => findViolations(page), view).toEqual([]);
+  await expect
+    .poll(() => page.evaluate(() => document.documentElement.scrollWidth - window.innerWidth), view)
+    .toBeLessThanOrEqual(0);
 };
 
-/** Judges a page in its scheme and then in the other one, in which it stays. That is faster than loading it twice. */
-export const judgeBothSchemes = async (page: Page, name: string, screen: Screen, fullPage = true): Promise<void> => {
-  const isDark = await page.evaluate(() => matchMedia('(prefers-color-scheme: dark)').matches);
-  const schemes = isDark ? (['dark', 'light'] as const) : (['light', 'dark'] as const);
-  for (const scheme of schemes) {
-    await page.emulateMedia({ colorScheme: scheme });
-    await page.locator(`html[data-mantine-color-scheme=${scheme}]`).waitFor({ state: 'attached' });
-    await page.waitForFunction(() => !document.getAnimations().some((each) => each instanceof CSSTransition));
-    await judge(page, name, { screen, scheme }, fullPage);
-  }
+/** Judges a page on the desktop and then on the phone, which is cheaper than reaching it twice. */
+export const judgeBothLooks = (page: Page, name: string): Promise<void> => inBothLooks(page, () => judge(page, name));
+
+/** Runs a check of a desktop page as it is, and again as the phone shows it. */
+export const inBothLooks = async (page: Page, check: () => Promise<void>): Promise<void> => {
+  await check();
+  await disableTransitions(page);
+  await changeLook(page, phone);
+  await check();
+  await changeLook(page, desktop);
 };
 
-/** Opens a page of the shared shop on a screen, and expects no script errors. */
-export const visitOn = async (screen: Screen, test: (page: Page) => Promise<void>): Promise<void> => {
-  const { page, complaints, leave } = await visit((await theShop()).url, { screen, scheme: 'light' });
-  await test(page);
-  expect(complaints).to.deep.equal([]);
-  await leave();
+/** With transitions, even short ones, a new colour needs many frames to reach the elements that inherit it. */
+const disableTransitions = (page: Page): Promise<void> =>
+  page.evaluate(() => {
+    const sheet = new CSSStyleSheet();
+    sheet.replaceSync('*, *::before, *::after { transition-property: none !important }');
+    document.adoptedStyleSheets.push(sheet);
+  });
+
+const changeLook = async (page: Page, { viewport, colorScheme }: Look): Promise<void> => {
+  await page.setViewportSize(viewport);
+  await page.emulateMedia({ colorScheme });
+  await expect(page.locator('html')).toHaveAttribute('data-mantine-color-scheme', colorScheme);
+  await page.evaluate(() => window.scrollTo(0, 0));
 };
+
+const findViolations = (page: Page): Promise<string[]> =>
+  page.evaluate(async (values) => {
+    const { violations } = await window.axe.run({ runOnly: { type: 'tag', values }, resultTypes: ['violations'] });
+    return violations.flatMap(({ id, nodes }) => nodes.map(({ html, failureSummary }) => `${id}: ${html}\n${failureSummary}`));
+  }, rules);

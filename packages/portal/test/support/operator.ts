@@ -1,7 +1,7 @@
 import type { DeadLetterSummaryResponse, Page } from '@ordermill/contracts';
 import { apiOf, customerOf } from './customer.js';
 import { theShop } from './shop.js';
-import { connectTo } from './shop-database.js';
+import { queryService } from './shop-database.js';
 
 const wronglyPaid = {
   userId: 'demo',
@@ -27,15 +27,14 @@ export const poison = async (description: string) => {
   const customer = customerOf(shop.url);
   const order = await customer.place({ amount: '310.00', description, paymentMode: 'manual' });
   await customer.paymentOf(order.id);
-  const database = await connectTo(shop, 'payment');
-  await database.query(
+  await queryService(
+    'payment',
     `insert into eventing.event_log (stream, version, id, type, schema_version, subject, time, data, metadata, internal)
      select stream, version + 1, gen_random_uuid(), 'payment.confirmed', 2, subject, now(), $2, metadata - 'causationid', false
      from eventing.event_log where stream = $1 order by version desc limit 1`,
     [`payment-${order.id}`, wronglyPaid],
   );
-  await database.end();
-  const { until } = apiOf(shop.url, 'thisisanadmintoken');
-  const letter = await until<DeadLetterSummaryResponse>(lettersPath(order.id), () => true);
+  const { waitForItem } = apiOf(shop.url, 'thisisanadmintoken');
+  const letter = await waitForItem<DeadLetterSummaryResponse>(lettersPath(order.id), () => true);
   return { order, letter };
 };

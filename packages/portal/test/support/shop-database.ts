@@ -1,24 +1,53 @@
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import pg from 'pg';
-import type { Shop } from './shop.js';
 
-/** The fourth line of postmaster.pid is the port, https://www.postgresql.org/docs/current/storage-file-layout.html. */
-const portIn = (pidFile: string): string => pidFile.split('\n')[3] ?? '';
-
-/** A connection to the database of a service. */
-export const connectTo = async ({ dataDir }: Pick<Shop, 'dataDir'>, service: string): Promise<pg.Client> => {
-  const read = (...path: readonly string[]): Promise<string> => readFile(join(dataDir, 'postgres', ...path), 'utf8');
-  const [password, pidFile] = await Promise.all([read('password'), read('cluster', 'postmaster.pid')]);
-  const server = `postgres://postgres:${password.trim()}@127.0.0.1:${portIn(pidFile)}`;
-  const client = new pg.Client({ connectionString: `${server}/ordermill_${service}` });
-  await client.connect();
-  return client;
+/** The PostgreSQL server of this job. */
+export const serverUrl = (): string => {
+  const url = process.env['TEST_DATABASE_URL'];
+  if (!url) throw new Error('TEST_DATABASE_URL is not set. Run this spec with npm test or npx mocha');
+  return url;
 };
 
-/** Keeps a view of a service from being replaced, as a long query on it does, until it is let go. */
-export const holdView = async (shop: Pick<Shop, 'dataDir'>, service: string, view: string) => {
-  const client = await connectTo(shop, service);
-  await client.query(`begin; lock table ${view} in access share mode`);
-  return { letGo: () => client.end() };
+const urlOf = (database: string): string => new URL(`/${database}`, serverUrl()).href;
+
+const query = async <Row extends object>(url: string, text: string, values?: unknown[]): Promise<Row[]> => {
+  const client = new pg.Client(url);
+  await client.connect();
+  try {
+    return (await client.query<Row>(text, values)).rows;
+  } finally {
+    await client.end();
+  }
+};
+
+/** Runs SQL in the database of a service, and resolves with the rows. */
+export const queryService = (service: string, text: string, values?: unknown[]): Promise<object[]> =>
+  query(urlOf(`ordermill_${service}`), text, values);
+
+const dropDatabase = (name: string) => query(serverUrl(), `drop database if exists ${pg.escapeIdentifier(name)} with (force)`);
+
+export const dropShopDatabases = async (): Promise<void> => {
+  const databases = await query<{ datname: string }>(
+    serverUrl(),
+    `select datname from pg_database where starts_with(datname, 'ordermill_')`,
+  );
+  for (const { datname } of databases) await dropDatabase(datname);
+};
+
+/** Resolves with the URL of an empty database. */
+export const createDatabase = async (name: string): Promise<string> => {
+  await dropDatabase(name);
+  await query(serverUrl(), `create database ${pg.escapeIdentifier(name)}`);
+  return urlOf(name);
+};
+
+/** Keeps a view of a service from being replaced, as a long query on it does, while `work` runs. */
+export const whileViewIsHeld = async (service: string, view: string, work: () => Promise<void>): Promise<void> => {
+  const client = new pg.Client(urlOf(`ordermill_${service}`));
+  await client.connect();
+  try {
+    await client.query(`begin; lock table ${view} in access share mode`);
+    await work();
+  } finally {
+    await client.end();
+  }
 };

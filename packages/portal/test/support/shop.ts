@@ -1,85 +1,84 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { chmod, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+// The databases of a shop have fixed names, so the server of a job holds one shop at a time. Opening a shop closes the one before it.
+import { rm } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
+import { type Environment, freePort, startProgram, temporaryDirectory } from '@ordermill/testbed';
+import { dropShopDatabases, serverUrl } from './shop-database.js';
+
+export interface Shop {
+  readonly url: string;
+  readonly goAway: () => Promise<void>;
+  readonly comeBack: () => Promise<void>;
+}
 
 const standalone = new URL('../../../../standalone/dist/', import.meta.url);
-const ready = /^ordermill ready on (http:\/\/localhost:\d+)$/m;
+const main = 'src/main.js';
 
-type Environment = Readonly<Record<string, string>>;
+/** A test that counts orders or vouchers has one of these customers to itself. */
+const customers = ['ann', 'ben', 'cleo', 'dan'].map((name) => `token-of-${name}=${name}`);
+const tokens = 'thisisajwttoken=demo,thisisanadmintoken=admin:admin';
 
-const run = async (program: string, env: Environment, flags: readonly string[]) => {
-  const child = spawn(process.execPath, [fileURLToPath(new URL(program, standalone)), ...flags], {
-    env,
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  const exited = once(child, 'exit');
-  let output = '';
-  child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    output += text;
-  });
-  while (!ready.test(output)) {
-    await Promise.race([once(child.stdout, 'data'), exited]);
-    const ending = child.exitCode ?? child.signalCode;
-    if (ending !== null) throw new Error(`Ordermill ended with ${ending}:\n${output}`);
-  }
-  const end = async (): Promise<void> => {
-    child.kill('SIGTERM');
-    await exited;
-  };
-  return { url: ready.exec(output)?.[1] ?? '', end };
+const usualSettings = { AUTH_STATIC_TOKENS: [tokens, ...customers].join(',') };
+
+/** A shop whose orders come from a storefront, and are sent by a packer. */
+export const warehouseSettings = {
+  ORDER_PLACEMENT: 'storefront',
+  FULFILMENT: 'manual',
+  PAYMENT_POLICY: 'always',
+  AUTH_STATIC_TOKENS: `${tokens},token-of-packer=packer:warehouse`,
+  SHOP_NAME: 'Mill Lane <Tea>',
+  SHOP_ADDRESS: 'Unit 4, Canal Road\\nLeeds LS12 2PL',
 };
 
-type Ends = (() => Promise<void>)[];
+let current: { readonly shop: Shop; readonly settings?: Environment; readonly removeData: () => Promise<void> } | undefined;
 
-const ownEnds: Ends = [];
-const sharedEnds: Ends = [];
+/** A shop that may have the data of other tests. Suites that follow each other and pass the same object share it. */
+export const theShop = async (settings: Environment = usualSettings): Promise<Shop> =>
+  current?.settings === settings ? current.shop : openShop(settings);
 
-const start = async (more: Environment, ends: Ends, program = 'src/main.js', flags: readonly string[] = []) => {
-  const dataDir = await mkdtemp(join(tmpdir(), 'ordermill-portal-'));
-  await chmod(dataDir, 0o711); // for the user that runs PostgreSQL when the tests run as root
-  const fixed = { PATH: process.env['PATH'] ?? '', DATA_DIR: dataDir, DISPATCH_DELAY_MS: '400', DELIVERY_DELAY_MS: '600' };
-  const env = { ...fixed, PORT: '0', ...more };
-  let running = await run(program, env, flags);
-  const { url } = running;
-  ends.push(async () => {
-    await running.end();
-    await rm(dataDir, { recursive: true, force: true });
-  });
+/** Starts an empty shop in its own process. `program` is another built file of the standalone. */
+export const openShop = async (settings: Environment, program = main): Promise<Shop> => {
+  await closeShop();
+  await dropShopDatabases(); // an earlier job may have left some
+  const shop = await start(program, { DATABASE_URL: serverUrl(), ...settings });
+  current = { shop, settings, removeData: dropShopDatabases };
+  return shop;
+};
+
+/** Starts Ordermill with `--demo`, and resolves when it has its sample orders. The demo accepts only a PostgreSQL of its own. */
+export const openDemo = async (): Promise<Shop> => {
+  await closeShop();
+  const dataDir = await temporaryDirectory('ordermill-portal-');
+  const shop = await start(main, { DATA_DIR: dataDir }, ['--demo']);
+  current = { shop, removeData: () => rm(dataDir, { recursive: true, force: true }) };
+  return shop;
+};
+
+const start = async (program: string, settings: Environment, flags: readonly string[] = []): Promise<Shop> => {
+  const env = { DISPATCH_DELAY_MS: '100', DELIVERY_DELAY_MS: '200', PORT: String(await freePort()), ...settings };
+  const run = async () => {
+    const started = startProgram(fileURLToPath(new URL(program, standalone)), env, flags);
+    started.child.stderr?.pipe(process.stderr);
+    await started.says(/^ordermill ready on /m);
+    return started;
+  };
+  let running = await run();
   return {
-    url,
-    /** The directory of its database. */
-    dataDir,
-    goAway: () => running.end(),
-    comeBack: async (): Promise<void> => {
-      running = await run(program, { ...env, PORT: new URL(url).port }, flags);
+    url: `http://localhost:${env.PORT}`,
+    goAway: async () => {
+      running.child.kill('SIGTERM');
+      await running.exited;
+    },
+    comeBack: async () => {
+      running = await run();
     },
   };
 };
 
-export type Shop = Awaited<ReturnType<typeof start>>;
+const closeShop = async (): Promise<void> => {
+  const closing = current;
+  current = undefined;
+  await closing?.shop.goAway();
+  await closing?.removeData();
+};
 
-const endAll = async (ends: Ends): Promise<void> => void (await Promise.all(ends.splice(0).map((end) => end())));
-
-/** Starts Ordermill with the portal in its own process. `program` is another built file of the standalone. */
-export const openShop = (more: Environment, program?: string): Promise<Shop> => start(more, ownEnds, program);
-
-/** Starts Ordermill with `--demo`, and resolves when it has its sample orders. */
-export const openDemo = (): Promise<Shop> => start({}, ownEnds, 'src/main.js', ['--demo']);
-
-/** Stops the shops of `openShop` and `openDemo`. Call it in `after`, because an idle shop still polls its database. */
-export const closeShops = (): Promise<void> => endAll(ownEnds);
-
-let shop: Promise<Shop> | undefined;
-
-/** The last two users are for tests that count orders. */
-const AUTH_STATIC_TOKENS = 'thisisajwttoken=demo,thisisanadmintoken=admin:admin,token-of-ann=ann,token-of-ben=ben';
-
-/** The shop that all tests share. */
-export const theShop = (): Promise<Shop> => (shop ??= start({ AUTH_STATIC_TOKENS }, sharedEnds));
-
-after('close the shops', async () => {
-  await Promise.all([closeShops(), endAll(sharedEnds)]);
-});
+after('close the shop', closeShop);

@@ -1,20 +1,16 @@
 import type { OrderResponse, PaymentResponse } from '@ordermill/contracts';
-import { expect } from 'chai';
 import { orderName } from '../../src/format/words.js';
-import { signIn, skipWithoutBrowser, visit } from '../support/browser.js';
+import { asShown, expect, phone, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
 import { apiOf } from '../support/customer.js';
 import { judge } from '../support/judge.js';
-import { closeShops, openShop } from '../support/shop.js';
+import { openShop } from '../support/shop.js';
 import { confirm, openTab, orderRow, panel, press, showFilters, startAction, timeZoneAtNoon } from '../support/staff.js';
 import { startStripe, type Stripe } from '../support/stripe.js';
 
-const look = { screen: 'phone', scheme: 'light' } as const;
 const creditCardDetails = { number: '4242424242424242', cvt: '123', expiry: '12/34' };
 
-describe('The books in the back office', function () {
-  this.timeout(300_000);
+describe('The books in the back office', () => {
   let stripe: Stripe | undefined;
-  after(closeShops);
   after(() => stripe?.close());
   before(function () {
     skipWithoutBrowser(this);
@@ -29,22 +25,22 @@ describe('The books in the back office', function () {
     await api.call(`/api/payments/pay/${byCard.id}`, { creditCardDetails });
     await stripe.dispute(url, byCard.id, { status: 'needs_response', amount: 10_000 });
 
-    const { page, complaints, leave } = await visit(url, look, 'en-GB', timeZoneAtNoon);
+    const { page, complaints } = await visit(url, phone, timeZoneAtNoon);
     await signIn(page, 'admin');
     await panel(page, 'Open disputes').getByText('Answer by').waitFor();
     await stripe.dispute(url, byCard.id, { status: 'under_review', amount: 10_000 });
     await panel(page, 'Open disputes').getByText('Answered').waitFor();
     await panel(page, 'Open disputes').getByRole('link').click();
     await panel(page, 'Payment').getByText('The bank is reviewing your answer.').waitFor();
-    expect(await page.getByRole('main').innerText()).not.to.match(/Answer (it|by)/);
-    await judge(page, 'shop-answered', look);
+    await expect(page.getByRole('main')).not.toContainText(/Answer (it|by)/, asShown);
+    await judge(page, 'shop-answered');
     await openTab(page, 'Orders');
     await orderRow(page, byCard).getByText('Disputed').waitFor();
     await showFilters(page);
     await page.getByLabel('To', { exact: true }).fill('2026-11-20');
     await page.getByLabel('From', { exact: true }).fill('2026-11-21');
     await page.getByText('The last day is before the first').waitFor();
-    expect(await page.getByRole('link', { name: 'Export' }).count()).to.equal(0);
+    await expect(page.getByRole('link', { name: 'Export' })).toHaveCount(0);
 
     await page.goto(`${url}/shop/orders/${byTransfer.id}`);
     await startAction(page, 'Cancel order…');
@@ -56,7 +52,10 @@ describe('The books in the back office', function () {
 
     // The refund of the cancelled order waits for the dispute, and the loss takes its place.
     await fetch(`${url}/api/orders/${byCard.id}`, { method: 'DELETE', headers: { Authorization: 'thisisanadmintoken' } });
-    await api.until<PaymentResponse>('/api/payments', ({ orderId, refunds }) => orderId === byCard.id && refunds.length > 0);
+    await api.waitForItem<PaymentResponse>(
+      '/api/payments',
+      ({ orderId, refunds }) => orderId === byCard.id && refunds.length > 0,
+    );
     for (const status of ['lost', 'won'] as const) await stripe.dispute(url, byCard.id, { status, amount: 10_000 });
     await openTab(page, 'Today');
     await panel(page, 'Open disputes').getByText('A lost dispute was won later').waitFor();
@@ -64,7 +63,7 @@ describe('The books in the back office', function () {
     await page.getByText('may be owed up to €100.00').waitFor();
     for (const hasText of [/^Dispute lost/, /^Dispute won/])
       await panel(page, 'What happened').getByRole('listitem').filter({ hasText }).waitFor();
-    await judge(page, 'shop-late-win', look);
+    await judge(page, 'shop-late-win');
     await startAction(page, 'Refund…');
     await confirm(page, 'Cancel');
     await press(page, 'Close case…');
@@ -73,21 +72,16 @@ describe('The books in the back office', function () {
 
     await openTab(page, 'Today');
     await page.getByText('Show the days as a table').click();
-    await judge(page, 'shop-money-by-day', look);
+    await judge(page, 'shop-money-by-day');
     await page.getByRole('table', { name: 'Money by day' }).getByRole('link').click();
     await page.getByRole('group', { name: 'Net' }).getByText('€140.00').waitFor();
-    expect(await page.getByRole('table').locator('td:last-child').allTextContents()).to.deep.equal([
-      '€100.00',
-      '€40.00',
-      '-€100.00',
-      '€100.00',
-    ]);
-    await judge(page, 'shop-ledger', look);
+    await expect(page.getByRole('table').locator('td:last-child')).toHaveText(['€100.00', '€40.00', '-€100.00', '€100.00']);
+    await judge(page, 'shop-ledger');
     const [download] = await Promise.all([
       page.waitForEvent('download'),
       page.getByRole('link', { name: 'Export as xlsx' }).click(),
     ]);
-    expect(download.suggestedFilename()).to.match(/^ledger-\d{4}-\d\d-\d\d\.xlsx$/);
+    expect(download.suggestedFilename()).toMatch(/^ledger-\d{4}-\d\d-\d\d\.xlsx$/);
 
     await api.call(`/api/payments/${byCard.id}/refunds`, { amount: '25.00' });
     await openTab(page, 'Today');
@@ -96,7 +90,7 @@ describe('The books in the back office', function () {
       .getByRole('link', { name: orderName(byCard) })
       .click();
     await panel(page, 'Payment').getByText('Your balance at the payment gateway is too low.').waitFor();
-    await judge(page, 'shop-pending-refund', look);
+    await judge(page, 'shop-pending-refund');
 
     // An admin can end a dispute only after its provider has stopped reporting it.
     const abandoned = await place('60.00');
@@ -107,24 +101,23 @@ describe('The books in the back office', function () {
     await page.getByRole('radio', { name: 'Lost' }).check();
     await press(page, 'Record outcome');
     await page.getByRole('dialog').getByText('The outcome was not recorded').waitFor();
-    await judge(page, 'shop-dispute-outcome', look, false);
+    await judge(page, 'shop-dispute-outcome');
     stripe.forgetDispute(abandoned.id);
     await confirm(page, 'Record outcome');
     await panel(page, 'Payment').getByRole('listitem').getByText('Charged back').waitFor();
-    expect(complaints).to.deep.equal([]);
-    await leave();
+    expect(complaints).toEqual([]);
   });
 
   it('point to the demo while they are empty, and record the smaller amount of an invoice whose order has lost items', async () => {
     const { url } = await openShop({ FULFILMENT: 'manual', PAYMENT_POLICY: 'credit-limit' });
-    const { page, complaints, leave } = await visit(url, look, 'en-GB', timeZoneAtNoon);
+    const { page, complaints } = await visit(url, phone, timeZoneAtNoon);
     await signIn(page, 'admin');
     await page.getByRole('note').getByText('npm start -- --demo').waitFor();
-    await judge(page, 'shop-empty', look);
+    await judge(page, 'shop-empty');
 
     const api = apiOf(url, 'thisisanadmintoken');
     const { id } = await api.call<OrderResponse>('/api/orders', { items: [{ name: 'Mug', price: '10.00', quantity: 3 }] });
-    await api.until<OrderResponse>('/api/orders', (order) => order.id === id && order.status === 'confirmed');
+    await api.waitForItem<OrderResponse>('/api/orders', (order) => order.id === id && order.status === 'confirmed');
     await page.getByRole('note').waitFor({ state: 'hidden' });
 
     await page.goto(`${url}/shop/orders/${id}`);
@@ -136,12 +129,11 @@ describe('The books in the back office', function () {
     await confirm(page, 'Cancel items');
     await page.reload();
     await startAction(page, 'Record bank transfer…');
-    expect(await page.getByLabel('Amount received in EUR').inputValue()).to.equal('20.00');
+    await expect(page.getByLabel('Amount received in EUR')).toHaveValue('20.00');
     await page.getByLabel('Reference').fill('transfer 2026-0148');
     await confirm(page, 'Record as received');
     await panel(page, 'What happened').getByText('€20.00').waitFor();
-    expect(await api.call<PaymentResponse>(`/api/payments/${id}`)).to.include({ waived: '10.00' });
-    expect(complaints).to.deep.equal([]);
-    await leave();
+    expect(await api.call<PaymentResponse>(`/api/payments/${id}`)).toMatchObject({ waived: '10.00' });
+    expect(complaints).toEqual([]);
   });
 });

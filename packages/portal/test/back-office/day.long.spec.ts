@@ -1,12 +1,12 @@
+import { fail } from 'node:assert';
 import { text } from 'node:stream/consumers';
 import type { OrderResponse, Page as ListPage, PaymentResponse, PaymentTotal } from '@ordermill/contracts';
-import { expect } from 'chai';
 import type { Page } from 'playwright-core';
 import { orderName } from '../../src/format/words.js';
-import { type Look, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
+import { asShown, desktop, expect, phone, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
 import { apiOf } from '../support/customer.js';
-import { judge, screenshots } from '../support/judge.js';
-import { closeShops, openShop } from '../support/shop.js';
+import { judge } from '../support/judge.js';
+import { openShop } from '../support/shop.js';
 import {
   confirm,
   isOnFirstScreen,
@@ -20,21 +20,20 @@ import {
 import { startStripe, type Stripe } from '../support/stripe.js';
 
 const days = [
-  { look: { screen: 'desktop', scheme: 'light' }, lastName: 'Müller', withLabels: true },
-  { look: { screen: 'phone', scheme: 'dark' }, lastName: 'Okafor', withLabels: false },
+  { look: desktop, lastName: 'Müller', withLabels: true },
+  { look: phone, lastName: 'Okafor', withLabels: false },
 ] as const;
 
 const markup = '<img src=x onerror=alert(1)> & Sons';
+const correctedAddress = /<img src=x onerror=alert\(1\)> & Sons\nMühlweg 11\n[^]*\+49 221 123456/;
 
 interface Day {
   readonly page: Page;
-  readonly look: Look;
   readonly url: string;
   readonly stripe: Stripe;
 }
 
-describe('A day in the back office', function () {
-  this.timeout(300_000);
+describe('A day in the back office', () => {
   let stripe: Stripe | undefined;
   let url = '';
 
@@ -43,32 +42,30 @@ describe('A day in the back office', function () {
     stripe = await startStripe();
     ({ url } = await openShop({ FULFILMENT: 'manual', PAYMENT_POLICY: 'always', ...stripe.settings }));
   });
-  after(closeShops);
   after(() => stripe?.close());
 
   for (const { look, lastName, withLabels } of days)
     it(`is done on a ${look.screen}`, async () => {
-      const { page, complaints, leave } = await visit(url, look, 'en-GB', timeZone);
-      const day = { page, look, url, stripe: stripe ?? expect.fail('Stripe has not started') };
+      const { page, complaints } = await visit(url, look, timeZone);
+      const day = { page, url, stripe: stripe ?? fail('Stripe has not started') };
       const { parcels, transfer, disputed } = await takeOrders(day, lastName);
       await signIn(page, 'admin');
       await page.waitForURL('**/shop');
-      await correctAddress(day, lastName, parcels[0] ?? expect.fail('no parcel'));
+      await correctAddress(day, lastName, parcels[0] ?? fail('no parcel'));
       await cancelTransfer(day, transfer);
       await readToday(day, disputed);
       await sendParcels(day, parcels, disputed, withLabels);
       await returnTransfer(day, transfer);
       await decideLostDispute(day, disputed);
       await exportDay(day);
-      expect(complaints).to.deep.equal([]);
-      await leave();
+      expect(complaints).toEqual([]);
     });
 });
 
 const adminOf = (url: string) => apiOf(url, 'thisisanadmintoken');
 
 const reaching = (url: string, id: string, isWanted: (order: OrderResponse) => boolean): Promise<OrderResponse> =>
-  adminOf(url).until<OrderResponse>(`/api/orders?all=true&search=${id}`, isWanted);
+  adminOf(url).waitForItem<OrderResponse>(`/api/orders?all=true&search=${id}`, isWanted);
 
 /** Five paid orders, one that waits for a bank transfer, and one whose card payment is disputed. */
 const takeOrders = async ({ url, stripe }: Day, lastName: string) => {
@@ -91,7 +88,7 @@ const takeOrders = async ({ url, stripe }: Day, lastName: string) => {
   const customer = { id: 'demo', name: 'Flo Demo' };
   const disputed = await place('Flo Demo', { amount: '100.00', description: 'Tea set', paymentMode: 'manual', customer });
   const demo = apiOf(url, 'thisisajwttoken');
-  await demo.until<PaymentResponse>('/api/payments', ({ orderId }) => orderId === disputed.id);
+  await demo.waitForItem<PaymentResponse>('/api/payments', ({ orderId }) => orderId === disputed.id);
   await demo.call(`/api/payments/pay/${disputed.id}`, {
     creditCardDetails: { number: '4242424242424242', cvt: '123', expiry: '12/44' },
   });
@@ -107,7 +104,7 @@ const search = async (page: Page, words: string): Promise<void> => {
   await page.keyboard.press('Enter');
 };
 
-const correctAddress = async ({ page, look }: Day, lastName: string, order: OrderResponse): Promise<void> => {
+const correctAddress = async ({ page }: Day, lastName: string, order: OrderResponse): Promise<void> => {
   await search(page, lastName.toLowerCase());
   await showFilters(page);
   await page.getByLabel('Payment').selectOption('Paid');
@@ -117,10 +114,10 @@ const correctAddress = async ({ page, look }: Day, lastName: string, order: Orde
   await page.locator('[aria-busy=false] tbody:not(:has(tr + tr))').waitFor();
   const list = page.url();
   await page.getByRole('link', { name: orderName(order) }).click();
-  expect(await panel(page, 'Items').innerText()).to.match(/Spring offer\s+1 × -€10\.00\s+-€10\.00/);
+  await expect(panel(page, 'Items')).toContainText(/Spring offer\s+1 × -€10\.00\s+-€10\.00/, asShown);
   await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   await press(page, 'Copy order number');
-  expect(await page.evaluate(() => navigator.clipboard.readText())).to.equal(orderName(order));
+  await expect.poll(() => page.evaluate(() => navigator.clipboard.readText())).toBe(orderName(order));
 
   await press(page, 'Correct address…');
   await page.getByLabel('Company').fill(markup);
@@ -128,19 +125,15 @@ const correctAddress = async ({ page, look }: Day, lastName: string, order: Orde
   await page.getByLabel('Phone').fill('+49 221 123456');
   await page.getByLabel('Country').selectOption('');
   await page.getByLabel('Country').pressSequentially('Germ');
-  expect(await page.getByRole('combobox', { name: 'Country', exact: true }).and(page.locator(':required')).inputValue()).to.equal(
-    'DE',
-  );
-  const postalCode = await page.getByLabel('Postal code').inputValue();
+  await expect(page.getByRole('combobox', { name: 'Country', exact: true }).and(page.locator(':required'))).toHaveValue('DE');
+  await expect(page.getByLabel('Postal code')).toHaveValue('50667');
   await page.getByLabel('Postal code').fill('1'.repeat(33));
   await page.keyboard.press('Enter');
   await page.getByRole('alert').getByText('Postal code must have').waitFor();
-  await judge(page, 'shop-address', look, false);
-  await page.getByLabel('Postal code').fill(postalCode);
+  await judge(page, 'shop-address');
+  await page.getByLabel('Postal code').fill('50667');
   await confirm(page, 'Save address');
-  expect(await panel(page, 'Delivery').innerText())
-    .to.contain(`${markup}\nMühlweg 11\n`)
-    .and.contain('+49 221 123456');
+  await expect(panel(page, 'Delivery')).toContainText(correctedAddress, asShown);
   await press(page, 'Correct customer…');
   await page.getByRole('dialog').getByLabel('Email').fill('corrected@example.org');
   await confirm(page, 'Save customer');
@@ -149,7 +142,7 @@ const correctAddress = async ({ page, look }: Day, lastName: string, order: Orde
   await press(page, 'Add note');
   await panel(page, 'Notes').getByRole('listitem').getByText('Called: the house number is <b>11</b>.').waitFor();
   await page.evaluate(() => window.scrollTo(0, 0));
-  await judge(page, 'shop-order', look);
+  await judge(page, 'shop-order');
   await page.getByRole('link', { name: 'Back to Orders' }).click();
   await page.waitForURL(list);
 };
@@ -166,10 +159,10 @@ const cancelTransfer = async ({ page }: Day, order: OrderResponse): Promise<void
   await confirm(page, 'Cancel order');
   await panel(page, 'Payment').getByText('Refund open').waitFor();
   await panel(page, 'What happened').getByText('Order cancelled').waitFor();
-  expect(await page.getByRole('main').innerText()).not.to.match(/refunded/i);
+  await expect(page.getByRole('main')).not.toContainText(/refunded/i, asShown);
 };
 
-const readToday = async ({ page, look }: Day, disputed: OrderResponse): Promise<void> => {
+const readToday = async ({ page }: Day, disputed: OrderResponse): Promise<void> => {
   await openTab(page, 'Today');
   await panel(page, 'To send').getByText('5', { exact: true }).waitFor();
   await panel(page, 'On hold').getByText('A dispute is open').waitFor();
@@ -178,7 +171,7 @@ const readToday = async ({ page, look }: Day, disputed: OrderResponse): Promise<
     .getByText(/Answer by .*in 7 days/)
     .waitFor();
   await panel(page, 'Money by day').getByRole('img').waitFor();
-  await judge(page, 'shop-today', look);
+  await judge(page, 'shop-today');
   await panel(page, 'Open disputes')
     .getByRole('link', { name: orderName(disputed) })
     .click();
@@ -187,12 +180,12 @@ const readToday = async ({ page, look }: Day, disputed: OrderResponse): Promise<
   await press(page, 'Cancel');
   await press(page, 'More actions');
   await page.getByRole('menu').waitFor();
-  expect(await page.getByRole('main').locator('header').innerText()).not.to.match(/Release|Mark as sent/);
+  await expect(page.getByRole('main').locator('header')).not.toContainText(/Release|Mark as sent/, asShown);
   await page.keyboard.press('Escape');
 };
 
 const sendParcels = async (
-  { page, look, url }: Day,
+  { page, url }: Day,
   parcels: readonly OrderResponse[],
   held: OrderResponse,
   withLabels: boolean,
@@ -204,17 +197,17 @@ const sendParcels = async (
   await press(page, 'Print 5 slips');
   await page.locator('body[data-printed]').waitFor();
   await page.emulateMedia({ media: 'print' });
+  const numbers = parcels.map(orderName);
+  await expect(page.locator('figcaption'), 'oldest first').toHaveText(
+    numbers.map((number) => new RegExp(`^${number}(-V\\d+)?$`)),
+  );
+  await expect(page.locator('body')).toContainText(correctedAddress, asShown);
+  await expect(page.locator('body')).not.toContainText(/Spring offer|€|To send/, asShown);
+  // oxlint-disable-next-line no-restricted-properties -- the codes are scanned, not compared
   const codes = await page.locator('figcaption').allInnerTexts();
-  const numbers = codes.map((code) => code.replace(/-V\d+$/, ''));
-  expect(numbers, 'oldest first').to.deep.equal(parcels.map(orderName));
-  const paper = await page.locator('body').innerText();
-  expect(paper)
-    .to.contain(`${markup}\nMühlweg 11\n`)
-    .and.contain('+49 221 123456')
-    .and.not.match(/Spring offer|€|To send/);
   await page.emulateMedia({ media: null });
-  const pdf = (await page.pdf({ format: 'A4', path: `${screenshots}shop-slips-${look.scheme}.pdf` })).toString('latin1');
-  expect(pdf.match(/\/Type \/Page\b/g), 'sheets').to.have.length(5);
+  const pdf = (await page.pdf({ format: 'A4' })).toString('latin1');
+  expect(pdf.match(/\/Type \/Page\b/g), 'sheets').toHaveLength(5);
 
   // A scanner types wherever the focus is, and does not wait for answers.
   if (withLabels) await page.getByLabel('Carrier').pressSequentially('Post');
@@ -230,24 +223,24 @@ const sendParcels = async (
     if (withLabels) await scan(labelOf(code));
     if (index > 0) continue;
     await page.getByRole('button', { name: 'Print 4 slips' }).waitFor();
-    await judge(page, 'shop-to-send', look);
+    await judge(page, 'shop-to-send');
   }
   await page.getByText('Nothing to send').waitFor();
   await page.getByRole('log').getByText('is on hold. Do not send it.').waitFor();
   const { data } = await adminOf(url).call<ListPage<OrderResponse>>('/api/orders?all=true&status=sent&limit=5');
-  expect(
-    data.toReversed().map((order) => [orderName(order), order.shipment?.carrier, order.shipment?.trackingNumber]),
-  ).to.deep.equal(numbers.map((code) => (withLabels ? [code, 'Post', labelOf(code)] : [code, undefined, undefined])));
+  expect(data.toReversed().map((order) => [orderName(order), order.shipment?.carrier, order.shipment?.trackingNumber])).toEqual(
+    numbers.map((code) => (withLabels ? [code, 'Post', labelOf(code)] : [code, undefined, undefined])),
+  );
 };
 
-const returnTransfer = async ({ page, look }: Day, order: OrderResponse): Promise<void> => {
+const returnTransfer = async ({ page }: Day, order: OrderResponse): Promise<void> => {
   await openTab(page, 'Today');
   await panel(page, 'Open refunds')
     .getByRole('link', { name: orderName(order) })
     .click();
   await page.getByRole('button', { name: 'Record as paid…' }).waitFor();
-  expect(await page.getByRole('button', { name: 'Repeat refund…' }).count()).to.equal(0);
-  await judge(page, 'shop-open-refund', look);
+  await expect(page.getByRole('button', { name: 'Repeat refund…' })).toHaveCount(0);
+  await judge(page, 'shop-open-refund');
   await press(page, 'Record as paid…');
   await page.getByLabel('Reference').fill('transfer 2026-0201');
   await confirm(page, 'Record as paid');
@@ -258,7 +251,7 @@ const returnTransfer = async ({ page, look }: Day, order: OrderResponse): Promis
   await page.getByText('No refund waits for you.').waitFor();
 };
 
-const decideLostDispute = async ({ page, look, url, stripe }: Day, order: OrderResponse): Promise<void> => {
+const decideLostDispute = async ({ page, url, stripe }: Day, order: OrderResponse): Promise<void> => {
   await stripe.dispute(url, order.id, { status: 'lost', amount: 9_920 });
   await reaching(url, order.id, ({ holdReason }) => holdReason === 'dispute_lost');
   await panel(page, 'On hold')
@@ -266,7 +259,7 @@ const decideLostDispute = async ({ page, look, url, stripe }: Day, order: OrderR
     .click();
   await page.getByText('You still have €0.80 of €100.00.').waitFor();
   await panel(page, 'Payment').getByText(stripe.intentOf(order.id)).waitFor();
-  await judge(page, 'shop-lost-dispute', look);
+  await judge(page, 'shop-lost-dispute');
   await startAction(page, 'Release…');
   await page.getByRole('dialog').getByLabel('Note').fill('Paid again in cash.');
   await confirm(page, 'Release order');
@@ -280,7 +273,7 @@ const decideLostDispute = async ({ page, look, url, stripe }: Day, order: OrderR
 
 const cents = (amount = ''): number => Math.round(Number(amount) * 100);
 
-const exportDay = async ({ page, look, url }: Day): Promise<void> => {
+const exportDay = async ({ page, url }: Day): Promise<void> => {
   await openTab(page, 'Orders');
   await page
     .getByRole('row', { name: /Flo Demo.*Sent.*Partly charged back.*€99\.20 back/ })
@@ -290,8 +283,8 @@ const exportDay = async ({ page, look, url }: Day): Promise<void> => {
     .getByRole('row', { name: /Emil Test.*Cancelled.*Refunded/ })
     .first()
     .waitFor();
-  expect(await isOnFirstScreen(page.locator('tbody tr').nth(3)), 'the fourth order').to.equal(true);
-  await judge(page, 'shop-orders', look);
+  await expect.poll(() => isOnFirstScreen(page.locator('tbody tr').nth(3)), 'the fourth order').toBe(true);
+  await judge(page, 'shop-orders');
   await page.getByRole('row', { name: 'Dora Beispiel' }).first().getByRole('link').click();
   await panel(page, 'Customer’s vouchers').getByText('Not yet usable').first().waitFor();
   await openTab(page, 'Today');
@@ -308,10 +301,11 @@ const exportDay = async ({ page, look, url }: Day): Promise<void> => {
   const today = new Intl.DateTimeFormat('sv', { timeZone }).format();
   const query = new URLSearchParams({ from: today, to: today, timeZone }).toString();
   const [total] = (await adminOf(url).call<{ readonly data: readonly PaymentTotal[] }>(`/api/payments/totals?${query}`)).data;
-  const exported = { count: rows.length, received: sumOf('received'), refunded: sumOf('refunded') };
-  expect(exported).to.deep.equal({ count: total?.count, received: cents(total?.received), refunded: cents(total?.refunded) });
+  expect(total).toMatchObject({ count: rows.length });
+  const exported = { received: sumOf('received'), refunded: sumOf('refunded') };
+  expect(exported).toEqual({ received: cents(total?.received), refunded: cents(total?.refunded) });
   // Each day of this suite takes seven orders.
-  expect([exported.received, exported.refunded]).to.deep.equal([106_250, 17_920].map((sum) => (sum * rows.length) / 7));
+  expect([exported.received, exported.refunded]).toEqual([106_250, 17_920].map((sum) => (sum * rows.length) / 7));
   const euros = (amount: number): string => (amount / 100).toLocaleString('en-GB', { style: 'currency', currency: 'EUR' });
   const figures = page.getByRole('group', { name: 'Today' });
   const [refunds = 0, chargebacks = 0] = [-8_000, -9_920].map((sum) => (sum * rows.length) / 7);

@@ -1,21 +1,12 @@
 import { text } from 'node:stream/consumers';
 import type { OrderResponse } from '@ordermill/contracts';
-import { expect } from 'chai';
 import type { Page } from 'playwright-core';
 import { orderName } from '../../src/format/words.js';
-import { type Screen, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
+import { asShown, desktop, expect, type Look, phone, signIn, skipWithoutBrowser, type Visit, visit } from '../support/browser.js';
 import { apiOf } from '../support/customer.js';
-import { allScreens, judgeBothSchemes, screenshots } from '../support/judge.js';
-import { closeShops, openShop } from '../support/shop.js';
+import { inBothLooks, judgeBothLooks } from '../support/judge.js';
+import { openShop, theShop, warehouseSettings } from '../support/shop.js';
 import { confirm, isOnFirstScreen, openTab, orderRow, panel, press, startAction, timeZoneAtNoon } from '../support/staff.js';
-
-const settings = {
-  FULFILMENT: 'manual',
-  PAYMENT_POLICY: 'always',
-  AUTH_STATIC_TOKENS: 'thisisajwttoken=demo,thisisanadmintoken=admin:admin,token-of-packer=packer:warehouse',
-  SHOP_NAME: 'Mill Lane <Tea>',
-  SHOP_ADDRESS: 'Unit 4, Canal Road\\nLeeds LS12 2PL',
-};
 
 /** The order of the guide "Take and fulfil orders". The offer takes a tenth off each line of goods, and the total is 94.90. */
 const basket = {
@@ -32,11 +23,10 @@ const basket = {
 
 const note = 'Regular customer, <b>add a sample</b>.';
 
-const startShop = async () => {
-  const { url } = await openShop(settings);
-  const { call, until } = apiOf(url, 'thisisanadmintoken');
+const manage = ({ url }: { readonly url: string }) => {
+  const { call, waitForItem } = apiOf(url, 'thisisanadmintoken');
   const reaching = (id: string, isWanted: (order: OrderResponse) => boolean) =>
-    until(`/api/orders?all=true&search=${id}`, isWanted);
+    waitForItem(`/api/orders?all=true&search=${id}`, isWanted);
   /** Places a paid order, and takes these steps for it. */
   const place = async (steps: Readonly<Record<string, object>> = {}): Promise<OrderResponse> => {
     const { id } = await call<OrderResponse>('/api/orders', basket);
@@ -47,21 +37,12 @@ const startShop = async () => {
   return { url, call, reaching, place };
 };
 
-type Shop = Awaited<ReturnType<typeof startShop>>;
+type Shop = ReturnType<typeof manage>;
 
-let started: Promise<Shop> | undefined;
-
-/** Both suites use this shop. The day comes first, because it needs empty books. */
-const sharedShop = (): Promise<Shop> => (started ??= startShop());
-
-const visitAs = async ({ url }: Shop, account: 'admin' | 'packer' | 'demo', screen: Screen) => {
-  const seen = await visit(url, { screen, scheme: 'light' }, 'en-GB', timeZoneAtNoon);
-  await signIn(seen.page, account);
-  const leave = async (): Promise<void> => {
-    expect(seen.complaints).to.deep.equal([]);
-    await seen.leave();
-  };
-  return { page: seen.page, leave };
+const visitAs = async ({ url }: Shop, account: string, path: string, look: Look = desktop): Promise<Visit> => {
+  const seen = await visit(url, look, timeZoneAtNoon);
+  await signIn(seen.page, account, path);
+  return seen;
 };
 
 const dialog = (page: Page) => page.getByRole('dialog');
@@ -71,17 +52,23 @@ const scan = async (page: Page, code: string): Promise<void> => {
   await page.keyboard.press('Enter');
 };
 
-/** Prints the slip of an order from a fresh To send, and returns the text on the paper and the code. */
-const printSlip = async (page: Page, order: OrderResponse) => {
+/** Prints the slip of an order from a fresh To send, checks the text on the paper, and returns the code. */
+const printSlip = async (
+  page: Page,
+  order: OrderResponse,
+  { shows, omits }: { shows: RegExp; omits?: RegExp },
+): Promise<string> => {
   await page.goto('/shop/to-send');
   await orderRow(page, order).getByRole('checkbox').check();
   await page.evaluate(() => void (window.print = () => undefined));
   await press(page, 'Print 1 slip');
   await page.emulateMedia({ media: 'print' });
-  const slip = { paper: await page.locator('body').innerText(), code: await page.locator('figcaption').innerText() };
+  await expect(page.locator('body')).toContainText(shows, asShown);
+  if (omits) await expect(page.locator('body')).not.toContainText(omits, asShown);
+  // oxlint-disable-next-line no-restricted-properties -- the code is scanned, not compared
+  const code = await page.locator('figcaption').innerText();
   await page.emulateMedia({ media: null });
-  await page.pdf({ format: 'A4', path: `${screenshots}parcel-slip.pdf` });
-  return slip;
+  return code;
 };
 
 describe('A day with a sold-out item, two parcels and a return', function () {
@@ -92,11 +79,12 @@ describe('A day with a sold-out item, two parcels and a return', function () {
   });
 
   it('ends with a ledger export that matches the total of the day', async () => {
-    const shop = await sharedShop();
+    // The day needs empty books.
+    const shop = manage(await openShop(warehouseSettings));
     const order = await shop.place({ notes: { text: note } });
     const other = await shop.place();
-    const admin = await visitAs(shop, 'admin', 'desktop');
-    const packer = await visitAs(shop, 'packer', 'phone');
+    const admin = await visitAs(shop, 'admin', `/shop/orders/${other.id}`);
+    const packer = await visitAs(shop, 'packer', '/', phone);
     const day = { shop, order, other, admin: admin.page, packer: packer.page };
 
     await correctAddress(day);
@@ -106,9 +94,9 @@ describe('A day with a sold-out item, two parcels and a return', function () {
     await takeTeaBack(day);
     await exportLedger(day);
 
-    const customer = await visitAs(shop, 'demo', 'desktop');
-    await readAsCustomer(customer.page, order);
-    for (const { leave } of [admin, packer, customer]) await leave();
+    const customer = await visitAs(shop, 'demo', `/orders/${order.id}`);
+    await readAsCustomer(customer.page);
+    for (const { complaints } of [admin, packer, customer]) expect(complaints).toEqual([]);
   });
 });
 
@@ -121,22 +109,22 @@ interface Day {
 }
 
 const correctAddress = async ({ shop, other, admin, packer }: Day): Promise<void> => {
-  const old = await printSlip(packer, other);
-  expect(old.paper).to.contain('Mill Lane <Tea>\nUnit 4, Canal Road\nLeeds LS12 2PL').and.contain('Flat 2, 14 Mill Lane');
+  const oldCode = await printSlip(packer, other, {
+    shows: /Mill Lane <Tea>\nUnit 4, Canal Road\nLeeds LS12 2PL[^]*Flat 2, 14 Mill Lane/,
+  });
 
-  await admin.goto(`/shop/orders/${other.id}`);
   await press(admin, 'Correct address…');
-  expect(await admin.getByLabel('Street and number').inputValue()).to.equal('Flat 2, 14 Mill Lane');
+  await expect(admin.getByLabel('Street and number')).toHaveValue('Flat 2, 14 Mill Lane');
   await admin.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   await admin.evaluate(() => navigator.clipboard.writeText('Block 3\r\n7th floor\r\n'));
   await admin.getByLabel('Second line').press('ControlOrMeta+V');
   await confirm(admin, 'Save address');
   const { shippingAddress } = await shop.call<OrderResponse>(`/api/orders/${other.id}`);
-  expect(shippingAddress).to.include({ line1: 'Flat 2, 14 Mill Lane', line2: 'Block 3, 7th floor' });
+  expect(shippingAddress).toMatchObject({ line1: 'Flat 2, 14 Mill Lane', line2: 'Block 3, 7th floor' });
 
-  await scan(packer, old.code);
+  await scan(packer, oldCode);
   await packer.getByRole('log').getByText('was not sent, because its address was changed after this slip was printed').waitFor();
-  await scan(packer, (await printSlip(packer, other)).code);
+  await scan(packer, await printSlip(packer, other, { shows: /Block 3, 7th floor/ }));
   await packer.getByRole('log').getByText('for Ada Example is sent.').waitFor();
 
   await admin.getByRole('status', { name: 'Status' }).getByText('Sent').waitFor();
@@ -146,64 +134,54 @@ const correctAddress = async ({ shop, other, admin, packer }: Day): Promise<void
 };
 
 const cancelMugs = async ({ order, admin, packer }: Day): Promise<void> => {
-  const old = await printSlip(packer, order);
-  expect(old.paper)
-    .to.match(/3\s+Mug/)
-    .and.not.match(/Shipping|Spring offer|€/);
+  const oldCode = await printSlip(packer, order, { shows: /3\s+Mug/, omits: /Shipping|Spring offer|€/ });
 
   await admin.goto(`/shop/orders/${order.id}`);
   await startAction(admin, 'Cancel items…');
   await dialog(admin).getByText('it must be updated first').waitFor();
   await dialog(admin).getByLabel('Mug').fill('3');
   await dialog(admin).getByText('The customer paid €27.00 (€30.00 less €3.00 of the discounts) for 3, so €9.00 each.').waitFor();
-  expect(await dialog(admin).getByLabel('Refund in EUR').inputValue()).to.equal('27.00');
+  await expect(dialog(admin).getByLabel('Refund in EUR')).toHaveValue('27.00');
   await confirm(admin, 'Cancel items');
   await panel(admin, 'Money')
     .getByRole('row', { name: /Refunded.*€27\.00/ })
     .waitFor();
 
-  await scan(packer, old.code);
+  await scan(packer, oldCode);
   await packer.getByRole('log').getByText('was not sent, because pieces were cancelled after this slip was printed').waitFor();
   await scan(packer, orderName(order));
   await packer.getByRole('log').getByText('has cancelled pieces, which this slip may still list').waitFor();
-  expect((await printSlip(packer, order)).paper)
-    .to.match(/2\s+Green tea[^]*1\s+Teapot/)
-    .and.not.contain('Mug');
+  await printSlip(packer, order, { shows: /2\s+Green tea[^]*1\s+Teapot/, omits: /Mug/ });
 };
 
 const sendTwoParcels = async ({ shop, order, packer }: Day): Promise<void> => {
   await orderRow(packer, order).getByText('Has a note').waitFor();
   await orderRow(packer, order).getByRole('link').click();
   await packer.getByText('This order has a note').waitFor();
-  expect(await packer.getByRole('main').innerText()).not.to.match(/add a sample|€|Refund|Cancel|Today/);
-  expect(await panel(packer, 'Left to send').getByRole('listitem').allInnerTexts()).to.deep.equal([
-    '2 × Green tea TEA-100',
-    '1 × Teapot POT-1',
-  ]);
+  await expect(packer.getByRole('main')).not.toContainText(/add a sample|€|Refund|Cancel|Today/, asShown);
+  await expect(panel(packer, 'Left to send').getByRole('listitem')).toHaveText(
+    ['2 × Green tea TEA-100', '1 × Teapot POT-1'],
+    asShown,
+  );
   await press(packer, 'Mark as sent…');
   await dialog(packer).getByLabel('Send only a part of the 3 pieces').check();
-  expect(
-    await dialog(packer)
-      .getByRole('group')
-      .getByRole('textbox')
-      .evaluateAll((fields: HTMLInputElement[]) => fields.map(({ value }) => value)),
-  ).to.deep.equal(['2', '1']);
+  const pieces = dialog(packer).getByRole('group').getByRole('textbox');
+  await expect(pieces).toHaveCount(2);
+  await expect(pieces.first()).toHaveValue('2');
+  await expect(pieces.last()).toHaveValue('1');
   await dialog(packer).getByLabel('Teapot').fill('0');
   await dialog(packer).getByLabel('Tracking number').fill('PX1');
   await confirm(packer, 'Mark as sent');
   await packer.getByRole('status', { name: 'Status' }).getByText('Partly sent').waitFor();
 
-  const rest = await printSlip(packer, order);
-  expect(rest.paper)
-    .to.match(/1\s+Teapot/)
-    .and.not.contain('Green tea');
+  const code = await printSlip(packer, order, { shows: /1\s+Teapot/, omits: /Green tea/ });
   await packer.getByText('Slip, then label').click();
-  await scan(packer, rest.code);
+  await scan(packer, code);
   await packer.getByLabel('Scan the tracking label').fill('PX2');
   await packer.keyboard.press('Enter');
   await packer.getByText('Nothing to send').waitFor();
   const { parcels = [] } = await shop.call<OrderResponse>(`/api/orders/${order.id}`);
-  expect(parcels.map(({ lines, trackingNumber }) => [trackingNumber, lines])).to.deep.equal([
+  expect(parcels.map(({ lines, trackingNumber }) => [trackingNumber, lines])).toEqual([
     ['PX1', [{ line: 1, quantity: 2 }]],
     ['PX2', [{ line: 2, quantity: 1 }]],
   ]);
@@ -220,7 +198,7 @@ const deliverBothOrders = async ({ shop, order, other, packer }: Day): Promise<v
   await press(packer, 'Mark 2 as delivered…');
   await confirm(packer, 'Mark as delivered');
   await packer.getByText('Nothing is on the way').waitFor();
-  for (const { id } of [order, other]) expect(await shop.call(`/api/orders/${id}`)).to.include({ status: 'delivered' });
+  for (const { id } of [order, other]) expect(await shop.call(`/api/orders/${id}`)).toMatchObject({ status: 'delivered' });
 };
 
 const takeTeaBack = async ({ shop, order, admin }: Day): Promise<void> => {
@@ -236,7 +214,7 @@ const takeTeaBack = async ({ shop, order, admin }: Day): Promise<void> => {
   await menu.and(admin.locator(':focus')).waitFor();
   await press(admin, 'Receive…');
   const refund = dialog(admin).getByLabel('Refund in EUR');
-  expect(await refund.inputValue()).to.equal('22.50');
+  await expect(refund).toHaveValue('22.50');
   await refund.fill('1760');
   await refund.press('Enter');
   await dialog(admin).getByText('At most €67.90 can be refunded').waitFor();
@@ -264,26 +242,27 @@ const exportLedger = async ({ admin }: Day): Promise<void> => {
     .split('\r\n')
     .map((line) => line.split(','));
   const amounts = rows.map((row) => row[head.indexOf('amount')]);
-  expect(amounts).to.deep.equal(['94.90', '94.90', '-27.00', '-17.60']);
-  expect(amounts.reduce((sum, amount) => sum + Math.round(Number(amount) * 100), 0)).to.equal(14_520);
+  expect(amounts).toEqual(['94.90', '94.90', '-27.00', '-17.60']);
+  expect(amounts.reduce((sum, amount) => sum + Math.round(Number(amount) * 100), 0)).toBe(14_520);
 };
 
-const readAsCustomer = async (page: Page, order: OrderResponse): Promise<void> => {
-  await page.goto(`/orders/${order.id}`);
-  expect(await panel(page, 'Parcels').innerText()).to.match(
+const readAsCustomer = async (page: Page): Promise<void> => {
+  await expect(panel(page, 'Parcels')).toContainText(
     /Parcel 1\s+Delivered\s+2 × Green tea[^]*PX1[^]*Parcel 2[^]*1 × Teapot[^]*PX2/,
+    asShown,
   );
-  expect(await panel(page, 'Cancelled items').innerText()).to.match(/3 × Mug[^]*Refund of €27\.00/);
-  expect(await panel(page, 'Returns').innerText()).to.match(/Received\s+2 × Green tea[^]*Wrong blend · Refund of €17\.60/);
+  await expect(panel(page, 'Cancelled items')).toContainText(/3 × Mug[^]*Refund of €27\.00/, asShown);
+  await expect(panel(page, 'Returns')).toContainText(/Received\s+2 × Green tea[^]*Wrong blend · Refund of €17\.60/, asShown);
   await panel(page, 'What happened').getByText('Return 1 received').waitFor();
-  expect(await panel(page, 'What happened').innerText())
-    .to.match(/Items cancelled[^]*3 × Mug[^]*Parcel 1 sent[^]*Parcel 2 sent[^]*Order delivered[^]*Return 1 opened/)
-    .and.not.contain('Order sent');
-  expect(await page.getByRole('main').innerText()).not.to.match(/note|add a sample/);
+  await expect(panel(page, 'What happened')).toContainText(
+    /Items cancelled[^]*3 × Mug[^]*Parcel 1 sent[^]*Parcel 2 sent[^]*Order delivered[^]*Return 1 opened/,
+    asShown,
+  );
+  await expect(panel(page, 'What happened')).not.toContainText('Order sent');
+  await expect(page.getByRole('main')).not.toContainText(/note|add a sample/, asShown);
 };
 
-describe('The pages for parcels and returns', function () {
-  this.timeout(300_000);
+describe('The pages for parcels and returns', () => {
   let shop: Shop;
   let partlySent: OrderResponse;
   let unsent: OrderResponse;
@@ -291,7 +270,7 @@ describe('The pages for parcels and returns', function () {
 
   before(async function () {
     skipWithoutBrowser(this);
-    shop = await sharedShop();
+    shop = manage(await theShop(warehouseSettings));
     const tea = [{ line: 1, quantity: 2 }];
     partlySent = await shop.place({
       notes: { text: note },
@@ -313,72 +292,68 @@ describe('The pages for parcels and returns', function () {
     });
     await shop.call(`/api/orders/${large.id}/hold`, {});
   });
-  after(closeShops);
 
-  const judgeDialog = async (page: Page, name: string, screen: Screen): Promise<void> => {
+  const judgeDialog = async (page: Page, name: string): Promise<void> => {
     await dialog(page).waitFor();
-    await judgeBothSchemes(page, name, screen, false);
+    await judgeBothLooks(page, name);
     await page.keyboard.press('Escape');
     await dialog(page).waitFor({ state: 'hidden' });
   };
 
-  for (const screen of allScreens)
-    describe(`on a ${screen}, light and dark`, () => {
-      it('are accessible for the warehouse', async () => {
-        const { page, leave } = await visitAs(shop, 'packer', screen);
-        await orderRow(page, unsent).getByText('Has a refund').waitFor();
-        await orderRow(page, partlySent).getByText('2 × Mug · 1 × Teapot').waitFor();
-        await judgeBothSchemes(page, 'parcels-to-send', screen);
-        await openTab(page, 'On the way');
-        await orderRow(page, partlySent).getByText('PX1').waitFor();
-        await judgeBothSchemes(page, 'parcels-on-the-way', screen);
-        await orderRow(page, partlySent).getByRole('link').click();
-        await panel(page, 'Parcels').waitFor();
-        await judgeBothSchemes(page, 'parcels-warehouse-order', screen);
-        await press(page, 'Mark as sent…');
-        await dialog(page).getByLabel('Send only a part').check();
-        await dialog(page).getByLabel('Mug').fill('3');
-        await dialog(page).getByText('Enter a whole number from 0 to 2').waitFor();
-        await judgeDialog(page, 'parcels-send', screen);
-        await leave();
-      });
+  it('are accessible for the warehouse', async () => {
+    const { page, complaints } = await visitAs(shop, 'packer', '/');
+    await orderRow(page, unsent).getByText('Has a refund').waitFor();
+    await orderRow(page, partlySent).getByText('2 × Mug · 1 × Teapot').waitFor();
+    await judgeBothLooks(page, 'parcels-to-send');
+    await openTab(page, 'On the way');
+    await orderRow(page, partlySent).getByText('PX1').waitFor();
+    await judgeBothLooks(page, 'parcels-on-the-way');
+    await orderRow(page, partlySent).getByRole('link').click();
+    await panel(page, 'Parcels').waitFor();
+    await judgeBothLooks(page, 'parcels-warehouse-order');
+    await press(page, 'Mark as sent…');
+    await dialog(page).getByLabel('Send only a part').check();
+    await dialog(page).getByLabel('Mug').fill('3');
+    await dialog(page).getByText('Enter a whole number from 0 to 2').waitFor();
+    await judgeDialog(page, 'parcels-send');
+    expect(complaints).toEqual([]);
+  });
 
-      it('are accessible for admins', async () => {
-        const { page, leave } = await visitAs(shop, 'admin', screen);
-        await page.goto(`/shop/orders/${partlySent.id}`);
-        await panel(page, 'What happened').getByText('Return 1 opened').waitFor();
-        await judgeBothSchemes(page, 'parcels-admin-order', screen);
-        await press(page, 'Receive…');
-        await judgeDialog(page, 'parcels-receive', screen);
-        await page.goto(`/shop/orders/${unsent.id}`);
-        await startAction(page, 'Cancel items…');
-        await press(page, 'Choose all');
-        await dialog(page).getByRole('button', { name: 'Cancel the whole order' }).waitFor();
-        await dialog(page).getByLabel('Teapot').fill('0');
-        await dialog(page).getByText('€9.00 went back to the customer earlier').waitFor();
-        await judgeDialog(page, 'parcels-cancel-items', screen);
+  it('are accessible for admins', async () => {
+    const { page, complaints } = await visitAs(shop, 'admin', `/shop/orders/${partlySent.id}`);
+    await panel(page, 'What happened').getByText('Return 1 opened').waitFor();
+    await judgeBothLooks(page, 'parcels-admin-order');
+    await press(page, 'Receive…');
+    await judgeDialog(page, 'parcels-receive');
+    await page.goto(`/shop/orders/${unsent.id}`);
+    await startAction(page, 'Cancel items…');
+    await press(page, 'Choose all');
+    await dialog(page).getByRole('button', { name: 'Cancel the whole order' }).waitFor();
+    await dialog(page).getByLabel('Teapot').fill('0');
+    await dialog(page).getByText('€9.00 went back to the customer earlier').waitFor();
+    await judgeDialog(page, 'parcels-cancel-items');
 
-        await page.goto(`/shop/orders/${large.id}`);
-        await page.getByRole('heading', { level: 1, name: orderName(large) }).waitFor();
-        await page.getByText('An admin holds this order').waitFor();
-        const items = panel(page, 'Items');
-        for (const part of [items.getByText('€1,350.00'), items.getByRole('row').first()])
-          expect(await isOnFirstScreen(part), await part.innerText()).to.equal(true);
-        await press(page, 'Show all 30 items');
-        await items.getByText('no. 29').waitFor();
-        await press(page, 'More actions');
-        await page.getByRole('menu').waitFor();
-        await judgeBothSchemes(page, 'parcels-large-order', screen, false);
-        await leave();
-      });
-
-      it('are accessible for the customer', async () => {
-        const { page, leave } = await visitAs(shop, 'demo', screen);
-        await page.goto(`/orders/${partlySent.id}`);
-        await panel(page, 'Parcels').getByText('Still to send').waitFor();
-        await panel(page, 'What happened').getByText('Return 1 opened').waitFor();
-        await judgeBothSchemes(page, 'parcels-customer-order', screen);
-        await leave();
-      });
+    await page.goto(`/shop/orders/${large.id}`);
+    await page.getByRole('heading', { level: 1, name: orderName(large) }).waitFor();
+    await page.getByText('An admin holds this order').waitFor();
+    const items = panel(page, 'Items');
+    await inBothLooks(page, async () => {
+      for (const part of [items.getByText('€1,350.00'), items.getByRole('row').first()])
+        await expect.poll(() => isOnFirstScreen(part)).toBe(true);
     });
+    await press(page, 'Show all 30 items');
+    await items.getByText('no. 29').waitFor();
+    await press(page, 'More actions');
+    await page.getByRole('menu').waitFor();
+    await judgeBothLooks(page, 'parcels-large-order');
+    expect(complaints).toEqual([]);
+  });
+
+  it('are accessible for the customer', async () => {
+    const { page, complaints } = await visitAs(shop, 'demo', `/orders/${partlySent.id}`);
+    await panel(page, 'Parcels').getByText('Still to send').waitFor();
+    await panel(page, 'What happened').getByText('Return 1 opened').waitFor();
+    await judgeBothLooks(page, 'parcels-customer-order');
+    expect(complaints).toEqual([]);
+  });
 });

@@ -1,8 +1,7 @@
-import { expect } from 'chai';
-import { signIn, skipWithoutBrowser, visit } from '../support/browser.js';
-import { customerOf } from '../support/customer.js';
-import { judge } from '../support/judge.js';
-import { closeShops, openShop, type Shop } from '../support/shop.js';
+import { desktop, expect, phone, signIn, skipWithoutBrowser, visit } from '../../support/browser.js';
+import { customerOf } from '../../support/customer.js';
+import { judge } from '../../support/judge.js';
+import { openShop, type Shop } from '../../support/shop.js';
 
 const SHOP_NAME = 'Mill Lane <Tea> and Coffee Merchants of Leeds, Bradford and the West Riding';
 const PORTAL_LINKS = JSON.stringify([
@@ -20,30 +19,27 @@ describe('A shop with its own name and links', () => {
     shop = await openShop({ SHOP_NAME, PORTAL_LINKS }, 'test/support/invoicing-shop-program.js');
     orderId = (await customerOf(shop.url).place({ amount: '50.00', description: 'test' })).id;
   });
-  after(closeShops);
 
-  for (const [account, screen, menu] of [
-    ['demo', 'phone', ['Help']],
-    ['admin', 'desktop', ['Help', 'All invoices']],
+  for (const [account, look, menu] of [
+    ['demo', phone, ['Help']],
+    ['admin', desktop, ['Help', 'All invoices']],
   ] as const)
     it(`shows them to ${account}, who reaches an added service without signing in again`, async () => {
-      const look = { screen, scheme: 'light' } as const;
-      const { page, complaints, leave } = await visit(shop.url, look);
+      const { page, complaints } = await visit(shop.url, look);
       await signIn(page, account, `/orders/${orderId}`);
       const invoice = page.getByRole('link', { name: '<b>Invoice</b>' });
       await invoice.waitFor();
       await page.getByRole('banner').getByRole('link', { name: SHOP_NAME }).waitFor();
       await page.waitForFunction((name) => document.title.endsWith(` · ${name}`), SHOP_NAME);
-      await judge(page, `own-links-${account}`, look);
+      await judge(page, `own-links-${account}`);
 
       await page.getByRole('button', { name: `Account of ${account}` }).click();
       await page.getByRole('menuitem', { name: 'Help' }).waitFor();
-      expect(await page.getByRole('menuitem').allTextContents()).to.deep.equal([...menu, 'Profile and colours', 'Sign out']);
+      await expect(page.getByRole('menuitem')).toHaveText([...menu, 'Profile and colours', 'Sign out']);
       await page.keyboard.press('Escape');
-      expect(complaints).to.deep.equal([]);
+      expect(complaints).toEqual([]);
 
       await invoice.click();
       await page.getByText(`Invoice ${orderId} for ${account}`).waitFor();
-      await leave();
     });
 });

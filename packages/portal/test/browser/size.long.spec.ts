@@ -23,7 +23,7 @@ const filesOf = (manifest: Readonly<Record<string, Chunk>>, name: string): Set<s
 
 const gzipped = async (file: string): Promise<number> => gzipSync(await readFile(new URL(file, web))).length;
 
-describe('The first load of the portal @long', () => {
+describe('The first load of the portal', () => {
   it('has at most 200 kB of scripts and styles on each page, or 250 kB on pages for admins', async () => {
     const manifest = JSON.parse(await readFile(new URL('.vite/manifest.json', web), 'utf8')) as Record<string, Chunk>;
     const entry = Object.keys(manifest).find((name) => manifest[name]?.isEntry);

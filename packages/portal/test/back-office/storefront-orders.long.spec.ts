@@ -1,18 +1,16 @@
-import { expect } from 'chai';
-import { signIn, visit } from '../support/browser.js';
+import { asShown, desktop, expect, phone, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
 import { customerOf } from '../support/customer.js';
 import { judge } from '../support/judge.js';
-import { closeShops, openShop } from '../support/shop.js';
+import { theShop, warehouseSettings } from '../support/shop.js';
 import { startAction } from '../support/staff.js';
 
-const desktop = { screen: 'desktop', scheme: 'light' } as const;
-const phone = { screen: 'phone', scheme: 'dark' } as const;
-
 describe('The portal of a shop with a storefront and a warehouse', () => {
-  after(closeShops);
+  before(function () {
+    skipWithoutBrowser(this);
+  });
 
   it('lets an admin send and deliver an order, and its customer follow it', async () => {
-    const { url } = await openShop({ ORDER_PLACEMENT: 'storefront', FULFILMENT: 'manual' });
+    const { url } = await theShop(warehouseSettings);
     const { place } = customerOf(url, 'thisisanadmintoken');
     await place({ amount: 9, description: 'test beans', customer: { id: '110169484474386276334'.repeat(3) } });
     const { id } = await place({
@@ -29,7 +27,7 @@ describe('The portal of a shop with a storefront and a warehouse', () => {
     const admin = await visit(url, desktop);
     await signIn(admin.page, 'admin', '/shop/to-send');
     await admin.page.getByRole('link', { name: id.slice(-8) }).waitFor();
-    await judge(admin.page, 'orders-to-send', desktop);
+    await judge(admin.page, 'orders-to-send');
     // Links to the customer's page lead admins to the shop.
     await admin.page.goto(`/orders/${id}`);
     await admin.page.getByRole('region', { name: 'Customer', exact: true }).getByText('Domplatz 2').waitFor();
@@ -40,31 +38,29 @@ describe('The portal of a shop with a storefront and a warehouse', () => {
     await dialog.getByLabel('Tracking link').fill('ftp://post.example.org');
     await dialog.getByRole('button', { name: 'Mark as sent' }).click();
     await dialog.locator('[aria-invalid=true]').fill('https://post.example.org/PX123');
-    await judge(admin.page, 'shipment', desktop);
+    await judge(admin.page, 'shipment');
     await dialog.getByRole('button', { name: 'Mark as sent' }).click();
     await dialog.waitFor({ state: 'hidden' });
     await startAction(admin.page, 'Edit tracking…');
-    expect(await dialog.getByLabel('Tracking number').inputValue()).to.equal('PX123');
+    await expect(dialog.getByLabel('Tracking number')).toHaveValue('PX123');
     await dialog.getByRole('button', { name: 'Cancel' }).click();
 
-    const { page, complaints, leave } = await visit(url, phone);
+    const { page, complaints } = await visit(url, phone);
     await signIn(page);
     const order = page.getByRole('link', { name: 'test espresso machine' });
     await order.waitFor();
-    expect(await page.getByRole('button', { name: 'New order' }).count()).to.equal(0);
+    await expect(page.getByRole('button', { name: 'New order' })).toHaveCount(0);
     await order.click();
     const delivery = page.getByRole('region', { name: 'Delivery' });
-    expect(await delivery.innerText())
-      .to.contain('Özlem <b>Example</b>\nMühlweg 1\n50667 Köln\nGermany')
-      .and.contain('PX123');
-    expect(await delivery.getByRole('link').getAttribute('href')).to.equal('https://post.example.org/PX123');
-    expect(await page.getByRole('button', { name: 'Cancel order' }).isDisabled()).to.equal(true);
-    await judge(page, 'sent-order', phone);
+    await expect(delivery).toContainText(/Özlem <b>Example<\/b>\nMühlweg 1\n50667 Köln\nGermany/, asShown);
+    await expect(delivery).toContainText('PX123');
+    await expect(delivery.getByRole('link')).toHaveAttribute('href', 'https://post.example.org/PX123');
+    await expect(page.getByRole('button', { name: 'Cancel order' })).toBeDisabled();
+    await judge(page, 'sent-order');
 
     await admin.page.getByRole('button', { name: 'Mark as delivered…' }).click();
     await dialog.getByRole('button', { name: 'Mark as delivered' }).click();
     await page.getByRole('status', { name: 'Status' }).getByText('Delivered').waitFor();
-    expect(complaints).to.deep.equal([]);
-    await Promise.all([leave(), admin.leave()]);
+    expect(complaints).toEqual([]);
   });
 });

@@ -1,8 +1,7 @@
-import { expect } from 'chai';
 import type { Page } from 'playwright-core';
-import { skipWithoutBrowser, visit, type Visit } from '../support/browser.js';
-import { startIdentityProvider } from '../support/identity-provider.js';
-import { closeShops, openShop, type Shop } from '../support/shop.js';
+import { expect, skipWithoutBrowser, type Visit, visit } from '../../support/browser.js';
+import { startIdentityProvider } from '../../support/identity-provider.js';
+import { openShop, type Shop } from '../../support/shop.js';
 
 describe('Signing in to the portal at an OpenID provider', () => {
   let provider: Awaited<ReturnType<typeof startIdentityProvider>>;
@@ -17,8 +16,6 @@ describe('Signing in to the portal at an OpenID provider', () => {
   beforeEach(async () => {
     seen = await visit(shop.url);
   });
-  afterEach(() => seen.leave());
-  after(closeShops);
 
   const begin = (page: Page) => page.getByRole('link', { name: 'Continue to sign in' }).click();
 
@@ -41,8 +38,8 @@ describe('Signing in to the portal at an OpenID provider', () => {
   it('returns to the page that was asked for, where orders can be placed', async () => {
     const { page, complaints } = seen;
     await signIn(page, '/vouchers?status=issued');
-    expect(page.url()).to.equal(`${shop.url}/vouchers?status=issued`);
-    expect(await page.getByText('Development').count()).to.equal(0);
+    await expect(page).toHaveURL(`${shop.url}/vouchers?status=issued`);
+    await expect(page.getByText('Development')).toHaveCount(0);
     await page.getByRole('link', { name: 'Orders' }).click();
     await page.getByRole('button', { name: 'New order' }).click();
     await page.getByRole('textbox', { name: 'Amount' }).fill('12.00');
@@ -50,7 +47,7 @@ describe('Signing in to the portal at an OpenID provider', () => {
     await page.getByRole('radio', { name: 'Pay automatically' }).check();
     await page.getByRole('button', { name: 'Place order' }).click();
     await page.getByRole('status', { name: 'Status' }).getByText('Delivered').waitFor();
-    expect(complaints).to.deep.equal([]);
+    expect(complaints).toEqual([]);
   });
 
   it('is needed again after the session ends, then returns to the page', async () => {
@@ -58,12 +55,12 @@ describe('Signing in to the portal at an OpenID provider', () => {
     await signIn(page, '/profile');
     await page.getByText('Live', { exact: true }).waitFor(); // no request is pending
     const elsewhere = await page.request.post('/auth/sign-out', { headers: { Origin: shop.url } });
-    expect(elsewhere.ok()).to.equal(true);
+    expect(elsewhere.ok()).toBe(true);
     await page.getByRole('link', { name: 'Vouchers' }).click();
     await page.getByRole('heading', { name: 'Sign in' }).waitFor();
     await begin(page); // the session at the provider is still open
     await page.getByRole('button', { name: 'Account of Name of ann' }).waitFor();
-    expect(new URL(page.url()).pathname).to.equal('/vouchers');
+    await expect(page).toHaveURL('/vouchers');
   });
 
   it('also ends at the provider with a sign-out', async () => {
@@ -88,6 +85,6 @@ describe('Signing in to the portal at an OpenID provider', () => {
     await begin(page);
     await consent(page);
     await page.getByRole('button', { name: 'Account of Name of ann' }).waitFor();
-    expect(new URL(page.url()).pathname).to.equal('/vouchers');
+    await expect(page).toHaveURL('/vouchers');
   });
 });

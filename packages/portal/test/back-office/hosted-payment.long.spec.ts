@@ -1,13 +1,10 @@
 import type { PaymentResponse } from '@ordermill/contracts';
-import { expect } from 'chai';
-import { signIn, skipWithoutBrowser, visit } from '../support/browser.js';
+import { desktop, expect, phone, signIn, skipWithoutBrowser, visit } from '../support/browser.js';
 import { apiOf, customerOf } from '../support/customer.js';
 import { judge } from '../support/judge.js';
-import { closeShops, openShop } from '../support/shop.js';
+import { openShop } from '../support/shop.js';
 import { confirm, orderRow, press, startAction } from '../support/staff.js';
 
-const phone = { screen: 'phone', scheme: 'dark' } as const;
-const desktop = { screen: 'desktop', scheme: 'light' } as const;
 const refundsStopOnce = '4000 0000 0000 5126';
 
 describe('Hosted payment, stopped refunds and disputes in the portal', () => {
@@ -17,7 +14,6 @@ describe('Hosted payment, stopped refunds and disputes in the portal', () => {
     skipWithoutBrowser(this);
     ({ url } = await openShop({ CARD_ENTRY: 'hosted', FULFILMENT: 'manual' }));
   });
-  after(closeShops);
 
   const place = async (): Promise<PaymentResponse> => {
     const { id } = await customerOf(url).place({ amount: '310.00', description: 'Barista course', paymentMode: 'manual' });
@@ -26,24 +22,23 @@ describe('Hosted payment, stopped refunds and disputes in the portal', () => {
 
   it('sends the customer to the payment page, and confirms only after a payment', async () => {
     const { orderId } = await place();
-    const { page, complaints, leave } = await visit(url, phone);
+    const { page, complaints } = await visit(url, phone);
     await signIn(page, 'demo', `/orders/${orderId}`);
     await page.getByRole('button', { name: 'Pay by card' }).click();
     await page.getByLabel('Card number').fill('4000 0000 0000 0002');
     await page.getByRole('button', { name: 'Pay 310.00 EUR' }).click();
     await page.getByRole('alert').getByText('card declined').waitFor();
-    await judge(page, 'simulated-page', phone);
+    await judge(page, 'simulated-page');
     await page.getByRole('link', { name: 'Back to the shop' }).click();
     await page.getByRole('button', { name: 'Pay by card' }).click();
     await page.getByRole('button', { name: 'Pay 310.00 EUR' }).click();
     await page.getByRole('status', { name: 'Status' }).getByText('Confirmed').waitFor();
-    expect(complaints).to.deep.equal([]);
-    await leave();
+    expect(complaints).toEqual([]);
   });
 
   it('lets an admin withdraw a transfer, and copy a link at which the customer pays instead', async () => {
     const { orderId } = await place();
-    const { page, complaints, leave } = await visit(url, desktop);
+    const { page, complaints } = await visit(url, desktop);
     const status = page.getByRole('status', { name: 'Status' });
     await signIn(page, 'admin', `/shop/orders/${orderId}`);
     await press(page, 'Record bank transfer…');
@@ -58,25 +53,24 @@ describe('Hosted payment, stopped refunds and disputes in the portal', () => {
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
     await startAction(page, 'Get payment link…');
     await page.getByRole('button', { name: 'Copy payment link' }).click();
-    await judge(page, 'payment-link', desktop, false);
+    await judge(page, 'payment-link');
     const customer = await visit(url, phone);
     await customer.page.goto(await page.evaluate(() => navigator.clipboard.readText()));
     await customer.page.getByRole('button', { name: 'Pay 310.00 EUR' }).click();
     await customer.page.getByRole('heading', { name: 'You can close this page' }).waitFor();
     await page.keyboard.press('Escape');
     await page.getByRole('button', { name: 'Mark as sent…' }).waitFor();
-    expect(complaints).to.deep.equal([]);
-    await Promise.all([leave(), customer.leave()]);
+    expect(complaints).toEqual([]);
   });
 
   it('offers a button for each provider, and one without a provider if the service cannot list them', async () => {
     const { orderId } = await place();
-    const { page, leave } = await visit(url, phone);
+    const { page } = await visit(url, phone);
     const data = ['Card', 'Paywell'].map((label) => ({ name: label.toLowerCase(), label }));
     await page.route('/api/payments/providers', (route) => route.fulfill({ json: { data } }));
     await signIn(page, 'demo', `/orders/${orderId}`);
     await page.getByRole('button', { name: 'Pay with Paywell' }).waitFor();
-    await judge(page, 'providers', phone);
+    await judge(page, 'providers');
 
     await page.route('/api/payments/providers', (route) => route.fulfill({ status: 400 }));
     await page.reload();
@@ -84,8 +78,7 @@ describe('Hosted payment, stopped refunds and disputes in the portal', () => {
       page.waitForRequest(/checkout$/),
       page.getByRole('button', { name: 'Pay by card' }).click(),
     ]);
-    expect(checkout.postDataJSON()).to.deep.equal({});
-    await leave();
+    expect(checkout.postDataJSON()).toEqual({});
   });
 
   it('lets an admin repeat one stopped refund, and record another as paid', async () => {
@@ -96,7 +89,7 @@ describe('Hosted payment, stopped refunds and disputes in the portal', () => {
       body: new URLSearchParams({ number: refundsStopOnce, expiry: '12/99', cvt: '123' }),
     });
     await apiOf(url, 'thisisanadmintoken').call(`/api/payments/${orderId}/refunds`, { amount: '100.00' });
-    const { page, complaints, leave } = await visit(url, desktop);
+    const { page, complaints } = await visit(url, desktop);
     const dialog = page.getByRole('dialog');
     const refundOf = (money: string) => page.getByRole('listitem').filter({ hasText: `Refund of ${money}` });
     await signIn(page, 'admin', `/orders/${orderId}`);
@@ -105,7 +98,7 @@ describe('Hosted payment, stopped refunds and disputes in the portal', () => {
     await dialog.getByRole('button', { name: 'Refund' }).click();
     await refundOf('€12.50').getByText('Stopped').waitFor();
     await dialog.waitFor({ state: 'hidden' });
-    await judge(page, 'stopped-refunds', desktop);
+    await judge(page, 'stopped-refunds');
     await page.getByRole('link', { name: 'Back to Orders' }).click();
     await page.getByRole('combobox', { name: 'Payment' }).selectOption('Refund open');
     await page.locator('[aria-busy=false] tbody:not(:has(tr + tr))').waitFor();
@@ -116,8 +109,7 @@ describe('Hosted payment, stopped refunds and disputes in the portal', () => {
     await dialog.getByLabel('Reference').fill('transfer 7');
     await dialog.getByRole('button', { name: 'Record as paid' }).click();
     await page.getByRole('region', { name: 'Money' }).getByText('€112.50').waitFor();
-    expect(complaints).to.deep.equal([]);
-    await leave();
+    expect(complaints).toEqual([]);
   });
 
   it('shows a dispute and a stopped refund to the customer, without the buttons of an admin', async () => {
@@ -130,13 +122,12 @@ describe('Hosted payment, stopped refunds and disputes in the portal', () => {
       disputes: [{ id: 'du_1', amount, status: 'open', reason: 'product_not_received', createdAt }],
       refunds: [{ id: 'r1', amount, status: 'failed', reason: 'requested', createdAt }],
     };
-    const { page, leave } = await visit(url, phone);
+    const { page } = await visit(url, phone);
     await page.route(`/api/payments/${orderId}`, (route) => route.fulfill({ json }));
     await signIn(page, 'demo', `/orders/${orderId}`);
     const panel = page.getByRole('region', { name: 'Payment' });
     await panel.getByText('Dispute over €310.00').waitFor();
-    expect(await panel.getByRole('button', { name: /Repeat|Record/ }).count()).to.equal(0);
-    await judge(page, 'dispute', phone);
-    await leave();
+    await expect(panel.getByRole('button', { name: /Repeat|Record/ })).toHaveCount(0);
+    await judge(page, 'dispute');
   });
 });

@@ -1,17 +1,15 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { HeldSubjectResponse, SystemProblem } from '@ordermill/contracts';
-import { expect } from 'chai';
-import { signIn, skipWithoutBrowser, type Visit, visit } from '../support/browser.js';
-import { apiOf, customerOf } from '../support/customer.js';
-import { judge } from '../support/judge.js';
-import { closeShops, openShop, type Shop } from '../support/shop.js';
-import { connectTo } from '../support/shop-database.js';
+import { until } from '@ordermill/testbed';
+import { expect, signIn, skipWithoutBrowser, type Visit, visit } from '../../support/browser.js';
+import { apiOf, customerOf } from '../../support/customer.js';
+import { judge } from '../../support/judge.js';
+import { openShop, type Shop } from '../../support/shop.js';
+import { queryService } from '../../support/shop-database.js';
 
 describe('What needs an operator in a shop without a broker', () => {
-  const look = { screen: 'desktop', scheme: 'light' } as const;
   let status = 204;
   const receiver = createServer((_request, response) => void response.writeHead(status).end());
   let shop: Shop;
@@ -24,23 +22,11 @@ describe('What needs an operator in a shop without a broker', () => {
     shop = await openShop({ WEBHOOK_URL, WEBHOOK_SECRET: `whsec_${'a'.repeat(44)}`, WEBHOOK_TYPES: 'order.*' });
   });
   beforeEach(async () => {
-    seen = await visit(shop.url, look);
-    seen.page.setDefaultTimeout(60_000);
+    seen = await visit(shop.url);
   });
-  afterEach(async () => {
-    expect(seen.complaints).to.deep.equal([]);
-    await seen.leave();
-  });
-  after(closeShops);
+  afterEach(() => expect(seen.complaints).toEqual([]));
   after(() => void receiver.close());
 
-  /** Resolves with the number of rows. */
-  const run = async (service: string, text: string): Promise<number | null> => {
-    const database = await connectTo(shop, service);
-    const { rowCount } = await database.query(text);
-    await database.end();
-    return rowCount;
-  };
   const deliveredOrder = async (): Promise<string> => {
     const { id } = await customerOf(shop.url).place({ amount: '50.00', description: 'test' });
     await customerOf(shop.url).reaching(id, 'delivered');
@@ -51,38 +37,42 @@ describe('What needs an operator in a shop without a broker', () => {
     status = 503;
     await deliveredOrder();
     // Skips three days of retries.
-    while (
-      !(await run(
-        'webhook',
-        'update eventing.held_subjects set rounds = 500, due = now() where error is not null and claim is null',
-      ))
-    )
-      await sleep(50);
-    await apiOf(shop.url, 'thisisanadmintoken').until<HeldSubjectResponse>(
+    await until(
+      () =>
+        queryService(
+          'webhook',
+          'update eventing.held_subjects set rounds = 500, due = now() where error is not null and claim is null returning subject',
+        ),
+      (rows) => rows.length > 0,
+    );
+    await apiOf(shop.url, 'thisisanadmintoken').waitForItem<HeldSubjectResponse>(
       '/api/ops/held-subjects',
       ({ deadLetterId }) => deadLetterId !== null,
     );
     const { page } = seen;
     await signIn(page, 'admin', '/ops');
     await page.getByRole('row', { name: 'Webhook › deliveries Running 1' }).waitFor();
-    await judge(page, 'ops-held-overview', look);
+    await judge(page, 'ops-held-overview');
     await page.getByRole('link', { name: 'Open held subjects' }).click();
     await page.getByRole('row', { name: /4 order.created .*answered 503/ }).waitFor();
-    await judge(page, 'ops-held', look);
+    await judge(page, 'ops-held');
     await page.getByRole('link', { name: 'Open dead letter' }).click();
     await page.reload();
     status = 204;
     await page.getByRole('button', { name: 'Redrive…' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Redrive' }).click();
     await page.getByText('Sent back to the consumer webhook.deliveries.').waitFor();
-    while (await run('webhook', 'select from eventing.held_events')) await sleep(50);
+    await until(
+      () => queryService('webhook', 'select * from eventing.held_events'),
+      (rows) => rows.length === 0,
+    );
     await page.goto('/ops');
     await page.getByText('Nothing needs attention').waitFor();
   });
 
   it('is a refused event, which can be discarded', async () => {
     const id = await deliveredOrder();
-    await run(
+    await queryService(
       'order',
       `insert into eventing.refused_subjects (service, subject, error, attempts, due) values ('order', '${id}', 'a queue is full', 1, now() + interval '1 day');
        insert into eventing.refused_events (service, subject, position)
@@ -93,7 +83,7 @@ describe('What needs an operator in a shop without a broker', () => {
     await page.getByRole('link', { name: 'Open refused events' }).click();
     const row = page.getByRole('row', { name: /order.delivered .*a queue is full/ });
     await row.waitFor();
-    await judge(page, 'ops-refused', look);
+    await judge(page, 'ops-refused');
     await row.getByRole('button', { name: 'Discard…' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Discard' }).click();
     await page.getByRole('dialog').waitFor({ state: 'hidden' });
@@ -110,18 +100,18 @@ describe('What needs an operator in a shop without a broker', () => {
     });
     await apiOf(shop.url, 'thisisanadmintoken').call(`/api/payments/${id}/refunds`, { amount: '30.00' });
     const disputes = JSON.stringify(['won', 'open'].map((each) => ({ status: each, amount: '50.00', reason: 'fraudulent' })));
-    await run('payment', `update payments set disputes = '${disputes}' where order_id = '${await deliveredOrder()}'`);
+    await queryService('payment', `update payments set disputes = '${disputes}' where order_id = '${await deliveredOrder()}'`);
     const { page } = seen;
     await signIn(page, 'admin', '/ops');
     await page.getByText('2 payment cases').waitFor();
-    await judge(page, 'ops-payments', look);
+    await judge(page, 'ops-payments');
     await page.getByRole('link', { name: 'Open Today' }).click();
     await page.getByRole('region', { name: 'Open refunds' }).locator(`a[href$="/orders/${id}"]`).waitFor();
     const { data } = await apiOf(shop.url, 'thisisanadmintoken').call<{ data: SystemProblem[] }>('/api/ops/problems');
     const messages = data.map(({ message }) => message).join('\n');
-    expect(messages).to.match(/The refund of 30.00 EUR .* has stopped/);
-    expect(messages).to.match(/The payment of 50.00 EUR .* is disputed \(fraudulent\)/);
+    expect(messages).toMatch(/The refund of 30.00 EUR .* has stopped/);
+    expect(messages).toMatch(/The payment of 50.00 EUR .* is disputed \(fraudulent\)/);
     const metrics = await (await fetch(`${shop.url}/metrics`)).text();
-    for (const kind of ['refund', 'dispute']) expect(metrics).to.include(`ordermill_payment_cases{kind="${kind}"} 1\n`);
+    for (const kind of ['refund', 'dispute']) expect(metrics).toContain(`ordermill_payment_cases{kind="${kind}"} 1\n`);
   });
 });
