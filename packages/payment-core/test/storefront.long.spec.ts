@@ -1,8 +1,11 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { programOrSkip } from '@ordermill/testbed';
-import { expect } from 'chai';
+import { fail } from 'node:assert';
+import { programOrSkip, until } from '@ordermill/testbed';
+import { expect as playwrightExpect } from '@playwright/test';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { buildStorefront, type Merchant, startMerchant } from './support/merchant.js';
+
+const timeout = 60_000;
+const expect = playwrightExpect.configure({ timeout });
 
 const address = {
   Name: 'Zoë Müller',
@@ -45,20 +48,20 @@ describe('The example storefront and its guide', function () {
   ] as const)
     it(`charges and refunds once in ${mode}${kills ? ', with a kill -9 at each step' : ''}${tag}`, async () => {
       const merchant = await startMerchant(mode, ends);
-      const page =
-        (await browser?.newPage({ baseURL: merchant.storefrontUrl, ignoreHTTPSErrors: true })) ?? expect.fail('no browser');
+      const page = (await browser?.newPage({ baseURL: merchant.storefrontUrl, ignoreHTTPSErrors: true })) ?? fail('no browser');
       ends.push(() => page.close());
-      page.setDefaultTimeout(60_000);
+      page.setDefaultTimeout(timeout);
       await goShopping(merchant, page, kills);
-      expect(await moneyAtGateway(merchant)).to.deep.equal({ charges: [14_900, 1_350], refunds: [1_350] });
+      expect(await moneyAtGateway(merchant)).toEqual({ charges: [14_900, 1_350], refunds: [1_350] });
       await expectEachWebhook(merchant);
     });
 
   it('shows a cancelled item and a parcel, and takes a return', async () => {
     const merchant = await startMerchant('development', ends);
     const { storefront, warehouse } = merchant;
-    const page = (await browser?.newPage({ baseURL: merchant.storefrontUrl })) ?? expect.fail('no browser');
+    const page = (await browser?.newPage({ baseURL: merchant.storefrontUrl })) ?? fail('no browser');
     ends.push(() => page.close());
+    page.setDefaultTimeout(timeout);
     await page.goto('/');
     await page.getByLabel('Product').selectOption('BEANS');
     for (const [label, value] of Object.entries({ ...address, Quantity: '3' })) await page.getByLabel(label).fill(value);
@@ -73,13 +76,14 @@ describe('The example storefront and its guide', function () {
     await page.getByText('Return 1 is open').waitFor();
     await warehouse('receive', id);
     await page.reload();
-    expect(await page.locator('main').innerText())
-      .to.include('Your order is partly sent')
-      .and.include('3 × Espresso beans, 1 cancelled')
-      .and.include('Parcel 1 is sent: 1 × Espresso beans')
-      .and.include('You get 14.50 EUR back');
-    await until(async () => (await moneyAtGateway(merchant)).refunds.length === 2);
-    expect(await moneyAtGateway(merchant)).to.deep.equal({ charges: [5_550], refunds: [1_850, 1_450] });
+    for (const text of [
+      'Your order is partly sent',
+      '3 × Espresso beans, 1 cancelled',
+      'Parcel 1 is sent: 1 × Espresso beans',
+      'You get 14.50 EUR back',
+    ])
+      await expect(page.locator('main')).toContainText(text, { useInnerText: true });
+    await expect.poll(() => moneyAtGateway(merchant)).toEqual({ charges: [5_550], refunds: [1_850, 1_450] });
     for (const type of ['items-cancelled', 'parcel-sent', 'return-opened', 'return-received'])
       await storefront.says(new RegExp(`order\\.${type} ${id}`));
   });
@@ -130,9 +134,7 @@ const goShopping = async (
     await page.goto(`/orders/${first}`);
     await shows(status);
   }
-  expect(await page.getByRole('link', { name: 'Track the parcel' }).getAttribute('href')).to.equal(
-    'https://carrier.example/PK-1042',
-  );
+  await expect(page.getByRole('link', { name: 'Track the parcel' })).toHaveAttribute('href', 'https://carrier.example/PK-1042');
 
   await until(() => page.goto('/').then(async () => (await page.content()).includes('5.00 EUR off')));
   await order('BEANS');
@@ -141,7 +143,7 @@ const goShopping = async (
   // The customer leaves the payment page, and sends an older form that still offers the voucher.
   const [voucherCode = ''] = await select('voucher', 'select code from vouchers');
   const again = await page.request.post('/orders', { form: { sku: 'GRINDER', voucherCode } });
-  expect(await again.text()).to.include('This order has your voucher');
+  expect(await again.text()).toContain('This order has your voucher');
   await page.goto('/');
   await click('Pay that order');
   await pay('13.50');
@@ -152,7 +154,7 @@ const goShopping = async (
   await storefront.says(/payment\.refunded/);
   await storefront.says(/voucher\.released/);
   await stripe?.webhooks.deliver('swapped');
-  expect(await select('order', 'select status from orders order by created_at')).to.deep.equal(['delivered', 'cancelled']);
+  expect(await select('order', 'select status from orders order by created_at')).toEqual(['delivered', 'cancelled']);
 };
 
 /** In cents. */
@@ -171,11 +173,11 @@ const expectEachWebhook = async ({ storefront, select }: Merchant): Promise<void
   for (const service of ['order', 'payment', 'voucher']) {
     const published = await select(service, `select type || ' ' || subject from eventing.event_log where not internal`);
     for (const line of published) await storefront.says(new RegExp(line));
-    expect(storefront.stdout().match(new RegExp(`^${service}\\..*`, 'gm'))).to.have.members([...new Set(published)]);
+    expect(
+      storefront
+        .stdout()
+        .match(new RegExp(`^${service}\\..*`, 'gm'))
+        ?.toSorted(),
+    ).toEqual([...new Set(published)].toSorted());
   }
-};
-
-const until = async (holds: () => Promise<boolean>): Promise<void> => {
-  const deadline = AbortSignal.timeout(120_000);
-  while (!(await holds())) await sleep(50, undefined, { signal: deadline });
 };
