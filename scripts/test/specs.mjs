@@ -15,13 +15,11 @@ const reporter = join(root, 'scripts/test/mocha-reporter.mjs');
 /**
  * Specs of one group share a process, and so its loaded modules and the systems that it starts. All unit specs are one group, and so are
  * the int specs of a package. The library has too many for that; like e2e and long specs, they are grouped by their folder below `test`.
- * The specs of the example own-shop take too long to follow the other specs of packed packages.
  * @type {(level: string, path: string[]) => string}
  */
 const groupOf = (level, [name, _test, folder, ...rest]) => {
   if (level === 'unit') return 'unit';
   if (rest.length === 0 || (level === 'int' && name !== 'eventing')) return name;
-  if (folder === 'packed' && rest[0] === 'own-shop') return `${name}/own-shop`;
   return `${name}/${folder}`;
 };
 
@@ -91,21 +89,30 @@ const msPerByte = { unit: 0.1, int: 1, e2e: 3, long: 3, versions: 1 };
 
 /** The seconds that the slowest jobs take on two cores, which the size of their specs does not show. */
 const slowJobs = new Map([
-  ['long portal/browser', 1_135],
-  ['long testbed/packed', 1_035],
-  ['long chaos', 985],
-  ['long standalone/services', 775],
-  ['long testbed/containers', 765],
-  // These take several minutes each.
-  ['long testbed/own-shop', 600],
-  ['long bench', 400],
-  ['long chaos/library', 400],
-  ['long chaos/matrix', 400],
-  ['long chaos/releases', 400],
-  ['long payment-core', 400],
-  ['long standalone/fuzz', 400],
-  ['long standalone/webhooks', 400],
-  ['long testbed/checkout', 400],
+  ['long testbed/containers', 700],
+  ['long portal/browser', 600],
+  ['long testbed/packed', 600],
+  ['long chaos/matrix', 550],
+  ['long standalone/services', 500],
+  ['long portal/back-office', 400],
+  ['long testbed/own-shop', 400],
+  ['long chaos', 400],
+  ['long chaos/releases', 350],
+  ['long eventing/consumers', 300],
+  ['long eventing/transports', 300],
+  ['long testbed/checkout', 200],
+  ['long testbed/releases', 150],
+  ['long testbed/scripts', 100],
+]);
+
+/** These jobs run whole systems of many processes, so they do not start together. */
+const heavyJobs = new Set([
+  'long bench',
+  'long chaos',
+  'long chaos/library',
+  'long standalone/services',
+  'long testbed/containers',
+  'long testbed/deployments',
 ]);
 
 /**
@@ -144,6 +151,7 @@ export const specJobs = (level, selection, { isTagged = false } = {}) => {
     return {
       name,
       weight: slowJobs.get(name) ?? (countBytes(files) * msPerByte[level]) / 1_000,
+      isHeavy: heavyJobs.has(untagged),
       run: async (worker, stdio) => {
         const setup = await setupFor({ level, group, needsBroker }, worker);
         return runSpecs({ files, filter: filterFor(level, files, selection, isTagged) }, setup, stdio);
