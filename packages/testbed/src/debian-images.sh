@@ -9,15 +9,14 @@ trap 'rm -rf "$directory"' EXIT
 cd "$directory"
 
 if ! docker image inspect ordermill-debian >/dev/null 2>&1; then
-  # Saves time: dpkg does not wait for the disk, and leaves out manuals and translations.
-  mkdir -p debian/etc/dpkg/dpkg.cfg.d
-  printf '%s\n' force-unsafe-io 'path-exclude=/usr/share/doc/*' 'path-exclude=/usr/share/locale/*' >debian/etc/dpkg/dpkg.cfg.d/quick
-  debootstrap --variant=minbase --include=ca-certificates,postgresql,rabbitmq-server trixie debian >debootstrap.log 2>&1 ||
-    { tail debootstrap.log >&2; exit 1; }
+  # To save time, dpkg does not wait for the disk, and leaves out manuals, translations and PostgreSQL's large JIT compiler.
+  echo force-unsafe-io >dpkg.cfg
+  printf 'path-exclude=%s\n' '/usr/share/doc/*' '/usr/share/locale/*' '*/libLLVM*' '*/libz3.*' '*/llvmjit*' '*/bitcode/*' >>dpkg.cfg
   # Through a file, so that an interrupted run leaves no incomplete image.
-  tar -C debian --exclude=./var/cache/apt --exclude=./var/lib/apt/lists -cf debian.tar .
+  mmdebstrap --variant=minbase --dpkgopt=dpkg.cfg --include=ca-certificates,postgresql,rabbitmq-server \
+    trixie debian.tar http://deb.debian.org/debian >mmdebstrap.log 2>&1 || { tail mmdebstrap.log >&2; exit 1; }
   docker import debian.tar ordermill-debian >/dev/null
-  rm -rf debian debian.tar
+  rm debian.tar
 fi
 
 cp "$(command -v node)" node

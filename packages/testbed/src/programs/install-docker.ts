@@ -14,7 +14,7 @@ export const installDocker = async (): Promise<void> => {
     if (!works('dockerd', '--version') && !works('docker', 'info')) missing.push('docker.io');
     if (!hasCompose()) missing.push('docker-compose');
     // It builds the base images where no registry answers.
-    if (!works('debootstrap', '--version')) missing.push('debootstrap');
+    if (!works('mmdebstrap', '--version')) missing.push('mmdebstrap', 'debian-archive-keyring');
     if (missing.length > 0) await installWithApt(missing);
     // From Debian 13 on, docker.io has only the engine.
     if (!works('docker', '--version')) await installWithApt(['docker-cli']);
