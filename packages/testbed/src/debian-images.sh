@@ -14,7 +14,7 @@ if ! docker image inspect ordermill-debian >/dev/null 2>&1; then
   printf 'path-exclude=%s\n' '/usr/share/doc/*' '/usr/share/locale/*' '*/libLLVM*' '*/libz3.*' '*/llvmjit*' '*/bitcode/*' >>dpkg.cfg
   # Through a file, so that an interrupted run leaves no incomplete image.
   mmdebstrap --variant=minbase --dpkgopt=dpkg.cfg --include=ca-certificates,postgresql,rabbitmq-server \
-    trixie debian.tar http://deb.debian.org/debian >mmdebstrap.log 2>&1 || { tail mmdebstrap.log >&2; exit 1; }
+    trixie debian.tar </dev/null >mmdebstrap.log 2>&1 || { tail mmdebstrap.log >&2; exit 1; }
   docker import debian.tar ordermill-debian >/dev/null
   rm debian.tar
 fi
