@@ -40,6 +40,8 @@ const args = [
   '--no-sandbox',
   '--disable-gpu',
   '--disable-background-networking',
+  // The pages of the test's OpenID provider would load fonts from the internet.
+  '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE *localhost, EXCLUDE 127.*',
   `--disable-features=${disabledFeatures.join(',')}`,
 ];
 
