@@ -2,11 +2,11 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmod, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 import { freePort } from './free-ports.js';
 import { requireProgram } from './programs/provide.js';
 import { temporaryDirectory } from './servers.js';
+import { until } from './wait.js';
 
 type PoolMode = 'transaction' | 'session';
 
@@ -45,10 +45,10 @@ ignore_startup_parameters = options
   const child = spawn(requireProgram('pgbouncer'), [...user, file], { stdio: 'ignore' });
   const exited = once(child, 'exit');
   const urlOf = (name: string): string => `postgres://${username}@127.0.0.1:${port}/${name}`;
-  while (!(await accepts(urlOf('transaction')))) {
+  await until(() => {
     if (child.exitCode !== null) throw new Error(`PgBouncer has ended with ${child.exitCode}`);
-    await sleep(20);
-  }
+    return accepts(urlOf('transaction'));
+  });
   const stop = async (): Promise<void> => {
     child.kill('SIGKILL');
     await exited;

@@ -5,8 +5,9 @@ import { freePorts } from './free-ports.js';
 import { planProcesses } from './plan.js';
 import { type Environment, type Exit, type Program, startProgram } from './process.js';
 import { repository } from './releases/records.js';
+import { until } from './wait.js';
 
-const pollMs = 50;
+const startTimeoutMs = 280_000;
 const restartMs = 500;
 
 export interface ServiceProcessOptions {
@@ -63,10 +64,13 @@ export class ServiceProcess {
 
   /** Resolves when the process is ready. Rejects when it has ended and will not start again. */
   async ready(signal?: AbortSignal): Promise<void> {
-    while (!(await this.isReady())) {
-      if (!this.running) throw new Error(`${this.name} has ended:\n${this.output}`);
-      await sleep(pollMs, undefined, { signal });
-    }
+    const look = async () => {
+      signal?.throwIfAborted();
+      const isReady = await this.isReady();
+      if (!isReady && !this.running) throw new Error(`${this.name} has ended:\n${this.output}`);
+      return { isReady, output: this.output.slice(-2_000) };
+    };
+    await until(look, ({ isReady }) => isReady, { goal: `${this.name} is ready`, timeoutMs: startTimeoutMs, pauseMs: 100 });
   }
 
   /** Resolves when the process has ended; with undefined when it did not run. */

@@ -16,11 +16,14 @@ type Status = { status(): Promise<{ readonly problems: readonly { code: string; 
 
 /** Resolves with the message of a problem once it shows. */
 const problemOf = async (eventing: Status, code: string, text = ''): Promise<string> => {
-  for (;;) {
-    const found = (await eventing.status()).problems.find((problem) => problem.code === code && problem.message.includes(text));
-    if (found) return found.message;
-    await new Promise((resolve) => setTimeout(resolve, 500));
-  }
+  const isWanted = (problem: { code: string; message: string }) => problem.code === code && problem.message.includes(text);
+  const options = { goal: `status() reports ${code} ${text}`, pauseMs: 500 };
+  const { problems } = await until(
+    () => eventing.status(),
+    (status) => status.problems.some(isWanted),
+    options,
+  );
+  return problems.find(isWanted)?.message ?? '';
 };
 
 /** They wait for the deadlines of the library, so they run side by side. */

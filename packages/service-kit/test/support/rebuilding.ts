@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '@ordermill/testbed';
 import { type Projection, projectionOf } from '@ordermill/eventing/event-sourcing';
 import { Rebuilder } from '../../src/views/rebuilder.js';
 import { type Accounts, accountStreams, accountCatalog as catalog } from '@ordermill/eventing/testing';
@@ -55,11 +55,8 @@ export const progressOf = async ({ database }: Accounts): Promise<Progress | und
 
 /** Waits until the rebuild has one of these statuses. */
 export const reaching = async (service: Accounts, ...statuses: readonly string[]): Promise<Progress> => {
-  for (;;) {
-    const progress = await progressOf(service);
-    if (progress && statuses.includes(progress.status)) return progress;
-    await sleep(5);
-  }
+  const hasStatus = (progress: Progress | undefined) => progress !== undefined && statuses.includes(progress.status);
+  return (await until(() => progressOf(service), hasStatus, { pauseMs: 5 })) as Progress;
 };
 
 /** Adds `perAccount` credits of 1 to each of `accounts` accounts, in the log only. */

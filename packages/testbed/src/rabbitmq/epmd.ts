@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
-import { setTimeout as delay } from 'node:timers/promises';
+import { until } from '../wait.js';
 
 export interface Epmd {
   readonly ready: Promise<void>;
@@ -35,7 +35,7 @@ export const startEpmd = (
   const exited = once(child, 'exit');
   const failed = exited.then(() => Promise.reject(new Error('epmd has ended')));
   const untilReady = async () => {
-    while (!(await Promise.race([listens(port), failed]))) await delay(20);
+    await until(() => Promise.race([listens(port), failed]), { goal: 'epmd listens' });
   };
   const ready = untilReady();
   for (const promise of [failed, ready]) promise.catch(() => undefined);
