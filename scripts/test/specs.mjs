@@ -105,7 +105,7 @@ const slowJobs = new Map([
   ['long testbed/scripts', 100],
 ]);
 
-/** These jobs run whole systems of many processes, so they do not start together. */
+/** These jobs run whole systems of many processes, so only one of them runs per two cores. */
 const heavyJobs = new Set([
   'long bench',
   'long chaos',

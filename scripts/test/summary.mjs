@@ -25,7 +25,7 @@ export const printSummary = (results, tookMs) => {
   let verdict = 'All good';
   if (count('skipped') > 0) {
     printSkipped(results);
-    verdict = 'Passed, but without the skipped tests,';
+    verdict = 'Passed with skipped tests';
   }
   if (results.some(({ ok }) => !ok)) {
     if (results.length > 1) printFailures(results);

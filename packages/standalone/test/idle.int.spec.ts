@@ -56,7 +56,7 @@ describe('Idle services @long', () => {
     await sleep(2_000); // polls slow down while nothing happens
     // On a slow machine, the work of the start has not ended yet.
     const counts = await until(count, (seen) => Math.max(...Object.values(seen)) <= maxPerSecond * seconds, {
-      timeoutMs: 15_000,
+      timeoutMs: 20_000,
     });
     for (const name of serviceNames) expect(counts[name], name).to.be.within(1, maxPerSecond * seconds);
   });

@@ -62,13 +62,13 @@ const poll = async (
   try {
     for (let growingMs = firstPauseMs; ; growingMs = Math.min(growingMs * 1.1, maxPauseMs)) {
       const value = await Promise.race([deadline, read()]);
-      if (value === timedOut)
-        throw new Error(`Timed out after ${timeoutMs} ms waiting until ${goal}\nLast seen: ${describeLast()}`);
+      if (value === timedOut) break;
       if (isWanted(value)) return value;
       describeLast = () => inspect(value, { depth: 5 });
-      await sleep(pauseMs ?? growingMs);
+      if ((await Promise.race([deadline, sleep(pauseMs ?? growingMs)])) === timedOut) break;
     }
   } finally {
     clearTimeout(timer);
   }
+  throw new Error(`Timed out after ${timeoutMs} ms waiting until ${goal}\nLast seen: ${describeLast()}`);
 };

@@ -43,7 +43,7 @@ const shop: Store = {
       const newest = accepted.at(-1) ?? '';
       const types = recorder.events.filter(({ subject }) => subject === newest).map(({ type }) => type);
       if (!types.includes('order.delivered'))
-        return [{ kind: 'lost', about: newest, problem: `has published only [${types.join(', ')}]` }];
+        return [{ kind: 'lost', about: 'the newest order', problem: `${newest} has published only [${types.join(', ')}]` }];
 
       const [services, archived, queues, letters] = await Promise.all([
         readServices(database.url),

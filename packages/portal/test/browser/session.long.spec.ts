@@ -8,8 +8,8 @@ describe('A session in the portal', () => {
     const { page, url } = seen;
     await page.goto('/vouchers?status=issued');
     await page.getByRole('button', { name: 'Continue as admin' }).click();
-    await expect(page).toHaveURL(`${url}/vouchers?status=issued`);
     await page.getByRole('button', { name: 'Account of admin' }).click();
+    await expect(page).toHaveURL(`${url}/vouchers?status=issued`);
     await page.getByRole('menuitem', { name: 'Profile and colours' }).click();
     await page.getByText('Administrator').first().waitFor();
   });

@@ -70,7 +70,7 @@ describe('npm test', () => {
     const { code, output } = await run('scripts/test/main.mjs', ['containers/compose.long.spec.ts'], env);
     expect(code, output).to.equal(0);
     expect(output).to.match(
-      /Skipped tests\n +\d+ +\S+compose.long.spec.ts\n\n.*TEST_INSTALL_DOCKER=true.*\n\nPassed, but without/,
+      /Skipped tests\n +\d+ +\S+compose.long.spec.ts\n\n.*TEST_INSTALL_DOCKER=true.*\n\nPassed with skipped/,
     );
   });
 });

@@ -14,6 +14,10 @@ describe('Webhooks of separate services', () => {
     skipWithoutBroker(this);
     system = await startReplicas();
   });
+  afterEach(async () => {
+    system.storefront.answer(() => 204);
+    await system.revive();
+  });
   after(cleanUp);
 
   const deliver = async (): Promise<string> => {
@@ -33,7 +37,6 @@ describe('Webhooks of separate services', () => {
     const id = await deliver();
     for (const each of system.webhooks) each.start();
     await expectInOrder(system.storefront, id);
-    await system.revive();
   });
 
   it('keeps the order while the receiver fails and both instances are killed', async () => {
