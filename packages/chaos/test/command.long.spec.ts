@@ -62,7 +62,7 @@ describe('npm run chaos', () => {
     await rm(directory, { recursive: true });
   });
 
-  it('leaves nothing behind when it is interrupted', async function () {
+  it('leaves nothing behind when it is interrupted @release', async function () {
     skipWithoutRabbitmq(this);
     const directory = await mkdtemp(join(tmpdir(), 'ordermill-interrupted-'));
     const child = spawn(process.execPath, [script, '--orders', '10'], {

@@ -4,15 +4,15 @@ import { libraryReportOf } from '../../src/library/report.js';
 import { runLibraryChaos } from '../../src/library/run.js';
 import { progressOn } from '../../src/report.js';
 
-describe('npm run chaos -- --library', () => {
+describe('npm run chaos -- --library @release', () => {
   // The first has an outage that is long enough for a stall. The second has two deploys and a freeze among short faults. In the third, the publisher
   // changes first, and the consumers' old instances stop before the new ones start.
-  for (const [broker, seed, tag] of [
-    ['rabbitmq', 1, ' @release'],
-    ['postgres', 53, ''],
-    ['change', 16, ' @release'],
+  for (const [broker, seed] of [
+    ['rabbitmq', 1],
+    ['postgres', 53],
+    ['change', 16],
   ] as const)
-    it(`finds no broken promise with --broker ${broker} and seed ${seed}${tag}`, async function () {
+    it(`finds no broken promise with --broker ${broker} and seed ${seed}`, async function () {
       if (broker !== 'postgres') skipWithoutRabbitmq(this);
       this.timeout(900_000);
       const minutes = 1;

@@ -55,7 +55,7 @@ describe('A new clone', function () {
     expect(await run('git status --porcelain')).to.equal('');
   });
 
-  it('migrates and runs the services as processes, still without the development tools', async function () {
+  it('migrates and runs the services as processes, still without the development tools @release', async function () {
     skipWithoutRabbitmq(this);
     const home = await temporaryDirectory('ordermill-services-');
     const servers = await startServers(home);

@@ -13,7 +13,7 @@ import {
 import { commitFiles, deliverOrder, env, portalScript, shell } from '../support/newcomer.js';
 import { sharedBroker } from './support.js';
 
-describe('Ordermill without a checkout', function () {
+describe('Ordermill without a checkout @release', function () {
   this.timeout(1_200_000); // npm installs all development dependencies to build from git
   let directory: string;
   const closing: (() => Promise<void>)[] = [];
@@ -41,7 +41,7 @@ describe('Ordermill without a checkout', function () {
   };
 
   for (const [name, sourceOf] of Object.entries(sources))
-    describe(`installed from ${name}${name === 'git' ? ' @release' : ''}`, () => {
+    describe(`installed from ${name}`, () => {
       let project: string;
       let port: number;
       let system: ShellCommand;
@@ -109,7 +109,7 @@ describe('Ordermill without a checkout', function () {
       });
     });
 
-  it('installs a library and those that it needs with the command of its README @release', async () => {
+  it('installs a library and those that it needs with the command of its README', async () => {
     const project = await newProject('library');
     const [command = ''] = /^npm install .*/m.exec(await readFile(join(root, 'packages/order-core/README.md'), 'utf8')) ?? [];
     // The spec of a new clone proves that this command builds what it packs.
