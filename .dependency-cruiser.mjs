@@ -147,7 +147,7 @@ const packages = [
         '^packages/eventing/src/event-sourcing/internal\\.ts$',
         '^packages/contracts/src/library/index\\.ts$',
         '^packages/console/src/(?:cli/index|internal)\\.ts$',
-        '^packages/[^/]+-core/src/adapters/operations\\.ts$',
+        '^packages/[^/]+-core/src/adapters/postgres/operations\\.ts$',
         '^packages/eventing/src/clients/(?:pg|typeorm|knex|kysely|drizzle|prisma)\\.ts$',
       ],
     },

@@ -19,7 +19,7 @@ import { OpenReturns1764000100007 } from './adapters/migrations/1764000100007-op
 import { NoSearchIndexes1764000100008 } from './adapters/migrations/1764000100008-no-search-indexes.js';
 import { BillingAddress1764000100009 } from './adapters/migrations/1764000100009-billing-address.js';
 import { RewrittenKeys1764000100010 } from './adapters/migrations/1764000100010-rewritten-keys.js';
-import { otherStreams } from './adapters/operations.js';
+import { otherStreams } from './adapters/postgres/operations.js';
 import { orderStreams } from './adapters/order-view.js';
 import { noteEvents, PostgresNotes } from './adapters/postgres-notes.js';
 import { PostgresPaymentSummaries } from './adapters/postgres-payments.js';

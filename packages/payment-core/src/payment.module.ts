@@ -2,44 +2,44 @@ import { catalog } from '@ordermill/contracts';
 import { Database, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
 import { Clock, IdGenerator } from '@ordermill/kernel';
 import { defineService } from '@ordermill/service-kit';
-import { PostgresBackOffice } from './adapters/back-office.js';
-import { GatewayPolls } from './adapters/gateway-polls.js';
-import { gatewayAdapters, wireGateway } from './adapters/gateways.js';
-import { PaymentHttpSettings, paymentRoutes } from './adapters/http.js';
-import { Payments1764000200000 } from './adapters/migrations/1764000200000-payments.js';
-import { SimulatedGateway1764000200001 } from './adapters/migrations/1764000200001-simulated-gateway.js';
-import { CheckoutsAndDisputes1764000200002 } from './adapters/migrations/1764000200002-checkouts-and-disputes.js';
-import { BackOffice1764000200003 } from './adapters/migrations/1764000200003-back-office.js';
-import { Ledger1764000200004 } from './adapters/migrations/1764000200004-ledger.js';
-import { Corrections1764000200005 } from './adapters/migrations/1764000200005-corrections.js';
-import { Withdrawals1764000200006 } from './adapters/migrations/1764000200006-withdrawals.js';
+import { PostgresBackOffice } from './adapters/postgres/back-office.js';
+import { GatewayPolls } from './adapters/postgres/gateway-polls.js';
+import { gatewayAdapters, wireGateway } from './adapters/gateways/wiring.js';
+import { PaymentHttpSettings, paymentRoutes } from './adapters/http/routes.js';
+import { Payments1764000200000 } from './adapters/postgres/migrations/1764000200000-payments.js';
+import { SimulatedGateway1764000200001 } from './adapters/postgres/migrations/1764000200001-simulated-gateway.js';
+import { CheckoutsAndDisputes1764000200002 } from './adapters/postgres/migrations/1764000200002-checkouts-and-disputes.js';
+import { BackOffice1764000200003 } from './adapters/postgres/migrations/1764000200003-back-office.js';
+import { Ledger1764000200004 } from './adapters/postgres/migrations/1764000200004-ledger.js';
+import { Corrections1764000200005 } from './adapters/postgres/migrations/1764000200005-corrections.js';
+import { Withdrawals1764000200006 } from './adapters/postgres/migrations/1764000200006-withdrawals.js';
 import {
   internalEvents,
   paymentStreams,
   PostgresCreditRepository,
   PostgresPaymentQueries,
   PostgresPaymentRepository,
-} from './adapters/postgres.js';
-import { ProviderList } from './adapters/provider-list.js';
-import { ProviderRouter } from './adapters/provider-router.js';
-import { HashedRefundIds } from './adapters/refund-ids.js';
-import { paymentSettings } from './adapters/settings.js';
-import { paymentSubscriptions, paymentTimers } from './adapters/subscriptions.js';
-import { CarryOutRefunds } from './application/carry-out-refunds.js';
+} from './adapters/postgres/postgres.js';
+import { ProviderList } from './adapters/gateways/provider-list.js';
+import { ProviderRouter } from './adapters/gateways/provider-router.js';
+import { HashedRefundIds } from './adapters/postgres/refund-ids.js';
+import { paymentSettings } from './settings.js';
+import { paymentSubscriptions, paymentTimers } from './adapters/messaging/subscriptions.js';
+import { CarryOutRefunds } from './application/refunds/carry-out-refunds.js';
 import { CloseCase } from './application/close-case.js';
-import { ChangeEmail } from './application/change-email.js';
-import { EndPayment } from './application/end-payment.js';
-import { ConfirmPayment, PayByCard, ResolveAttempt } from './application/pay-by-card.js';
-import { PayOnPage } from './application/pay-on-page.js';
+import { ChangeEmail } from './application/collecting/change-email.js';
+import { EndPayment } from './application/collecting/end-payment.js';
+import { ConfirmPayment, PayByCard, ResolveAttempt } from './application/collecting/pay-by-card.js';
+import { PayOnPage } from './application/collecting/pay-on-page.js';
 import { CreditRepository, PaymentQueries, PaymentRepository, RefundIds } from './application/ports.js';
 import { ReadPayments } from './application/read-payments.js';
-import { RecordSurplus } from './application/record-surplus.js';
-import { RefundItems } from './application/refund-items.js';
-import { RefundPayment, ResolveStoppedRefund } from './application/refund-payment.js';
-import { FreeCredit, PaymentSettings, RequestPayment } from './application/request-payment.js';
-import { StartCheckout } from './application/start-checkout.js';
+import { RecordSurplus } from './application/collecting/record-surplus.js';
+import { RefundItems } from './application/refunds/refund-items.js';
+import { RefundPayment, ResolveStoppedRefund } from './application/refunds/refund-payment.js';
+import { FreeCredit, PaymentSettings, RequestPayment } from './application/collecting/request-payment.js';
+import { StartCheckout } from './application/collecting/start-checkout.js';
 import { SyncPayment } from './application/sync-payment.js';
-import { WithdrawPayment } from './application/withdraw-payment.js';
+import { WithdrawPayment } from './application/collecting/withdraw-payment.js';
 
 export const paymentModule = defineService({
   name: 'payment',

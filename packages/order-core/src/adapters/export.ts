@@ -3,7 +3,7 @@ import { formatMoney, parseMoney } from '@ordermill/kernel';
 import type { Cell, Table } from '@ordermill/service-kit';
 import type { PaymentSummaries } from '../application/ports.js';
 import { holdReasonOf, type Order } from '../domain/order.js';
-import type { PaymentSummary } from '../domain/payment.js';
+import type { PaymentSummary } from '../domain/payment-summary.js';
 import { parcelsOf } from '../domain/pieces.js';
 import { signedPriceOf } from '../domain/pricing.js';
 

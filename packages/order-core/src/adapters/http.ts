@@ -18,7 +18,7 @@ import { allPagesOf, type ReadOrderInput, ReadOrders } from '../application/read
 import type { OrderRequest } from '../application/requests.js';
 import { toResponse } from '../application/response.js';
 import type { Order } from '../domain/order.js';
-import type { PaymentSummary } from '../domain/payment.js';
+import type { PaymentSummary } from '../domain/payment-summary.js';
 import { ShopRules } from '../domain/rules.js';
 import { orderTable } from './export.js';
 import { LargeOrderPace } from './large-orders.js';

@@ -1,7 +1,7 @@
 import type { OperatedDatabase } from '@ordermill/service-kit';
 import { PaymentSummaries } from '../application/ports.js';
 import type { Order } from '../domain/order.js';
-import { type PaymentEvent, type PaymentSummary, summarizedTypes, summarizePayment } from '../domain/payment.js';
+import { type PaymentEvent, type PaymentSummary, summarizedTypes, summarizePayment } from '../domain/payment-summary.js';
 import { recordedStreams } from './recorded-streams.js';
 
 /** Reads the history of each order, so it also knows what earlier releases have recorded. */

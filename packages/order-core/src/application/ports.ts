@@ -1,6 +1,6 @@
 import type { HistoryEntry, OrderListQuery, OrderNote, Page } from '@ordermill/contracts';
 import type { Order, OrderEvent, OrderState } from '../domain/order.js';
-import type { PaymentSummary } from '../domain/payment.js';
+import type { PaymentSummary } from '../domain/payment-summary.js';
 import type { Approvers, ShopRules } from '../domain/rules.js';
 import type { OrderPolicy } from './order-policy.js';
 

@@ -1,7 +1,7 @@
 import type { OrderProgress, OrderResponse } from '@ordermill/contracts';
 import { formatMoney } from '@ordermill/kernel';
 import { holdReasonOf, isHeldUntilPaid, isOnHold, type Order, pendingApprovalsOf } from '../domain/order.js';
-import type { PaymentSummary } from '../domain/payment.js';
+import type { PaymentSummary } from '../domain/payment-summary.js';
 import { fulfilmentOf, parcelsOf } from '../domain/pieces.js';
 import { signedPriceOf } from '../domain/pricing.js';
 import { pricedLinesOf, withRealRefunds } from '../domain/refunds.js';

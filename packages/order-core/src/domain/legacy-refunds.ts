@@ -1,4 +1,4 @@
-import type { ItemRefund } from './payment.js';
+import type { ItemRefund } from './payment-summary.js';
 import { sumOf } from './shares.js';
 
 /**

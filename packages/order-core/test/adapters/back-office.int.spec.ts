@@ -6,7 +6,7 @@ import { type Resolve, wireService } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import { orderTable } from '../../src/adapters/export.js';
 import { OrderKeys } from '../../src/adapters/keys/order-keys.js';
-import { orderData } from '../../src/adapters/operations.js';
+import { orderData } from '../../src/adapters/postgres/operations.js';
 import { AdvanceOrder } from '../../src/application/advance-order.js';
 import { CancelOrder } from '../../src/application/cancel-order.js';
 import { FulfilOrder } from '../../src/application/fulfil-order.js';

@@ -1,6 +1,6 @@
 import { toResponse } from '../../src/application/response.js';
 import { decide, evolve, type Order, type OrderCommand, type OrderEvent, type OrderState } from '../../src/domain/order.js';
-import type { PaymentSummary } from '../../src/domain/payment.js';
+import type { PaymentSummary } from '../../src/domain/payment-summary.js';
 import { type PriceInput, priceOrder } from '../../src/domain/pricing.js';
 
 type WithoutOrigin<Command> = Command extends unknown ? Omit<Command, 'at' | 'actor'> : never;

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { type PaymentEvent, summarizePayment } from '../../src/domain/payment.js';
+import { type PaymentEvent, summarizePayment } from '../../src/domain/payment-summary.js';
 import { placedOrder } from './placed-order.js';
 
 const money = (amount: string) => ({ userId: 'ada', amount, currency: 'EUR' });

@@ -1,7 +1,7 @@
 import type { Clock } from '@ordermill/kernel';
-import { closeCase, type DisputeEnd, endUnreportedDispute } from '../domain/cases.js';
+import { closeCase, type DisputeEnd, endUnreportedDispute } from '../domain/disputes/cases.js';
 import type { PaymentState, StoredPayment } from '../domain/payment.js';
-import type { ChargeReport } from '../domain/report.js';
+import type { ChargeReport } from '../domain/reports/report.js';
 import { type AdminRequest, changeAsAdmin } from './change-as-admin.js';
 import type { PaymentRepository } from './ports.js';
 import type { RoutedGateway } from './providers.js';

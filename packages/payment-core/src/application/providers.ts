@@ -1,8 +1,8 @@
-import type { Card } from '../domain/card.js';
-import type { PageState } from '../domain/checkout.js';
+import type { Card } from '../domain/collecting/card.js';
+import type { PageState } from '../domain/collecting/checkout.js';
 import type { ChargeOutcome } from '../domain/decide.js';
 import type { AtProvider, StoredCapture } from '../domain/payment.js';
-import type { GatewayReport } from '../domain/report.js';
+import type { GatewayReport } from '../domain/reports/report.js';
 import type { GatewayCharge, GatewayCheckout, GatewayRefund, PaymentGateway, RefundOutcome } from './ports.js';
 
 /**

@@ -1,8 +1,8 @@
 import type { Clock } from '@ordermill/kernel';
 import { type AtProvider, capturesOf, type PaymentState } from '../domain/payment.js';
-import { reconcile } from '../domain/reconcile.js';
-import { stopUnreportedRefunds } from '../domain/refunds.js';
-import type { ChargeReport } from '../domain/report.js';
+import { reconcile } from '../domain/reports/reconcile.js';
+import { stopUnreportedRefunds } from '../domain/refunds/refunds.js';
+import type { ChargeReport } from '../domain/reports/report.js';
 import type { PaymentRepository } from './ports.js';
 import type { RoutedGateway } from './providers.js';
 

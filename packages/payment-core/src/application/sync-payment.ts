@@ -1,9 +1,9 @@
 import { uuidParam } from '@ordermill/contracts';
 import { invalidField } from '@ordermill/kernel';
 import type { Payment } from '../domain/payment.js';
-import type { CarryOutRefunds } from './carry-out-refunds.js';
-import type { ResolveAttempt } from './pay-by-card.js';
-import type { NamedPage, PayOnPage } from './pay-on-page.js';
+import type { CarryOutRefunds } from './refunds/carry-out-refunds.js';
+import type { ResolveAttempt } from './collecting/pay-by-card.js';
+import type { NamedPage, PayOnPage } from './collecting/pay-on-page.js';
 import type { PaymentRepository, UnitOfWork } from './ports.js';
 
 /** Take these ids from the provider's verified data, never from a request alone: the money on `page` is credited to `orderId`. */

@@ -1,6 +1,6 @@
 import type { DomainEvent } from '@ordermill/contracts';
 import { addMoney, compareMoney, decimalsOf, formatMoney, type Money, parseMoney, subtractMoney } from '@ordermill/kernel';
-import type { Verdict } from './policy.js';
+import type { Verdict } from './collecting/policy.js';
 import type { Charge } from './payment.js';
 
 /** The maximum debt of a user, in the only currency in which credit is granted. */

@@ -1,6 +1,13 @@
 import type { PaymentMode } from '@ordermill/contracts';
-import { type ChargeOutcome, type Receipt, receiveMoney, settleAttempt, type Settlement, startAttempt } from './attempts.js';
-import type { CardSummary } from './card.js';
+import {
+  type ChargeOutcome,
+  type Receipt,
+  receiveMoney,
+  settleAttempt,
+  type Settlement,
+  startAttempt,
+} from './collecting/attempts.js';
+import type { CardSummary } from './collecting/card.js';
 import type { EventMetadata, PaymentEvent } from './events.js';
 import {
   type AtProvider,
@@ -20,8 +27,8 @@ import {
   type RefundRequest,
   stopped,
   unfinishedRefund,
-} from './refunds.js';
-import type { Verdict } from './policy.js';
+} from './refunds/refunds.js';
+import type { Verdict } from './collecting/policy.js';
 
 export type { ChargeOutcome };
 

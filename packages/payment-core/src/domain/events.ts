@@ -1,5 +1,5 @@
 import type { DomainEvent, EventOf, EventType, Refund } from '@ordermill/contracts';
-import type { CardSummary } from './card.js';
+import type { CardSummary } from './collecting/card.js';
 
 /**
  * Lets a merchant find an order at the payment gateway. It is stored with each attempt and page, because a repeated call must be identical,

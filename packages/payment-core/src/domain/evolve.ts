@@ -1,10 +1,18 @@
 // Builds a payment from its events. Each event is one named step: those of refunds are in `refund-steps.ts`, and those of disputes in `disputes.ts`.
 import { type PaymentAttempt, sentUnpaidCase } from '@ordermill/contracts';
 import { formatMoney } from '@ordermill/kernel';
-import { endCase, loseDispute, openDispute, winDispute } from './disputes.js';
+import { endCase, loseDispute, openDispute, winDispute } from './disputes/disputes.js';
 import type { PaymentEvent, PaymentEventOf } from './events.js';
 import { leftOf, onlyProvider, type PaymentState, type StoredPayment } from './payment.js';
-import { claimRefund, leaveGateway, openRefund, payRefund, resizeRefund, resumeRefund, stopRefund } from './refund-steps.js';
+import {
+  claimRefund,
+  leaveGateway,
+  openRefund,
+  payRefund,
+  resizeRefund,
+  resumeRefund,
+  stopRefund,
+} from './refunds/refund-steps.js';
 
 /** `id` is the id of the order. */
 export const evolve = (payment: PaymentState, event: PaymentEvent, id: string): PaymentState => {

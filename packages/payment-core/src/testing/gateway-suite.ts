@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { inspect } from 'node:util';
 import { type GatewayRefund, PaymentGateway } from '../application/ports.js';
-import { Card } from '../domain/card.js';
-import type { PageState } from '../domain/checkout.js';
+import { Card } from '../domain/collecting/card.js';
+import type { PageState } from '../domain/collecting/checkout.js';
 import type { Capture } from '../domain/payment.js';
-import type { GatewayReport } from '../domain/report.js';
+import type { GatewayReport } from '../domain/reports/report.js';
 import { safetyChecks } from './safety-checks.js';
 import {
   check,

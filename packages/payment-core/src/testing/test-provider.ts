@@ -3,10 +3,10 @@ import { randomUUID } from 'node:crypto';
 import { inspect } from 'node:util';
 import { orderNumberOf } from '@ordermill/contracts';
 import { DomainError, formatMoney, parseMoney } from '@ordermill/kernel';
-import { CheckedGateway } from '../adapters/checked-gateway.js';
+import { CheckedGateway } from '../adapters/gateways/custom/checked-gateway.js';
 import type { GatewayCharge, GatewayCheckout, GatewayRefund, PaymentGateway, PaymentPages } from '../application/ports.js';
-import { Card, type CardInput } from '../domain/card.js';
-import type { PageState } from '../domain/checkout.js';
+import { Card, type CardInput } from '../domain/collecting/card.js';
+import type { PageState } from '../domain/collecting/checkout.js';
 import type { Capture } from '../domain/payment.js';
 
 type Awaitable<Value> = Value | Promise<Value>;

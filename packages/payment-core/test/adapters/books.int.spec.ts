@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { type LedgerEntry, ledgerPage, paymentCaseList, paymentPage, paymentTotalList } from '@ordermill/contracts';
 import { expect } from 'chai';
-import { paymentData } from '../../src/adapters/operations.js';
-import { ledgerEventsSql } from '../../src/adapters/books/ledger.js';
+import { paymentData } from '../../src/adapters/postgres/operations.js';
+import { ledgerEventsSql } from '../../src/adapters/postgres/books/ledger.js';
 import type { FakeStripe } from '../support/fake-stripe.js';
 import { type PaymentService, startPaymentService, startWithStripe } from '../support/payment-service.js';
 import { disputeDeadline } from '../support/stripe-objects.js';

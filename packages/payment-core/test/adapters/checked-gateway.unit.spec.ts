@@ -1,7 +1,7 @@
 import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
 import sinon from 'sinon';
-import { CheckedGateway } from '../../src/adapters/checked-gateway.js';
+import { CheckedGateway } from '../../src/adapters/gateways/custom/checked-gateway.js';
 import { Card, gatewayUnavailable, type PaymentGateway } from '../../src/index.js';
 import { MemoryProvider, PagesOnlyGateway } from '../support/memory-gateway.js';
 import { cards } from '../support/test-cards.js';

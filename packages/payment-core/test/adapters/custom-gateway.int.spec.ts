@@ -4,7 +4,7 @@ import { DomainError } from '@ordermill/kernel';
 import { extendService, readEnvironment, type ServiceModule, wireService } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import sinon from 'sinon';
-import { PostgresBackOffice } from '../../src/adapters/back-office.js';
+import { PostgresBackOffice } from '../../src/adapters/postgres/back-office.js';
 import { PaymentGateway, paymentModule, SyncPayment, type SyncPaymentInput } from '../../src/index.js';
 import { MemoryGateway, MemoryProvider, PagesOnlyGateway } from '../support/memory-gateway.js';
 import { type PaymentService, startPaymentService } from '../support/payment-service.js';

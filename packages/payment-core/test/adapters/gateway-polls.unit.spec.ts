@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { nextReportRead } from '../../src/adapters/gateway-polls.js';
+import { nextReportRead } from '../../src/adapters/postgres/gateway-polls.js';
 import type { StoredPayment } from '../../src/domain/payment.js';
 
 const createdAt = '2026-01-01T00:00:00.000Z';

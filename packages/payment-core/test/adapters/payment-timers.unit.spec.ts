@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { timersAfter } from '../../src/adapters/payment-timers.js';
+import { timersAfter } from '../../src/adapters/postgres/follow-up-timers.js';
 import { evolve } from '../../src/domain/evolve.js';
 import type { PaymentEvent, PaymentState } from '../../src/domain/payment.js';
 

@@ -4,11 +4,15 @@ import type { Service } from '@ordermill/service-kit';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { createSandbox } from 'sinon';
-import { PostgresCreditRepository, PostgresPaymentQueries, PostgresPaymentRepository } from '../../src/adapters/postgres.js';
-import { PayByCard } from '../../src/application/pay-by-card.js';
-import { FreeCredit, RequestPayment } from '../../src/application/request-payment.js';
-import { Card } from '../../src/domain/card.js';
-import { policies, type PaymentPolicy } from '../../src/domain/policy.js';
+import {
+  PostgresCreditRepository,
+  PostgresPaymentQueries,
+  PostgresPaymentRepository,
+} from '../../src/adapters/postgres/postgres.js';
+import { PayByCard } from '../../src/application/collecting/pay-by-card.js';
+import { FreeCredit, RequestPayment } from '../../src/application/collecting/request-payment.js';
+import { Card } from '../../src/domain/collecting/card.js';
+import { policies, type PaymentPolicy } from '../../src/domain/collecting/policy.js';
 import { paymentModule } from '../../src/payment.module.js';
 import { createPaymentService } from '../support/payment-service.js';
 

@@ -4,7 +4,7 @@ import { Clock } from '@ordermill/kernel';
 import { extendService, readEnvironment, type ServiceModule, wireService } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import sinon from 'sinon';
-import { PostgresBackOffice } from '../../src/adapters/back-office.js';
+import { PostgresBackOffice } from '../../src/adapters/postgres/back-office.js';
 import {
   gatewayUnavailable,
   PaymentGateway,

@@ -1,7 +1,7 @@
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import { openTestDatabase } from '@ordermill/eventing/testing';
 import { SystemClock } from '@ordermill/kernel';
-import { SimulatedGateway } from '../../src/adapters/simulated/gateway.js';
+import { SimulatedGateway } from '../../src/adapters/gateways/simulated/gateway.js';
 import { Card, paymentModule } from '../../src/index.js';
 import { gatewaySuite } from '../../src/testing/index.js';
 import { cards, itKnowsTheTestCards } from '../support/test-cards.js';

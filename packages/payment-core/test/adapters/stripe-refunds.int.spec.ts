@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { listOpenCases } from '../../src/adapters/operations.js';
+import { listOpenCases } from '../../src/adapters/postgres/operations.js';
 import type { FakeStripe } from '../support/fake-stripe.js';
 import { type PaymentService, startWithStripe } from '../support/payment-service.js';
 import { disputeDeadline } from '../support/stripe-objects.js';

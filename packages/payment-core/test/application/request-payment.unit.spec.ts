@@ -1,7 +1,7 @@
 import { InMemoryStreams } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
-import { EndPayment } from '../../src/application/end-payment.js';
-import { FreeCredit, type PaymentSettings, RequestPayment } from '../../src/application/request-payment.js';
+import { EndPayment } from '../../src/application/collecting/end-payment.js';
+import { FreeCredit, type PaymentSettings, RequestPayment } from '../../src/application/collecting/request-payment.js';
 import { type Credit, type CreditEvent, evolveCredit } from '../../src/domain/credit.js';
 import { evolve } from '../../src/domain/evolve.js';
 import type { PaymentEvent, PaymentState } from '../../src/domain/payment.js';

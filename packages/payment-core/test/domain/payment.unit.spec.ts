@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { decide, type PaymentCommand } from '../../src/domain/decide.js';
 import { evolve } from '../../src/domain/evolve.js';
 import type { PaymentEvent, PaymentState } from '../../src/domain/payment.js';
-import type { Verdict } from '../../src/domain/policy.js';
+import type { Verdict } from '../../src/domain/collecting/policy.js';
 
 const at = '2026-01-02T03:04:05.678Z';
 const stated = { time: at, actor: 'payment' };

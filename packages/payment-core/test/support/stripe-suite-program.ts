@@ -2,9 +2,9 @@
 import { SystemClock } from '@ordermill/kernel';
 import { readEnvironment } from '@ordermill/service-kit';
 import { until } from '@ordermill/testbed';
-import { paymentSettings } from '../../src/adapters/settings.js';
-import { fromStripeAmount, stripeAmount } from '../../src/adapters/stripe/amounts.js';
-import { stripeClient, StripeGateway } from '../../src/adapters/stripe/gateway.js';
+import { paymentSettings } from '../../src/settings.js';
+import { fromStripeAmount, stripeAmount } from '../../src/adapters/gateways/stripe/amounts.js';
+import { stripeClient, StripeGateway } from '../../src/adapters/gateways/stripe/gateway.js';
 import {
   type Capture,
   type GatewayRefund,

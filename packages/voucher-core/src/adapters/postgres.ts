@@ -23,7 +23,7 @@ import { evolveRedemption, type RedemptionEvent, type RedemptionState } from '..
 import { evolveTerms, noTerms, type Terms, type TermsEvent } from '../domain/terms.js';
 import { evolve, type Voucher, type VoucherEvent, type VoucherState } from '../domain/voucher.js';
 import { internalEventData } from './internal-events.js';
-import { isGrantedSql, usedBySql } from './operations.js';
+import { isGrantedSql, usedBySql } from './postgres/operations.js';
 
 type VoucherRow = Omit<ViewRow<Voucher>, 'expiresAt' | 'isGranted'> & { readonly expiresAt: Date };
 

@@ -1,0 +1,127 @@
+import { orderNumberOf } from '@ordermill/contracts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Stripe } from 'stripe';
+import type { GatewayCheckout, PaymentPages } from '../../../application/ports.js';
+import type { PageState } from '../../../domain/collecting/checkout.js';
+import { failures } from '../../../domain/payment.js';
+import { fromStripeAmount, stripeAmount } from './amounts.js';
+import { isInvalid, isKeyBusy, isKeySpent, isMissing, isRejected, withSafeErrors } from './errors.js';
+import { labelled } from './labels.js';
+
+const whileBusy = { tries: 10, pauseMs: 300 };
+const clockDifferenceSeconds = 300;
+
+/** Stripe Checkout. A page is a session, and its idempotency key is the id of the checkout. */
+export class StripePages implements PaymentPages {
+  constructor(private readonly stripe: Stripe) {}
+
+  open(checkout: GatewayCheckout): Promise<PageState> {
+    return withSafeErrors(async () => {
+      const units = stripeAmount(checkout.amount, checkout.currency);
+      if (units === undefined) return { status: 'refused', code: 'amount_not_chargeable' };
+      try {
+        const session = await this.createFor(checkout, units);
+        // A repeated answer shows the session as it was at first.
+        return session.lastResponse.headers['idempotent-replayed'] === 'true' ? await this.read(session.id) : stateOf(session);
+      } catch (error) {
+        if (isKeySpent(error)) return this.find(checkout);
+        if (isRejected(error)) return { status: 'refused', code: error.code ?? `invalid ${error.param ?? 'request'}` };
+        throw error;
+      }
+    });
+  }
+
+  read(pageId: string): Promise<PageState> {
+    return withSafeErrors(async () => {
+      try {
+        return stateOf(await this.stripe.checkout.sessions.retrieve(pageId));
+      } catch (error) {
+        // If the key was wrong and the page is paid, the sweep finds the money later.
+        if (isMissing(error)) return { status: 'expired' };
+        throw error;
+      }
+    });
+  }
+
+  close(pageId: string): Promise<PageState> {
+    return withSafeErrors(async () => {
+      try {
+        return stateOf(await this.stripe.checkout.sessions.expire(pageId));
+      } catch (error) {
+        // Stripe expires only open sessions.
+        const state = isInvalid(error) ? await this.read(pageId) : undefined;
+        if (!state || state.status === 'open') throw error;
+        return state;
+      }
+    });
+  }
+
+  /** An email address that Stripe finds invalid must not keep the order from being paid. The page then asks for one. */
+  private async createFor(checkout: GatewayCheckout, units: number): Promise<Stripe.Response<Stripe.Checkout.Session>> {
+    const { checkoutId, label } = checkout;
+    const parameters = parametersOf(checkout, units);
+    if (label?.email === undefined) return this.create(parameters, checkoutId);
+    try {
+      return await this.create({ ...parameters, customer_email: label.email }, checkoutId);
+    } catch (error) {
+      if (!isInvalid(error) || (error.param !== 'customer_email' && error.code !== 'email_invalid')) throw error;
+      return this.create(parameters, `${checkoutId}-without-email`);
+    }
+  }
+
+  /** Waits for another request with the same key, as after a double click. */
+  private async create(
+    parameters: Stripe.Checkout.SessionCreateParams,
+    idempotencyKey: string,
+  ): Promise<Stripe.Response<Stripe.Checkout.Session>> {
+    for (let tries = 1; ; tries += 1) {
+      try {
+        return await this.stripe.checkout.sessions.create(parameters, { idempotencyKey });
+      } catch (error) {
+        if (!isKeyBusy(error) || tries === whileBusy.tries) throw error;
+        await sleep(whileBusy.pauseMs);
+      }
+    }
+  }
+
+  private async find({ checkoutId, startedAt }: GatewayCheckout): Promise<PageState> {
+    const created = { gte: secondsOf(startedAt) - clockDifferenceSeconds };
+    for await (const session of this.stripe.checkout.sessions.list({ created, limit: 100 }))
+      if (session.metadata?.['checkoutId'] === checkoutId) return stateOf(session);
+    return { status: 'refused', code: failures.unknown };
+  }
+}
+
+const parametersOf = (
+  { checkoutId, orderId, currency, returnUrl, expiresAt, label }: GatewayCheckout,
+  units: number,
+): Stripe.Checkout.SessionCreateParams => {
+  const intent = labelled({ orderId, checkoutId }, label);
+  const name = `Order #${orderNumberOf(orderId)}`;
+  return {
+    mode: 'payment',
+    line_items: [{ quantity: 1, price_data: { currency: currency.toLowerCase(), unit_amount: units, product_data: { name } } }],
+    // Cards settle at once. Debits and transfers take days, and can still fail.
+    allowed_payment_method_types: ['card'],
+    adaptive_pricing: { enabled: false },
+    success_url: returnUrl,
+    cancel_url: returnUrl,
+    expires_at: secondsOf(expiresAt),
+    client_reference_id: orderId,
+    metadata: intent.metadata,
+    payment_intent_data: intent,
+  };
+};
+
+const secondsOf = (time: string): number => Math.floor(Date.parse(time) / 1_000);
+
+const stateOf = (session: Stripe.Checkout.Session): PageState => {
+  const { id, url, status, payment_intent: intent, amount_total: units } = session;
+  const currency = session.currency?.toUpperCase();
+  if (session.payment_status === 'paid' && intent && units && currency) {
+    const reference = typeof intent === 'string' ? intent : intent.id;
+    return { status: 'paid', capture: { reference, amount: fromStripeAmount(units, currency), currency } };
+  }
+  if (status === 'expired') return { status: 'expired' };
+  return status === 'open' && url ? { status: 'open', pageId: id, url } : { status: 'processing' };
+};

@@ -1,0 +1,109 @@
+import { Database } from '@ordermill/eventing/event-sourcing';
+import { Clock } from '@ordermill/kernel';
+import {
+  type Background,
+  ConfigurationError,
+  ReplacedBindings,
+  type Resolve,
+  type ServiceModule,
+  type Wiring,
+} from '@ordermill/service-kit';
+import { Stripe } from 'stripe';
+import type { z } from 'zod';
+import { PaymentGateway } from '../../application/ports.js';
+import { PaymentProviders } from '../../application/providers.js';
+import { findCardEntryProblem, findMissingMethod, MissingGateway } from './custom/startup-checks.js';
+import { PaymentHttpSettings } from '../http/routes.js';
+import { ProviderList, ProviderSettings } from './provider-list.js';
+import { ProviderRouter } from './provider-router.js';
+import type { paymentSettings } from '../../settings.js';
+import { SimulatedGateway, SimulatedGatewaySettings } from './simulated/gateway.js';
+import { simulatedPageRoutes } from './simulated/page-routes.js';
+import { stripeClient, StripeGateway } from './stripe/gateway.js';
+import { forgetKeyRefusals, StripeKeyWatch } from './stripe/key-watch.js';
+import { StripeSweep } from './stripe/sweep.js';
+import { eventHandler, stripeWebhook, StripeWebhookSettings } from './stripe/webhook.js';
+
+type GatewayAdapters = Pick<ReturnType<ServiceModule['adapters']>, 'openRouter' | 'background'>;
+
+/** What PAYMENT_GATEWAY has chosen. */
+abstract class GatewayChoice {
+  /** A gateway that an extension binds replaces the simulated one, as any later binding does, so development needs no setting. */
+  abstract readonly setting: string | undefined;
+  /** The class that `wireGateway` has bound. An extension may have replaced it. */
+  abstract readonly type: abstract new (...parameters: never[]) => object;
+  abstract adapters(get: Resolve): GatewayAdapters;
+}
+
+/** Binds the gateway that the settings choose. Like a team's own provider, each has a class, and may have routes and background work. */
+export const wireGateway = (
+  { use, provide, value }: Wiring,
+  { gateway, providers, simulation, stripe }: z.output<typeof paymentSettings>,
+): void => {
+  const main = stripe ? 'stripe' : (gateway ?? 'simulated');
+  value(ProviderSettings, { main, offered: providers?.offered, timeoutMs: providers?.timeoutMs });
+  value(PaymentProviders, { list: [] });
+  use(ProviderList, PaymentGateway, PaymentProviders, ProviderSettings);
+  use(ProviderRouter, ProviderList);
+  if (stripe) {
+    value(Stripe, stripeClient(stripe));
+    value(StripeWebhookSettings, { secret: stripe.webhookSecret });
+    provide(PaymentGateway, StripeGateway, Stripe, Clock);
+    value(GatewayChoice, { setting: 'stripe', type: StripeGateway, adapters: (get) => stripeAdapters(get, stripe.secretKey) });
+  } else if (gateway === 'custom') {
+    provide(PaymentGateway, MissingGateway);
+    value(GatewayChoice, { setting: gateway, type: MissingGateway, adapters: customAdapters });
+  } else {
+    value(SimulatedGatewaySettings, simulation);
+    provide(PaymentGateway, SimulatedGateway, Database, Clock, SimulatedGatewaySettings);
+    value(GatewayChoice, { setting: gateway, type: SimulatedGateway, adapters: simulatedAdapters });
+  }
+};
+
+/** The routes and background work of the chosen gateway. Throws ConfigurationError if the bound gateway does not suit the settings. */
+export const gatewayAdapters = (get: Resolve): GatewayAdapters => {
+  const choice = get(GatewayChoice);
+  const gateway = get(PaymentGateway);
+  // Before `custom` existed, a program could only swap the gateway by intercepting the calls of `wire`, under any setting.
+  const isIntercepted =
+    choice.setting !== 'custom' && !(gateway instanceof choice.type) && !get(ReplacedBindings).has(PaymentGateway);
+  if (isIntercepted) return choice.setting === 'stripe' ? { openRouter: stripeWebhook(get) } : {};
+  const problem = findProblem(get);
+  if (problem !== undefined) throw new ConfigurationError([problem]);
+  return choice.adapters(get);
+};
+
+const stripeAdapters = (get: Resolve, secretKey: string): GatewayAdapters => {
+  const sweep = new StripeSweep(get(Stripe), get(Database), secretKey, eventHandler(get));
+  const keyWatch = new StripeKeyWatch(get(Stripe), get(Database), get(Clock));
+  const background: Background = {
+    start: (onError) => {
+      keyWatch.start(onError);
+      sweep.start(onError);
+    },
+    drain: () => sweep.drain().then(() => keyWatch.drain()),
+  };
+  return { openRouter: stripeWebhook(get), background };
+};
+
+const simulatedAdapters = (get: Resolve): GatewayAdapters => ({ openRouter: simulatedPageRoutes(get) });
+
+const customAdapters = (get: Resolve): GatewayAdapters => ({ background: forgetKeyRefusals(get(Database)) });
+
+const findProblem = (get: Resolve): string | undefined => {
+  const { setting, type } = get(GatewayChoice);
+  const gateway = get(PaymentGateway);
+  const { cardEntry } = get(PaymentHttpSettings);
+  const { main, offered } = get(ProviderSettings);
+  const providers = get(ProviderList);
+  const isReplaced = !(gateway instanceof type);
+  if (setting === 'custom' && !isReplaced && !providers.hasFurtherProviders)
+    return 'PAYMENT_GATEWAY is custom, but no PaymentGateway is bound. Bind yours in the wire() of extendService(paymentModule, …), and run the module that it returns.';
+  const offersMain = !(gateway instanceof MissingGateway) && (offered?.includes(main) ?? true);
+  if (cardEntry === 'direct' && !offersMain)
+    return `CARD_ENTRY must be hosted, because card numbers go to the main provider, ${main}, which customers are not offered.`;
+  if (!isReplaced) return undefined;
+  if (setting === 'stripe')
+    return 'PAYMENT_GATEWAY is stripe, but your own PaymentGateway is bound. Set PAYMENT_GATEWAY=custom, or list your gateway in PaymentProviders to have both.';
+  return findMissingMethod('Your PaymentGateway', gateway) ?? findCardEntryProblem(gateway, cardEntry);
+};

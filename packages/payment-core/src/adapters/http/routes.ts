@@ -1,0 +1,151 @@
+import {
+  checkoutOperations,
+  paymentOperations,
+  paymentReportOperations,
+  type PaymentResponse,
+  type Refund,
+  type ShopSettings,
+  stoppedRefundOperations,
+  surplusOperations,
+  userIdPrefixes,
+} from '@ordermill/contracts';
+import { DomainError, invalidField } from '@ordermill/kernel';
+import { hasRole, mount, idempotentId, requireAnyRole, type Resolve, sendTable } from '@ordermill/service-kit';
+import { CloseCase } from '../../application/close-case.js';
+import { ConfirmPayment, PayByCard } from '../../application/collecting/pay-by-card.js';
+import { PayOnPage } from '../../application/collecting/pay-on-page.js';
+import { ReadPayments } from '../../application/read-payments.js';
+import { RecordSurplus } from '../../application/collecting/record-surplus.js';
+import { type ChangedRefund, RefundPayment, ResolveStoppedRefund } from '../../application/refunds/refund-payment.js';
+import { WithdrawPayment } from '../../application/collecting/withdraw-payment.js';
+import { Card } from '../../domain/collecting/card.js';
+import type { Payment } from '../../domain/payment.js';
+import { PostgresBackOffice } from '../postgres/back-office.js';
+import { ProviderList } from '../gateways/provider-list.js';
+import { PaymentResponses } from './responses.js';
+
+export abstract class PaymentHttpSettings {
+  abstract readonly cardEntry: ShopSettings['cardEntry'];
+  /** The origin of the portal. */
+  abstract readonly publicUrl: string | undefined;
+  /** Whether the host of a request stands in for a missing `publicUrl`. */
+  abstract readonly trustsHost: boolean;
+}
+
+const operations = {
+  ...paymentOperations,
+  ...paymentReportOperations,
+  ...checkoutOperations,
+  ...stoppedRefundOperations,
+  ...surplusOperations,
+};
+
+export const paymentRoutes = (get: Resolve) => {
+  const readPayments = get(ReadPayments);
+  const settings = get(PaymentHttpSettings);
+  const payOnPage = get(PayOnPage);
+  const payByCard = get(PayByCard);
+  const confirmPayment = get(ConfirmPayment);
+  const withdrawPayment = get(WithdrawPayment);
+  const refundPayment = get(RefundPayment);
+  const resolveStoppedRefund = get(ResolveStoppedRefund);
+  const recordSurplus = get(RecordSurplus);
+  const closeCase = get(CloseCase);
+  const backOffice = get(PostgresBackOffice);
+  const providers = get(ProviderList);
+  const responses = new PaymentResponses(providers);
+  const paymentForAdmin = async (payment: Payment): Promise<PaymentResponse> =>
+    responses.payment(payment, (await backOffice.detailsOf([payment.orderId])).get(payment.orderId));
+  const refundForAdmin = async ({ payment, refund }: ChangedRefund): Promise<Refund> =>
+    responses.refund(refund, payment, (await backOffice.detailsOf([payment.orderId])).get(payment.orderId));
+  return mount(operations, {
+    getPaymentTotals: async ({ query }) => ({ data: await backOffice.totals(query) }),
+
+    listLedger: ({ query }) => backOffice.ledger(query),
+
+    exportLedger: ({ query, ctx }) => sendTable(ctx, backOffice.ledgerTable(query), query.format),
+
+    listPaymentCases: ({ query }) => backOffice.cases(query.limit),
+
+    closePaymentCase: async ({ params, body, user }) =>
+      paymentForAdmin(await closeCase.execute({ ...params, ...body, admin: user.userId })),
+
+    listPayments: async ({ query, user, ctx }) => {
+      const { userId = user.userId, all, ...filter } = query;
+      if (userId !== user.userId) requireAnyRole(ctx, 'storefront', 'admin');
+      if (all) requireAnyRole(ctx, 'admin');
+      if (all && !filter.open)
+        throw invalidField('all', 'needs open=refund or open=dispute. To list all orders, use /api/orders');
+      const { data, nextCursor } = await (all ? backOffice.payments(query) : readPayments.list(userId, filter));
+      const details = hasRole(ctx, 'admin') ? await backOffice.detailsOf(data.map(({ orderId }) => orderId)) : undefined;
+      return { data: data.map((payment) => responses.payment(payment, details?.get(payment.orderId))), nextCursor };
+    },
+
+    getPayment: async ({ params: { orderId }, user: { userId }, ctx }) => {
+      const payment = await readPayments.find({ orderId, userId, readsAll: hasRole(ctx, 'storefront', 'admin') });
+      return hasRole(ctx, 'admin') ? paymentForAdmin(payment) : responses.payment(payment);
+    },
+
+    listPaymentProviders: () => Promise.resolve({ data: providers.offered }),
+
+    startCheckout: async ({ params: { orderId }, body, user: { userId }, ctx }) => {
+      const { publicUrl, trustsHost } = settings;
+      const origin = publicUrl ?? (trustsHost ? ctx.URL.origin : undefined);
+      const isStorefront = hasRole(ctx, 'storefront');
+      if (origin === undefined && !(isStorefront && body.returnUrl))
+        throw invalidField('returnUrl', 'must come from the storefront, because the payment service has no PUBLIC_URL');
+      const { returnUrl = `${origin}/orders/${orderId}` } = body;
+      if (!isStorefront && new URL(returnUrl).origin !== origin)
+        throw new DomainError('forbidden', 'forbidden', `Only the storefront may name a returnUrl outside ${origin}.`);
+      const caller = { userId, isStorefront, isAdmin: hasRole(ctx, 'admin') };
+      // A customer who gets a link from an admin may have no account, so they could not open the order in the portal.
+      const returnUrlOfOthers = isStorefront || body.returnUrl ? undefined : `${origin}/payment-return`;
+      const { url, expiresAt } = await payOnPage.start({
+        orderId,
+        ...caller,
+        returnUrl,
+        returnUrlOfOthers,
+        provider: body.provider,
+      });
+      // The simulated gateway names only a path.
+      return { url: new URL(url, origin).href, expiresAt };
+    },
+
+    payOrder: async ({ params: { orderId }, body, user: { userId }, ctx }) => {
+      if (settings.cardEntry === 'hosted') {
+        const message = `This shop takes cards only on its payment page: POST /api/payments/${orderId}/checkout.`;
+        throw new DomainError('forbidden', 'card_entry_hosted', message);
+      }
+      const card = new Card(body.creditCardDetails);
+      return responses.payment(await payByCard.execute({ orderId, userId, card, attemptId: idempotentId(ctx) }));
+    },
+
+    confirmPayment: async ({ params: { orderId }, body: { reference, amount, late }, user: { userId } }) => {
+      // A person means what they enter, whereas a program that imports a bank statement twice would undo a withdrawal.
+      const again = !userId.startsWith(userIdPrefixes.key);
+      return paymentForAdmin(await confirmPayment.execute({ orderId, reference, amount, late, again, confirmedBy: userId }));
+    },
+
+    withdrawPayment: async ({ params, body, user }) =>
+      paymentForAdmin(await withdrawPayment.execute({ ...params, ...body, admin: user.userId })),
+
+    refundPayment: async ({ params: { orderId }, body: { amount, note }, user: { userId } }) => {
+      const { payment, refund } = await refundPayment.execute({ orderId, amount, note, requestedBy: userId });
+      const notes = note ? [{ refundId: refund.id, note, notedBy: userId }] : [];
+      return responses.refund(refund, payment, { notes, requestedBy: { [refund.id]: userId } });
+    },
+
+    recordSurplus: async ({ params, body, user }) =>
+      paymentForAdmin(await recordSurplus.record({ ...params, ...body, admin: user.userId })),
+
+    withdrawSurplus: async ({ params, user }) => paymentForAdmin(await recordSurplus.withdraw({ ...params, admin: user.userId })),
+
+    retryRefund: async ({ params, user }) => refundForAdmin(await resolveStoppedRefund.retry({ ...params, admin: user.userId })),
+
+    discardRefund: async ({ params, user }) =>
+      paymentForAdmin(await resolveStoppedRefund.discard({ ...params, admin: user.userId })),
+
+    confirmRefund: async ({ params, body, user }) =>
+      refundForAdmin(await resolveStoppedRefund.confirm({ ...params, ...body, admin: user.userId })),
+  });
+};

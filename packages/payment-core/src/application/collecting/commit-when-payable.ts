@@ -1,0 +1,48 @@
+import { type Clock, DomainError } from '@ordermill/kernel';
+import { type PaymentEvent, paymentNotFound, type PaymentState, type StoredPayment } from '../../domain/payment.js';
+import type { PaymentRepository } from '../ports.js';
+
+interface CommitOptions {
+  /** Its changes belong to the same transaction. */
+  readonly also?: (payment: PaymentState) => Promise<void>;
+  readonly untilKnownMs?: number;
+}
+
+const milliseconds = { longestAttempt: 10_000, untilKnown: 1_000, betweenTries: 50 };
+
+/**
+ * Commits the events that `decideOn` returns for a payment. Retries for up to 10 s while a card is being charged, because the
+ * charge may be declined, and for up to `untilKnownMs` while the payment service does not know the order yet.
+ */
+export const commitWhenPayable = async (
+  payments: PaymentRepository,
+  clock: Clock,
+  orderId: string,
+  decideOn: (payment: StoredPayment, at: string) => readonly PaymentEvent[],
+  { also, untilKnownMs = milliseconds.untilKnown }: CommitOptions = {},
+): Promise<StoredPayment> => {
+  const since = clock.now().getTime();
+  for (;;) {
+    const now = clock.now();
+    let isKnown = false;
+    try {
+      const decideNow = (payment: PaymentState): readonly PaymentEvent[] => {
+        isKnown = payment !== undefined;
+        if (!payment) throw paymentNotFound();
+        return decideOn(payment, now.toISOString());
+      };
+      const committed = await payments.commit(orderId, decideNow, also);
+      if (committed) return committed;
+      throw paymentNotFound();
+    } catch (error) {
+      if (now.getTime() - since >= longestWait(error, isKnown, untilKnownMs)) throw error;
+      await new Promise((resolve) => setTimeout(resolve, milliseconds.betweenTries));
+    }
+  }
+};
+
+const longestWait = (error: unknown, isKnown: boolean, untilKnownMs: number): number => {
+  if (!(error instanceof DomainError)) return 0;
+  if (error.code === 'payment_in_progress') return milliseconds.longestAttempt;
+  return error.code === 'payment_not_found' && !isKnown ? untilKnownMs : 0;
+};

@@ -1,0 +1,32 @@
+import { maximumAmount } from '@ordermill/contracts';
+import { type Clock, invalidField } from '@ordermill/kernel';
+import type { StoredPayment } from '../../domain/payment.js';
+import { plainReference, recordSurplus, withdrawSurplus } from '../../domain/collecting/surplus.js';
+import { type AdminRequest, changeAsAdmin } from '../change-as-admin.js';
+import type { PaymentRepository, RefundIds } from '../ports.js';
+
+/** Records money that arrived outside the gateway and was not due, and corrects such an entry. It never calls the gateway. */
+export class RecordSurplus {
+  constructor(
+    private readonly payments: PaymentRepository,
+    private readonly ids: RefundIds,
+    private readonly clock: Clock,
+  ) {}
+
+  /** Safe to repeat with the same `reference` and `amount`. */
+  async record(input: AdminRequest & { readonly reference: string; readonly amount: string | number }): Promise<StoredPayment> {
+    const { orderId, reference, amount } = input;
+    if (Number(amount) > Number(maximumAmount)) throw invalidField('amount', `must be at most ${maximumAmount}`);
+    const refundId = this.ids.create(orderId, undefined);
+    const anonymousReference = `erased ${this.ids.create(orderId, `surplus ${plainReference(reference)}`).slice(0, 8)}`;
+    return changeAsAdmin(this.payments, this.clock, input, (payment, metadata) =>
+      recordSurplus(payment, { refundId, reference, anonymousReference, amount }, metadata),
+    );
+  }
+
+  withdraw(input: AdminRequest & { readonly refundId: string }): Promise<StoredPayment> {
+    return changeAsAdmin(this.payments, this.clock, input, (payment, metadata) =>
+      withdrawSurplus(payment, input.refundId, metadata),
+    );
+  }
+}

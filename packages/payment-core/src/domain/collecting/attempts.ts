@@ -1,0 +1,224 @@
+import { isPseudonym } from '@ordermill/contracts';
+import { formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
+import type { CardSummary } from './card.js';
+import type { EventMetadata, PaymentEvent, PaymentEventOf } from '../events.js';
+import {
+  type AtProvider,
+  capturesOf,
+  conflict,
+  inMinorUnits,
+  isFree,
+  isOnCredit,
+  labelOf,
+  leftOf,
+  onlyProvider,
+  openAttempt,
+  type StoredCapture,
+  type StoredPayment,
+} from '../payment.js';
+import { refundRest } from '../refunds/refunds.js';
+import { expectNoSurplus, plainReference, referenceUsed } from './surplus.js';
+import { isWaivable, waive, type WaiverLimits } from './waiver.js';
+import { withWithdrawalEnded } from './withdrawal.js';
+
+/** The gateway's final answer to an attempt. */
+export type ChargeOutcome =
+  | { readonly status: 'captured'; readonly reference: string }
+  | { readonly status: 'declined'; readonly code: string };
+
+// Each attempt makes every later decision slower, and a thief could test stolen cards.
+export const maxAttempts = 20;
+
+/** Whether another card can be tried. */
+export const canTryAgain = ({ status, attempts }: StoredPayment): boolean =>
+  status === 'pending' && attempts.length < maxAttempts;
+
+/**
+ * Records an attempt before the gateway is called. A repeated attempt changes nothing. Throws DomainError if the order cannot be paid by
+ * card now.
+ */
+export const startAttempt = (
+  payment: StoredPayment,
+  { attemptId, card, provider }: AtProvider & { readonly attemptId: string; readonly card: CardSummary },
+  metadata: EventMetadata,
+): readonly PaymentEvent[] => {
+  if (payment.attempts.some(({ id }) => id === attemptId)) return [];
+  expectChargeable(payment);
+  if (payment.attempts.length >= maxAttempts)
+    throw conflict('payment_not_payable', `${maxAttempts} cards were declined. Place a new order to try others.`);
+  const data = { attemptId, card, label: labelOf(payment), ...onlyProvider({ provider }) };
+  return [{ type: 'payment.attempted', ...metadata, data }];
+};
+
+/** Money that was received outside the gateway. */
+export interface Receipt {
+  /** Identifies the money where it was received, such as a bank transfer. Repeating a reference changes nothing, but is refused with another amount. */
+  readonly reference: string;
+  /** How much has arrived, by default all that is due. It can be less for an invoice or a withdrawn payment whose order has lost items, and the rest is then waived. */
+  readonly amount?: string | number | undefined;
+  /** Whether to record the money even if the order is cancelled. Its refund then opens. */
+  readonly late?: boolean | undefined;
+  /** Whether to record the money even if an admin has withdrawn a payment with this reference. A program that repeats its calls must not set it. */
+  readonly again?: boolean | undefined;
+}
+
+/**
+ * Records money that was received outside the gateway, once per receipt. An order on credit is confirmed before it is paid. With `late`, money for a
+ * cancelled order is recorded too, and its refund opens. Throws DomainError if the order cannot be paid or a card is being charged.
+ */
+export const receiveMoney = (
+  payment: StoredPayment,
+  { reference, amount: arrived, late = false, again = false }: Receipt,
+  metadata: EventMetadata,
+): readonly PaymentEvent[] => {
+  const { orderId, userId, amount, currency, status } = payment;
+  // The step cannot go without a reference, and an erased order takes none.
+  const receipt = isPseudonym(userId) && (late || payment.withdrawal) ? 'erased' : reference;
+  const isKnown = payment.receipt !== null && [receipt, reference].map(plainReference).includes(plainReference(payment.receipt));
+  if (isKnown) {
+    const { receiptAmount = amount } = payment;
+    if (arrived === undefined || parseMoney(arrived, currency).minor === inMinorUnits(payment, receiptAmount)) return [];
+    throw referenceUsed({ amount: receiptAmount, currency });
+  }
+  if (!again && payment.withdrawnReceipts?.map(plainReference).includes(plainReference(reference)))
+    throw conflict(
+      'reference_used',
+      'An admin has withdrawn the payment with this reference, so only an admin can record it again.',
+    );
+  expectNoSurplus(payment, reference);
+  const decision = { policy: 'elsewhere', reason: `received elsewhere: ${receipt}`, seed: null };
+  const data = { userId, amount, currency, decision, attemptId: null, reference: receipt };
+  const confirmed = (): PaymentEventOf<'payment.confirmed'> => ({
+    type: 'payment.confirmed',
+    ...metadata,
+    data: { ...data, ...waivedRest(payment, arrived) },
+  });
+  const wasLeftUnpaid = (status === 'voided' || status === 'declined') && !isFree(payment) && !payment.waived;
+  if (!wasLeftUnpaid) {
+    if (isOnCredit(payment)) return withWithdrawalEnded(payment, confirmed());
+    if (status === 'confirmed' || status === 'refunded')
+      throw conflict('already_paid', 'The order is paid already. If further money has arrived, record it as a surplus.');
+    expectPayable(payment);
+    return withWithdrawalEnded(payment, confirmed());
+  }
+  if (!late)
+    throw conflict(
+      status === 'declined' ? 'payment_not_manual' : 'payment_not_payable',
+      `The payment was ${status}, and its order is cancelled. If the money has arrived anyway, send "late": true to record it and open its refund.`,
+    );
+  // A payment has at most one receipt, so the id of the order can name its refund.
+  return [confirmed(), ...refundRest({ ...payment, receipt }, { refundId: orderId, reason: 'order_cancelled' }, metadata)];
+};
+
+/** Throws DomainError for any other difference from the amount due, so that an instalment is not mistaken for the whole payment. */
+const waivedRest = (payment: StoredPayment, arrived: Receipt['amount']): { readonly waived?: string } => {
+  if (arrived === undefined) return {};
+  const { currency, claims } = payment;
+  const due = leftOf(payment);
+  const minor = due.minor - parseMoney(arrived, currency).minor;
+  if (minor === 0) return {};
+  if (minor < 0)
+    throw invalidField(
+      'amount',
+      `must be at most the ${formatMoney(due)} ${currency} that are due. Record a wrong transfer as a surplus`,
+    );
+  const mayLoseItemsUnpaid = isOnCredit(payment) || (payment.status === 'pending' && Boolean(payment.withdrawal));
+  if (!mayLoseItemsUnpaid || !claims)
+    throw invalidField(
+      'amount',
+      `must be ${formatMoney(due)} ${currency}: only an open invoice or a withdrawn payment with cancelled or returned items can be settled with less. Record a wrong transfer as a surplus`,
+    );
+  return { waived: formatMoney({ minor, currency }) };
+};
+
+const expectPayable = (payment: StoredPayment): void => {
+  const { status, paymentMode } = payment;
+  if (status === 'confirmed' || status === 'refunded') throw conflict('already_paid', 'The order is paid already.');
+  if (status === 'voided') throw conflict('payment_not_payable', 'The payment is voided. It can no longer be paid.');
+  if (paymentMode === 'auto')
+    throw conflict(
+      'payment_not_manual',
+      status === 'declined'
+        ? 'The payment was declined, and can no longer be paid. Place a new order with the paymentMode "manual".'
+        : 'The order is paid automatically, not by card.',
+    );
+  if (status !== 'pending') throw conflict('payment_not_payable', `The payment is ${status}. It can no longer be paid.`);
+  if (openAttempt(payment)) throw conflict('payment_in_progress', 'Another attempt to pay the order is in progress.');
+};
+
+/** Whether items were cancelled or returned while the payment was withdrawn. The customer then owes less than the amount of the payment. */
+export const hasLostItemsUnpaid = ({ claims = [] }: StoredPayment): boolean => claims.some(({ awaitsMoney }) => awaitsMoney);
+
+/** As `expectPayable`, for a payment provider, which always takes the whole amount. */
+export const expectChargeable = (payment: StoredPayment): void => {
+  expectPayable(payment);
+  if (hasLostItemsUnpaid(payment))
+    throw conflict(
+      'payment_not_payable',
+      'Items were taken off this order, so a payment provider would charge too much. The rest can be paid by transfer or in cash.',
+    );
+};
+
+export interface Settlement {
+  readonly attemptId: string;
+  readonly outcome: ChargeOutcome;
+  /** Without them, the default limits apply. */
+  readonly waiverLimits?: WaiverLimits | undefined;
+}
+
+/** Records the outcome of an attempt, once. */
+export const settleAttempt = (
+  payment: StoredPayment,
+  { attemptId, outcome, waiverLimits }: Settlement,
+  metadata: EventMetadata,
+): readonly PaymentEvent[] => {
+  if (openAttempt(payment)?.id !== attemptId) return [];
+  const { amount, currency } = payment;
+  if (outcome.status === 'captured') {
+    const capture = { reference: outcome.reference, amount, currency, ...onlyProvider({ provider: payment.attemptProvider }) };
+    return recordCapture(payment, attemptId, capture, metadata);
+  }
+  const { code } = outcome;
+  return isWaivable(payment, code, waiverLimits)
+    ? waive(payment, attemptId, metadata)
+    : [{ type: 'payment.attempt-failed', ...metadata, data: { attemptId, code } }];
+};
+
+/**
+ * Records money that the gateway has received, once. It goes back unless the order waits for exactly this amount. An attempt has at most one
+ * such refund, so its id serves for both.
+ */
+export const recordCapture = (
+  payment: StoredPayment,
+  attemptId: string,
+  capture: StoredCapture,
+  metadata: EventMetadata,
+): readonly PaymentEvent[] => {
+  const { reference, amount, currency } = capture;
+  const provider = onlyProvider(capture);
+  if (capturesOf(payment).some((known) => mayBeSameCharge(known, capture))) return [];
+  const wasDecided = payment.policy !== null;
+  const isAmountDue =
+    currency === payment.currency && parseMoney(amount, currency).minor === parseMoney(payment.amount, currency).minor;
+  if (wasDecided || !isAmountDue) {
+    const reason = wasDecided ? 'paid_elsewhere' : 'wrong_amount';
+    return [
+      { type: 'payment.surplus-received', ...metadata, data: { attemptId, reference, amount, currency, ...provider } },
+      {
+        type: 'payment.refund-requested',
+        ...metadata,
+        data: { refundId: attemptId, amount, reason, surplus: { reference, currency }, ...provider },
+      },
+    ];
+  }
+  const decision = { policy: 'card', reason: 'the card was charged', seed: null };
+  const data = { userId: payment.userId, amount, currency, decision, attemptId, reference, ...provider };
+  const confirmed = { type: 'payment.confirmed', ...metadata, data } as const;
+  if (payment.status === 'pending') return withWithdrawalEnded(payment, confirmed);
+  return [confirmed, ...refundRest({ ...payment, reference }, { refundId: attemptId, reason: 'order_cancelled' }, metadata)];
+};
+
+/** A charge that was stored without a provider may belong to any of them. */
+const mayBeSameCharge = (one: StoredCapture, other: StoredCapture): boolean =>
+  one.reference === other.reference &&
+  (one.provider === undefined || other.provider === undefined || one.provider === other.provider);

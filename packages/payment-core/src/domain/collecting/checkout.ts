@@ -1,0 +1,84 @@
+import { expectChargeable, hasLostItemsUnpaid, maxAttempts, recordCapture } from './attempts.js';
+import type { EventMetadata, PaymentEvent } from '../events.js';
+import { type AtProvider, type Capture, type Checkout, conflict, labelOf, onlyProvider, type StoredPayment } from '../payment.js';
+import { isWaivable, waive, type WaiverLimits } from './waiver.js';
+
+/** What the gateway says about a payment page. */
+export type PageState =
+  | { readonly status: 'open'; readonly pageId: string; readonly url: string }
+  /** The customer has finished, but the money has not arrived. */
+  | { readonly status: 'processing' }
+  | { readonly status: 'paid'; readonly capture: Capture }
+  | { readonly status: 'expired' }
+  /** The gateway did not open the page. */
+  | { readonly status: 'refused'; readonly code: string };
+
+// Stripe takes 30 minutes to 24 hours. The margins are for repeated calls, and for clocks that differ.
+const lifetimeMs = { shortest: 35 * 60_000, longest: (24 * 60 - 5) * 60_000 };
+
+/** Requests a payment page, unless the payment has one. Throws DomainError if the order cannot be paid now. */
+export const startCheckout = (
+  payment: StoredPayment,
+  request: Pick<Checkout, 'checkoutId' | 'returnUrl' | 'provider'>,
+  metadata: EventMetadata,
+): readonly PaymentEvent[] => {
+  expectChargeable(payment);
+  if (payment.checkout) return [];
+  const now = Date.parse(metadata.time);
+  const leftMs = payableForMs(payment, now);
+  if (leftMs === 0) throw conflict('payment_not_payable', 'The time to pay this order has passed.');
+  if ((payment.checkouts ?? 0) >= maxAttempts)
+    throw conflict('payment_not_payable', `${maxAttempts} payment pages were tried. Place a new order.`);
+  const end = now + Math.min(Math.max(leftMs, lifetimeMs.shortest), lifetimeMs.longest);
+  const expiresAt = new Date(end - (end % 1_000)).toISOString();
+  return [{ type: 'payment.checkout-requested', ...metadata, data: { ...request, expiresAt, label: labelOf(payment) } }];
+};
+
+/** How much longer the order waits for its money. At zero, its payment page must be closed. */
+export const payableForMs = (payment: StoredPayment, now: number): number => {
+  const { status, expiresAt } = payment;
+  if (status !== 'pending' || hasLostItemsUnpaid(payment)) return 0;
+  return expiresAt === null ? Infinity : Math.max(0, Date.parse(expiresAt) - now);
+};
+
+/** As `PageState`, or the customer leaves a page that could not be closed. */
+export type PageChange = PageState | { readonly status: 'left' };
+
+/** Records the state of a payment page, once. Money counts even if its page is not the current one. */
+export const recordPage = (
+  payment: StoredPayment,
+  { checkoutId, provider }: AtProvider & { readonly checkoutId: string },
+  state: PageChange,
+  metadata: EventMetadata,
+  waiverLimits?: WaiverLimits,
+): readonly PaymentEvent[] => {
+  const leftPage = payment.leftPages?.find((each) => each.checkoutId === checkoutId);
+  const checkout = payment.checkout?.checkoutId === checkoutId ? payment.checkout : leftPage;
+  const isOpening = checkout?.page === null;
+  const closed = (reason: string): readonly PaymentEvent[] =>
+    checkout ? [{ type: 'payment.checkout-closed', ...metadata, data: { checkoutId, reason } }] : [];
+  switch (state.status) {
+    case 'open':
+      return isOpening ? [{ type: 'payment.checkout-opened', ...metadata, data: { pageId: state.pageId, url: state.url } }] : [];
+    case 'processing': {
+      const now = Date.parse(metadata.time);
+      const isOver = leftPage ? Date.parse(leftPage.expiresAt) <= now : payableForMs(payment, now) === 0;
+      // The money may never come. If it comes later, an event of the gateway announces it, and it goes back.
+      return isOver ? closed('unpaid') : [];
+    }
+    case 'left':
+      return leftPage ? [] : closed('left');
+    case 'paid': {
+      const capture = { ...state.capture, ...onlyProvider({ provider }) };
+      return [...closed('paid'), ...recordCapture(payment, checkoutId, capture, metadata)];
+    }
+    case 'expired':
+      return closed('expired');
+    case 'refused':
+      if (!isOpening) return [];
+      return [
+        ...closed(state.code),
+        ...(isWaivable(payment, state.code, waiverLimits) ? waive(payment, checkoutId, metadata) : []),
+      ];
+  }
+};

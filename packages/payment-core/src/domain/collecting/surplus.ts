@@ -1,0 +1,83 @@
+// Money that arrived outside the gateway and was not due: a second, late or wrong transfer. It never pays the order, and an admin returns it.
+import { isPseudonym } from '@ordermill/contracts';
+import { DomainError, formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
+import type { EventMetadata, PaymentEvent } from '../events.js';
+import { type Capture, capturesOf, conflict, isOfManualSurplus, type StoredPayment } from '../payment.js';
+import { expectStopped, refundOf } from '../refunds/refunds.js';
+
+export interface Surplus {
+  readonly refundId: string;
+  readonly reference: string;
+  /** Stands for the reference on an erased order, which takes no text. The same reference always has the same one. */
+  readonly anonymousReference: string;
+  readonly amount: string | number;
+}
+
+/** Records the money once per reference, and opens its refund. Throws DomainError if the reference stands for another amount. */
+export const recordSurplus = (payment: StoredPayment, surplus: Surplus, metadata: EventMetadata): readonly PaymentEvent[] => {
+  const { currency } = payment;
+  const { refundId, anonymousReference } = surplus;
+  if (plainReference(surplus.reference) === '') throw invalidField('reference', 'must not be empty');
+  const amount = formatMoney(parseMoney(surplus.amount, currency));
+  const known = findMoney(allMoneyOf(payment), surplus.reference) ?? findMoney(manualSurplusesOf(payment), anonymousReference);
+  if (known?.amount === amount && known.currency === currency) return [];
+  if (known) throw referenceUsed(known);
+  const reference = isPseudonym(payment.userId) ? anonymousReference : surplus.reference;
+  return [
+    { type: 'payment.surplus-received', ...metadata, data: { attemptId: refundId, reference, amount, currency, manual: true } },
+    {
+      type: 'payment.refund-requested',
+      ...metadata,
+      data: { refundId, amount, reason: 'not_due', surplus: { reference, currency }, manual: true },
+    },
+  ];
+};
+
+export const referenceUsed = ({ amount, currency }: Pick<Capture, 'amount' | 'currency'>): DomainError =>
+  conflict(
+    'reference_used',
+    `This reference is recorded already, with ${amount} ${currency}. Record further money as a surplus, with a reference of its own.`,
+  );
+
+/** Takes back a surplus that an admin recorded by mistake. Throws DomainError for any other refund, and once the money was returned. */
+export const withdrawSurplus = (payment: StoredPayment, typedId: string, metadata: EventMetadata): readonly PaymentEvent[] => {
+  const refundId = typedId.toLowerCase();
+  if (!isOfManualSurplus(payment, refundId))
+    throw new DomainError('not-found', 'refund_not_found', 'No surplus that an admin recorded has a refund with this id.');
+  if (payment.manualSurpluses?.[refundId] === 'withdrawn') return [];
+  const refund = refundOf(payment, refundId);
+  expectStopped(refund);
+  const data = { refundId, reference: refund.surplus?.reference ?? '', amount: refund.amount, currency: payment.currency };
+  return [{ type: 'payment.surplus-withdrawn', ...metadata, data }];
+};
+
+/** Throws DomainError if money with this reference is recorded as a surplus, so that it cannot also pay the order. */
+export const expectNoSurplus = (payment: StoredPayment, reference: string): void => {
+  if (findMoney(manualSurplusesOf(payment), reference))
+    throw conflict(
+      'reference_used',
+      'This reference is recorded as a surplus. If that money pays the order, withdraw the surplus first.',
+    );
+};
+
+/** A reference without what differs when people type or paste it: letter case, spacing, kinds of dashes and invisible characters. */
+export const plainReference = (reference: string): string =>
+  reference
+    .normalize('NFKC')
+    .replaceAll(/\p{Cf}/gu, '')
+    .replaceAll(/\p{Dash}/gu, '-')
+    .replaceAll(/\s+/gu, ' ')
+    .trim()
+    .toLowerCase();
+
+const findMoney = (all: readonly Capture[], reference: string): Capture | undefined =>
+  all.find((money) => plainReference(money.reference) === plainReference(reference));
+
+const allMoneyOf = (payment: StoredPayment): readonly Capture[] => {
+  const { receipt, receiptAmount = payment.amount, currency } = payment;
+  const received = receipt === null ? [] : [{ reference: receipt, amount: receiptAmount, currency }];
+  return [...received, ...capturesOf(payment), ...manualSurplusesOf(payment)];
+};
+
+const manualSurplusesOf = (payment: StoredPayment): readonly Capture[] =>
+  payment.refunds.flatMap(({ id, amount, surplus }) => (surplus && isOfManualSurplus(payment, id) ? { ...surplus, amount } : []));

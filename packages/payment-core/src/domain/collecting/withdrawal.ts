@@ -1,0 +1,74 @@
+// An admin takes back a transfer or cash payment that was recorded by mistake. The order is confirmed by then and stays so, so its payment
+// waits for money without a deadline: an expiry would cancel an order whose goods may have left.
+import { sentUnpaidCase } from '@ordermill/contracts';
+import type { EventMetadata, PaymentEvent, PaymentEventOf } from '../events.js';
+import { after } from '../evolve.js';
+import { conflict, inMinorUnits, leftOf, type StoredPayment } from '../payment.js';
+import { startRefund } from '../refunds/refunds.js';
+
+/**
+ * A repeat changes nothing. With the number of the `attempt`, that also holds after the order was paid again. Throws DomainError if no admin has
+ * recorded the money, or if some of it is going back.
+ */
+export const withdrawReceipt = (
+  payment: StoredPayment,
+  attempt: number | undefined,
+  metadata: EventMetadata,
+): readonly PaymentEvent[] => {
+  const { userId, currency, receipt, receiptAmount = payment.amount } = payment;
+  if (payment.withdrawal || payment.attempts.some(({ number, withdrawnAt }) => number === attempt && withdrawnAt)) return [];
+  if (attempt !== undefined && attempt !== payment.attempts.length)
+    throw conflict('payment_not_withdrawable', `The order was not paid by attempt ${attempt}.`);
+  if (receipt === null)
+    throw conflict(
+      'payment_not_withdrawable',
+      payment.reference === null
+        ? 'No transfer or cash payment is recorded for this order, so there is nothing to withdraw.'
+        : 'A payment provider took this money, so it cannot be withdrawn. Refund it instead.',
+    );
+  // The refund of a surplus returns other money.
+  if (payment.refunds.some(({ surplus }) => !surplus))
+    throw conflict('payment_has_refund', 'The payment has a refund, so it can no longer be withdrawn.');
+  // A cancellation voids a payment that was settled with an amount of 0.
+  if (payment.status !== 'confirmed')
+    throw conflict('payment_not_withdrawable', 'The order is cancelled, and no money is recorded for it.');
+  // Without a refund, an automatic payment has a receipt only if it was an invoice.
+  const onCredit = payment.paymentMode === 'auto';
+  const data = { userId, amount: receiptAmount, currency, reference: receipt, ...(onCredit && { onCredit }) };
+  return [{ type: 'payment.confirmation-withdrawn', ...metadata, data }];
+};
+
+/** Opens the case of an order whose goods have left, unless the order has been paid or cancelled since. */
+export const openUnpaidCase = ({ status, withdrawal }: StoredPayment, metadata: EventMetadata): readonly PaymentEvent[] =>
+  status === 'pending' && withdrawal && !withdrawal.case
+    ? [{ type: 'payment.case-opened', ...metadata, data: { caseId: sentUnpaidCase } }]
+    : [];
+
+/** For money that the shop no longer expects. The order can still be paid. */
+export const closeUnpaidCase = ({ withdrawal }: StoredPayment, metadata: EventMetadata): readonly PaymentEvent[] =>
+  withdrawal?.case === 'open' ? [{ type: 'payment.case-closed', ...metadata, data: { disputeId: sentUnpaidCase } }] : [];
+
+/**
+ * Adds to a confirmation what follows if the payment had been withdrawn. The order's hold ends. And if the order promised a refund before it
+ * learnt of the withdrawal, that refund is made now that there is money, as far as it was not taken off the amount.
+ */
+export const withWithdrawalEnded = (
+  payment: StoredPayment,
+  confirmed: PaymentEventOf<'payment.confirmed'>,
+): readonly PaymentEvent[] => {
+  const { orderId, userId, amount, currency, withdrawal, claims = [] } = payment;
+  if (!withdrawal) return [confirmed];
+  const metadata = { time: confirmed.time, actor: 'payment' };
+  const events: PaymentEvent[] = [confirmed];
+  if (payment.status === 'pending') events.push({ type: 'payment.reconfirmed', ...metadata, data: { userId, amount, currency } });
+
+  let takenOff = inMinorUnits(payment, confirmed.data.waived);
+  for (const { reason, number, amount: promised } of claims.filter(({ awaitsMoney }) => awaitsMoney)) {
+    const paid = after(payment, events);
+    const minor = Math.min(inMinorUnits(payment, promised) - takenOff, leftOf(paid).minor);
+    takenOff = Math.max(0, takenOff - inMinorUnits(payment, promised));
+    const request = { refundId: `${orderId}-${reason}-${number}`, reason, number };
+    if (minor > 0) events.push(...startRefund(paid, request, { minor, currency }, metadata));
+  }
+  return events;
+};

@@ -1,0 +1,96 @@
+import { type Refund, sentUnpaidCase } from '@ordermill/contracts';
+import { DomainError } from '@ordermill/kernel';
+import type { EventMetadata, PaymentEvent } from '../events.js';
+import {
+  capturesOf,
+  conflict,
+  isSameCharge,
+  mayStillBePaid,
+  refundsOfCharge,
+  requestIdOf,
+  type StoredCapture,
+  type StoredDispute,
+  type StoredPayment,
+} from '../payment.js';
+import { reconcile } from '../reports/reconcile.js';
+import { type ChargeReport, type GatewayReport, type ReportedRefund, withUniqueIds } from '../reports/report.js';
+import { closeUnpaidCase } from '../collecting/withdrawal.js';
+
+/** Closes the case of unpaid goods, or the one that a dispute has left after its end. Throws DomainError if there is no such dispute, or if it is still open. */
+export const closeCase = (payment: StoredPayment, disputeId: string, metadata: EventMetadata): readonly PaymentEvent[] => {
+  if (disputeId === sentUnpaidCase) return closeUnpaidCase(payment, metadata);
+  const dispute = getDispute(payment, disputeId);
+  if (dispute.status === 'open')
+    throw conflict(
+      'payment_disputed',
+      'The dispute is still open. Answer it at the payment gateway, and wait for its end. If the gateway no longer reports it, send its outcome.',
+    );
+  const mayBeCase = dispute.owed !== undefined || (dispute.status === 'lost' && dispute.caseClosedAs !== 'lost');
+  return mayBeCase ? [{ type: 'payment.case-closed', ...metadata, data: { disputeId } }] : [];
+};
+
+export interface DisputeEnd {
+  readonly disputeId: string;
+  readonly outcome: 'won' | 'lost';
+}
+
+/**
+ * Books the outcome that an admin has entered for an open dispute, as if its provider had reported it. Throws DomainError if one of the current
+ * `reports` lists the dispute, because the provider would overrule the admin, or if the dispute has ended otherwise.
+ */
+export const endUnreportedDispute = (
+  payment: StoredPayment,
+  { disputeId, outcome }: DisputeEnd,
+  reports: readonly ChargeReport[],
+  { time, actor }: EventMetadata,
+): readonly PaymentEvent[] => {
+  const dispute = getDispute(payment, disputeId);
+  if (dispute.status === outcome) return [];
+  if (dispute.status !== 'open') throw conflict('dispute_ended', `The dispute has ended already, and was ${dispute.status}.`);
+  const isListed = ({ capture, report }: ChargeReport): boolean =>
+    withUniqueIds(payment, capture, report).disputes.some(({ id }) => id === disputeId);
+  if (reports.some(isListed))
+    throw conflict(
+      'payment_disputed',
+      'The payment gateway still reports this dispute as open. Answer it there, and wait for its end.',
+    );
+
+  const capture = findDisputedCharge(payment, dispute);
+  const current = reports.find((each) => isSameCharge(each.capture, capture))?.report;
+  const { refunds, disputes } = current ?? assumeReport(payment, capture, dispute);
+  const { amount, reason, returnedWhileOpen: returned } = dispute;
+  const ended = { id: disputeId, amount, reason, status: outcome, returned };
+  // The admin decides only the outcome. A refund that shrinks because of it is not one that the admin has discarded.
+  const events = reconcile(payment, capture, { refunds, disputes: [...disputes, ended] }, { time, actor: 'payment' });
+  return events.map((event) => (event.type === 'payment.dispute-closed' ? { ...event, actor } : event));
+};
+
+/**
+ * For a provider that cannot be asked. A refund that was under way before the dispute may have been paid, so a loss must not replace it. It
+ * then stops, and an admin looks it up.
+ */
+const assumeReport = (payment: StoredPayment, capture: StoredCapture, dispute: StoredDispute): GatewayReport => {
+  const mayBeSent = ({ createdAt }: Refund): boolean => dispute.refundable === true || createdAt < dispute.createdAt;
+  const refunds = refundsOfCharge(payment, capture)
+    .filter((refund) => mayStillBePaid(refund) && mayBeSent(refund) && requestIdOf(payment, refund) !== undefined)
+    .map(({ id, amount }): ReportedRefund => {
+      const request = { refundId: id, refusals: payment.refusals[id] ?? 0 };
+      return { id: `assumed-${id}`, amount, status: 'pending', request, code: '' };
+    });
+  return { refunds, disputes: [] };
+};
+
+const getDispute = (payment: StoredPayment, disputeId: string): StoredDispute => {
+  const dispute = payment.disputes?.find(({ id }) => id === disputeId);
+  if (!dispute) throw new DomainError('not-found', 'dispute_not_found', 'The payment has no dispute with this id.');
+  return dispute;
+};
+
+/** A dispute over a surplus does not name its charge, so the surplus with the same amount is preferred, as in the ledger. */
+const findDisputedCharge = (payment: StoredPayment, { id, provider, amount }: StoredDispute): StoredCapture => {
+  const isOverSurplus = payment.surplusDisputes?.includes(id) ?? false;
+  const charges = isOverSurplus ? (payment.surpluses ?? []).filter((each) => each.provider === provider) : capturesOf(payment);
+  const capture = (isOverSurplus ? charges.find((each) => Number(each.amount) === Number(amount)) : undefined) ?? charges[0];
+  if (!capture) throw new TypeError(`The dispute ${id} has no charge`);
+  return capture;
+};

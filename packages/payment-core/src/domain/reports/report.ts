@@ -1,0 +1,66 @@
+import type { Dispute, Refund } from '@ordermill/contracts';
+import { chargeOf, isForeign, requestIdOf, type StoredCapture, type StoredPayment } from '../payment.js';
+import { goesThroughGateway } from '../refunds/refunds.js';
+
+/** What the gateway knows about one charge. Amounts are in the currency of the charge. */
+export interface GatewayReport {
+  /** Oldest first. */
+  readonly refunds: readonly ReportedRefund[];
+  readonly disputes: readonly ReportedDispute[];
+}
+
+export interface ChargeReport {
+  readonly capture: StoredCapture;
+  readonly report: GatewayReport;
+}
+
+export interface ReportedRefund extends Pick<Refund, 'id' | 'amount' | 'status'> {
+  /** The request of ours that it answers. Null if it was made at the gateway. */
+  readonly request: { readonly refundId: string; readonly refusals: number } | null;
+  /** Why it failed. Empty for a refund that has not failed. */
+  readonly code: string;
+  /** Why the gateway holds a pending refund, such as `insufficient_funds`. It then shows as a case. Null while it is processed as usual. */
+  readonly pendingReason?: string | null | undefined;
+}
+
+export interface ReportedDispute extends Omit<Dispute, 'createdAt' | 'answered' | 'returned' | 'provider'> {
+  /** True while the bank reviews the merchant's answer. */
+  readonly answered?: boolean | undefined;
+  /** The part of `amount` that the merchant got back although the dispute is not won, as when it is partly won. */
+  readonly returned?: string | null | undefined;
+  /** Whether the gateway has taken the money from the merchant. For a dispute that has ended: whether it ever did. */
+  readonly withdrawn?: boolean;
+}
+
+/** How often our refund had been refused when the gateway made this one. */
+export const refusalsBefore = ({ request }: ReportedRefund, refundId: string): number =>
+  request?.refundId === refundId ? request.refusals : 0;
+
+/** One order can have charges at two providers, whose ids may be equal. The id that comes second gets the name of its provider in front. */
+export const withUniqueIds = (payment: StoredPayment, { provider }: StoredCapture, report: GatewayReport): GatewayReport => {
+  const known = [
+    ...payment.refunds.map((refund) => ({ id: refund.id, provider: chargeOf(payment, refund).provider })),
+    ...(payment.disputes ?? []),
+  ];
+  const rename = <Item extends { readonly id: string }>(item: Item): Item => {
+    const prefixed = `${provider ?? 'earlier'}:${item.id}`;
+    const isTaken = known.some((each) => each.id === prefixed || (each.id === item.id && each.provider !== provider));
+    return isTaken ? { ...item, id: prefixed } : item;
+  };
+  return { refunds: report.refunds.map(rename), disputes: report.disputes.map(rename) };
+};
+
+/** Names the reported refunds as the payment does, where that differs for a refund that was made at the gateway. */
+export const withOwnNames = (payment: StoredPayment, report: GatewayReport): GatewayReport => {
+  const foreign = payment.refunds.filter(isForeign);
+  const rename = (reported: ReportedRefund): ReportedRefund => {
+    const { id, request } = reported;
+    // An admin has paid it in another way. If the gateway pays it after all, that is a further refund.
+    if (foreign.some((refund) => refund.id === id && !goesThroughGateway(payment, refund)))
+      return { ...reported, id: `${id}-at-gateway` };
+    if (!request) return reported;
+    const repeated = foreign.find((refund) => requestIdOf(payment, refund) === request.refundId);
+    return repeated ? { ...reported, request: { ...request, refundId: repeated.id } } : reported;
+  };
+  return { ...report, refunds: report.refunds.map(rename) };
+};
