@@ -3,20 +3,20 @@ import { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing
 import { Clock, IdGenerator } from '@ordermill/kernel';
 import { defineService, together } from '@ordermill/service-kit';
 import { z } from 'zod';
-import { EventBusQueues } from './adapters/event-bus-queues.js';
-import { eventStoreRoutes } from './adapters/http.js';
-import { Archive1764000400000 } from './adapters/migrations/1764000400000-archive.js';
-import { Replays1764000400001 } from './adapters/migrations/1764000400001-replays.js';
-import { Receipts1764000400002 } from './adapters/migrations/1764000400002-receipts.js';
-import { AppendedEvents1764000400003 } from './adapters/migrations/1764000400003-appended-events.js';
-import { HandledMessages1764000400004 } from './adapters/migrations/1764000400004-handled-messages.js';
-import { ArchiveInbox, PostgresEventArchive } from './adapters/postgres-archive.js';
-import { PostgresReplays } from './adapters/postgres-replays.js';
-import { ReplayRunner } from './adapters/replay-runner.js';
-import { UnappliedEvents } from './adapters/unapplied-events.js';
+import { EventBusQueues } from './adapters/queues/event-bus-queues.js';
+import { eventStoreRoutes } from './adapters/http/routes.js';
+import { Archive1764000400000 } from './adapters/postgres/migrations/1764000400000-archive.js';
+import { Replays1764000400001 } from './adapters/postgres/migrations/1764000400001-replays.js';
+import { Receipts1764000400002 } from './adapters/postgres/migrations/1764000400002-receipts.js';
+import { AppendedEvents1764000400003 } from './adapters/postgres/migrations/1764000400003-appended-events.js';
+import { HandledMessages1764000400004 } from './adapters/postgres/migrations/1764000400004-handled-messages.js';
+import { ArchiveInbox, PostgresEventArchive } from './adapters/postgres/event-archive.js';
+import { PostgresReplays } from './adapters/postgres/replays.js';
+import { ReplayRunner } from './adapters/messaging/replay-runner.js';
+import { UnappliedEvents } from './adapters/legacy/unapplied-events.js';
 import { AppendEvent } from './application/append-event.js';
-import { EventArchive, Replays, ServiceQueues } from './application/ports.js';
-import { RequestReplay } from './application/request-replay.js';
+import { EventArchive, Replays, ServiceQueues } from './application/ports/replays.js';
+import { RequestReplay } from './application/manage-replays.js';
 import { RunReplay } from './application/run-replay.js';
 
 export const eventStoreModule = defineService({

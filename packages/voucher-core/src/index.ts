@@ -8,7 +8,7 @@ export {
   VoucherPolicyTimeout,
   VoucherQueries,
   VoucherRepository,
-} from './application/ports.js';
+} from './application/ports/repositories.js';
 export { type ListVouchersInput, type ReadVoucherInput, ReadVouchers } from './application/read-vouchers.js';
 export type { GrantedVoucher } from './domain/grant.js';
 export { evolveRedemption, type RedemptionEvent, type RedemptionState } from './domain/redemption.js';

@@ -2,10 +2,10 @@ import { catalog } from '@ordermill/contracts';
 import { Database, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
 import { Clock, DomainError, IdGenerator, Warnings } from '@ordermill/kernel';
 import { defineService, ExplainedError, ReplacedBindings } from '@ordermill/service-kit';
-import { voucherRoutes } from './adapters/http.js';
-import { Vouchers1764000300000 } from './adapters/migrations/1764000300000-vouchers.js';
-import { LockedVouchers1764000300001 } from './adapters/migrations/1764000300001-locked-vouchers.js';
-import { KnownOrders1764000300002 } from './adapters/migrations/1764000300002-known-orders.js';
+import { voucherRoutes } from './adapters/http/routes.js';
+import { Vouchers1764000300000 } from './adapters/postgres/migrations/1764000300000-vouchers.js';
+import { LockedVouchers1764000300001 } from './adapters/postgres/migrations/1764000300001-locked-vouchers.js';
+import { KnownOrders1764000300002 } from './adapters/postgres/migrations/1764000300002-known-orders.js';
 import {
   internalEvents,
   PostgresKnownOrders,
@@ -15,11 +15,11 @@ import {
   PostgresVoucherRepository,
   PostgresVoucherUses,
   voucherStreams,
-} from './adapters/postgres.js';
-import { RandomVoucherCodes } from './adapters/random-voucher-codes.js';
-import { voucherSettings } from './adapters/settings.js';
-import { voucherSubscriptions, voucherTimers } from './adapters/subscriptions.js';
-import { TimedPolicyCaller } from './adapters/timed-policy-caller.js';
+} from './adapters/postgres/repositories.js';
+import { RandomVoucherCodes } from './adapters/codes/random-voucher-codes.js';
+import { voucherSettings } from './settings.js';
+import { voucherSubscriptions, voucherTimers } from './adapters/messaging/subscriptions.js';
+import { TimedPolicyCaller } from './adapters/policy/timed-policy-caller.js';
 import { AdvanceVoucher } from './application/advance-voucher.js';
 import { ApplyVoucherPolicy, DefaultVoucherPolicy } from './application/apply-voucher-policy.js';
 import { IssueVoucher, ManageVouchers } from './application/issue-voucher.js';
@@ -33,7 +33,7 @@ import {
   VoucherPolicyTimeout,
   VoucherQueries,
   VoucherRepository,
-} from './application/ports.js';
+} from './application/ports/repositories.js';
 import { ReadVouchers } from './application/read-vouchers.js';
 import { RedeemVoucher, ReleaseVoucher } from './application/redeem-voucher.js';
 import { parseRule } from './domain/terms.js';

@@ -1,6 +1,6 @@
 import type { EventBody, EventEnvelope } from '@ordermill/contracts';
 import { type Clock, DomainError } from '@ordermill/kernel';
-import type { EventArchive } from './ports.js';
+import type { EventArchive } from './ports/replays.js';
 
 export interface AppendEventInput {
   readonly event: EventBody;

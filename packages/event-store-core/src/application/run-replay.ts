@@ -1,6 +1,6 @@
 import type { ArchivedEvent } from '@ordermill/contracts';
 import type { Clock } from '@ordermill/kernel';
-import type { ClaimedReplay, EventArchive, Replays, ServiceQueues } from './ports.js';
+import type { ClaimedReplay, EventArchive, Replays, ServiceQueues } from './ports/replays.js';
 
 const pageSize = 500;
 const batchSize = 50;

@@ -1,6 +1,6 @@
 import type { ArchivedEvent } from '@ordermill/contracts';
 import { Arrivals } from '@ordermill/eventing/testing';
-import type { ClaimedReplay } from '../../src/application/ports.js';
+import type { ClaimedReplay } from '../../src/application/ports/replays.js';
 import { RunReplay } from '../../src/application/run-replay.js';
 import type { Replay } from '../../src/domain/replay.js';
 import { anEvent } from './archives.js';

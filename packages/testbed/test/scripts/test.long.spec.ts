@@ -17,7 +17,7 @@ import {
 } from '../../src/index.js';
 
 const unitSpec = join(repository, 'packages/service-kit/test/service/module.unit.spec.ts');
-const databaseSpec = join(repository, 'packages/voucher-core/test/adapters/postgres.int.spec.ts');
+const databaseSpec = join(repository, 'packages/voucher-core/test/adapters/postgres/repositories.int.spec.ts');
 const brokerSpec = join(repository, 'packages/operations/test/commands.int.spec.ts');
 const longSpec = 'cron/planned-times.long.spec.ts';
 

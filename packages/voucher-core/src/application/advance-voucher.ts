@@ -1,7 +1,7 @@
 import { cleanVoucherCode } from '@ordermill/contracts';
 import type { Clock } from '@ordermill/kernel';
 import { decide, type EarningOrder, type ReducedOrder, type VoucherRule, type VoucherState } from '../domain/voucher.js';
-import type { VoucherCodes, VoucherRepository } from './ports.js';
+import type { VoucherCodes, VoucherRepository } from './ports/repositories.js';
 
 /** An order accepts no longer code. */
 const maxCodeLength = 64;

@@ -2,7 +2,7 @@ import { type Clock, DomainError } from '@ordermill/kernel';
 import { decideTerms, parseRule, type Terms, type TermsCommand } from '../domain/terms.js';
 import type { EarningOrder, ReducedOrder, VoucherRule } from '../domain/voucher.js';
 import type { AdvanceVoucher } from './advance-voucher.js';
-import type { PolicyCaller, SentOrder, TermsRepository, VoucherPolicy, VoucherRepository } from './ports.js';
+import type { PolicyCaller, SentOrder, TermsRepository, VoucherPolicy, VoucherRepository } from './ports/repositories.js';
 
 /** Gives every order the rule of the settings. */
 export class DefaultVoucherPolicy implements VoucherPolicy {

@@ -12,7 +12,7 @@ import {
 import { maxTimeToLiveMs, parseTimeToLive } from '../domain/terms.js';
 import type { VoucherRule } from '../domain/voucher.js';
 import { nextCode } from './advance-voucher.js';
-import type { KnownOrders, VoucherCodes, VoucherRepository } from './ports.js';
+import type { KnownOrders, VoucherCodes, VoucherRepository } from './ports/repositories.js';
 import type { ReadVouchers } from './read-vouchers.js';
 
 export interface IssueVoucherInput {

@@ -1,7 +1,7 @@
 import { type Page, type VoucherListQuery, voucherCalls } from '@ordermill/contracts';
 import { DomainError, parseInput, UndefinedUserWarning, type Warnings } from '@ordermill/kernel';
 import type { Voucher } from '../domain/voucher.js';
-import type { VoucherQueries } from './ports.js';
+import type { VoucherQueries } from './ports/repositories.js';
 
 export interface ReadVoucherInput {
   /** In any letter case, with or without dashes. */

@@ -2,7 +2,7 @@ import type { RejectionReason } from '@ordermill/contracts';
 import type { Clock } from '@ordermill/kernel';
 import { decideRedemption, discountOf, type RedeemingOrder, type RedemptionState, rejectionOf } from '../domain/redemption.js';
 import { decide, type Voucher, type VoucherState } from '../domain/voucher.js';
-import type { RedemptionRepository, VoucherQueries, VoucherRepository } from './ports.js';
+import type { RedemptionRepository, VoucherQueries, VoucherRepository } from './ports/repositories.js';
 
 export interface RedeemVoucherInput {
   readonly orderId: string;

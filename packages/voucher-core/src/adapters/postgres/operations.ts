@@ -1,6 +1,6 @@
 import type { PersonalData } from '@ordermill/service-kit';
 
-export { internalEventData } from '../internal-events.js';
+export { internalEventData } from './internal-events.js';
 
 /** SQL: the order that uses a row of `vouchers`. The log has it, whichever release stored the voucher. */
 export const usedBySql = `(

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
-import { type OpenArchive, openArchive } from '../support/archives.js';
-import { aReplay } from '../support/replays.js';
+import { type OpenArchive, openArchive } from '../../support/archives.js';
+import { aReplay } from '../../support/replays.js';
 
 describe('The replays', () => {
   let one: OpenArchive;

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { voucherOperations } from '@ordermill/contracts';
-import { RandomVoucherCodes } from '../../src/adapters/random-voucher-codes.js';
+import { RandomVoucherCodes } from '../../../src/adapters/codes/random-voucher-codes.js';
 
 describe('RandomVoucherCodes', () => {
   it('creates valid codes without duplicates or characters that look alike', () => {

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import { checkTimeout, HandlerTimeout, withDeadline } from '@ordermill/service-kit';
-import type { PolicyCaller, SentOrder, VoucherPolicy, VoucherPolicyTimeout } from '../application/ports.js';
+import type { PolicyCaller, SentOrder, VoucherPolicy, VoucherPolicyTimeout } from '../../application/ports/repositories.js';
 
 /** Makes a policy that hangs or throws fail only the event for which it was asked. */
 export class TimedPolicyCaller implements PolicyCaller {

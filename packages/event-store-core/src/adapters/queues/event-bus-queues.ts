@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ArchivedEvent } from '@ordermill/contracts';
 import type { EventBus } from '@ordermill/eventing/event-sourcing';
-import { ServiceQueues } from '../application/ports.js';
+import { ServiceQueues } from '../../application/ports/replays.js';
 
 // New events wait behind at most this many replayed events: two batches of a consumer.
 const maxQueued = 400;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Background } from '@ordermill/service-kit';
-import type { ClaimedReplay, Replays } from '../application/ports.js';
-import type { RunReplay } from '../application/run-replay.js';
+import type { ClaimedReplay, Replays } from '../../application/ports/replays.js';
+import type { RunReplay } from '../../application/run-replay.js';
 
 const pollMs = 1_000;
 

@@ -17,8 +17,8 @@ import {
   type PostgresUnitOfWork,
 } from '@ordermill/eventing/event-sourcing';
 import { DomainError } from '@ordermill/kernel';
-import { EventArchive, type PostedEvent } from '../application/ports.js';
-import type { ReplayRange } from '../domain/replay.js';
+import { EventArchive, type PostedEvent } from '../../application/ports/replays.js';
+import type { ReplayRange } from '../../domain/replay.js';
 
 interface Row {
   /** A bigint, which comes as text. */

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { voucherSettings } from '../../src/adapters/settings.js';
+import { voucherSettings } from '../src/settings.js';
 
 describe('voucher settings', () => {
   it('default to 5.00 EUR above 100.00 EUR for 90 days', () => {

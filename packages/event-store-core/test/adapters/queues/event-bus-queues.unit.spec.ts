@@ -1,6 +1,6 @@
 import type { EventBus } from '@ordermill/eventing/event-sourcing';
 import { expect } from 'chai';
-import { EventBusQueues } from '../../src/adapters/event-bus-queues.js';
+import { EventBusQueues } from '../../../src/adapters/queues/event-bus-queues.js';
 
 const { signal } = new AbortController();
 const event = { position: 1 } as Parameters<EventBusQueues['send']>[1];

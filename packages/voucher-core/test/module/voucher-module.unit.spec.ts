@@ -1,7 +1,7 @@
 import type { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { extendService, readEnvironment, wireService, type Wiring } from '@ordermill/service-kit';
 import { expect } from 'chai';
-import { voucherModule, VoucherPolicy, VoucherPolicyTimeout, VoucherRule } from '../src/index.js';
+import { voucherModule, VoucherPolicy, VoucherPolicyTimeout, VoucherRule } from '../../src/index.js';
 
 const assemble = (wire: (wiring: Wiring) => void) => {
   const module = extendService(voucherModule, { wire });

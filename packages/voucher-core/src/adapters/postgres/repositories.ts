@@ -18,12 +18,12 @@ import {
   type TermsRepository,
   VoucherQueries,
   type VoucherRepository,
-} from '../application/ports.js';
-import { evolveRedemption, type RedemptionEvent, type RedemptionState } from '../domain/redemption.js';
-import { evolveTerms, noTerms, type Terms, type TermsEvent } from '../domain/terms.js';
-import { evolve, type Voucher, type VoucherEvent, type VoucherState } from '../domain/voucher.js';
+} from '../../application/ports/repositories.js';
+import { evolveRedemption, type RedemptionEvent, type RedemptionState } from '../../domain/redemption.js';
+import { evolveTerms, noTerms, type Terms, type TermsEvent } from '../../domain/terms.js';
+import { evolve, type Voucher, type VoucherEvent, type VoucherState } from '../../domain/voucher.js';
 import { internalEventData } from './internal-events.js';
-import { isGrantedSql, usedBySql } from './postgres/operations.js';
+import { isGrantedSql, usedBySql } from './operations.js';
 
 type VoucherRow = Omit<ViewRow<Voucher>, 'expiresAt' | 'isGranted'> & { readonly expiresAt: Date };
 

@@ -1,8 +1,8 @@
 import { Arrivals } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
-import { ReplayRunner } from '../../src/adapters/replay-runner.js';
-import type { ClaimedReplay } from '../../src/application/ports.js';
-import { claimedReplay } from '../support/replays.js';
+import { ReplayRunner } from '../../../src/adapters/messaging/replay-runner.js';
+import type { ClaimedReplay } from '../../../src/application/ports/replays.js';
+import { claimedReplay } from '../../support/replays.js';
 
 describe('The replay runner', () => {
   const failure = new Error('there is no queue');

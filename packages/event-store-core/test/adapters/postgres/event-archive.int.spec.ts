@@ -1,8 +1,8 @@
 import { dataSchemaOf, InProcessEventBus, type Processor, Relay } from '@ordermill/eventing/event-sourcing';
 import { Arrivals, InMemoryDeadLetterStore } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
-import { anEvent, everything, type OpenArchive, openArchive, subject } from '../support/archives.js';
-import { aReplay } from '../support/replays.js';
+import { anEvent, everything, type OpenArchive, openArchive, subject } from '../../support/archives.js';
+import { aReplay } from '../../support/replays.js';
 
 describe('The archive', () => {
   let opened: OpenArchive;

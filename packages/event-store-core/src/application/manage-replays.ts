@@ -1,7 +1,7 @@
 import type { Page, ReplayBody, ReplayListQuery } from '@ordermill/contracts';
 import { type Clock, DomainError, type IdGenerator } from '@ordermill/kernel';
 import { rangeOf, type Replay } from '../domain/replay.js';
-import type { EventArchive, Replays } from './ports.js';
+import type { EventArchive, Replays } from './ports/replays.js';
 
 /** Starts, shows and stops replays. ReplayRunner runs them. */
 export class RequestReplay {

@@ -1,10 +1,10 @@
 import { type GrantedVoucherResponse, voucherOperations, type VoucherResponse } from '@ordermill/contracts';
 import { hasRole, mount, requireAnyRole, type Resolve } from '@ordermill/service-kit';
-import { ManageVouchers } from '../application/issue-voucher.js';
-import { ReadVouchers } from '../application/read-vouchers.js';
-import type { GrantedVoucher } from '../domain/grant.js';
-import type { Voucher } from '../domain/voucher.js';
-import { PostgresVoucherUses } from './postgres.js';
+import { ManageVouchers } from '../../application/issue-voucher.js';
+import { ReadVouchers } from '../../application/read-vouchers.js';
+import type { GrantedVoucher } from '../../domain/grant.js';
+import type { Voucher } from '../../domain/voucher.js';
+import { PostgresVoucherUses } from '../postgres/repositories.js';
 
 export const voucherRoutes = (get: Resolve) => {
   const readVouchers = get(ReadVouchers);

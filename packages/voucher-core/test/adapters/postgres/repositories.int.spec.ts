@@ -1,9 +1,9 @@
 import { openTestDatabase } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
-import { PostgresVoucherQueries, PostgresVoucherRepository } from '../../src/adapters/postgres.js';
-import { AdvanceVoucher } from '../../src/application/advance-voucher.js';
-import { ReadVouchers } from '../../src/application/read-vouchers.js';
-import { voucherModule } from '../../src/voucher.module.js';
+import { PostgresVoucherQueries, PostgresVoucherRepository } from '../../../src/adapters/postgres/repositories.js';
+import { AdvanceVoucher } from '../../../src/application/advance-voucher.js';
+import { ReadVouchers } from '../../../src/application/read-vouchers.js';
+import { voucherModule } from '../../../src/voucher.module.js';
 
 const [first, second] = ['00000000-0000-4000-8000-000000000001', '00000000-0000-4000-8000-000000000002'];
 const rule = { threshold: '100.00', value: '5.00', currency: 'EUR', timeToLive: 86_400_000 };

@@ -1,7 +1,7 @@
 import type { Page, VoucherListQuery } from '@ordermill/contracts';
-import type { RedemptionEvent, RedemptionState } from '../domain/redemption.js';
-import type { Terms, TermsEvent } from '../domain/terms.js';
-import type { EarningOrder, Voucher, VoucherEvent, VoucherRule, VoucherState } from '../domain/voucher.js';
+import type { RedemptionEvent, RedemptionState } from '../../domain/redemption.js';
+import type { Terms, TermsEvent } from '../../domain/terms.js';
+import type { EarningOrder, Voucher, VoucherEvent, VoucherRule, VoucherState } from '../../domain/voucher.js';
 
 /** The customer is charged `amount` less `discount`, which is the value of a voucher that the order has used. */
 export interface SentOrder extends EarningOrder {

@@ -4,12 +4,12 @@ import { openTestDatabase } from '@ordermill/eventing/testing';
 import { DomainError, SystemClock } from '@ordermill/kernel';
 import { expect } from 'chai';
 import fc from 'fast-check';
-import { PostgresTermsRepository, PostgresVoucherRepository } from '../src/adapters/postgres.js';
-import { RandomVoucherCodes } from '../src/adapters/random-voucher-codes.js';
-import { TimedPolicyCaller } from '../src/adapters/timed-policy-caller.js';
-import { AdvanceVoucher } from '../src/application/advance-voucher.js';
-import { ApplyVoucherPolicy, DefaultVoucherPolicy } from '../src/application/apply-voucher-policy.js';
-import { type VoucherCodes, voucherModule, type VoucherPolicy, type VoucherRule } from '../src/index.js';
+import { PostgresTermsRepository, PostgresVoucherRepository } from '../../src/adapters/postgres/repositories.js';
+import { RandomVoucherCodes } from '../../src/adapters/codes/random-voucher-codes.js';
+import { TimedPolicyCaller } from '../../src/adapters/policy/timed-policy-caller.js';
+import { AdvanceVoucher } from '../../src/application/advance-voucher.js';
+import { ApplyVoucherPolicy, DefaultVoucherPolicy } from '../../src/application/apply-voucher-policy.js';
+import { type VoucherCodes, voucherModule, type VoucherPolicy, type VoucherRule } from '../../src/index.js';
 
 const settings = { threshold: '100.00', value: '5.00', currency: 'EUR', timeToLive: 86_400_000 };
 const ruleAbove = (threshold: number): VoucherRule => ({ ...settings, threshold: String(threshold), value: '12' });

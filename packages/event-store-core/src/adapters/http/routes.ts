@@ -2,9 +2,9 @@ import { catalog, type EventBody, eventOperations, serviceNames } from '@ordermi
 import { ownerOf } from '@ordermill/eventing/event-sourcing';
 import { DomainError } from '@ordermill/kernel';
 import { mount, type Resolve } from '@ordermill/service-kit';
-import { AppendEvent } from '../application/append-event.js';
-import { EventArchive } from '../application/ports.js';
-import { RequestReplay } from '../application/request-replay.js';
+import { AppendEvent } from '../../application/append-event.js';
+import { EventArchive } from '../../application/ports/replays.js';
+import { RequestReplay } from '../../application/manage-replays.js';
 
 export const eventStoreRoutes = (get: Resolve) => {
   const [archive, append, replays] = [get(EventArchive), get(AppendEvent), get(RequestReplay)];

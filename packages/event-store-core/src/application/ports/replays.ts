@@ -1,5 +1,5 @@
 import type { ArchivedEvent, EventEnvelope, EventListQuery, EventPage, Page, ReplayListQuery } from '@ordermill/contracts';
-import type { Replay, ReplayRange } from '../domain/replay.js';
+import type { Replay, ReplayRange } from '../../domain/replay.js';
 
 /** An event from another producer; the archive assigns its `sequence`. */
 export type PostedEvent = Omit<EventEnvelope, 'sequence' | 'dataschema' | 'actor'> & {

@@ -1,7 +1,7 @@
 import type { Page, ReplayListQuery } from '@ordermill/contracts';
 import type { Database, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
-import { type ClaimedReplay, Replays } from '../application/ports.js';
-import type { Replay } from '../domain/replay.js';
+import { type ClaimedReplay, Replays } from '../../application/ports/replays.js';
+import type { Replay } from '../../domain/replay.js';
 
 interface Row extends Pick<Replay, 'id' | 'service' | 'types' | 'subject' | 'status' | 'error' | 'actor'> {
   readonly from: string;

@@ -1,6 +1,6 @@
 import { currencyDecimals, formatMoney, parseMoney } from '@ordermill/kernel';
 import { z } from 'zod';
-import type { VoucherRule } from '../domain/voucher.js';
+import type { VoucherRule } from './domain/voucher.js';
 
 const millisecondsPerDay = 86_400_000;
 

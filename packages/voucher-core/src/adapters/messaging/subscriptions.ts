@@ -1,10 +1,10 @@
 import type { EventData } from '@ordermill/contracts';
 import type { Handlers } from '@ordermill/eventing/event-sourcing';
 import type { Resolve, Subscriptions } from '@ordermill/service-kit';
-import { AdvanceVoucher } from '../application/advance-voucher.js';
-import { ApplyVoucherPolicy } from '../application/apply-voucher-policy.js';
-import { KnownOrders } from '../application/ports.js';
-import { RedeemVoucher, ReleaseVoucher } from '../application/redeem-voucher.js';
+import { AdvanceVoucher } from '../../application/advance-voucher.js';
+import { ApplyVoucherPolicy } from '../../application/apply-voucher-policy.js';
+import { KnownOrders } from '../../application/ports/repositories.js';
+import { RedeemVoucher, ReleaseVoucher } from '../../application/redeem-voucher.js';
 
 export const voucherSubscriptions = (get: Resolve): Subscriptions<'voucher'> => {
   const redeemVoucher = get(RedeemVoucher);
