@@ -11,8 +11,8 @@ export {
   PaymentQueries,
   PaymentRepository,
   type RefundOutcome,
-} from './application/ports.js';
-export { type PaymentProvider, PaymentProviders } from './application/providers.js';
+} from './application/ports/payment-gateway.js';
+export { type PaymentProvider, PaymentProviders } from './application/ports/providers.js';
 export { type PaymentFilter, ReadPayments, type RequestedPayment } from './application/read-payments.js';
 export { RefundPayment, type RefundPaymentInput, type RefundPaymentResult } from './application/refunds/refund-payment.js';
 export { StartCheckout, type StartCheckoutInput } from './application/collecting/start-checkout.js';

@@ -19,10 +19,10 @@ import {
   PostgresCreditRepository,
   PostgresPaymentQueries,
   PostgresPaymentRepository,
-} from './adapters/postgres/postgres.js';
+} from './adapters/postgres/repositories.js';
 import { ProviderList } from './adapters/gateways/provider-list.js';
 import { ProviderRouter } from './adapters/gateways/provider-router.js';
-import { HashedRefundIds } from './adapters/postgres/refund-ids.js';
+import { HashedRefundIds } from './adapters/ids/refund-ids.js';
 import { paymentSettings } from './settings.js';
 import { paymentSubscriptions, paymentTimers } from './adapters/messaging/subscriptions.js';
 import { CarryOutRefunds } from './application/refunds/carry-out-refunds.js';
@@ -31,7 +31,7 @@ import { ChangeEmail } from './application/collecting/change-email.js';
 import { EndPayment } from './application/collecting/end-payment.js';
 import { ConfirmPayment, PayByCard, ResolveAttempt } from './application/collecting/pay-by-card.js';
 import { PayOnPage } from './application/collecting/pay-on-page.js';
-import { CreditRepository, PaymentQueries, PaymentRepository, RefundIds } from './application/ports.js';
+import { CreditRepository, PaymentQueries, PaymentRepository, RefundIds } from './application/ports/payment-gateway.js';
 import { ReadPayments } from './application/read-payments.js';
 import { RecordSurplus } from './application/collecting/record-surplus.js';
 import { RefundItems } from './application/refunds/refund-items.js';

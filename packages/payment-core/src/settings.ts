@@ -4,7 +4,7 @@ import { millisecondsSetting, shopSettings } from '@ordermill/service-kit';
 import { z } from 'zod';
 import { policies } from './domain/collecting/policy.js';
 import type { WaiverLimits } from './domain/collecting/waiver.js';
-import { defaultTimeoutMs } from './adapters/gateways/custom/checked-gateway.js';
+import { defaultTimeoutMs } from './adapters/gateways/checks/checked-gateway.js';
 import type { PaymentHttpSettings } from './adapters/http/routes.js';
 import type { ProviderSettings } from './adapters/gateways/provider-list.js';
 

@@ -3,8 +3,8 @@ import { type AtProvider, capturesOf, type PaymentState } from '../domain/paymen
 import { reconcile } from '../domain/reports/reconcile.js';
 import { stopUnreportedRefunds } from '../domain/refunds/refunds.js';
 import type { ChargeReport } from '../domain/reports/report.js';
-import type { PaymentRepository } from './ports.js';
-import type { RoutedGateway } from './providers.js';
+import type { PaymentRepository } from './ports/payment-gateway.js';
+import type { RoutedGateway } from './ports/providers.js';
 
 /** Chooses charges by their provider, so that the outage of one provider does not hold up the work of another. */
 export type ProviderFilter = (charge: AtProvider) => boolean;

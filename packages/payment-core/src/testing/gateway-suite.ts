@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { inspect } from 'node:util';
-import { type GatewayRefund, PaymentGateway } from '../application/ports.js';
+import { type GatewayRefund, PaymentGateway } from '../application/ports/payment-gateway.js';
 import { Card } from '../domain/collecting/card.js';
 import type { PageState } from '../domain/collecting/checkout.js';
 import type { Capture } from '../domain/payment.js';

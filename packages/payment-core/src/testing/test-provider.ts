@@ -3,8 +3,14 @@ import { randomUUID } from 'node:crypto';
 import { inspect } from 'node:util';
 import { orderNumberOf } from '@ordermill/contracts';
 import { DomainError, formatMoney, parseMoney } from '@ordermill/kernel';
-import { CheckedGateway } from '../adapters/gateways/custom/checked-gateway.js';
-import type { GatewayCharge, GatewayCheckout, GatewayRefund, PaymentGateway, PaymentPages } from '../application/ports.js';
+import { CheckedGateway } from '../adapters/gateways/checks/checked-gateway.js';
+import type {
+  GatewayCharge,
+  GatewayCheckout,
+  GatewayRefund,
+  PaymentGateway,
+  PaymentPages,
+} from '../application/ports/payment-gateway.js';
 import { Card, type CardInput } from '../domain/collecting/card.js';
 import type { PageState } from '../domain/collecting/checkout.js';
 import type { Capture } from '../domain/payment.js';

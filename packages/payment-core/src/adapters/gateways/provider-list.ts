@@ -1,10 +1,10 @@
 import { ConfigurationError } from '@ordermill/service-kit';
 import { z } from 'zod';
-import type { PaymentGateway } from '../../application/ports.js';
-import type { PaymentProvider, PaymentProviders, ProviderNames } from '../../application/providers.js';
+import type { PaymentGateway } from '../../application/ports/payment-gateway.js';
+import type { PaymentProvider, PaymentProviders, ProviderNames } from '../../application/ports/providers.js';
 import type { AtProvider } from '../../domain/payment.js';
-import { CheckedGateway } from './custom/checked-gateway.js';
-import { findMissingMethod, MissingGateway } from './custom/startup-checks.js';
+import { CheckedGateway } from './checks/checked-gateway.js';
+import { findMissingMethod, MissingGateway } from './checks/startup-checks.js';
 
 export abstract class ProviderSettings {
   /** The value of PAYMENT_GATEWAY. */

@@ -1,6 +1,12 @@
 import { DomainError } from '@ordermill/kernel';
-import type { GatewayCharge, GatewayRefund, PaymentGateway, PaymentPages, RefundOutcome } from '../../application/ports.js';
-import type { RoutedGateway, RoutedPages } from '../../application/providers.js';
+import type {
+  GatewayCharge,
+  GatewayRefund,
+  PaymentGateway,
+  PaymentPages,
+  RefundOutcome,
+} from '../../application/ports/payment-gateway.js';
+import type { RoutedGateway, RoutedPages } from '../../application/ports/providers.js';
 import type { Card } from '../../domain/collecting/card.js';
 import type { ChargeOutcome } from '../../domain/decide.js';
 import { type AtProvider, conflict, failures, onlyProvider, type StoredCapture } from '../../domain/payment.js';

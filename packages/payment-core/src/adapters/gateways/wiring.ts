@@ -10,9 +10,9 @@ import {
 } from '@ordermill/service-kit';
 import { Stripe } from 'stripe';
 import type { z } from 'zod';
-import { PaymentGateway } from '../../application/ports.js';
-import { PaymentProviders } from '../../application/providers.js';
-import { findCardEntryProblem, findMissingMethod, MissingGateway } from './custom/startup-checks.js';
+import { PaymentGateway } from '../../application/ports/payment-gateway.js';
+import { PaymentProviders } from '../../application/ports/providers.js';
+import { findCardEntryProblem, findMissingMethod, MissingGateway } from './checks/startup-checks.js';
 import { PaymentHttpSettings } from '../http/routes.js';
 import { ProviderList, ProviderSettings } from './provider-list.js';
 import { ProviderRouter } from './provider-router.js';

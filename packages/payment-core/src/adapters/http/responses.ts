@@ -1,6 +1,6 @@
 import type { Dispute, PaymentResponse, Refund } from '@ordermill/contracts';
 import { formatMoney } from '@ordermill/kernel';
-import type { ProviderNames } from '../../application/providers.js';
+import type { ProviderNames } from '../../application/ports/providers.js';
 import { chargedBackBy } from '../../domain/disputes/disputes.js';
 import { hasChargeback, onlyProvider, type Payment } from '../../domain/payment.js';
 import type { AdminDetails } from '../postgres/back-office.js';

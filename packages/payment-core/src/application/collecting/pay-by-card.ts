@@ -16,8 +16,8 @@ import {
 import type { Card } from '../../domain/collecting/card.js';
 import { commitWhenPayable } from './commit-when-payable.js';
 import type { PayOnPage } from './pay-on-page.js';
-import { amountTooSmall, type CreditRepository, type GatewayCharge, type PaymentRepository } from '../ports.js';
-import type { RoutedGateway } from '../providers.js';
+import { amountTooSmall, type CreditRepository, type GatewayCharge, type PaymentRepository } from '../ports/payment-gateway.js';
+import type { RoutedGateway } from '../ports/providers.js';
 import { recordReports } from '../record-reports.js';
 import type { PaymentSettings } from './request-payment.js';
 

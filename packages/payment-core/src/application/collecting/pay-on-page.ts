@@ -12,8 +12,8 @@ import {
   type StoredPayment,
 } from '../../domain/payment.js';
 import { commitWhenPayable } from './commit-when-payable.js';
-import { amountTooSmall, gatewayUnavailable, type PaymentRepository } from '../ports.js';
-import type { ProviderNames, RoutedGateway, RoutedPages } from '../providers.js';
+import { amountTooSmall, gatewayUnavailable, type PaymentRepository } from '../ports/payment-gateway.js';
+import type { ProviderNames, RoutedGateway, RoutedPages } from '../ports/providers.js';
 import { atProviderOf, type ProviderFilter, recordReports } from '../record-reports.js';
 import type { PaymentSettings } from './request-payment.js';
 

@@ -3,7 +3,7 @@ import { type Clock, invalidField } from '@ordermill/kernel';
 import type { StoredPayment } from '../../domain/payment.js';
 import { plainReference, recordSurplus, withdrawSurplus } from '../../domain/collecting/surplus.js';
 import { type AdminRequest, changeAsAdmin } from '../change-as-admin.js';
-import type { PaymentRepository, RefundIds } from '../ports.js';
+import type { PaymentRepository, RefundIds } from '../ports/payment-gateway.js';
 
 /** Records money that arrived outside the gateway and was not due, and corrects such an entry. It never calls the gateway. */
 export class RecordSurplus {

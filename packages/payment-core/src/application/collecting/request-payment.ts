@@ -5,7 +5,7 @@ import { decide, type PaymentTerms } from '../../domain/decide.js';
 import { chargeFor, isFree, type PaymentState } from '../../domain/payment.js';
 import { nothingToPay, type PaymentPolicy } from '../../domain/collecting/policy.js';
 import type { WaiverLimits } from '../../domain/collecting/waiver.js';
-import type { CreditRepository, PaymentRepository } from '../ports.js';
+import type { CreditRepository, PaymentRepository } from '../ports/payment-gateway.js';
 
 export interface RequestPaymentInput {
   readonly orderId: string;

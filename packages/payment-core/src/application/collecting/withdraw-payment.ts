@@ -3,7 +3,7 @@ import { decideCredit } from '../../domain/credit.js';
 import { isOnCredit, type PaymentState, type StoredPayment } from '../../domain/payment.js';
 import { openUnpaidCase, withdrawReceipt } from '../../domain/collecting/withdrawal.js';
 import { type AdminRequest, changeAsAdmin } from '../change-as-admin.js';
-import type { CreditRepository, PaymentRepository, UnitOfWork } from '../ports.js';
+import type { CreditRepository, PaymentRepository, UnitOfWork } from '../ports/payment-gateway.js';
 
 /** Takes back a transfer or cash payment that an admin recorded by mistake. It never calls the gateway. */
 export class WithdrawPayment {

@@ -13,8 +13,8 @@ import {
 import { confirmRefund, discardRefund, refundOf, retryRefund } from '../../domain/refunds/refunds.js';
 import type { CarryOutRefunds } from './carry-out-refunds.js';
 import { changeAsAdmin } from '../change-as-admin.js';
-import type { PaymentGateway, PaymentRepository, RefundIds, RefundNotes, UnitOfWork } from '../ports.js';
-import type { RoutedGateway } from '../providers.js';
+import type { PaymentGateway, PaymentRepository, RefundIds, RefundNotes, UnitOfWork } from '../ports/payment-gateway.js';
+import type { RoutedGateway } from '../ports/providers.js';
 import { atProviderOf } from '../record-reports.js';
 
 export interface RefundPaymentInput {

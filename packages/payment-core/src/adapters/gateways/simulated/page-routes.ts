@@ -2,7 +2,7 @@ import Router, { type RouterContext } from '@koa/router';
 import { simulatedPageOperations } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
 import { type PrincipalState, readBytes, type Resolve } from '@ordermill/service-kit';
-import { PaymentGateway } from '../../../application/ports.js';
+import { PaymentGateway } from '../../../application/ports/payment-gateway.js';
 import { SyncPayment } from '../../../application/sync-payment.js';
 import { Card } from '../../../domain/collecting/card.js';
 import { type SimulatedPage, SimulatedPages } from './pages.js';

@@ -1,7 +1,7 @@
 import { simulatedPageOperations } from '@ordermill/contracts';
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import type { Clock } from '@ordermill/kernel';
-import type { GatewayCheckout, PaymentPages } from '../../../application/ports.js';
+import type { GatewayCheckout, PaymentPages } from '../../../application/ports/payment-gateway.js';
 import type { Card } from '../../../domain/collecting/card.js';
 import type { PageState } from '../../../domain/collecting/checkout.js';
 import { declineCode, prefixFor } from './cards.js';

@@ -1,6 +1,6 @@
 import { DomainError } from '@ordermill/kernel';
 import { Stripe } from 'stripe';
-import { gatewayUnavailable } from '../../../application/ports.js';
+import { gatewayUnavailable } from '../../../application/ports/payment-gateway.js';
 
 /** Stripe has not carried out the request. */
 export const isInvalid = (error: unknown): error is Stripe.errors.StripeError =>

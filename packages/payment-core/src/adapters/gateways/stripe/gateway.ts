@@ -6,7 +6,7 @@ import {
   gatewayUnavailable,
   PaymentGateway,
   type RefundOutcome,
-} from '../../../application/ports.js';
+} from '../../../application/ports/payment-gateway.js';
 import type { ChargeOutcome } from '../../../domain/decide.js';
 import type { Card } from '../../../domain/collecting/card.js';
 import type { Capture } from '../../../domain/payment.js';

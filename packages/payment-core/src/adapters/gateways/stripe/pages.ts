@@ -1,7 +1,7 @@
 import { orderNumberOf } from '@ordermill/contracts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Stripe } from 'stripe';
-import type { GatewayCheckout, PaymentPages } from '../../../application/ports.js';
+import type { GatewayCheckout, PaymentPages } from '../../../application/ports/payment-gateway.js';
 import type { PageState } from '../../../domain/collecting/checkout.js';
 import { failures } from '../../../domain/payment.js';
 import { fromStripeAmount, stripeAmount } from './amounts.js';

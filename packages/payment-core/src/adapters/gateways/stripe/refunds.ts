@@ -1,5 +1,5 @@
 import type { Stripe } from 'stripe';
-import type { GatewayRefund, RefundOutcome } from '../../../application/ports.js';
+import type { GatewayRefund, RefundOutcome } from '../../../application/ports/payment-gateway.js';
 import { type Capture, failures } from '../../../domain/payment.js';
 import { type GatewayReport, refusalsBefore, type ReportedDispute, type ReportedRefund } from '../../../domain/reports/report.js';
 import { fromStripeAmount, stripeAmount } from './amounts.js';

@@ -9,7 +9,7 @@ import {
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import { invalidField } from '@ordermill/kernel';
 import type { Table } from '@ordermill/service-kit';
-import type { ProviderNames } from '../../../application/providers.js';
+import type { ProviderNames } from '../../../application/ports/providers.js';
 import { onlyProvider } from '../../../domain/payment.js';
 import { startOfDayIn } from './days.js';
 import { chargeOfMovement, mayMoveMoney, movement, referenceOfMovement, withDecimals } from './movements.js';

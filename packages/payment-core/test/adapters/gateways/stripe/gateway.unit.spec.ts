@@ -2,12 +2,12 @@ import { randomUUID } from 'node:crypto';
 import { inspect } from 'node:util';
 import { SystemClock } from '@ordermill/kernel';
 import { expect } from 'chai';
-import { fromStripeAmount, stripeAmount } from '../../src/adapters/gateways/stripe/amounts.js';
-import { stripeClient, StripeGateway } from '../../src/adapters/gateways/stripe/gateway.js';
-import { Card } from '../../src/domain/collecting/card.js';
-import { gatewaySuite } from '../../src/testing/index.js';
-import { FakeStripe, secretKey } from '../support/fake-stripe.js';
-import { cards, itKnowsTheTestCards } from '../support/test-cards.js';
+import { fromStripeAmount, stripeAmount } from '../../../../src/adapters/gateways/stripe/amounts.js';
+import { stripeClient, StripeGateway } from '../../../../src/adapters/gateways/stripe/gateway.js';
+import { Card } from '../../../../src/domain/collecting/card.js';
+import { gatewaySuite } from '../../../../src/testing/index.js';
+import { FakeStripe, secretKey } from '../../../support/fake-stripe.js';
+import { cards, itKnowsTheTestCards } from '../../../support/test-cards.js';
 
 const errorOf = (work: Promise<unknown>): Promise<unknown> =>
   work.then(

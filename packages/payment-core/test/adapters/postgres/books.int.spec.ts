@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { type LedgerEntry, ledgerPage, paymentCaseList, paymentPage, paymentTotalList } from '@ordermill/contracts';
 import { expect } from 'chai';
-import { paymentData } from '../../src/adapters/postgres/operations.js';
-import { ledgerEventsSql } from '../../src/adapters/postgres/books/ledger.js';
-import type { FakeStripe } from '../support/fake-stripe.js';
-import { type PaymentService, startPaymentService, startWithStripe } from '../support/payment-service.js';
-import { disputeDeadline } from '../support/stripe-objects.js';
+import { paymentData } from '../../../src/adapters/postgres/operations.js';
+import { ledgerEventsSql } from '../../../src/adapters/postgres/books/ledger.js';
+import type { FakeStripe } from '../../support/fake-stripe.js';
+import { type PaymentService, startPaymentService, startWithStripe } from '../../support/payment-service.js';
+import { disputeDeadline } from '../../support/stripe-objects.js';
 
 const card = '4242424242424242';
 const dayFromNow = (days: number): string => new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10);

@@ -1,10 +1,10 @@
 import { InMemoryStreams } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
-import { EndPayment } from '../../src/application/collecting/end-payment.js';
-import { FreeCredit, type PaymentSettings, RequestPayment } from '../../src/application/collecting/request-payment.js';
-import { type Credit, type CreditEvent, evolveCredit } from '../../src/domain/credit.js';
-import { evolve } from '../../src/domain/evolve.js';
-import type { PaymentEvent, PaymentState } from '../../src/domain/payment.js';
+import { EndPayment } from '../../../src/application/collecting/end-payment.js';
+import { FreeCredit, type PaymentSettings, RequestPayment } from '../../../src/application/collecting/request-payment.js';
+import { type Credit, type CreditEvent, evolveCredit } from '../../../src/domain/credit.js';
+import { evolve } from '../../../src/domain/evolve.js';
+import type { PaymentEvent, PaymentState } from '../../../src/domain/payment.js';
 
 const clock = { now: () => new Date('2026-01-02T03:04:05.678Z') };
 const orderOf = (userId: string, amount: string, discount = '0.00') =>

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { withBackoff } from '../../src/adapters/gateways/stripe/backoff.js';
+import { withBackoff } from '../../../../src/adapters/gateways/stripe/backoff.js';
 
 /** A client whose requests get these statuses, and then 200. */
 const clientWith = (statuses: number[]) => {

@@ -1,9 +1,9 @@
-import type { Card } from '../domain/collecting/card.js';
-import type { PageState } from '../domain/collecting/checkout.js';
-import type { ChargeOutcome } from '../domain/decide.js';
-import type { AtProvider, StoredCapture } from '../domain/payment.js';
-import type { GatewayReport } from '../domain/reports/report.js';
-import type { GatewayCharge, GatewayCheckout, GatewayRefund, PaymentGateway, RefundOutcome } from './ports.js';
+import type { Card } from '../../domain/collecting/card.js';
+import type { PageState } from '../../domain/collecting/checkout.js';
+import type { ChargeOutcome } from '../../domain/decide.js';
+import type { AtProvider, StoredCapture } from '../../domain/payment.js';
+import type { GatewayReport } from '../../domain/reports/report.js';
+import type { GatewayCharge, GatewayCheckout, GatewayRefund, PaymentGateway, RefundOutcome } from './payment-gateway.js';
 
 /**
  * The payment providers beside the main one, which `PAYMENT_GATEWAY` chooses. `PAYMENT_PROVIDERS` says which of them customers are offered.

@@ -7,7 +7,7 @@ import {
   PaymentGateway,
   type PaymentPages,
   type RefundOutcome,
-} from '../../../application/ports.js';
+} from '../../../application/ports/payment-gateway.js';
 import type { Card } from '../../../domain/collecting/card.js';
 import type { ChargeOutcome } from '../../../domain/decide.js';
 import type { Capture } from '../../../domain/payment.js';

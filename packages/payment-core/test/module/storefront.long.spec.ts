@@ -2,7 +2,7 @@ import { fail } from 'node:assert';
 import { programOrSkip, until } from '@ordermill/testbed';
 import { expect as playwrightExpect } from '@playwright/test';
 import { type Browser, chromium, type Page } from 'playwright-core';
-import { buildStorefront, type Merchant, startMerchant } from './support/merchant.js';
+import { buildStorefront, type Merchant, startMerchant } from '../support/merchant.js';
 
 const timeout = 60_000;
 const expect = playwrightExpect.configure({ timeout });

@@ -11,7 +11,7 @@ import {
   viewTimes,
 } from '@ordermill/eventing/event-sourcing';
 import { EntitySchema } from 'typeorm';
-import { type CreditRepository, PaymentQueries, type PaymentRepository } from '../../application/ports.js';
+import { type CreditRepository, PaymentQueries, type PaymentRepository } from '../../application/ports/payment-gateway.js';
 import { type Credit, type CreditEvent, evolveCredit } from '../../domain/credit.js';
 import { evolve } from '../../domain/evolve.js';
 import { onlyProvider, type Payment, type PaymentEvent, type PaymentState } from '../../domain/payment.js';

@@ -2,11 +2,11 @@ import { randomUUID } from 'node:crypto';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import sinon from 'sinon';
-import { stripeClient } from '../../src/adapters/gateways/stripe/gateway.js';
-import { listUnknownPayments } from '../../src/adapters/postgres/operations.js';
-import { StripeSweep, sweepEveryMs } from '../../src/adapters/gateways/stripe/sweep.js';
-import { type FakeStripe, secretKey } from '../support/fake-stripe.js';
-import { type PaymentService, startWithStripe } from '../support/payment-service.js';
+import { stripeClient } from '../../../../src/adapters/gateways/stripe/gateway.js';
+import { listUnknownPayments } from '../../../../src/adapters/postgres/operations.js';
+import { StripeSweep, sweepEveryMs } from '../../../../src/adapters/gateways/stripe/sweep.js';
+import { type FakeStripe, secretKey } from '../../../support/fake-stripe.js';
+import { type PaymentService, startWithStripe } from '../../../support/payment-service.js';
 
 describe('The sweep of Stripe', () => {
   let stripe: FakeStripe;

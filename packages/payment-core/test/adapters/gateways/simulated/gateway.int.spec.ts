@@ -1,10 +1,10 @@
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import { openTestDatabase } from '@ordermill/eventing/testing';
 import { SystemClock } from '@ordermill/kernel';
-import { SimulatedGateway } from '../../src/adapters/gateways/simulated/gateway.js';
-import { Card, paymentModule } from '../../src/index.js';
-import { gatewaySuite } from '../../src/testing/index.js';
-import { cards, itKnowsTheTestCards } from '../support/test-cards.js';
+import { SimulatedGateway } from '../../../../src/adapters/gateways/simulated/gateway.js';
+import { Card, paymentModule } from '../../../../src/index.js';
+import { gatewaySuite } from '../../../../src/testing/index.js';
+import { cards, itKnowsTheTestCards } from '../../../support/test-cards.js';
 
 describe('SimulatedGateway', () => {
   let database: Database;

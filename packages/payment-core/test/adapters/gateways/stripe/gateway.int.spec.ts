@@ -2,9 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { Stripe } from 'stripe';
-import type { FakeStripe } from '../support/fake-stripe.js';
-import { startPaymentService, startWithStripe } from '../support/payment-service.js';
-import { webhookSecret } from '../support/stripe-webhooks.js';
+import type { FakeStripe } from '../../../support/fake-stripe.js';
+import { startPaymentService, startWithStripe } from '../../../support/payment-service.js';
+import { webhookSecret } from '../../../support/stripe-webhooks.js';
 
 const good = '4242424242424242';
 

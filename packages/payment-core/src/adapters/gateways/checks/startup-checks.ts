@@ -1,6 +1,6 @@
 // What the start of the service checks in a gateway that a team has bound.
 import type { ShopSettings } from '@ordermill/contracts';
-import { PaymentGateway } from '../../../application/ports.js';
+import { PaymentGateway } from '../../../application/ports/payment-gateway.js';
 
 /** Is bound with PAYMENT_GATEWAY=custom, until an extension binds its gateway. */
 export class MissingGateway extends PaymentGateway {

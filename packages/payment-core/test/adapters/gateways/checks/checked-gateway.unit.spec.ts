@@ -1,10 +1,10 @@
 import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
 import sinon from 'sinon';
-import { CheckedGateway } from '../../src/adapters/gateways/custom/checked-gateway.js';
-import { Card, gatewayUnavailable, type PaymentGateway } from '../../src/index.js';
-import { MemoryProvider, PagesOnlyGateway } from '../support/memory-gateway.js';
-import { cards } from '../support/test-cards.js';
+import { CheckedGateway } from '../../../../src/adapters/gateways/checks/checked-gateway.js';
+import { Card, gatewayUnavailable, type PaymentGateway } from '../../../../src/index.js';
+import { MemoryProvider, PagesOnlyGateway } from '../../../support/memory-gateway.js';
+import { cards } from '../../../support/test-cards.js';
 
 const capture = { reference: 'charge-1', amount: '20.00', currency: 'EUR' };
 const charge = { ...capture, attemptId: 'attempt-1', orderId: 'order-1', startedAt: '2026-01-01T00:00:00Z' };

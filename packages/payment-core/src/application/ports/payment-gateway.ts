@@ -1,12 +1,12 @@
 import type { Page, PaymentListQuery } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
-import type { ChargeOutcome } from '../domain/decide.js';
-import type { OrderLabel } from '../domain/events.js';
-import type { PageState } from '../domain/collecting/checkout.js';
-import type { Capture, Charge, Checkout, Payment, PaymentEvent, PaymentState } from '../domain/payment.js';
-import type { GatewayReport } from '../domain/reports/report.js';
-import type { Card } from '../domain/collecting/card.js';
-import type { Credit, CreditEvent } from '../domain/credit.js';
+import type { ChargeOutcome } from '../../domain/decide.js';
+import type { OrderLabel } from '../../domain/events.js';
+import type { PageState } from '../../domain/collecting/checkout.js';
+import type { Capture, Charge, Checkout, Payment, PaymentEvent, PaymentState } from '../../domain/payment.js';
+import type { GatewayReport } from '../../domain/reports/report.js';
+import type { Card } from '../../domain/collecting/card.js';
+import type { Credit, CreditEvent } from '../../domain/credit.js';
 
 /** Stores the events of a decision together with the view and the timers, atomically. An order has one payment. */
 export abstract class PaymentRepository {

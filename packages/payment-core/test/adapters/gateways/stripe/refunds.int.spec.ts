@@ -1,9 +1,9 @@
 import { expect } from 'chai';
-import { listOpenCases } from '../../src/adapters/postgres/operations.js';
-import type { FakeStripe } from '../support/fake-stripe.js';
-import { type PaymentService, startWithStripe } from '../support/payment-service.js';
-import { disputeDeadline } from '../support/stripe-objects.js';
-import { deliveries } from '../support/stripe-webhooks.js';
+import { listOpenCases } from '../../../../src/adapters/postgres/operations.js';
+import type { FakeStripe } from '../../../support/fake-stripe.js';
+import { type PaymentService, startWithStripe } from '../../../support/payment-service.js';
+import { disputeDeadline } from '../../../support/stripe-objects.js';
+import { deliveries } from '../../../support/stripe-webhooks.js';
 
 const refundsSlowly = '4000000000007726';
 

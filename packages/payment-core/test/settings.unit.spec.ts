@@ -1,6 +1,6 @@
 import { expect } from 'chai';
-import { paymentSettings } from '../../src/settings.js';
-import { policies } from '../../src/domain/collecting/policy.js';
+import { paymentSettings } from '../src/settings.js';
+import { policies } from '../src/domain/collecting/policy.js';
 
 /** The names of invalid variables. */
 const invalidIn = (env: Readonly<Record<string, string>>): readonly unknown[] =>

@@ -3,7 +3,7 @@ import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { PostgresBackOffice } from '../../src/adapters/postgres/back-office.js';
-import { HashedRefundIds } from '../../src/adapters/postgres/refund-ids.js';
+import { HashedRefundIds } from '../../src/adapters/ids/refund-ids.js';
 import { ConfirmPayment, ReadPayments, RefundPayment, type RefundPaymentInput, StartCheckout } from '../../src/index.js';
 import { type PaymentService, startPaymentService } from '../support/payment-service.js';
 

@@ -1,9 +1,9 @@
 import { SystemClock } from '@ordermill/kernel';
 import { expect } from 'chai';
 import sinon from 'sinon';
-import type { FakeStripe } from '../support/fake-stripe.js';
-import { keys, type PaymentService, startWithStripe } from '../support/payment-service.js';
-import { deliveries } from '../support/stripe-webhooks.js';
+import type { FakeStripe } from '../../../support/fake-stripe.js';
+import { keys, type PaymentService, startWithStripe } from '../../../support/payment-service.js';
+import { deliveries } from '../../../support/stripe-webhooks.js';
 
 const PUBLIC_URL = 'https://orders.example';
 const good = '4242424242424242';

@@ -8,13 +8,13 @@ import {
   PostgresCreditRepository,
   PostgresPaymentQueries,
   PostgresPaymentRepository,
-} from '../../src/adapters/postgres/postgres.js';
-import { PayByCard } from '../../src/application/collecting/pay-by-card.js';
-import { FreeCredit, RequestPayment } from '../../src/application/collecting/request-payment.js';
-import { Card } from '../../src/domain/collecting/card.js';
-import { policies, type PaymentPolicy } from '../../src/domain/collecting/policy.js';
-import { paymentModule } from '../../src/payment.module.js';
-import { createPaymentService } from '../support/payment-service.js';
+} from '../../../src/adapters/postgres/repositories.js';
+import { PayByCard } from '../../../src/application/collecting/pay-by-card.js';
+import { FreeCredit, RequestPayment } from '../../../src/application/collecting/request-payment.js';
+import { Card } from '../../../src/domain/collecting/card.js';
+import { policies, type PaymentPolicy } from '../../../src/domain/collecting/policy.js';
+import { paymentModule } from '../../../src/payment.module.js';
+import { createPaymentService } from '../../support/payment-service.js';
 
 const card = new Card({ number: '4242 4242 4242 4242', cvt: '123', expiry: '12/34' });
 const idOf = (index: number): string => `00000000-0000-4000-8000-${String(index).padStart(12, '0')}`;

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
-import { timersAfter } from '../../src/adapters/postgres/follow-up-timers.js';
-import { evolve } from '../../src/domain/evolve.js';
-import type { PaymentEvent, PaymentState } from '../../src/domain/payment.js';
+import { timersAfter } from '../../../src/adapters/postgres/follow-up-timers.js';
+import { evolve } from '../../../src/domain/evolve.js';
+import type { PaymentEvent, PaymentState } from '../../../src/domain/payment.js';
 
 const stated = { time: '2026-01-02T03:04:05.678Z', actor: 'payment' };
 const charge = { userId: 'ada', amount: '20.00', currency: 'EUR' };
