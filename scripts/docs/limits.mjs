@@ -33,7 +33,7 @@ const limits = {
     ['`returnUrl` of a checkout', 'contracts/api/checkout longestUrl', 'characters', 'Status 400'],
     ['Cards, and payment pages, for one order', 'payment-core/domain/attempts maxAttempts', 'each', 'Status 409'],
     ['Events in the history of an order', 'contracts/library/history longestHistory', '', 'Not shown'],
-    ['Open streams of a user, in one instance', 'order-core/adapters/live/live-updates maxStreams', '', 'Status 429'],
+    ['Open streams of a user, in one instance', 'order-core/adapters/http/live/live-updates maxStreams', '', 'Status 429'],
     ['Dead letters in one request', 'contracts/library/console/dead-letters maxLettersAtOnce', '', 'Status 400'],
   ],
 };

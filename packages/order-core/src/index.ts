@@ -1,6 +1,6 @@
-export { GuardedOrderPolicy } from './adapters/guarded-order-policy.js';
-export { LiveUpdates } from './adapters/live/live-updates.js';
-export { PostgresTimeline, timersAfter } from './adapters/postgres.js';
+export { GuardedOrderPolicy } from './adapters/policy/guarded-order-policy.js';
+export { LiveUpdates } from './adapters/http/live/live-updates.js';
+export { PostgresTimeline, timersAfter } from './adapters/postgres/order-repository.js';
 export { CancelOrder, type CancelOrderInput } from './application/cancel-order.js';
 export { type ChangeTrackingInput, FulfilOrder, type SendParcelInput, type ShipmentInput } from './application/fulfil-order.js';
 export {
@@ -15,9 +15,9 @@ export {
   type ReceiveReturnInput,
   type ReleaseOrderInput,
 } from './application/manage-order.js';
-export { OrderPolicy, type OrderToCheck } from './application/order-policy.js';
+export { OrderPolicy, type OrderToCheck } from './application/ports/order-policy.js';
 export { PlaceOrder, type PlaceOrderInput } from './application/place-order.js';
-export { OrderQueries, OrderRepository, PaymentSummaries, Timeline } from './application/ports.js';
+export { OrderQueries, OrderRepository, PaymentSummaries, Timeline } from './application/ports/orders.js';
 export { type ListOrdersInput, type ReadOrderInput, ReadOrders } from './application/read-orders.js';
 export type { NumberedRequest, OrderRequest } from './application/requests.js';
 export { decide, evolve, type Order, type OrderCommand, type OrderEvent, type OrderState } from './domain/order.js';

@@ -5,7 +5,7 @@ import { decide, expectVersion, type Order, type OrderStep, type Paid } from '..
 import { awaitsSending } from '../domain/pieces.js';
 import type { ShopRules } from '../domain/rules.js';
 import { expectPossible, type NewParcel, type NewTracking } from '../domain/shipping.js';
-import type { OrderRepository, PaymentSummaries } from './ports.js';
+import type { OrderRepository, PaymentSummaries } from './ports/orders.js';
 
 /** The steps of an order from payment to delivery. */
 export class AdvanceOrder {

@@ -5,7 +5,7 @@ import { decide, expectVersion, type Order, type OrderEvent, orderNotFound } fro
 import { isPartlySent, unsentGoodsOf } from '../domain/pieces.js';
 import { moneyStateOf } from '../domain/refunds.js';
 import type { ShopRules } from '../domain/rules.js';
-import type { OrderRepository, PaymentSummaries } from './ports.js';
+import type { OrderRepository, PaymentSummaries } from './ports/orders.js';
 
 export interface CancelOrderInput {
   readonly orderId: string;

@@ -4,8 +4,8 @@ import type { CustomerCorrection } from '../domain/customer.js';
 import { decide, expectNotErased, expectVersion, type Lines, type Order, type OrderChange } from '../domain/order.js';
 import { givenAddress } from '../domain/placement.js';
 import { type MoneyState, moneyStateOf } from '../domain/refunds.js';
-import type { OrderPolicy } from './order-policy.js';
-import type { Notes, OrderRepository, PaymentSummaries } from './ports.js';
+import type { OrderPolicy } from './ports/order-policy.js';
+import type { Notes, OrderRepository, PaymentSummaries } from './ports/orders.js';
 import {
   type AddressInput,
   type NumberedRequest,

@@ -4,8 +4,8 @@ import { decide, type Order } from '../domain/order.js';
 import { givenDetails, type Placement } from '../domain/placement.js';
 import { priceOrder } from '../domain/pricing.js';
 import type { Approvers } from '../domain/rules.js';
-import type { OrderPolicy, OrderToCheck } from './order-policy.js';
-import type { OrderRepository } from './ports.js';
+import type { OrderPolicy, OrderToCheck } from './ports/order-policy.js';
+import type { OrderRepository } from './ports/orders.js';
 import type { AddressInput, OptionalText } from './requests.js';
 
 /** The body of `POST /api/orders`, and who places the order. Give `amount`, `items` or both. */

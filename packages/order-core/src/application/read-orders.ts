@@ -10,7 +10,7 @@ import {
 } from '@ordermill/contracts';
 import { causalOrder, parseInput, UndefinedUserWarning, type Warnings } from '@ordermill/kernel';
 import { type Order, orderNotFound } from '../domain/order.js';
-import type { Notes, OrderQueries, PaymentSummaries, Timeline } from './ports.js';
+import type { Notes, OrderQueries, PaymentSummaries, Timeline } from './ports/orders.js';
 import { toResponse } from './response.js';
 
 export interface ReadOrderInput {

@@ -11,7 +11,7 @@ import {
   releaseByAdmin,
   type WithdrawalStep,
 } from './holds.js';
-import { afterHoldStep } from './legacy-holds.js';
+import { afterHoldStep } from './legacy/holds.js';
 import { applyDiscount, confirm, created, type Discount, type NewOrder, type Paid, place } from './placement.js';
 import { afterReturnStep, type Arrival, cancelReturn, type NewReturn, openReturn, receiveReturn } from './returns.js';
 import {

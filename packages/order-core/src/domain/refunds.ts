@@ -1,6 +1,6 @@
 import { type EventData, maximumAmount, orderIdParam, orderNumberOf, type OrderProgress } from '@ordermill/contracts';
 import { defaultRefundOf, DomainError, formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
-import { sumUnassignedRefunds } from './legacy-refunds.js';
+import { sumUnassignedRefunds } from './legacy/refunds.js';
 import type { PaymentSummary } from './payment-summary.js';
 import { type Line, linesOf, tally } from './pieces.js';
 import { type GrossLine, netAmountsOf, sumOf } from './shares.js';

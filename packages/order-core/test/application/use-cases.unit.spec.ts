@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { AdvanceOrder } from '../../src/application/advance-order.js';
 import { CancelOrder } from '../../src/application/cancel-order.js';
 import { PlaceOrder } from '../../src/application/place-order.js';
-import { OrderRepository } from '../../src/application/ports.js';
+import { OrderRepository } from '../../src/application/ports/orders.js';
 import { evolve, type Order, type OrderEvent, orderNotFound, type OrderState } from '../../src/domain/order.js';
 
 class InMemoryOrders extends OrderRepository {

@@ -2,18 +2,18 @@ import { listMarkedFields, type OrderNote, type OrderResponse, orderResponse, uu
 import type { ErasureSql, OperatedDatabase, PersonalData } from '@ordermill/service-kit';
 import { toResponse } from '../../application/response.js';
 import { pendingApprovalsOf } from '../../domain/holds.js';
-import { approvalHoldPrefix } from '../../domain/legacy-holds.js';
+import { approvalHoldPrefix } from '../../domain/legacy/holds.js';
 import type { Order } from '../../domain/order.js';
-import { approvalsCategory } from '../approvals.js';
-import { keyOfAll, statesOf } from '../keys/candidates.js';
-import { formerPersonalColumns } from '../legacy.js';
-import { withMilestones } from '../milestones.js';
-import { fromRow, type OrderRow } from '../order-view.js';
-import { notesCategory } from '../postgres-notes.js';
-import { PostgresPaymentSummaries } from '../postgres-payments.js';
-import { recordedCategories } from '../recorded-streams.js';
+import { approvalsCategory } from './approval-answers.js';
+import { keyOfAll, statesOf } from './search/candidates.js';
+import { formerPersonalColumns } from '../legacy/bindings.js';
+import { withMilestones } from './milestones.js';
+import { fromRow, type OrderRow } from './order-view.js';
+import { notesCategory } from './notes.js';
+import { PostgresPaymentSummaries } from './payment-summaries.js';
+import { recordedCategories } from '../legacy/stored-shapes.js';
 
-export { internalEventData } from '../postgres-notes.js';
+export { internalEventData } from './notes.js';
 
 /** The categories of the streams about an order, beside its own. */
 export const otherStreams: readonly string[] = [...recordedCategories, notesCategory, approvalsCategory];

@@ -1,0 +1,39 @@
+import type { ShippingAddress } from '@ordermill/contracts';
+import type { Placement } from '../../domain/placement.js';
+
+/** A new order, validated and priced, before it is stored. The details that the request did not have are absent. */
+export interface OrderToCheck extends Omit<Placement, 'discount'> {
+  /** The id that the order gets if it is accepted. */
+  readonly id: string;
+  /** Who places the order. It differs from `userId` if staff or the storefront order for a customer. */
+  readonly placedBy: string;
+  /** True for the storefront and admins, and for a call of `PlaceOrder` with `mayDiscount`. */
+  readonly isTrusted: boolean;
+}
+
+/**
+ * A shop's own rules for new orders and for shipping addresses. Both methods accept everything, so override only the one that you need. To
+ * refuse, throw a DomainError. Any other error, or ten seconds without an answer, is reported as `service_unavailable`.
+ *
+ * @example
+ * class OnlyGermany extends OrderPolicy {
+ *   override checkAddress({ country }: ShippingAddress): void {
+ *     if (country !== 'DE') throw new DomainError('unprocessable', 'country_not_served', 'We ship only to Germany.');
+ *   }
+ * }
+ * const orders = extendService(orderModule, { wire: ({ provide }) => provide(OrderPolicy, OnlyGermany) });
+ */
+export class OrderPolicy {
+  /** A binding in another service stops its start. */
+  static readonly usedBy: string = 'order';
+
+  /** Gets every new order, however it is placed, but not the repeat of an accepted one. It may be called again after a conflict. */
+  checkOrder(_order: OrderToCheck): void | Promise<void> {
+    return undefined;
+  }
+
+  /** Gets the shipping address of a new order, and each address that replaces it. */
+  checkAddress(_address: ShippingAddress): void | Promise<void> {
+    return undefined;
+  }
+}
