@@ -79,6 +79,7 @@ const run = async (core, seed) => {
     wiring.value(core.Clock, { now: () => new Date((now += 1000)) });
     wiring.value(core.IdGenerator, { next: () => (log('id'), orderId) });
     wiring.value(core.PaymentSummaries, payments);
+    wiring.value(core.LiveUpdates, {});
     if (pick(true, false)) wiring.value(core.OrderPolicy, policy('bound'));
     const safeguards = pick(undefined, undefined, { approvers: { names: ['x'] }, policy: policy('found'), payments });
     const isOwn = pick(true, false);
