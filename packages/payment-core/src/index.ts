@@ -1,29 +1,27 @@
 export { SimulatedGateway, SimulatedGatewaySettings } from './adapters/gateways/simulated/gateway.js';
-export { ConfirmPayment, type ConfirmPaymentInput } from './application/collecting/pay-by-card.js';
+export { ConfirmPayment, type ConfirmPaymentInput } from './application/collecting/confirm-payment.js';
+export { StartCheckout, type StartCheckoutInput } from './application/collecting/start-checkout.js';
 export {
-  CreditRepository,
   type GatewayCharge,
   type GatewayCheckout,
   type GatewayRefund,
   gatewayUnavailable,
   PaymentGateway,
   type PaymentPages,
-  PaymentQueries,
-  PaymentRepository,
   type RefundOutcome,
 } from './application/ports/payment-gateway.js';
 export { type PaymentProvider, PaymentProviders } from './application/ports/providers.js';
+export { CreditRepository, PaymentQueries, PaymentRepository } from './application/ports/repositories.js';
 export { type PaymentFilter, ReadPayments, type RequestedPayment } from './application/read-payments.js';
 export { RefundPayment, type RefundPaymentInput, type RefundPaymentResult } from './application/refunds/refund-payment.js';
-export { StartCheckout, type StartCheckoutInput } from './application/collecting/start-checkout.js';
 export { SyncPayment, type SyncPaymentInput } from './application/sync-payment.js';
 export { Card, type CardDetails, type CardInput, type CardSummary } from './domain/collecting/card.js';
 export type { PageState } from './domain/collecting/checkout.js';
+export { type PaymentPolicy, policies, type Verdict } from './domain/collecting/policy.js';
 export { type Credit, type CreditEvent, evolveCredit } from './domain/credit.js';
 export { type ChargeOutcome, decide, type PaymentCommand } from './domain/decide.js';
 export type { OrderLabel } from './domain/events.js';
 export { evolve } from './domain/evolve.js';
 export type { Capture, Payment, PaymentEvent, PaymentState } from './domain/payment.js';
-export { policies, type PaymentPolicy, type Verdict } from './domain/collecting/policy.js';
 export type { GatewayReport, ReportedDispute, ReportedRefund } from './domain/reports/report.js';
 export { paymentModule } from './payment.module.js';

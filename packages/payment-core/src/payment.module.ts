@@ -1,60 +1,49 @@
 import { catalog } from '@ordermill/contracts';
-import { Database, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
+import { Database, defineInternalEvents, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
 import { Clock, IdGenerator } from '@ordermill/kernel';
 import { defineService } from '@ordermill/service-kit';
-import { PostgresBackOffice } from './adapters/postgres/back-office.js';
-import { GatewayPolls } from './adapters/postgres/gateway-polls.js';
-import { gatewayAdapters, wireGateway } from './adapters/gateways/wiring.js';
-import { PaymentHttpSettings, paymentRoutes } from './adapters/http/routes.js';
-import { Payments1764000200000 } from './adapters/postgres/migrations/1764000200000-payments.js';
-import { SimulatedGateway1764000200001 } from './adapters/postgres/migrations/1764000200001-simulated-gateway.js';
-import { CheckoutsAndDisputes1764000200002 } from './adapters/postgres/migrations/1764000200002-checkouts-and-disputes.js';
-import { BackOffice1764000200003 } from './adapters/postgres/migrations/1764000200003-back-office.js';
-import { Ledger1764000200004 } from './adapters/postgres/migrations/1764000200004-ledger.js';
-import { Corrections1764000200005 } from './adapters/postgres/migrations/1764000200005-corrections.js';
-import { Withdrawals1764000200006 } from './adapters/postgres/migrations/1764000200006-withdrawals.js';
-import {
-  internalEvents,
-  paymentStreams,
-  PostgresCreditRepository,
-  PostgresPaymentQueries,
-  PostgresPaymentRepository,
-} from './adapters/postgres/repositories.js';
 import { ProviderList } from './adapters/gateways/provider-list.js';
 import { ProviderRouter } from './adapters/gateways/provider-router.js';
+import { gatewayAdapters, wireGateway } from './adapters/gateways/wiring.js';
+import { paymentRoutes } from './adapters/http/routes.js';
 import { HashedRefundIds } from './adapters/ids/refund-ids.js';
-import { paymentSettings } from './settings.js';
-import { paymentSubscriptions, paymentTimers } from './adapters/messaging/subscriptions.js';
-import { CarryOutRefunds } from './application/refunds/carry-out-refunds.js';
+import { paymentSubscriptions } from './adapters/messaging/subscriptions.js';
+import { paymentTimers } from './adapters/messaging/timers.js';
+import { PostgresBackOffice } from './adapters/postgres/back-office.js';
+import { GatewayPolls } from './adapters/postgres/gateway-polls.js';
+import { internalEventData } from './adapters/postgres/internal-events.js';
+import { migrations } from './adapters/postgres/migrations/index.js';
+import { PostgresPaymentQueries } from './adapters/postgres/payment-queries.js';
+import { paymentStreams, PostgresCreditRepository, PostgresPaymentRepository } from './adapters/postgres/repositories.js';
 import { CloseCase } from './application/close-case.js';
 import { ChangeEmail } from './application/collecting/change-email.js';
+import { ConfirmPayment } from './application/collecting/confirm-payment.js';
 import { EndPayment } from './application/collecting/end-payment.js';
-import { ConfirmPayment, PayByCard, ResolveAttempt } from './application/collecting/pay-by-card.js';
+import { PayByCard } from './application/collecting/pay-by-card.js';
 import { PayOnPage } from './application/collecting/pay-on-page.js';
-import { CreditRepository, PaymentQueries, PaymentRepository, RefundIds } from './application/ports/payment-gateway.js';
-import { ReadPayments } from './application/read-payments.js';
 import { RecordSurplus } from './application/collecting/record-surplus.js';
-import { RefundItems } from './application/refunds/refund-items.js';
-import { RefundPayment, ResolveStoppedRefund } from './application/refunds/refund-payment.js';
-import { FreeCredit, PaymentSettings, RequestPayment } from './application/collecting/request-payment.js';
+import { RequestPayment } from './application/collecting/request-payment.js';
+import { ResolveAttempt } from './application/collecting/resolve-attempt.js';
 import { StartCheckout } from './application/collecting/start-checkout.js';
-import { SyncPayment } from './application/sync-payment.js';
 import { WithdrawPayment } from './application/collecting/withdraw-payment.js';
+import { RefundIds } from './application/ports/refunds.js';
+import { CreditRepository, PaymentQueries, PaymentRepository } from './application/ports/repositories.js';
+import { PaymentHttpSettings, PaymentSettings } from './application/ports/settings.js';
+import { ReadPayments } from './application/read-payments.js';
+import { CarryOutRefunds } from './application/refunds/carry-out-refunds.js';
+import { FreeCredit } from './application/refunds/free-credit.js';
+import { RefundItems } from './application/refunds/refund-items.js';
+import { RefundPayment } from './application/refunds/refund-payment.js';
+import { ResolveStoppedRefund } from './application/refunds/resolve-stopped-refund.js';
+import { SyncPayment } from './application/sync-payment.js';
+import { paymentSettings } from './settings.js';
 
 export const paymentModule = defineService({
   name: 'payment',
-  catalog: { ...catalog, ...internalEvents },
+  catalog: { ...catalog, ...defineInternalEvents('/payment', internalEventData) },
   settings: paymentSettings,
   projections: [projectionOf(paymentStreams)],
-  migrations: [
-    Payments1764000200000,
-    SimulatedGateway1764000200001,
-    CheckoutsAndDisputes1764000200002,
-    BackOffice1764000200003,
-    Ledger1764000200004,
-    Corrections1764000200005,
-    Withdrawals1764000200006,
-  ],
+  migrations,
 
   wire: (wiring, settings) => {
     const { use, provide, value } = wiring;

@@ -2,11 +2,11 @@ import { randomUUID } from 'node:crypto';
 import { currencyDecimals } from '@ordermill/kernel';
 import { millisecondsSetting, shopSettings } from '@ordermill/service-kit';
 import { z } from 'zod';
+import { defaultTimeoutMs } from './adapters/gateways/checks/checked-gateway.js';
+import type { ProviderSettings } from './adapters/gateways/provider-list.js';
+import type { PaymentHttpSettings } from './application/ports/settings.js';
 import { policies } from './domain/collecting/policy.js';
 import type { WaiverLimits } from './domain/collecting/waiver.js';
-import { defaultTimeoutMs } from './adapters/gateways/checks/checked-gateway.js';
-import type { PaymentHttpSettings } from './adapters/http/routes.js';
-import type { ProviderSettings } from './adapters/gateways/provider-list.js';
 
 const developmentPolicies = ['description', 'parity', 'random', 'always'] as const;
 const productionPolicies = ['card', 'credit-limit'] as const;

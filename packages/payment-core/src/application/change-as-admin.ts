@@ -1,7 +1,7 @@
 import type { Clock } from '@ordermill/kernel';
 import type { EventMetadata, PaymentEvent } from '../domain/events.js';
 import { paymentNotFound, type StoredPayment } from '../domain/payment.js';
-import type { PaymentRepository } from './ports/payment-gateway.js';
+import type { PaymentRepository } from './ports/repositories.js';
 
 export interface AdminRequest {
   readonly orderId: string;

@@ -3,8 +3,8 @@ import { closeCase, type DisputeEnd, endUnreportedDispute } from '../domain/disp
 import type { PaymentState, StoredPayment } from '../domain/payment.js';
 import type { ChargeReport } from '../domain/reports/report.js';
 import { type AdminRequest, changeAsAdmin } from './change-as-admin.js';
-import type { PaymentRepository } from './ports/payment-gateway.js';
 import type { RoutedGateway } from './ports/providers.js';
+import type { PaymentRepository } from './ports/repositories.js';
 import { atProviderOf, recordReports } from './record-reports.js';
 
 export interface CloseCaseInput extends AdminRequest {

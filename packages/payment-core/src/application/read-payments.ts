@@ -1,7 +1,7 @@
 import { orderIdParam, type Page, paymentListQuery, type PaymentStatus, text } from '@ordermill/contracts';
 import { parseInput } from '@ordermill/kernel';
 import { type Payment, paymentNotFound } from '../domain/payment.js';
-import type { PaymentQueries } from './ports/payment-gateway.js';
+import type { PaymentQueries } from './ports/repositories.js';
 
 export interface RequestedPayment {
   readonly orderId: string;

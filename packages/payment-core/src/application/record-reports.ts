@@ -1,10 +1,10 @@
 import type { Clock } from '@ordermill/kernel';
 import { type AtProvider, capturesOf, type PaymentState } from '../domain/payment.js';
-import { reconcile } from '../domain/reports/reconcile.js';
 import { stopUnreportedRefunds } from '../domain/refunds/refunds.js';
+import { reconcile } from '../domain/reports/reconcile.js';
 import type { ChargeReport } from '../domain/reports/report.js';
-import type { PaymentRepository } from './ports/payment-gateway.js';
 import type { RoutedGateway } from './ports/providers.js';
+import type { PaymentRepository } from './ports/repositories.js';
 
 /** Chooses charges by their provider, so that the outage of one provider does not hold up the work of another. */
 export type ProviderFilter = (charge: AtProvider) => boolean;

@@ -1,10 +1,10 @@
 import { uuidParam } from '@ordermill/contracts';
 import { invalidField } from '@ordermill/kernel';
 import type { Payment } from '../domain/payment.js';
-import type { CarryOutRefunds } from './refunds/carry-out-refunds.js';
-import type { ResolveAttempt } from './collecting/pay-by-card.js';
 import type { NamedPage, PayOnPage } from './collecting/pay-on-page.js';
-import type { PaymentRepository, UnitOfWork } from './ports/payment-gateway.js';
+import type { ResolveAttempt } from './collecting/resolve-attempt.js';
+import type { PaymentRepository, UnitOfWork } from './ports/repositories.js';
+import type { CarryOutRefunds } from './refunds/carry-out-refunds.js';
 
 /** Take these ids from the provider's verified data, never from a request alone: the money on `page` is credited to `orderId`. */
 export interface SyncPaymentInput {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
-import { nextReportRead } from '../../src/adapters/postgres/gateway-polls.js';
 import type { StoredPayment } from '../../src/domain/payment.js';
+import { nextReportRead } from '../../src/domain/polls.js';
 
 const createdAt = '2026-01-01T00:00:00.000Z';
 const dayMs = 86_400_000;

@@ -4,33 +4,27 @@ import {
   paymentReportOperations,
   type PaymentResponse,
   type Refund,
-  type ShopSettings,
   stoppedRefundOperations,
   surplusOperations,
   userIdPrefixes,
 } from '@ordermill/contracts';
 import { DomainError, invalidField } from '@ordermill/kernel';
-import { hasRole, mount, idempotentId, requireAnyRole, type Resolve, sendTable } from '@ordermill/service-kit';
+import { hasRole, idempotentId, mount, requireAnyRole, type Resolve, sendTable } from '@ordermill/service-kit';
 import { CloseCase } from '../../application/close-case.js';
-import { ConfirmPayment, PayByCard } from '../../application/collecting/pay-by-card.js';
+import { ConfirmPayment } from '../../application/collecting/confirm-payment.js';
+import { PayByCard } from '../../application/collecting/pay-by-card.js';
 import { PayOnPage } from '../../application/collecting/pay-on-page.js';
-import { ReadPayments } from '../../application/read-payments.js';
 import { RecordSurplus } from '../../application/collecting/record-surplus.js';
-import { type ChangedRefund, RefundPayment, ResolveStoppedRefund } from '../../application/refunds/refund-payment.js';
 import { WithdrawPayment } from '../../application/collecting/withdraw-payment.js';
+import { PaymentHttpSettings } from '../../application/ports/settings.js';
+import { ReadPayments } from '../../application/read-payments.js';
+import { type ChangedRefund, RefundPayment } from '../../application/refunds/refund-payment.js';
+import { ResolveStoppedRefund } from '../../application/refunds/resolve-stopped-refund.js';
 import { Card } from '../../domain/collecting/card.js';
 import type { Payment } from '../../domain/payment.js';
-import { PostgresBackOffice } from '../postgres/back-office.js';
 import { ProviderList } from '../gateways/provider-list.js';
+import { PostgresBackOffice } from '../postgres/back-office.js';
 import { PaymentResponses } from './responses.js';
-
-export abstract class PaymentHttpSettings {
-  abstract readonly cardEntry: ShopSettings['cardEntry'];
-  /** The origin of the portal. */
-  abstract readonly publicUrl: string | undefined;
-  /** Whether the host of a request stands in for a missing `publicUrl`. */
-  abstract readonly trustsHost: boolean;
-}
 
 const operations = {
   ...paymentOperations,

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { IdGenerator } from '@ordermill/kernel';
-import { RefundIds } from '../../application/ports/payment-gateway.js';
+import { RefundIds } from '../../application/ports/refunds.js';
 
 /** A refund's id is its idempotency key at the gateway, so a caller who uses one key for several orders must not get one id for them. */
 export class HashedRefundIds extends RefundIds {

@@ -1,16 +1,11 @@
-import type { FiredTimer, Handlers } from '@ordermill/eventing/event-sourcing';
 import type { Resolve, Subscriptions } from '@ordermill/service-kit';
 import { ChangeEmail } from '../../application/collecting/change-email.js';
 import { EndPayment } from '../../application/collecting/end-payment.js';
-import { ResolveAttempt } from '../../application/collecting/pay-by-card.js';
-import { CarryOutRefunds } from '../../application/refunds/carry-out-refunds.js';
-import { PayOnPage } from '../../application/collecting/pay-on-page.js';
-import { RefundItems } from '../../application/refunds/refund-items.js';
-import { FreeCredit, RequestPayment } from '../../application/collecting/request-payment.js';
+import { RequestPayment } from '../../application/collecting/request-payment.js';
 import { WithdrawPayment } from '../../application/collecting/withdraw-payment.js';
+import { FreeCredit } from '../../application/refunds/free-credit.js';
+import { RefundItems } from '../../application/refunds/refund-items.js';
 import { PostgresBackOffice } from '../postgres/back-office.js';
-import { GatewayPolls, nextLeftPageRead, nextPageRead, nextReportRead } from '../postgres/gateway-polls.js';
-import { attemptOf } from '../postgres/follow-up-timers.js';
 
 export const paymentSubscriptions = (get: Resolve): Subscriptions<'payment'> => {
   const requestPayment = get(RequestPayment);
@@ -41,23 +36,5 @@ export const paymentSubscriptions = (get: Resolve): Subscriptions<'payment'> => 
       // A surplus never paid the order, so its refund does not lower the debt.
       if (!data.surplus) await freeCredit.execute({ orderId: subject, refunded: data });
     },
-  };
-};
-
-export const paymentTimers = (get: Resolve): Handlers => {
-  const resolveAttempt = get(ResolveAttempt);
-  const polls = get(GatewayPolls);
-  const carryOutRefunds = get(CarryOutRefunds);
-  const payOnPage = get(PayOnPage);
-  const endPayment = get(EndPayment);
-  return {
-    'payment.attempt-due': ({ subject, data }: FiredTimer) =>
-      resolveAttempt.execute({ orderId: subject, attemptId: attemptOf(data.key) }),
-    'payment.refund-due': async (timer: FiredTimer) =>
-      polls.repeat(timer, await carryOutRefunds.execute({ orderId: timer.subject }), nextReportRead),
-    'payment.checkout-due': async (timer: FiredTimer) => polls.repeat(timer, await payOnPage.follow(timer.subject), nextPageRead),
-    'payment.left-page-due': async (timer: FiredTimer) =>
-      polls.repeat(timer, await payOnPage.followLeft(timer.subject), nextLeftPageRead),
-    'payment.expiry-due': ({ subject }) => endPayment.expire(subject),
   };
 };

@@ -9,13 +9,14 @@ import type {
 } from '@ordermill/contracts';
 import type { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import type { Table } from '@ordermill/service-kit';
-import { type RefundNote, RefundNotes } from '../../application/ports/payment-gateway.js';
 import type { ProviderNames } from '../../application/ports/providers.js';
+import { type RefundNote, RefundNotes } from '../../application/ports/refunds.js';
 import type { Payment } from '../../domain/payment.js';
 import { ledgerTable, readLedger } from './books/ledger.js';
 import { readTotals } from './books/totals.js';
-import { gatewayIdSql, readOpenCases } from './operations.js';
-import { listPayments } from './repositories.js';
+import { readOpenCases } from './open-cases.js';
+import { listPayments } from './payment-queries.js';
+import { gatewayIdSql } from './personal-data.js';
 
 /** What only admins see of a payment. */
 export interface AdminDetails {

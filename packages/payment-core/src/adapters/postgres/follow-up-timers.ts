@@ -1,7 +1,8 @@
 import type { TimerChange } from '@ordermill/eventing/event-sourcing';
 import { isForeign, type PaymentEvent, type PaymentState } from '../../domain/payment.js';
+import { nextLeftPageRead, nextPageRead, type NextRead, nextReportRead } from '../../domain/polls.js';
 import { refundsToSend } from '../../domain/refunds/refunds.js';
-import { nextLeftPageRead, nextPageRead, type NextRead, nextReportRead, pollKey } from './gateway-polls.js';
+import { pollKey } from './gateway-polls.js';
 
 const openAttemptMs = 15_000;
 

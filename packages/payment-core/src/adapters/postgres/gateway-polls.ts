@@ -1,44 +1,7 @@
 import type { FiredTimer, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import type { Clock } from '@ordermill/kernel';
-import { payableForMs } from '../../domain/collecting/checkout.js';
-import { hasChargeback, mayStillBePaid, type PaymentState, type StoredPayment } from '../../domain/payment.js';
-
-/** When to ask the gateway again; undefined if nothing is in progress. */
-export type NextRead = (payment: StoredPayment, now: Date) => Date | undefined;
-
-/** Most changes come soon after the start, so a pause is a quarter of the age of what is read, within these limits. Gateways ration reads. */
-const pauseMs = {
-  page: { shortest: 15_000, longest: 600_000 },
-  refund: { shortest: 600_000, longest: 86_400_000 },
-  dispute: { shortest: 3_600_000, longest: 86_400_000 },
-};
-
-const pauseFor = (kind: keyof typeof pauseMs, startedAt: string, now: Date): number => {
-  const ageMs = now.getTime() - Date.parse(startedAt);
-  return Math.min(Math.max(ageMs / 4, pauseMs[kind].shortest), pauseMs[kind].longest);
-};
-
-export const nextPageRead: NextRead = (payment, now) => {
-  if (!payment.checkout) return undefined;
-  const pause = Math.min(pauseFor('page', payment.checkout.startedAt, now), payableForMs(payment, now.getTime()));
-  return new Date(now.getTime() + pause);
-};
-
-export const nextLeftPageRead: NextRead = ({ leftPages = [] }, now) => {
-  const newest = leftPages.at(-1);
-  return newest && new Date(now.getTime() + pauseFor('page', newest.startedAt, now));
-};
-
-export const nextReportRead: NextRead = (payment, now) => {
-  const disputes = (payment.disputes ?? []).filter(({ status }) => status === 'open');
-  const refunds = payment.refunds.filter(mayStillBePaid);
-  const pauses = [
-    ...disputes.map(({ createdAt }) => pauseFor('dispute', createdAt, now)),
-    // During a chargeback, refunds wait for its end.
-    ...(hasChargeback(payment) ? [] : refunds).map(({ createdAt }) => pauseFor('refund', createdAt, now)),
-  ];
-  return pauses.length > 0 ? new Date(now.getTime() + Math.min(...pauses)) : undefined;
-};
+import type { PaymentState } from '../../domain/payment.js';
+import type { NextRead } from '../../domain/polls.js';
 
 export const pollKey = (type: string, orderId: string): string => `${type}-${orderId}`;
 

@@ -1,6 +1,6 @@
 import { type Clock, DomainError } from '@ordermill/kernel';
 import type { PaymentState } from '../../domain/payment.js';
-import type { PaymentRepository } from '../ports/payment-gateway.js';
+import type { PaymentRepository } from '../ports/repositories.js';
 
 /** Follows a correction of the order's email address, which later card attempts and payment pages give to the gateway. An open page keeps its address. */
 export class ChangeEmail {

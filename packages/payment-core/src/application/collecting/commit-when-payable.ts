@@ -1,6 +1,6 @@
 import { type Clock, DomainError } from '@ordermill/kernel';
 import { type PaymentEvent, paymentNotFound, type PaymentState, type StoredPayment } from '../../domain/payment.js';
-import type { PaymentRepository } from '../ports/payment-gateway.js';
+import type { PaymentRepository } from '../ports/repositories.js';
 
 interface CommitOptions {
   /** Its changes belong to the same transaction. */

@@ -3,7 +3,7 @@ import { type Clock, formatMoney, type IdGenerator } from '@ordermill/kernel';
 import { decideCredit } from '../../domain/credit.js';
 import { decide } from '../../domain/decide.js';
 import { chargeFor, leftOf, type PaymentState } from '../../domain/payment.js';
-import type { CreditRepository, PaymentRepository } from '../ports/payment-gateway.js';
+import type { CreditRepository, PaymentRepository } from '../ports/repositories.js';
 
 /** Ends a payment because its order was cancelled or the customer did not pay in time. */
 export class EndPayment {

@@ -11,11 +11,12 @@ import {
   type PaymentState,
   type StoredPayment,
 } from '../../domain/payment.js';
-import { commitWhenPayable } from './commit-when-payable.js';
-import { amountTooSmall, gatewayUnavailable, type PaymentRepository } from '../ports/payment-gateway.js';
+import { amountTooSmall, gatewayUnavailable } from '../ports/payment-gateway.js';
 import type { ProviderNames, RoutedGateway, RoutedPages } from '../ports/providers.js';
+import type { PaymentRepository } from '../ports/repositories.js';
+import type { PaymentSettings } from '../ports/settings.js';
 import { atProviderOf, type ProviderFilter, recordReports } from '../record-reports.js';
-import type { PaymentSettings } from './request-payment.js';
+import { commitWhenPayable } from './commit-when-payable.js';
 
 interface CheckoutRequest {
   readonly orderId: string;

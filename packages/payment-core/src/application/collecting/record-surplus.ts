@@ -1,9 +1,10 @@
 import { maximumAmount } from '@ordermill/contracts';
 import { type Clock, invalidField } from '@ordermill/kernel';
-import type { StoredPayment } from '../../domain/payment.js';
 import { plainReference, recordSurplus, withdrawSurplus } from '../../domain/collecting/surplus.js';
+import type { StoredPayment } from '../../domain/payment.js';
 import { type AdminRequest, changeAsAdmin } from '../change-as-admin.js';
-import type { PaymentRepository, RefundIds } from '../ports/payment-gateway.js';
+import type { RefundIds } from '../ports/refunds.js';
+import type { PaymentRepository } from '../ports/repositories.js';
 
 /** Records money that arrived outside the gateway and was not due, and corrects such an entry. It never calls the gateway. */
 export class RecordSurplus {

@@ -1,11 +1,11 @@
 import type { EventData } from '@ordermill/contracts';
 import type { Clock } from '@ordermill/kernel';
-import { type Credit, type CreditLimit, creditVerdict, decideCredit } from '../../domain/credit.js';
+import { nothingToPay } from '../../domain/collecting/policy.js';
+import { creditVerdict, decideCredit } from '../../domain/credit.js';
 import { decide, type PaymentTerms } from '../../domain/decide.js';
 import { chargeFor, isFree, type PaymentState } from '../../domain/payment.js';
-import { nothingToPay, type PaymentPolicy } from '../../domain/collecting/policy.js';
-import type { WaiverLimits } from '../../domain/collecting/waiver.js';
-import type { CreditRepository, PaymentRepository } from '../ports/payment-gateway.js';
+import type { CreditRepository, PaymentRepository } from '../ports/repositories.js';
+import type { PaymentSettings } from '../ports/settings.js';
 
 export interface RequestPaymentInput {
   readonly orderId: string;
@@ -13,20 +13,6 @@ export interface RequestPaymentInput {
     EventData<'order.created'>,
     'userId' | 'amount' | 'currency' | 'discount' | 'description' | 'paymentMode' | 'customer'
   >;
-}
-
-export abstract class PaymentSettings {
-  /**
-   * Decides orders with the payment mode `auto`. A function looks only at the order, a credit limit at the user's debt. With `card`, these orders
-   * wait for a card, as manual orders do.
-   */
-  abstract readonly policy: PaymentPolicy | CreditLimit | 'card';
-  /** For random decisions. */
-  abstract readonly seed: string;
-  /** Milliseconds until an unpaid payment expires. */
-  abstract readonly expiry: number;
-  /** Replaces the default limit of a waiver in the currencies that it names. */
-  abstract readonly waiverLimits?: WaiverLimits;
 }
 
 /** Creates the payment of an order, once. */
@@ -72,25 +58,5 @@ export class RequestPayment {
       decideCredit({ type: 'use', orderId, charge, limit: policy, at }, before),
     );
     return request(() => ({ paymentMode: 'auto', verdict: creditVerdict(orderId, charge, policy, credit) }));
-  }
-}
-
-export interface FreeCreditInput {
-  readonly orderId: string;
-  readonly refunded: EventData<'payment.refunded'>;
-}
-
-/** Makes refunded credit available again. */
-export class FreeCredit {
-  constructor(
-    private readonly credits: CreditRepository,
-    private readonly clock: Clock,
-  ) {}
-
-  execute({ orderId, refunded: { userId, refundId, amount, currency } }: FreeCreditInput): Promise<Credit> {
-    const at = this.clock.now().toISOString();
-    return this.credits.change(userId, (credit) =>
-      decideCredit({ type: 'free', orderId, refundId, amount, currency, at }, credit),
-    );
   }
 }

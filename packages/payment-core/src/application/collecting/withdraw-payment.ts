@@ -1,9 +1,9 @@
 import type { Clock } from '@ordermill/kernel';
+import { openUnpaidCase, withdrawReceipt } from '../../domain/collecting/withdrawal.js';
 import { decideCredit } from '../../domain/credit.js';
 import { isOnCredit, type PaymentState, type StoredPayment } from '../../domain/payment.js';
-import { openUnpaidCase, withdrawReceipt } from '../../domain/collecting/withdrawal.js';
 import { type AdminRequest, changeAsAdmin } from '../change-as-admin.js';
-import type { CreditRepository, PaymentRepository, UnitOfWork } from '../ports/payment-gateway.js';
+import type { CreditRepository, PaymentRepository, UnitOfWork } from '../ports/repositories.js';
 
 /** Takes back a transfer or cash payment that an admin recorded by mistake. It never calls the gateway. */
 export class WithdrawPayment {

@@ -1,64 +1,10 @@
-import type { Page, PaymentListQuery } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
-import type { ChargeOutcome } from '../../domain/decide.js';
-import type { OrderLabel } from '../../domain/events.js';
-import type { PageState } from '../../domain/collecting/checkout.js';
-import type { Capture, Charge, Checkout, Payment, PaymentEvent, PaymentState } from '../../domain/payment.js';
-import type { GatewayReport } from '../../domain/reports/report.js';
+import type { ChargeOutcome } from '../../domain/collecting/attempts.js';
 import type { Card } from '../../domain/collecting/card.js';
-import type { Credit, CreditEvent } from '../../domain/credit.js';
-
-/** Stores the events of a decision together with the view and the timers, atomically. An order has one payment. */
-export abstract class PaymentRepository {
-  abstract read(orderId: string): Promise<PaymentState>;
-  /** `decide` is pure: it runs again after a conflict with another change of the payment. */
-  abstract change(orderId: string, decide: (payment: PaymentState) => readonly PaymentEvent[]): Promise<PaymentState>;
-  /** As `change`, for a new payment: an adapter need not read it first. */
-  abstract start(orderId: string, decide: (payment: PaymentState) => readonly PaymentEvent[]): Promise<PaymentState>;
-  /**
-   * As `change`, in a transaction of its own: committed when it resolves. Use it before a call to the gateway. Changes that `also` makes belong to
-   * this transaction.
-   */
-  abstract commit(
-    orderId: string,
-    decide: (payment: PaymentState) => readonly PaymentEvent[],
-    also?: (payment: PaymentState) => Promise<unknown>,
-  ): Promise<PaymentState>;
-}
-
-/** Stores what each user owes. */
-export abstract class CreditRepository {
-  /** `decide` is pure: it runs again after a conflict with another change of the same user. */
-  abstract change(userId: string, decide: (credit: Credit) => readonly CreditEvent[]): Promise<Credit>;
-}
-
-export abstract class PaymentQueries {
-  abstract find(orderId: string): Promise<Payment | undefined>;
-  /** Newest first. */
-  abstract list(userId: string, query: PaymentListQuery): Promise<Page<Payment>>;
-}
-
-export interface RefundNote {
-  readonly refundId: string;
-  readonly note: string;
-  /** The admin who wrote it. */
-  readonly notedBy: string;
-}
-
-export abstract class RefundNotes {
-  /** Stores the note in the current transaction. */
-  abstract add(orderId: string, note: RefundNote): Promise<void>;
-}
-
-export abstract class RefundIds {
-  /** The same order and key always give the same id, and no other order has it. Without a key, the id is new. */
-  abstract create(orderId: string, idempotencyKey: string | undefined): string;
-}
-
-/** Commits all changes of `work` together, or joins the current transaction of this service. After a conflict, `work` runs again. */
-export interface UnitOfWork {
-  run<Result>(work: () => Promise<Result>): Promise<Result>;
-}
+import type { PageState } from '../../domain/collecting/checkout.js';
+import type { OrderLabel } from '../../domain/events.js';
+import type { Capture, Charge, Checkout } from '../../domain/payment.js';
+import type { GatewayReport } from '../../domain/reports/report.js';
 
 /**
  * Moves money. All methods are idempotent, across processes too. They reject with `gatewayUnavailable()` if the outcome is unknown, which

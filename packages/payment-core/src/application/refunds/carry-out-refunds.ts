@@ -11,8 +11,9 @@ import {
 } from '../../domain/payment.js';
 import { notePendingReason, refundsToSend } from '../../domain/refunds/refunds.js';
 import type { GatewayReport } from '../../domain/reports/report.js';
-import type { GatewayRefund, PaymentRepository } from '../ports/payment-gateway.js';
+import type { GatewayRefund } from '../ports/payment-gateway.js';
 import type { RoutedGateway } from '../ports/providers.js';
+import type { PaymentRepository } from '../ports/repositories.js';
 import { atProviderOf, type ProviderFilter, type RecordedReports, recordReports } from '../record-reports.js';
 
 /** How long a payment may stay unchanged while its provider calls a refund pending but does not list it. A list can lag behind. */

@@ -1,8 +1,8 @@
 import { type Clock, formatMoney, type IdGenerator } from '@ordermill/kernel';
 import { onlyProvider, type PaymentState, type StoredPayment } from '../../domain/payment.js';
 import { type ItemRefund, refundItems } from '../../domain/refunds/refunds.js';
-import type { PaymentRepository } from '../ports/payment-gateway.js';
 import type { RoutedGateway } from '../ports/providers.js';
+import type { PaymentRepository } from '../ports/repositories.js';
 
 /** Records the refund for cancelled items or for a return. CarryOutRefunds sends it to the gateway. */
 export class RefundItems {

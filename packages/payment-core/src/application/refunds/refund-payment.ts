@@ -1,21 +1,12 @@
 import { isPseudonym, orderIdParam, type Refund, refundBody, text } from '@ordermill/contracts';
 import { type Clock, DomainError, formatMoney, invalidField, parseInput, parseMoney } from '@ordermill/kernel';
 import { decide } from '../../domain/decide.js';
-import {
-  chargeOf,
-  conflict,
-  isOfManualSurplus,
-  onlyProvider,
-  type Payment,
-  paymentNotFound,
-  type StoredPayment,
-} from '../../domain/payment.js';
-import { confirmRefund, discardRefund, refundOf, retryRefund } from '../../domain/refunds/refunds.js';
-import type { CarryOutRefunds } from './carry-out-refunds.js';
-import { changeAsAdmin } from '../change-as-admin.js';
-import type { PaymentGateway, PaymentRepository, RefundIds, RefundNotes, UnitOfWork } from '../ports/payment-gateway.js';
+import { conflict, onlyProvider, type Payment, paymentNotFound, type StoredPayment } from '../../domain/payment.js';
+import { refundOf } from '../../domain/refunds/refunds.js';
+import type { PaymentGateway } from '../ports/payment-gateway.js';
 import type { RoutedGateway } from '../ports/providers.js';
-import { atProviderOf } from '../record-reports.js';
+import type { RefundIds, RefundNotes } from '../ports/refunds.js';
+import type { PaymentRepository, UnitOfWork } from '../ports/repositories.js';
 
 export interface RefundPaymentInput {
   readonly orderId: string;
@@ -112,7 +103,10 @@ const findEarlierRefund = (
   );
 };
 
-const changed = (payment: StoredPayment, refundId: string): ChangedRefund => ({ payment, refund: refundOf(payment, refundId) });
+export const changed = (payment: StoredPayment, refundId: string): ChangedRefund => ({
+  payment,
+  refund: refundOf(payment, refundId),
+});
 
 const amountOf = (amount: string | number | undefined, currency: string): string | undefined => {
   if (amount === undefined) return undefined;
@@ -120,54 +114,3 @@ const amountOf = (amount: string | number | undefined, currency: string): string
   if (money.minor === 0) throw invalidField('amount', 'must be more than zero');
   return formatMoney(money);
 };
-
-export interface StoppedRefundInput {
-  readonly orderId: string;
-  readonly refundId: string;
-  readonly admin: string;
-}
-
-/** What an admin can do with a refund that has failed. */
-export class ResolveStoppedRefund {
-  constructor(
-    private readonly payments: PaymentRepository,
-    private readonly refunds: CarryOutRefunds,
-    private readonly clock: Clock,
-  ) {}
-
-  async retry(input: StoppedRefundInput): Promise<ChangedRefund> {
-    const { refundId } = input;
-    const stored = await changeAsAdmin(this.payments, this.clock, input, (payment, metadata) =>
-      retryRefund(payment, refundId, metadata),
-    );
-    return changed(stored, refundId);
-  }
-
-  /** `reference` identifies the money that was returned outside the gateway. */
-  async confirm(input: StoppedRefundInput & { readonly reference: string }): Promise<ChangedRefund> {
-    await this.askGateway(input);
-    const stored = await changeAsAdmin(this.payments, this.clock, input, (payment, metadata) =>
-      confirmRefund(payment, input, metadata),
-    );
-    return changed(stored, input.refundId);
-  }
-
-  async discard(input: StoppedRefundInput): Promise<StoredPayment> {
-    await this.askGateway(input);
-    return changeAsAdmin(this.payments, this.clock, input, (payment, metadata) =>
-      discardRefund(payment, input.refundId, metadata),
-    );
-  }
-
-  /** Commits on its own, so that the news stay when the admin's request is refused. */
-  private async askGateway({ orderId, refundId }: StoppedRefundInput): Promise<void> {
-    const payment = await this.payments.read(orderId);
-    if (payment && isOfManualSurplus(payment, refundId.toLowerCase())) return;
-    const charge = payment && chargeOf(payment, refundOf(payment, refundId));
-    await this.payments.commit(
-      orderId,
-      () => [],
-      () => this.refunds.reconcile(orderId, charge && atProviderOf(charge)),
-    );
-  }
-}

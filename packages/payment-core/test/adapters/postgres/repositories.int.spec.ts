@@ -4,15 +4,13 @@ import type { Service } from '@ordermill/service-kit';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { createSandbox } from 'sinon';
-import {
-  PostgresCreditRepository,
-  PostgresPaymentQueries,
-  PostgresPaymentRepository,
-} from '../../../src/adapters/postgres/repositories.js';
+import { PostgresPaymentQueries } from '../../../src/adapters/postgres/payment-queries.js';
+import { PostgresCreditRepository, PostgresPaymentRepository } from '../../../src/adapters/postgres/repositories.js';
 import { PayByCard } from '../../../src/application/collecting/pay-by-card.js';
-import { FreeCredit, RequestPayment } from '../../../src/application/collecting/request-payment.js';
+import { RequestPayment } from '../../../src/application/collecting/request-payment.js';
+import { FreeCredit } from '../../../src/application/refunds/free-credit.js';
 import { Card } from '../../../src/domain/collecting/card.js';
-import { policies, type PaymentPolicy } from '../../../src/domain/collecting/policy.js';
+import { type PaymentPolicy, policies } from '../../../src/domain/collecting/policy.js';
 import { paymentModule } from '../../../src/payment.module.js';
 import { createPaymentService } from '../../support/payment-service.js';
 

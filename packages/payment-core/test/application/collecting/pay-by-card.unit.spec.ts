@@ -3,13 +3,15 @@ import { DomainError, SystemClock } from '@ordermill/kernel';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { attemptOf, timersAfter } from '../../../src/adapters/postgres/follow-up-timers.js';
-import { ConfirmPayment, PayByCard, ResolveAttempt } from '../../../src/application/collecting/pay-by-card.js';
+import { ConfirmPayment } from '../../../src/application/collecting/confirm-payment.js';
+import { PayByCard } from '../../../src/application/collecting/pay-by-card.js';
+import { ResolveAttempt } from '../../../src/application/collecting/resolve-attempt.js';
 import type { GatewayCharge } from '../../../src/application/ports/payment-gateway.js';
+import { Card } from '../../../src/domain/collecting/card.js';
 import { type Credit, type CreditEvent, creditVerdict, decideCredit, evolveCredit } from '../../../src/domain/credit.js';
 import type { ChargeOutcome } from '../../../src/domain/decide.js';
 import { evolve } from '../../../src/domain/evolve.js';
 import type { PaymentEvent, PaymentState } from '../../../src/domain/payment.js';
-import { Card } from '../../../src/domain/collecting/card.js';
 
 const orderId = '01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e';
 const stated = { time: '2026-01-02T03:04:05.678Z', actor: 'payment' };

@@ -1,7 +1,9 @@
 import { InMemoryStreams } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
 import { EndPayment } from '../../../src/application/collecting/end-payment.js';
-import { FreeCredit, type PaymentSettings, RequestPayment } from '../../../src/application/collecting/request-payment.js';
+import { RequestPayment } from '../../../src/application/collecting/request-payment.js';
+import type { PaymentSettings } from '../../../src/application/ports/settings.js';
+import { FreeCredit } from '../../../src/application/refunds/free-credit.js';
 import { type Credit, type CreditEvent, evolveCredit } from '../../../src/domain/credit.js';
 import { evolve } from '../../../src/domain/evolve.js';
 import type { PaymentEvent, PaymentState } from '../../../src/domain/payment.js';

@@ -4,19 +4,19 @@ import { SystemClock } from '@ordermill/kernel';
 import { expect } from 'chai';
 import fc from 'fast-check';
 import sinon from 'sinon';
-import { CarryOutRefunds } from '../../../src/application/refunds/carry-out-refunds.js';
 import {
   type GatewayRefund,
   gatewayUnavailable,
   type PaymentGateway,
   type RefundOutcome,
 } from '../../../src/application/ports/payment-gateway.js';
-import { ResolveStoppedRefund } from '../../../src/application/refunds/refund-payment.js';
+import { CarryOutRefunds } from '../../../src/application/refunds/carry-out-refunds.js';
+import { ResolveStoppedRefund } from '../../../src/application/refunds/resolve-stopped-refund.js';
 import { decide } from '../../../src/domain/decide.js';
 import { evolve } from '../../../src/domain/evolve.js';
 import { leftOf, type PaymentEvent, type PaymentState, type StoredPayment } from '../../../src/domain/payment.js';
-import type { GatewayReport, ReportedDispute, ReportedRefund } from '../../../src/domain/reports/report.js';
 import { confirmRefund, retryRefund } from '../../../src/domain/refunds/refunds.js';
+import type { GatewayReport, ReportedDispute, ReportedRefund } from '../../../src/domain/reports/report.js';
 
 const at = '2026-01-02T03:04:05.678Z';
 const stated = { time: at, actor: 'payment' };

@@ -1,0 +1,76 @@
+import { endedDisputeCases, type PaymentCase, sentUnpaidCase } from '@ordermill/contracts';
+import type { OperatedDatabase } from '@ordermill/service-kit';
+
+/** What waits for an admin: the nearest deadline first, then the oldest. */
+export const readOpenCases = async (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
+  sortByUrgency([...(await readRefundAndDisputeCases(database)), ...(await readUnpaidCases(database))]);
+
+export const sortByUrgency = (cases: readonly PaymentCase[]): readonly PaymentCase[] => {
+  const deadlineOf = ({ dueBy }: PaymentCase): number => (dueBy === null ? Number.MAX_SAFE_INTEGER : Date.parse(dueBy));
+  return cases.toSorted(
+    (a, b) =>
+      Number(a.answered) - Number(b.answered) ||
+      deadlineOf(a) - deadlineOf(b) ||
+      Date.parse(a.createdAt) - Date.parse(b.createdAt),
+  );
+};
+
+/**
+ * SQL: the amount and reason of the case that the dispute `item` is, if any. The customer may have been paid twice in two ways:
+ *
+ * - `beyond_payment`: a lost dispute counts as a refund only up to the money that remained, so the customer got the rest of it twice. That is computed
+ *   here, so that it also finds the disputes that earlier releases recorded.
+ * - `overlap`: the charge had refunds when the dispute was lost, and the gateway did not return them. A refund that has failed since does not count.
+ */
+const casesOfDispute = `
+  select item ->> 'amount', item ->> 'reason' where item ->> 'status' = 'open'
+  union all
+  select item ->> 'owed', '${endedDisputeCases.wonAfterLoss}' where item ->> 'status' <> 'open' and item ? 'owed'
+  union all
+  select greatest(beyond_payment, overlap)::text, '${endedDisputeCases.paidTwice}'
+  from (
+    select coalesce((item ->> 'returned')::numeric, 0) as returned,
+      coalesce((item ->> 'refundedBefore')::numeric, 0) as refunded_before,
+      coalesce(sum((refund ->> 'amount')::numeric) filter (where refund -> 'id' = item -> 'id'), 0) as loss,
+      coalesce(sum((refund ->> 'amount')::numeric) filter (where refund -> 'id' <> item -> 'id'), 0) as other_refunds
+    from jsonb_array_elements(refunds) refund where refund ->> 'status' <> 'failed' and refund ->> 'reason' <> 'not_due'
+  ) sums, lateral (
+    select least((item ->> 'amount')::numeric - returned - loss, other_refunds) as beyond_payment,
+      least((item ->> 'amount')::numeric, refunded_before, other_refunds) - returned as overlap
+  ) twice
+  where item ->> 'status' = 'lost' and not item @> '{"caseClosedAs":"lost"}' and greatest(beyond_payment, overlap) > 0`;
+
+/** A cancellation of the order voids its payment, and so ends the case. */
+const readUnpaidCases = (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
+  database.query<PaymentCase>({
+    text: `select 'payment' as kind, $1::text as id, order_id::text as "orderId", withdrawal ->> 'amount' as amount, currency,
+             $1::text as reason, null as "dueBy", false as answered, false as pending, false as refundable,
+             withdrawal ->> 'createdAt' as "createdAt"
+           from payments where withdrawal @> '{"case":"open"}' and status = 'pending' order by order_id`,
+    values: [sentUnpaidCase],
+  });
+
+export const readRefundAndDisputeCases = (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
+  database.query<PaymentCase>({
+    // The three conditions on `payments` are those of partial indexes.
+    text: `select kind, item ->> 'id' as id, order_id::text as "orderId", found.amount,
+             coalesce(item #>> '{surplus,currency}', currency) as currency, why as reason,
+             case when not open @> '{"answered":true}' then open ->> 'dueBy' end as "dueBy",
+             coalesce(open @> '{"answered":true}', false) as answered, item ->> 'status' = 'pending' as pending,
+             coalesce(open @> '{"refundable":true}', false) as refundable, item ->> 'createdAt' as "createdAt"
+           from (
+             select order_id, currency, refunds, disputes from payments
+             where refunds @> '[{"status":"failed"}]' or disputes @> '[{"status":"open"}]'
+             union
+             select order_id, currency, refunds, disputes from payments where refunds @> '[{"status":"pending"}]'
+             union
+             select order_id, currency, refunds, disputes from payments where disputes <> '[]'
+           ) payments, lateral (
+             select 'refund', item, null::jsonb, item ->> 'amount', coalesce(item ->> 'failureReason', item ->> 'pendingReason')
+             from jsonb_array_elements(refunds) item where item ->> 'status' = 'failed' or item ? 'pendingReason'
+             union all
+             select 'dispute', item, case when item ->> 'status' = 'open' then item end, amount, why
+             from jsonb_array_elements(disputes) item, lateral (${casesOfDispute}) as own (amount, why)
+           ) as found (kind, item, open, amount, why)
+           order by order_id`,
+  });

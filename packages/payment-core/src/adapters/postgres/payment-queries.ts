@@ -1,0 +1,67 @@
+import type { Page, PaymentListQuery } from '@ordermill/contracts';
+import { type Database, readPage, type ViewRow, viewTimes } from '@ordermill/eventing/event-sourcing';
+import { EntitySchema } from 'typeorm';
+import { PaymentQueries } from '../../application/ports/repositories.js';
+import { onlyProvider, type Payment } from '../../domain/payment.js';
+
+export type PaymentRow = ViewRow<Payment>;
+
+export const paymentView = new EntitySchema<PaymentRow>({
+  name: 'payment',
+  tableName: 'payments',
+  columns: {
+    orderId: { type: 'uuid', name: 'order_id', primary: true },
+    userId: { type: 'text', name: 'user_id' },
+    amount: { type: 'numeric' },
+    currency: { type: 'text' },
+    status: { type: 'text' },
+    reason: { type: 'text', nullable: true },
+    policy: { type: 'text', nullable: true },
+    attempts: { type: 'jsonb' },
+    refunds: { type: 'jsonb' },
+    disputes: { type: 'jsonb' },
+    waived: { type: 'numeric', nullable: true },
+    withdrawal: { type: 'jsonb', nullable: true },
+    createdAt: { type: 'timestamptz', name: 'created_at' },
+    updatedAt: { type: 'timestamptz', name: 'updated_at' },
+    version: { type: 'integer' },
+  },
+});
+
+export class PostgresPaymentQueries extends PaymentQueries {
+  constructor(private readonly database: Database) {
+    super();
+  }
+
+  override async find(orderId: string): Promise<Payment | undefined> {
+    const row = await this.database.findRow(paymentView, { orderId });
+    return row ? parseRow(row) : undefined;
+  }
+
+  override async list(userId: string, query: PaymentListQuery): Promise<Page<Payment>> {
+    return listPayments(this.database, { ...query, userId });
+  }
+}
+
+/** Without `userId`, it lists the payments of all customers, and needs `open` to find them by an index. */
+export const listPayments = async (
+  database: Database,
+  { userId, status, open, ...query }: PaymentListQuery,
+): Promise<Page<Payment>> => {
+  const where = [['user_id =', userId], ['status =', status], ...(open ? [(): string => hasOpen[open]] : [])] as const;
+  const { rows, nextCursor } = await readPage(database, paymentView, 'orderId', where, query);
+  return { data: rows.map(parseRow), nextCursor };
+};
+
+/** SQL conditions on `payments`. Each comparison is the condition of a partial index, or a part of one. */
+const hasOpen = {
+  refund: `(refunds @> '[{"status":"failed"}]' or refunds @> '[{"status":"pending"}]')`,
+  dispute: `disputes @> '[{"status":"open"}]'`,
+} as const;
+
+/** The view has no column for the provider, because the attempt that paid the order names it. */
+const parseRow = (row: PaymentRow): Payment => ({
+  ...row,
+  ...viewTimes(row),
+  ...onlyProvider(row.attempts.find(({ provider }) => provider !== undefined) ?? {}),
+});

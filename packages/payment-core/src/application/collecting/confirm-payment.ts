@@ -1,0 +1,49 @@
+import { confirmBody, orderIdParam, text } from '@ordermill/contracts';
+import { type Clock, formatMoney, parseInput } from '@ordermill/kernel';
+import type { Receipt } from '../../domain/collecting/attempts.js';
+import { decideCredit } from '../../domain/credit.js';
+import { decide } from '../../domain/decide.js';
+import { leftOf, type Payment, type PaymentState, type StoredPayment } from '../../domain/payment.js';
+import type { CreditRepository, PaymentRepository } from '../ports/repositories.js';
+import { commitWhenPayable } from './commit-when-payable.js';
+import type { PayOnPage } from './pay-on-page.js';
+
+export interface ConfirmPaymentInput extends Receipt {
+  readonly orderId: string;
+  /** The admin or service that confirms it. */
+  readonly confirmedBy: string;
+}
+
+const confirmInput = confirmBody.extend({ orderId: orderIdParam, confirmedBy: text(255).min(1), again: confirmBody.shape.late });
+
+/** Records money that was received outside the gateway. If the order was on credit, its customer can use the credit again. */
+export class ConfirmPayment {
+  constructor(
+    private readonly payments: PaymentRepository,
+    private readonly credits: CreditRepository,
+    private readonly payOnPage: Pick<PayOnPage, 'follow'>,
+    private readonly clock: Clock,
+  ) {}
+
+  /** Safe to repeat with the same `reference`. */
+  async execute(input: ConfirmPaymentInput): Promise<Payment> {
+    const { orderId, reference, amount, late, again, confirmedBy } = parseInput(confirmInput, input);
+    // The page may be paid although its webhook has not come. That payment is committed even if this request is then refused.
+    await this.payments.commit(
+      orderId,
+      () => [],
+      () => this.payOnPage.follow(orderId),
+    );
+    const freeCredit = async (payment: PaymentState): Promise<void> => {
+      if (!payment) return;
+      const { userId, currency } = payment;
+      // What was taken off the invoice is no longer owed either.
+      const received = { refundId: reference, amount: formatMoney(leftOf({ ...payment, waived: null })), currency };
+      const at = this.clock.now().toISOString();
+      await this.credits.change(userId, (credit) => decideCredit({ type: 'free', orderId, ...received, at }, credit));
+    };
+    const receive = (payment: StoredPayment, at: string) =>
+      decide({ type: 'receive', reference, amount, late, again, actor: confirmedBy, at }, payment);
+    return commitWhenPayable(this.payments, this.clock, orderId, receive, { also: freeCredit });
+  }
+}
