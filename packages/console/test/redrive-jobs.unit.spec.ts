@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { DomainError } from '@ordermill/kernel';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import sinon from 'sinon';
@@ -6,7 +7,7 @@ import type { DeadLetterActions } from '../src/dead-letter-actions.js';
 import { RedriveJobs } from '../src/redrive-jobs.js';
 
 const result = (matched: number, redriven: number) => {
-  return { matched, redriven, remaining: matched - redriven, tooOld: 0, unavailable: [], refused: [] };
+  return { matched, redriven, remaining: matched - redriven, tooOld: 0, unavailable: [] as string[], refused: [] };
 };
 
 interface Observer {
@@ -15,9 +16,12 @@ interface Observer {
 }
 
 describe('A redrive job', () => {
-  const run = async (...results: readonly ReturnType<typeof result>[]) => {
+  const run = async (...results: readonly (ReturnType<typeof result> | Error)[]) => {
     const redriveMany = sinon.stub();
-    for (const [call, each] of results.entries()) redriveMany.onCall(call).resolves(each);
+    for (const [call, each] of results.entries()) {
+      if (each instanceof Error) redriveMany.onCall(call).rejects(each);
+      else redriveMany.onCall(call).resolves(each);
+    }
     const jobs = new RedriveJobs({ redriveMany } as unknown as DeadLetterActions);
     const { id } = await jobs.start({ all: true, force: false, limit: 10 } as never, 'admin');
     await until(
@@ -36,6 +40,17 @@ describe('A redrive job', () => {
     const { job, calls } = await run(result(3, 0), result(0, 0), result(0, 0));
     expect(job).to.include({ status: 'done', sent: 0 });
     expect(calls).to.equal(3);
+  });
+
+  it('continues after a service did not answer, although it has sent all letters that it knew of', async () => {
+    const { job } = await run(result(1, 0), { ...result(1, 1), unavailable: ['shop'] }, result(1, 1));
+    expect(job).to.include({ status: 'done', sent: 2, error: null });
+  });
+
+  it('retries after a temporary error, and fails after any other', async () => {
+    const busy = new DomainError('conflict', 'dead_letters_busy', 'busy');
+    const { job } = await run(result(3, 0), busy, result(3, 1), new Error('broken'));
+    expect(job).to.include({ status: 'failed', sent: 1, error: 'broken' });
   });
 
   it('counts letters that fail again, and those that are sent while it stops', async () => {
