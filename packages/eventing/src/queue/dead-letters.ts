@@ -5,7 +5,7 @@ import { DeadLetterStore, type Envelope, type Failure, type Message } from '../c
 import { storable } from '../postgres/sql.js';
 import { base64Of, envelopeOf } from './stored-messages.js';
 
-/** What the table eventing.dead_letters keeps of a failure. `insertLetters` reads a list of these as JSON. */
+/** What the table eventing.dead_letters keeps of a failure. `storeDeadLetter` and `JobStore.deadLetter` pass it as JSON. */
 export const letterOf = (message: Pick<Message, 'body' | 'envelope' | 'earlier' | 'firstFailedAt'>, failure: Failure) => {
   const { body, envelope, earlier, firstFailedAt = new Date() } = message;
   const { reason, error, stack, tries, event, letterId = randomUUID() } = failure;
@@ -25,16 +25,6 @@ export const letterOf = (message: Pick<Message, 'body' | 'envelope' | 'earlier' 
   };
 };
 
-/** SQL: the fields of `letterOf`. */
-export const letterFields =
-  'letter_id uuid, type text, subject text, event_id text, reason text, error text, stack text, tries integer, failed float8, envelope text';
-
-/** SQL: stores the rows of a query that has `consumer`, `body` in base64, and `letterFields`. */
-export const insertLetters = (rows: string): string => `
-  insert into eventing.dead_letters (service, body, tries, first_failed_at, type, subject, event_id, reason, error, stack, letter_id, envelope)
-  select consumer, decode(body, 'base64'), tries, to_timestamp(failed / 1000), type, subject, event_id, reason, error, stack, letter_id, envelope
-  from (${rows}) letter on conflict (letter_id) do nothing`;
-
 export const storeDeadLetter = async (
   database: Queryable,
   consumer: string,
@@ -42,9 +32,13 @@ export const storeDeadLetter = async (
   failure: Failure,
 ): Promise<void> => {
   await database.query({
-    text: insertLetters(
-      `select $1::text as consumer, $2::text as body, * from json_to_record($3::text::json) as known (${letterFields})`,
-    ),
+    text: `insert into eventing.dead_letters (service, body, tries, first_failed_at,
+             type, subject, event_id, reason, error, stack, letter_id, envelope)
+           select $1::text, decode($2::text, 'base64'), tries, to_timestamp(failed / 1000),
+             type, subject, event_id, reason, error, stack, letter_id, envelope
+           from json_to_record($3::text::json) as letter (letter_id uuid, type text, subject text, event_id text,
+             reason text, error text, stack text, tries integer, failed float8, envelope text)
+           on conflict (letter_id) do nothing`,
     values: [consumer, base64Of(message.body), JSON.stringify(letterOf(message, failure))],
   });
 };

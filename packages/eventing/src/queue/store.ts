@@ -6,7 +6,7 @@ import type { Failure, Message, Outcome } from '../core/ports.js';
 import { microsecondsOf, millisecondsOf, type Parameter, timeOf, unflushed } from '../postgres/sql.js';
 import { claimMark } from './claim-loop.js';
 import { Cursor } from './cursor.js';
-import { insertLetters, letterFields, letterOf } from './dead-letters.js';
+import { letterOf } from './dead-letters.js';
 import { base64Of, errorTextOf, readState, type StoredState } from './stored-messages.js';
 import type { ClaimedRow, Job, QueueTable } from './table.js';
 
@@ -37,11 +37,19 @@ export interface ClaimResult {
   readonly overdueMs: number;
 }
 
+type NextJobState =
+  /** Any worker can claim the job at once, and it keeps its position in the queue. */
+  | { readonly type: 'released' }
+  | { readonly type: 'delayed'; readonly ms: number }
+  /** This worker keeps the job for `ms`, to write its dead letter. */
+  | { readonly type: 'claimed'; readonly ms: number }
+  /** The job waits until an operator acts. */
+  | { readonly type: 'held' };
+
 /** A change to a job that stays in its row. */
 export interface Deferral {
   readonly job: Job;
-  /** Until the next attempt. Infinity holds the job until an operator acts. Default: the job keeps its turn. */
-  readonly ms?: number | undefined;
+  readonly next: NextJobState;
   /** Null removes the stored error. Default: it stays. */
   readonly error?: string | null | undefined;
   /** The JSON of `stateOf`. */
@@ -50,8 +58,6 @@ export interface Deferral {
   readonly isFailure?: boolean | undefined;
   /** Whether the change also ends a claim that another worker has made since. */
   readonly endsAnyClaim?: boolean | undefined;
-  /** Whether the claim continues for `ms`. */
-  readonly keepsClaim?: true;
   /** The dead letter that holds the job. */
   readonly letterId?: string | undefined;
 }
@@ -62,46 +68,34 @@ interface FailedJob {
   readonly failure: Failure;
 }
 
-export interface JobRow extends ClaimedRow, StoredState, Record<'rounds' | 'was_claimed', number | string> {
+export interface JobRow extends ClaimedRow, StoredState {
+  readonly rounds: number | string;
+  readonly was_claimed: number | string;
   readonly group_key?: string;
 }
 
 /** The last row of a claim. `due` is when the next job is due, if that is soon. Both times are in microseconds since 1970. */
-interface LastRow {
+interface ClaimSummary {
   readonly due: number | string | null;
   readonly now: number | string;
 }
 
-/** SQL: the JSON in the parameter $2 as an array of held jobs. */
-const heldJobs = 'array(select job from json_populate_recordset(null::eventing.held_job, $2::text::json) job)';
-
 /**
- * Claims, renews, completes and defers the jobs of one consumer in one table, through the table's database functions. A job is completed after its
- * handler has committed. If the completion is lost, the job runs again and the inbox removes the repeat.
+ * Claims, renews, completes and defers the jobs of one consumer in one table, through the functions in postgres/functions.
+ * A job is completed after its handler has committed. If a claim or a completion is lost, the job runs again and the inbox
+ * removes the duplicate, so these two statements do not wait for the disk (`unflushed`).
  */
 export class JobStore {
   private readonly cursor = new Cursor();
 
   constructor(protected readonly options: JobStoreOptions) {}
 
-  /** Called before the first claim. */
-  start?(): void;
-  /** Whether the store has writes of its own to make about jobs that have been settled. `advance` must not move the time meanwhile. */
-  isSettling?(): boolean;
-
-  /** Called when the handler of a job has ended, before its outcome is stored. */
-  handled?(job: Job): void;
-  /** Called when a job was settled. Returns whether that may have freed other jobs. */
-  settled?(job: Job, outcome: Outcome): boolean;
-  /** Called after the last job was settled. */
-  drain?(): Promise<void>;
-
   /** SQL: the jobs that this instance takes, as an eventing.reader. */
   reader(parameter: Parameter): string {
     return `json_populate_record(null::eventing.reader, ${parameter(this.readerJson)}::text::json)`;
   }
 
-  /** SQL: when the first unclaimed job is due, if that is soon. */
+  /** SQL: when the first unclaimed job is due, if that is soon. A thorough poll also looks behind the cursor. */
   firstDue(parameter: Parameter, isThorough: boolean): string {
     const since = isThorough ? `'-infinity'` : timeOf(parameter(`${this.cursor.due}`));
     return `select eventing.first_due_${this.options.table.functions}(${this.reader(parameter)}, ${since})`;
@@ -132,32 +126,36 @@ export class JobStore {
        where (select ${unflushed}) is not null`,
       [this.readerJson, claim, claimMs, limit, Math.floor(maxBytes), `${this.cursor.due}`, this.cursor.id],
     );
-    const summary = rows.pop() as LastRow | undefined;
+    const summary = rows.pop() as ClaimSummary | undefined;
     const now = Number(summary?.now);
     const jobs = rows.map((row) => this.toJob(row, claim));
+    const overdueMs = msBetween(jobs[0]?.due ?? now, now);
     const bytes = jobs.reduce((sum, { message }) => sum + (message?.body.length ?? 0), 0);
-    const hasMore = jobs.length === limit || bytes >= maxBytes;
-    const last = hasMore ? jobs.at(-1) : undefined;
-    this.cursor.advance(now, last);
-    return {
-      jobs,
-      nextMs: last ? 0 : Math.ceil((Number(summary?.due ?? Infinity) - now) / 1_000),
-      claimedUpTo: last ? began - (now - last.due) / 1_000 : began,
-      overdueMs: (now - (jobs[0]?.due ?? now)) / 1_000,
-    };
+    const isFull = jobs.length === limit || bytes >= maxBytes;
+    const last = jobs.at(-1);
+    if (isFull && last) {
+      // More jobs may be due, so the next claim follows at once and resumes at the last job.
+      this.cursor.advance(now, last);
+      return { jobs, overdueMs, nextMs: 0, claimedUpTo: began - msBetween(last.due, now) };
+    }
+    this.cursor.advance(now);
+    const nextDue = Number(summary?.due ?? Infinity);
+    return { jobs, overdueMs, nextMs: Math.ceil(msBetween(now, nextDue)), claimedUpTo: began };
   }
 
-  /** Extends claims, also one that a replaced timer has passed on to its successor. */
+  /** Extends the claims of jobs, including a claim that a successor has inherited (see `releaseSuccessor`). */
   async renew(jobs: readonly Job[]): Promise<void> {
     const { functions, claimMs } = this.options.table;
-    const text = `select eventing.renew_${functions}($1::text, ${heldJobs}, $3::integer)::text as renewed`;
+    const text = `select eventing.renew_${functions}($1::text,
+      array(select job from json_populate_recordset(null::eventing.held_job, $2::text::json) job), $3::integer)::text as renewed`;
     await this.query('renew', text, [this.owner, toHeldJobs(jobs), claimMs]);
   }
 
   /** Removes a job whose handler has succeeded, unless its claim was lost. */
   readonly complete = batched(async (jobs: readonly Job[]) => {
     const text = `select count(*)::integer as finished, ${unflushed} as setting
-                  from eventing.finish_${this.options.table.functions}($1::text, ${heldJobs})`;
+      from eventing.finish_${this.options.table.functions}($1::text,
+        array(select job from json_populate_recordset(null::eventing.held_job, $2::text::json) job))`;
     await this.query('complete', text, [this.owner, toHeldJobs(jobs)]);
     return [];
   });
@@ -165,11 +163,17 @@ export class JobStore {
   /** Replaces a job with its dead letter in one statement, unless its claim was lost. */
   readonly deadLetter = batched(async (failed: readonly FailedJob[]) => {
     const text = `with letter as (
-        select * from json_to_recordset($2::text::json) as letter (key text, id text, claim uuid, body text, ${letterFields})),
+        select * from json_to_recordset($2::text::json) as letter (key text, id text, claim uuid, body text, letter_id uuid,
+          type text, subject text, event_id text, reason text, error text, stack text, tries integer, failed float8, envelope text)),
       finished as (
         select key, claim from eventing.finish_${this.options.table.functions}(
           $1::text, array(select row(key, id, claim, error)::eventing.held_job from letter)))
-      ${insertLetters('select $1::text as consumer, letter.* from letter join finished using (key, claim)')}`;
+      insert into eventing.dead_letters (service, body, tries, first_failed_at,
+        type, subject, event_id, reason, error, stack, letter_id, envelope)
+      select $1::text, decode(body, 'base64'), tries, to_timestamp(failed / 1000),
+        type, subject, event_id, reason, error, stack, letter_id, envelope
+      from letter join finished using (key, claim)
+      on conflict (letter_id) do nothing`;
     for (const chunk of inChunks(failed, ({ message }) => message.body.length)) {
       const letters = chunk.map(({ job: { key, id, claim }, message, failure }) => {
         return { key, id, claim, body: base64Of(message.body), ...letterOf(message, failure) };
@@ -180,8 +184,8 @@ export class JobStore {
   });
 
   /**
-   * Resolves with false if the job is gone, or stays with another worker. Jobs that are released in one turn of the event loop share a statement,
-   * because a claim between two statements could take a subject's later events before its first.
+   * Moves a job to its next state. Resolves with false if the job is gone, or stays with another worker. Calls in one turn of the
+   * event loop share a statement, because a claim between two statements could take a subject's later events before its first.
    */
   readonly defer = batched(async (deferrals: readonly Deferral[]): Promise<readonly boolean[]> => {
     const rows = await this.query<{ is_moved: number | string }>(
@@ -194,17 +198,32 @@ export class JobStore {
   }, nextTurn);
 
   /**
-   * For tables that users write, after a job was settled. A timer that has replaced the job has waited under its claim, and is released now.
-   * `dueAt` is the time of that timer. `isLocked`: the row still has the claim because a transaction has locked it, so the caller must try again.
+   * If a user sets a timer again while it runs, the new timer (its successor) inherits the claim, so that both never run at once.
+   * This releases the successor of a settled job. `dueAt` is when the successor is due, or Infinity if there is none.
+   * `isLocked` means that a transaction has locked the row, so the claim remains and the caller must try again.
    */
   readonly releaseSuccessor = batched(async (jobs: readonly Job[]) => {
     const rows = await this.query<{ due: string | null }>(
       'release',
-      `select ${millisecondsOf('due')}::text as due from eventing.release_${this.options.table.functions}($1::text, ${heldJobs}) due`,
+      `select ${millisecondsOf('due')}::text as due from eventing.release_${this.options.table.functions}($1::text,
+         array(select job from json_populate_recordset(null::eventing.held_job, $2::text::json) job)) due`,
       [this.owner, toHeldJobs(jobs)],
     );
     return rows.map(({ due }) => ({ isLocked: due === null, dueAt: Number(due ?? Infinity) }));
   });
+
+  // Hooks for a subclass that has work of its own, such as `LaneStore`.
+
+  /** Called before the first claim. */
+  start?(): void;
+  /** Called when the handler of a job has ended, before its outcome is stored. */
+  handled?(job: Job): void;
+  /** Called when the outcome of a job was stored. Returns whether that may have freed other jobs. */
+  settled?(job: Job, outcome: Outcome): boolean;
+  /** Whether writes about settled jobs are still pending. `advance` must not move the time meanwhile. */
+  isSettling?(): boolean;
+  /** Called after the last job was settled. */
+  drain?(): Promise<void>;
 
   protected toJob(row: JobRow, claim: string): Job {
     const { table, consumer, offsetMs } = this.options;
@@ -233,13 +252,14 @@ export class JobStore {
   }
 }
 
+const msBetween = (fromMicroseconds: number, toMicroseconds: number): number => (toMicroseconds - fromMicroseconds) / 1_000;
+
+/** The JSON for an array of eventing.held_job, which identifies a job and this worker's claim on it. */
 const toHeldJobs = (jobs: readonly Job[]): string => JSON.stringify(jobs.map(({ key, id, claim }) => ({ key, id, claim })));
 
 /** The fields of eventing.job_change. */
-const toJobChange = ({ job, ms, error, state, isFailure, endsAnyClaim, keepsClaim, letterId }: Deferral): object => {
-  // A job that is released before it has run may still be the cause of a crash, and an expired lease marks it as such.
-  const staysExpired = ms === undefined && job.message?.redelivered === true;
-  return {
+const toJobChange = ({ job, next, error, state, isFailure, endsAnyClaim, letterId }: Deferral): object => {
+  const change = {
     key: job.key,
     id: job.id,
     claim: job.claim,
@@ -249,10 +269,18 @@ const toJobChange = ({ job, ms, error, state, isFailure, endsAnyClaim, keepsClai
     clears_error: error === null,
     state,
     ends_any_claim: endsAnyClaim === true,
-    delay_ms: Number.isFinite(ms) ? ms : null,
-    is_held: ms === Infinity,
+    is_held: false,
     letter_id: letterId,
-    ...(staysExpired && { lease_ms: 0 }),
-    ...(keepsClaim && { new_claim: job.claim, lease_ms: ms }),
   };
+  switch (next.type) {
+    case 'released':
+      // A redelivered job may have caused a crash. An expired lease makes the next claim see it as redelivered too.
+      return job.message?.redelivered ? { ...change, lease_ms: 0 } : change;
+    case 'delayed':
+      return { ...change, delay_ms: next.ms };
+    case 'claimed':
+      return { ...change, delay_ms: next.ms, lease_ms: next.ms, new_claim: job.claim };
+    case 'held':
+      return { ...change, is_held: true };
+  }
 };
