@@ -1,26 +1,36 @@
 import type { RetryPolicy } from '../engine/retries.js';
 import type { ServiceLog } from '../outbox/log.js';
 
-const mostCounted = 5_000;
+const maxTimersPerRange = 5_000;
 
 export interface TimersStatus {
-  /** Seconds since the oldest timer that still waits was due. */
+  /** Seconds since the oldest timer that still waits was due. A failing timer is not late, because each failure postpones it. */
   readonly lateSeconds: number;
-  /** Timers whose last attempt failed, among the next 5,000 of those due, those due soon and those stopped. `lateSeconds` leaves them out, because each failure moves the time when they are due. */
+  /** Timers whose last attempt failed. It covers the first 5,000 timers each of those that are due, due soon and stopped. */
   readonly failing: number;
 }
 
 export const readTimersStatus = async ({ database, service }: ServiceLog, { delays }: RetryPolicy): Promise<TimersStatus> => {
-  // A timer that has failed is due again within twice its delay. A later limit would read the many timers that have never run.
-  // PostgreSQL before 17 cannot subtract the time of a stopped timer.
-  const first = (condition: string): string =>
-    `(select error from eventing.timers where service = $1::text and ${condition} order by due limit ${mostCounted})`;
+  // A failed timer is due again within twice its retry delay. Looking further ahead would only read timers that have never run.
+  const soonMs = 2 * Math.max(60_000, ...delays);
+  // A stopped timer is due at infinity, which PostgreSQL before 17 cannot subtract, so `oldest` must leave it out.
   const [row] = await database.query<{ late: number | string | null; failing: number | string }>({
     name: 'read-timers-status',
-    text: `select (select extract(epoch from now() - min(due)) from eventing.timers where service = $1::text and due < now())::float8 as late,
-             (select count(error) from (${first('due <= now()')} union all ${first(`due = 'infinity'`)} union all
-                ${first(`due > now() and due < now() + $2::text::float8 * interval '1 millisecond'`)}) next)::integer as failing`,
-    values: [service, `${2 * Math.max(60_000, ...delays)}`],
+    text: `with oldest as (
+             select min(due) as due from eventing.timers where service = $1::text and due < now()),
+           due_now as (
+             select error from eventing.timers where service = $1::text and due <= now()
+             order by due limit ${maxTimersPerRange}),
+           stopped as (
+             select error from eventing.timers where service = $1::text and due = 'infinity'
+             order by due limit ${maxTimersPerRange}),
+           due_soon as (
+             select error from eventing.timers
+             where service = $1::text and due > now() and due < now() + $2::text::float8 * interval '1 millisecond'
+             order by due limit ${maxTimersPerRange})
+           select (select extract(epoch from now() - due) from oldest)::float8 as late, count(error)::integer as failing
+           from (select error from due_now union all select error from stopped union all select error from due_soon) timer`,
+    values: [service, `${soonMs}`],
   });
   return { lateSeconds: Number(row?.late ?? 0), failing: Number(row?.failing ?? 0) };
 };
