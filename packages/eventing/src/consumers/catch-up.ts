@@ -15,106 +15,114 @@ interface CatchUpOptions {
   readonly bus: EventBus | undefined;
   /** The types of the timers that must wait until the consumer has caught up. */
   readonly deadlineTypes: readonly string[];
-  /** Whether the consumer takes work, and whether events can arrive. */
+  /** Whether the consumer takes work. */
   readonly isOpen: () => boolean;
+  /** Whether events can arrive. */
   readonly isAttached: () => boolean;
 }
 
-const milliseconds = {
-  longest: 5 * 60_000,
-  /** If a timer is claimed this late, the instance or its database must have been down. */
-  overdue: 2_000,
-  look: 100,
-  /** The broker does not tell what other instances have prefetched. That is usually about 2 seconds of work. */
-  prefetchedElsewhere: 3_000,
-};
+/** A period in which the consumer is behind with its events, by the clock of `performance.now()`. */
+interface Lag {
+  readonly since: number;
+  /** When the consumer caught up. Until it has, this is the time at which deadlines stop waiting anyway. */
+  until: number;
+}
+
+/** Resolves with whether the awaited events have left one stage of their path. */
+type StageCheck = () => Promise<boolean>;
+
+const maxLagMs = 5 * 60_000;
+/** If a timer is claimed this late, the instance or its database must have been down. */
+const outageMs = 2_000;
+const pollMs = 100;
+const checkTimeoutMs = 1_000;
+/** The broker does not tell what other instances have prefetched. That is usually about 2 seconds of work. */
+const prefetchedElsewhereMs = 3_000;
 
 /**
- * Makes deadlines wait after a start, an outage or a pause, until the consumer has handled the events that were waiting then. Otherwise a
- * deadline would overtake an answer that arrived in time. It asks the database and the broker only while a deadline is waiting.
+ * Makes deadlines wait after a start, an outage or a pause, until the consumer has handled the events that were waiting then.
+ * Otherwise a deadline would overtake an answer that arrived in time. It polls only while a deadline is waiting.
  */
 export class CatchUp {
-  /** The consumer is behind from `since` until `until`, by the clock of `performance.now()`. */
-  private since = performance.now();
-  private until = this.since + milliseconds.longest;
+  private lag = beginLag();
   private wasReceiving = false;
+  /** All waiting deadlines share one run of `catchUp`. */
   private catchingUp: Promise<void> | undefined;
-  private readonly deliveries = new Set<object>();
+  private readonly deliveriesInFlight = new Set<object>();
 
   constructor(private readonly options: CatchUpOptions) {}
 
   /** Call it when the consumer may have stopped or resumed receiving events. */
   check(): void {
     const isReceiving = this.options.isOpen() && this.options.isAttached();
-    if (isReceiving !== this.wasReceiving) this.fallBehind();
+    if (isReceiving !== this.wasReceiving) this.lag = beginLag();
     this.wasReceiving = isReceiving;
   }
 
   /** Call it when timers were claimed, with how overdue the first timer was. */
   noteOverdue(ms: number): void {
-    if (ms > milliseconds.overdue && performance.now() - ms > this.until) this.fallBehind();
+    const dueAt = performance.now() - ms;
+    // The last lag explains a timer that was due before its end, so only a later timer shows a new outage.
+    if (ms > outageMs && dueAt > this.lag.until) this.lag = beginLag();
   }
 
-  /** Wraps the processor of the bus. */
+  /** Wraps the processor of the bus, to track the deliveries in flight. */
   aroundEvents(process: Processor): Processor {
     return (messages, signal) => {
-      this.deliveries.add(messages);
-      return process(messages, signal).finally(() => this.deliveries.delete(messages));
+      this.deliveriesInFlight.add(messages);
+      return process(messages, signal).finally(() => this.deliveriesInFlight.delete(messages));
     };
   }
 
-  /** Wraps the processor of the timers. */
+  /** Wraps the processor of the timers, to hold back deadlines while the consumer is behind. */
   aroundTimers(process: Processor): Processor {
     const { deadlineTypes, isOpen } = this.options;
     return async (messages, signal) => {
       const hasDeadline = messages.some(({ envelope }) => deadlineTypes.includes(envelope?.routingKey ?? ''));
       if (!hasDeadline) return process(messages, signal);
       this.check();
-      while (performance.now() < this.until) {
+      while (this.isBehind()) {
         if (signal.aborted || !isOpen()) return messages.map(() => release);
-        await (this.catchingUp ??= this.catchUp(signal).finally(() => (this.catchingUp = undefined)));
+        this.catchingUp ??= this.catchUp(this.lag, signal).finally(() => {
+          this.catchingUp = undefined;
+        });
+        await this.catchingUp;
       }
       return process(messages, signal);
     };
   }
 
-  private fallBehind(): void {
-    this.since = performance.now();
-    this.until = this.since + milliseconds.longest;
+  private isBehind(): boolean {
+    return performance.now() < this.lag.until;
   }
 
   /**
-   * Waits for the events at each stage of their path: the outboxes, the broker, this instance and the tables. Ends early if the
-   * consumer falls behind again.
+   * Follows the events along their path, and then ends the lag. Each stage feeds the next, so its check is only created once the
+   * stage before is clear. Gives up when a new lag begins, when the time is up, or when the consumer stops or pauses.
    */
-  private async catchUp(signal: AbortSignal): Promise<void> {
-    const { database, consumer, isOpen } = this.options;
-    const { since } = this;
-    const isCurrent = (): boolean => this.since === since && performance.now() < this.until && !signal.aborted && isOpen();
-    const waitFor = async (isDone: () => Promise<boolean>): Promise<void> => {
-      // Other parts report the errors of the database and the broker.
-      while (isCurrent() && !(await withDeadline(isDone(), 1_000, () => false).catch(() => false)))
-        await pausedFor(milliseconds.look, signal);
+  private async catchUp(lag: Lag, signal: AbortSignal): Promise<void> {
+    const isWanted = (): boolean => this.lag === lag && this.isBehind() && !signal.aborted && this.options.isOpen();
+    const pollUntil = async (check: StageCheck): Promise<void> => {
+      while (isWanted()) {
+        // A failed check is only repeated, because other parts report the errors of the database and the broker.
+        const isClear = await withDeadline(check(), checkTimeoutMs, () => false).catch(() => false);
+        if (isClear) return;
+        await pausedFor(pollMs, signal);
+      }
     };
-    await waitFor(() => this.areOutboxesPast(since));
-    let emptyAt: number | undefined;
-    await waitFor(async () => {
-      const { waiting, consumers } = await this.readBus();
-      emptyAt ??= waiting === 0 ? performance.now() : undefined;
-      const settleMs = consumers > 1 ? milliseconds.prefetchedElsewhere : consumers * milliseconds.look;
-      return emptyAt !== undefined && performance.now() - emptyAt >= settleMs;
-    });
-    const inFlight = [...this.deliveries];
-    await waitFor(() => Promise.resolve(!inFlight.some((delivery) => this.deliveries.has(delivery))));
-    const storedAt = performance.now();
-    await waitFor(async () => !(await hasEventsFrom(database, consumer, performance.now() - storedAt)));
-    if (isCurrent()) this.until = performance.now();
+    await pollUntil(() => this.areOutboxesPast(lag.since));
+    await pollUntil(this.createBrokerCheck());
+    await pollUntil(this.createInFlightCheck());
+    await pollUntil(this.createTablesCheck());
+    if (isWanted()) lag.until = performance.now();
   }
 
   /** Whether the running services of this database have published what they had committed by a time. */
   private async areOutboxesPast(time: number): Promise<boolean> {
-    const { database, namespace, service: own } = this.options;
-    for (const service of new Set([own, ...(await readInstances(database, namespace)).map((instance) => instance.service)])) {
+    const { database, namespace } = this.options;
+    const instances = await readInstances(database, namespace);
+    const services = new Set([this.options.service, ...instances.map(({ service }) => service)]);
+    for (const service of services) {
       const agoMs = performance.now() - time;
       const { pending, lagSeconds } = await readRelayStatus(database, service);
       if (pending > 0 && lagSeconds * 1_000 >= agoMs) return false;
@@ -122,9 +130,39 @@ export class CatchUp {
     return true;
   }
 
-  private async readBus(): Promise<{ readonly waiting: number; readonly consumers: number }> {
+  /** The queue need only be empty once, because later events are not awaited. What it delivered last then gets time to arrive. */
+  private createBrokerCheck(): StageCheck {
+    let firstEmptyAt: number | undefined;
+    return async () => {
+      const { waiting, consumers } = await this.readBrokerQueue();
+      if (waiting === 0) firstEmptyAt ??= performance.now();
+      const graceMs = consumers > 1 ? prefetchedElsewhereMs : consumers * pollMs;
+      return firstEmptyAt !== undefined && performance.now() - firstEmptyAt >= graceMs;
+    };
+  }
+
+  /** Ignores later deliveries, because a busy consumer always has some in flight. */
+  private createInFlightCheck(): StageCheck {
+    const awaited = [...this.deliveriesInFlight];
+    return () => Promise.resolve(awaited.every((delivery) => !this.deliveriesInFlight.has(delivery)));
+  }
+
+  private createTablesCheck(): StageCheck {
+    const { database, consumer } = this.options;
+    const storedBy = performance.now();
+    return async () => !(await hasEventsFrom(database, consumer, performance.now() - storedBy));
+  }
+
+  private async readBrokerQueue(): Promise<{ readonly waiting: number; readonly consumers: number }> {
     const { bus, consumer, isAttached } = this.options;
-    if (bus && !isAttached()) return { waiting: Infinity, consumers: 0 };
-    return (await bus?.consumersOf?.(consumer)) ?? { waiting: (await bus?.waiting(consumer)) ?? 0, consumers: 0 };
+    if (!bus) return { waiting: 0, consumers: 0 };
+    if (!isAttached()) return { waiting: Infinity, consumers: 0 };
+    if (bus.consumersOf) return bus.consumersOf(consumer);
+    return { waiting: await bus.waiting(consumer), consumers: 0 };
   }
 }
+
+const beginLag = (): Lag => {
+  const since = performance.now();
+  return { since, until: since + maxLagMs };
+};
