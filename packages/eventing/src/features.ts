@@ -47,7 +47,7 @@ export const removeConsumer = <Tx>(
 ): Promise<number> =>
   removeSubscription(client, consumer, {
     ...options,
-    also: async (database) => {
+    removeFeatureRows: async (database) => {
       await cancelReplaysTo(database, consumer);
       await removeJobs(database, consumer);
       return removeSagas(database, consumer, options.force);

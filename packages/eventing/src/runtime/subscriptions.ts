@@ -2,7 +2,7 @@ import { type DatabaseClient, type Queryable, readCommitted } from '../core/data
 import { matchesTopic } from '../core/topics.js';
 import { readInstances } from '../postgres/instances.js';
 import { countWaiting } from '../queue/counts.js';
-import { readQueues } from '../transports/postgres/queues.js';
+import { type Queue, readQueues } from '../transports/postgres/queues.js';
 
 export interface ListedConsumer {
   readonly consumer: string;
@@ -18,11 +18,10 @@ export interface ListedConsumer {
 
 /** The consumers that have a queue in this database. */
 export const listConsumers = async (database: Queryable): Promise<readonly ListedConsumer[]> => {
-  const [queues, instances] = [await readQueues(database), await readInstances(database)];
-  const waiting = await countWaiting(
-    database,
-    queues.map(({ consumer }) => consumer),
-  );
+  const queues = await readQueues(database);
+  const instances = await readInstances(database);
+  const names = queues.map(({ consumer }) => consumer);
+  const waiting = await countWaiting(database, names);
   return queues.map(({ consumer, namespace, patterns, ordered = false, hasBroker }, index) => ({
     consumer,
     namespace,
@@ -43,44 +42,97 @@ interface Removal {
    * Called when the whole queue is removed, to delete what features have stored for the consumer. Resolves with whether it found
    * rows, and rejects to prevent the removal.
    */
-  readonly also?: (database: Queryable) => Promise<boolean>;
+  readonly removeFeatureRows?: (database: Queryable) => Promise<boolean>;
 }
 
-/** Ends a subscription. Resolves with the number of stored events that it has deleted. Rejects with the reason when it refuses. */
+/** Ends a subscription, and resolves with the number of deleted events. A refusal rejects, which rolls back every change. */
 export const removeSubscription = <Tx>(client: DatabaseClient<Tx>, consumer: string, removal: Removal): Promise<number> =>
   client.transaction(async (tx) => {
     const database: Queryable = { query: (statement) => client.queryIn(tx, statement) };
-    const { pattern, force = false } = removal;
-    await database.query(readCommitted);
-    // Waits for relays that fill the queue now.
-    await database.query({
-      text: 'select 1 as one from eventing.queues where consumer = $1::text for update',
-      values: [consumer],
-    });
-    const queues = await readQueues(database);
-    const queue = queues.find((one) => one.consumer === consumer);
-    const stored = await countByType(database, consumer);
-    const hadMore = pattern === undefined && (await removal.also?.(database));
-    if (!queue && !hadMore && (stored.length === 0 || pattern !== undefined))
-      throw new Error(`There is no consumer "${consumer}". Consumers: ${queues.map((one) => one.consumer).join(', ') || 'none'}`);
-    if (pattern !== undefined && !queue?.patterns.includes(pattern))
-      throw new Error(`${consumer} has no pattern "${pattern}". Its patterns: ${queue?.patterns.join(', ')}`);
-    const kept = pattern === undefined ? [] : (queue?.patterns.filter((one) => one !== pattern) ?? []);
-    const losesType = (type: string): boolean =>
-      pattern === undefined || (matchesTopic(pattern, type) && !kept.some((one) => matchesTopic(one, type)));
-    const waiting = stored.filter(({ type }) => losesType(type)).reduce((sum, { count }) => sum + Number(count), 0);
-    if (!force) await checkUnused(database, consumer, pattern, waiting);
-    if (pattern === undefined) await removeQueue(database, consumer);
-    else
-      await database.query({
-        text: 'update eventing.queues set patterns = array_remove(patterns, $2::text), revision = gen_random_uuid() where consumer = $1::text',
-        values: [consumer, pattern],
-      });
-    return pattern === undefined ? waiting : 0;
+    const subscription = await lockSubscription(database, consumer);
+    if (removal.pattern === undefined) return removeQueue(database, subscription, removal);
+    await removePattern(database, subscription, removal.pattern, removal);
+    return 0;
   });
 
-const countByType = (database: Queryable, consumer: string) =>
-  database.query<{ type: string; count: number | string }>({
+interface Subscription {
+  readonly consumer: string;
+  /** A consumer without a queue can still have stored work, such as timers. */
+  readonly queue: Queue | undefined;
+  /** The consumer's stored events and timers. */
+  readonly backlog: readonly TypeCount[];
+  readonly knownConsumers: readonly string[];
+}
+
+interface TypeCount {
+  readonly type: string;
+  readonly count: number | string;
+}
+
+/** The lock waits for relays that are filling the queue, and "read committed" lets the count see the events that they added. */
+const lockSubscription = async (database: Queryable, consumer: string): Promise<Subscription> => {
+  await database.query(readCommitted);
+  await database.query({ text: 'select 1 as one from eventing.queues where consumer = $1::text for update', values: [consumer] });
+  const queues = await readQueues(database);
+  return {
+    consumer,
+    queue: queues.find((queue) => queue.consumer === consumer),
+    backlog: await countByType(database, consumer),
+    knownConsumers: queues.map((queue) => queue.consumer),
+  };
+};
+
+const removeQueue = async (database: Queryable, subscription: Subscription, removal: Removal): Promise<number> => {
+  const { consumer, queue, backlog } = subscription;
+  const waiting = sumCounts(backlog);
+  const hadFeatureRows = await removal.removeFeatureRows?.(database);
+  if (!queue && waiting === 0 && !hadFeatureRows) throw unknownConsumer(subscription);
+  if (!removal.force) {
+    if (waiting > 0) throw eventsWaiting(consumer, waiting, 'they are deleted');
+    const instances = await readInstances(database);
+    if (instances.some(({ consumers }) => Object.hasOwn(consumers, consumer))) throw stillSubscribed();
+  }
+  await deleteConsumerRows(database, consumer);
+  return waiting;
+};
+
+const removePattern = async (database: Queryable, subscription: Subscription, pattern: string, { force }: Removal) => {
+  const { consumer, queue, backlog } = subscription;
+  if (!queue) throw unknownConsumer(subscription);
+  if (!queue.patterns.includes(pattern))
+    throw new Error(`${consumer} has no pattern "${pattern}". Its patterns: ${queue.patterns.join(', ')}`);
+  if (!force) {
+    const others = queue.patterns.filter((other) => other !== pattern);
+    const orphans = backlog.filter(
+      ({ type }) => matchesTopic(pattern, type) && !others.some((other) => matchesTopic(other, type)),
+    );
+    if (orphans.length > 0) throw eventsWaiting(consumer, sumCounts(orphans), 'they stay, and fail without a handler');
+    const running = (await readInstances(database)).flatMap(({ consumers }) => Object.entries(consumers));
+    if (running.some(([name, patterns]) => name === consumer && patterns.includes(pattern))) throw stillSubscribed();
+  }
+  await database.query({
+    text: 'update eventing.queues set patterns = array_remove(patterns, $2::text), revision = gen_random_uuid() where consumer = $1::text',
+    values: [consumer, pattern],
+  });
+};
+
+const unknownConsumer = ({ consumer, knownConsumers }: Subscription): Error =>
+  new Error(`There is no consumer "${consumer}". Consumers: ${knownConsumers.join(', ') || 'none'}`);
+
+const eventsWaiting = (consumer: string, count: number, effectOfForce: string): Error =>
+  new Error(
+    `Events or timers are waiting for ${consumer}: ${count}. Run an instance that has their handler. With --force, ${effectOfForce}.`,
+  );
+
+const stillSubscribed = (): Error =>
+  new Error(
+    'An instance that has run in the last 30 seconds still has this subscription, and would renew it. Deploy without it first, or pass --force.',
+  );
+
+const sumCounts = (counts: readonly TypeCount[]): number => counts.reduce((sum, { count }) => sum + Number(count), 0);
+
+const countByType = (database: Queryable, consumer: string): Promise<TypeCount[]> =>
+  database.query<TypeCount>({
     text: `select type, count(*)::integer as count from (
              select type from eventing.jobs where consumer = $1::text union all
              select type from eventing.timers where service = $1::text and data is not null union all
@@ -89,25 +141,8 @@ const countByType = (database: Queryable, consumer: string) =>
     values: [consumer],
   });
 
-const checkUnused = async (
-  database: Queryable,
-  consumer: string,
-  pattern: string | undefined,
-  waiting: number,
-): Promise<void> => {
-  if (waiting > 0)
-    throw new Error(
-      `Events or timers are waiting for ${consumer}: ${waiting}. Run an instance that has their handler. With --force, they ${pattern === undefined ? 'are deleted' : 'stay, and fail without a handler'}.`,
-    );
-  const running = (await readInstances(database)).flatMap(({ consumers }) => Object.entries(consumers));
-  if (running.some(([name, patterns]) => name === consumer && (pattern === undefined || patterns.includes(pattern))))
-    throw new Error(
-      `An instance that has run in the last 30 seconds still has this subscription, and would renew it. Deploy without it first, or pass --force.`,
-    );
-};
-
-/** A consumer on RabbitMQ stays known to operators, because its queue there may have events. */
-const removeQueue = (database: Queryable, consumer: string): Promise<unknown> =>
+/** The row in eventing.consumers stays if operators may still need it: for dead letters, or for events in a queue on RabbitMQ. */
+const deleteConsumerRows = (database: Queryable, consumer: string): Promise<unknown> =>
   database.query({
     text: `with queue as (delete from eventing.queues where consumer = $1::text returning has_broker),
            jobs as (delete from eventing.jobs where consumer = $1::text),

@@ -303,7 +303,10 @@ describe('sagas', () => {
     await play('signup.requested', 'card.charged');
     await eventing.stop();
     const remove = (force: boolean) =>
-      removeSubscription(services.database, 'shop.signup', { force, also: (tx) => removeSagas(tx, 'shop.signup', force) });
+      removeSubscription(services.database, 'shop.signup', {
+        force,
+        removeFeatureRows: (tx) => removeSagas(tx, 'shop.signup', force),
+      });
     expect(String(await failureOf(remove(false)))).to.include('Sagas of shop.signup are running, or waiting to start: 1');
     expect((await details())?.waiting).to.have.length(1);
     await remove(true);
@@ -322,7 +325,7 @@ describe('sagas', () => {
     await eventing.stop();
     await removeSubscription(services.database, 'shop.signup', {
       force: true,
-      also: (tx) => removeSagas(tx, 'shop.signup', true),
+      removeFeatureRows: (tx) => removeSagas(tx, 'shop.signup', true),
     });
     expect(await details()).to.equal(undefined);
   });
