@@ -22,10 +22,13 @@ interface Decided {
   readonly events: readonly SagaEvent[];
 }
 
-const mostUndoBytes = 8 * 1024 * 1024;
-const longestDeadlineMs = 36_500 * 86_400_000;
+const maxUndoBytes = 8 * 1024 * 1024;
+const maxDeadlineMs = 36_500 * 86_400_000;
 
-/** The `saga` that a handler gets. It records the handler's calls, and writes nothing. */
+/**
+ * The `saga` that a handler gets. It records the handler's calls, and writes nothing. The calls are synchronous but a schema may
+ * not be, so `gather` awaits all validation after the handler has ended.
+ */
 export class Decision<Tx> {
   readonly subject: string;
   readonly attempt: number;
@@ -35,10 +38,10 @@ export class Decision<Tx> {
   readonly #events: Promise<SagaEvent>[] = [];
   readonly #undo: Promise<SagaEvent>[] = [];
   #step: string;
-  #state: object;
-  /** The state to store, once it has changed. It is stored untransformed, because the schema transforms it again on every read. */
-  #changed: object | undefined;
-  #isStateStale = false;
+  /** The output of the schema, which the handler sees. */
+  #stateToRead: object;
+  /** The input of the schema, once the state has changed. Stored output would be transformed a second time by the next step. */
+  #stateToStore: object | undefined;
   #reason: string | undefined;
   #deadlineMs: number | null | undefined;
   #isClosed = false;
@@ -56,32 +59,25 @@ export class Decision<Tx> {
     this.#row = row;
     this.#context = context;
     this.#step = row.step;
-    this.#state = state;
+    this.#stateToRead = state;
   }
 
-  /** Calls the handler. Rejects with InvalidValue when its state or one of its events is not valid. */
+  /** Calls the handler, and rejects with InvalidValue for an invalid state or event. It is static to hide it from handlers. */
   static async gather<Tx>(saga: Decision<Tx>, handler: (saga: Decision<Tx>) => unknown): Promise<Decided> {
     try {
       await handler(saga);
     } finally {
       saga.#isClosed = true;
     }
-    const [step, schema] = [saga.#step, saga.#rules.state];
-    const state = saga.#changed && jsonObjectOf('state', saga.#changed);
+    const step = saga.#step;
+    const schema = saga.#rules.state;
+    const state = saga.#stateToStore && jsonObjectOf('state', saga.#stateToStore);
     if (schema && state) await checkState(schema, state);
-    const added = await Promise.all(saga.#undo);
-    const undo = added.length > 0 ? [...saga.#row.undo, ...added] : undefined;
-    if (undo && Buffer.byteLength(JSON.stringify(undo)) > mostUndoBytes)
-      throw new InvalidValue('undoWith: the events of a saga must have at most 8 MiB together');
-    const hasEnded = isEnd(step) && step !== saga.#row.step;
-    return {
-      step,
-      state,
-      undo: hasEnded ? [] : undo,
-      reason: saga.#reason,
-      deadlineMs: hasEnded ? null : saga.#deadlineMs,
-      events: await Promise.all(saga.#events),
-    };
+    const undo = appendUndo(saga.#row.undo, await Promise.all(saga.#undo));
+    const events = await Promise.all(saga.#events);
+    const decided = { step, state, undo, events, reason: saga.#reason, deadlineMs: saga.#deadlineMs };
+    const endsNow = isEnd(step) && step !== saga.#row.step;
+    return endsNow ? { ...decided, undo: [], deadlineMs: null } : decided;
   }
 
   get step(): string {
@@ -89,14 +85,7 @@ export class Decision<Tx> {
   }
 
   get state(): object {
-    if (this.#isStateStale) {
-      this.#isStateStale = false;
-      const result = this.#rules.state?.['~standard'].validate(structuredClone(this.#changed));
-      // An asynchronous schema cannot transform the change in time. `gather` reports a state that is not valid.
-      if (result instanceof Promise) result.catch(() => undefined);
-      else if (result && !result.issues) this.#state = result.value as object;
-    }
-    return this.#state;
+    return this.#stateToRead;
   }
 
   get reason(): string | null {
@@ -109,13 +98,13 @@ export class Decision<Tx> {
 
   publish(type: string, data: object): this {
     this.#checkOpen('publish');
-    this.#events.push(this.#check(type, data));
+    this.#events.push(this.#checkEvent(type, data));
     return this;
   }
 
   undoWith(type: string, data: object): this {
     this.#checkRunning('undoWith');
-    this.#undo.push(this.#check(type, data));
+    this.#undo.push(this.#checkEvent(type, data));
     return this;
   }
 
@@ -124,22 +113,15 @@ export class Decision<Tx> {
     const { steps } = this.#rules;
     if (!steps.includes(step)) throw new InvalidValue(`step: "${step}" is not one of ${steps.join(', ')}`);
     this.#step = step;
-    if (change === undefined) return this;
-    const copy = jsonObjectOf('state', change);
-    JSON.stringify(change, refuseLosses);
-    // A field that is undefined is removed.
-    const fields = { ...Object.fromEntries(Object.keys(change).map((name) => [name, undefined])), ...copy };
-    this.#changed = { ...(this.#changed ?? this.#row.state), ...fields };
-    this.#state = this.#rules.state ? { ...this.#state, ...change } : jsonObjectOf('state', this.#changed);
-    this.#isStateStale = true;
+    if (change !== undefined) this.#changeState(change);
     return this;
   }
 
   deadline(ms: number | null): this {
     this.#checkRunning('deadline');
-    if (ms !== null && !(typeof ms === 'number' && ms <= longestDeadlineMs && ms >= -longestDeadlineMs))
-      throw new InvalidValue('deadline: must be a number of milliseconds, at most 100 years, or null');
-    this.#deadlineMs = ms && Math.max(0, Math.ceil(ms));
+    const isValid = ms === null || (typeof ms === 'number' && Math.abs(ms) <= maxDeadlineMs);
+    if (!isValid) throw new InvalidValue('deadline: must be a number of milliseconds, at most 100 years, or null');
+    this.#deadlineMs = ms === null ? null : Math.max(0, Math.ceil(ms));
     return this;
   }
 
@@ -152,15 +134,26 @@ export class Decision<Tx> {
   fail(reason: unknown): this {
     this.#checkRunning('fail');
     this.#step = 'failed';
-    this.#reason = reason === undefined ? undefined : reasonOf(typeof reason === 'string' ? reason : inspect(reason));
+    if (reason !== undefined) this.#reason = reasonOf(typeof reason === 'string' ? reason : inspect(reason));
     // Stored compensations are not validated again, because a newer schema must not keep a saga from failing.
-    this.#events.push(...[...this.#row.undo.map((event) => Promise.resolve(event)), ...this.#undo].toReversed());
+    const stored = this.#row.undo.map((event) => Promise.resolve(event));
+    const newestFirst = [...stored, ...this.#undo].toReversed();
+    this.#events.push(...newestFirst);
     return this;
   }
 
-  #check(type: string, data: object): Promise<SagaEvent> {
+  #changeState(change: object): void {
+    const schema = this.#rules.state;
+    const state = mergeState(this.#stateToStore ?? this.#row.state, change);
+    this.#stateToStore = state;
+    if (schema) this.#stateToRead = transformOr(schema, state, { ...this.#stateToRead, ...change });
+    else this.#stateToRead = jsonObjectOf('state', state);
+  }
+
+  #checkEvent(type: string, data: object): Promise<SagaEvent> {
     const checked = this.#rules.check({ type, subject: this.subject, data }).then((event) => ({ type, data: event.data }));
-    checked.catch(() => undefined); // `gather` rejects with it
+    // `gather` reports the error later. Until then, it must not count as an unhandled rejection.
+    checked.catch(() => undefined);
     return checked;
   }
 
@@ -173,6 +166,40 @@ export class Decision<Tx> {
     if (isEnd(this.#step)) throw new InvalidValue(`${call}: the saga has ended, in the step "${this.#step}"`);
   }
 }
+
+/** Returns undefined if nothing was added, so that the stored compensations are not written again. */
+const appendUndo = (stored: readonly SagaEvent[], added: readonly SagaEvent[]): readonly SagaEvent[] | undefined => {
+  if (added.length === 0) return undefined;
+  const undo = [...stored, ...added];
+  if (Buffer.byteLength(JSON.stringify(undo)) > maxUndoBytes)
+    throw new InvalidValue('undoWith: the events of a saga must have at most 8 MiB together');
+  return undo;
+};
+
+/** A field that is undefined in `change` is removed. The JSON copy omits such a field, so all changed fields are cleared first. */
+const mergeState = (state: object, change: object): object => {
+  const copy = jsonObjectOf('state', change);
+  JSON.stringify(change, refuseLosses);
+  const cleared = Object.fromEntries(Object.keys(change).map((name) => [name, undefined]));
+  return { ...state, ...cleared, ...copy };
+};
+
+/**
+ * Returns the schema's output, or `fallback` if the schema is asynchronous or refuses the state. A refusal is no error yet,
+ * because the handler may complete the state with another change, and `gather` checks the final state.
+ */
+const transformOr = (schema: Schema, state: object, fallback: object): object => {
+  try {
+    const result = schema['~standard'].validate(structuredClone(state));
+    if (result instanceof Promise) {
+      result.catch(() => undefined);
+      return fallback;
+    }
+    return result.issues ? fallback : (result.value as object);
+  } catch {
+    return fallback;
+  }
+};
 
 /** A replacer that rejects values that JSON would silently store as `{}` or `null`. */
 const refuseLosses = (key: string, value: unknown): unknown => {
@@ -189,7 +216,8 @@ const checkState = async (schema: Schema, state: object): Promise<void> => {
     validate(schema, structuredClone(state)).catch((error: unknown) => {
       throw error instanceof InvalidValue ? new InvalidValue(`state: ${error.message}`) : error;
     });
-  const [first, second] = [await read(), await read()];
+  const first = await read();
+  const second = await read();
   // A schema can return new functions, which are equal only as text.
   if (isDeepStrictEqual(first, second) || inspect(first, { depth: null }) === inspect(second, { depth: null })) return;
   throw new InvalidValue(

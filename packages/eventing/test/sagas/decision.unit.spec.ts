@@ -33,6 +33,24 @@ describe('the state of a saga', () => {
     expect(decisionWith().goTo('one', { at: new Date(0) }).state).to.deep.equal({ at: '1970-01-01T00:00:00.000Z' });
   });
 
+  it('shows a change untransformed if the schema is asynchronous, or if the state is not valid yet', () => {
+    const asynchronous = z.object({ seats: z.number().transform((seats) => Promise.resolve(2 * seats)) });
+    const incomplete = z.object({ seats: z.number().transform((seats) => 2 * seats), name: z.string() });
+    for (const schema of [asynchronous, incomplete])
+      expect(decisionWith(schema).goTo('one', { seats: 1 }).state).to.deep.equal({ seats: 1 });
+  });
+
+  it('fails a step whose schema throws for the final state, but not for a state in between', async () => {
+    const validate = (value: unknown) => {
+      if (!Object.hasOwn(value as object, 'name')) throw new Error('no name');
+      return { value };
+    };
+    const begin = () => decisionWith({ '~standard': { version: 1, vendor: 'test', validate } }).goTo('one', { seats: 1 });
+    const { state } = await Decision.gather(begin(), (saga) => saga.goTo('one', { name: 'Ada' }));
+    expect(state).to.deep.equal({ seats: 1, name: 'Ada' });
+    expect(String(await failureOf(Decision.gather(begin(), () => undefined)))).to.include('no name');
+  });
+
   it('refuses a default that differs at each read, unless the field is given', async () => {
     const schema = z.object({ key: z.string().default(() => randomUUID()) }).transform((state) => ({ ...state, get: () => 1 }));
     const store = (change: object) => Decision.gather(decisionWith(schema), (saga) => saga.goTo('one', change));
