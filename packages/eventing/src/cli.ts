@@ -334,6 +334,11 @@ const run = async (): Promise<number> => {
   }
 };
 
+// A reader such as `head` closes the pipe early. The command still runs to its end, because it may be changing the database.
+process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+  if (error.code !== 'EPIPE') throw error;
+});
+
 try {
   process.exitCode = await run();
 } catch (error) {

@@ -1,8 +1,20 @@
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 
 const command = fileURLToPath(new URL('../src/cli.js', import.meta.url));
+
+describe('eventing sql', () => {
+  it('ends quietly when its reader closes the pipe, as `head` does', async () => {
+    const child = spawn(process.execPath, [command, 'sql']);
+    child.stdout.destroy();
+    const [stderr] = await Promise.all([text(child.stderr), once(child, 'exit')]);
+    expect(stderr).to.equal('');
+    expect(child.exitCode).to.equal(0);
+  });
+});
 
 describe('eventing republish', () => {
   it('refuses to publish events again that services have forgotten', () => {
