@@ -1,19 +1,21 @@
 import type { EventData, Shipment } from '@ordermill/contracts';
 import { type Clock, DomainError } from '@ordermill/kernel';
-import { wasDisputed } from '../domain/holds.js';
-import { decide, expectVersion, type Order, type OrderStep, type Paid } from '../domain/order.js';
-import { awaitsSending } from '../domain/pieces.js';
+import { decide, type OrderStep } from '../domain/order.js';
+import type { Paid } from '../domain/placement.js';
 import type { ShopRules } from '../domain/rules.js';
 import { expectPossible, type NewParcel, type NewTracking } from '../domain/shipping.js';
-import type { OrderRepository, PaymentSummaries } from './ports/orders.js';
+import { type Decision, expectVersion, type Order } from '../domain/state.js';
+import { changeAfterLostDisputes } from './legacy/lost-disputes.js';
+import type { PaymentSummaries } from './ports/history.js';
+import type { Orders } from './ports/orders.js';
 
 /** The steps of an order from payment to delivery. */
 export class AdvanceOrder {
   constructor(
-    private readonly orders: OrderRepository,
+    private readonly orders: Orders,
     private readonly clock: Clock,
-    private readonly payments?: PaymentSummaries,
-    private readonly rules?: ShopRules,
+    private readonly payments: PaymentSummaries,
+    private readonly rules: ShopRules,
   ) {}
 
   /** `amount` is the value of the voucher, but at most the amount of the order. */
@@ -60,7 +62,7 @@ export class AdvanceOrder {
   }
 
   async sendParcel(orderId: string, requestedBy: string, parcel: NewParcel, ifVersions?: readonly number[]): Promise<Order> {
-    if (this.rules?.fulfilment !== 'manual')
+    if (this.rules.fulfilment !== 'manual')
       throw new DomainError(
         'conflict',
         'fulfilment_not_manual',
@@ -81,31 +83,24 @@ export class AdvanceOrder {
     return this.advance(orderId, { type: 'deliver-parcel', number }, { requestedBy, ifVersions });
   }
 
-  private async dispatch(orderId: string, step: OrderStep, request: Request): Promise<Order> {
-    const order = await this.advance(orderId, step, request, mayHaveLostDispute);
-    if (!mayHaveLostDispute(order)) return order;
-    // Earlier releases released an order after a lost dispute. Only its history tells.
-    const payment = (await this.payments?.of([order]))?.get(orderId);
-    for (const { disputeId, paymentVersion } of payment?.lostDisputes ?? []) await this.lose(orderId, disputeId, paymentVersion);
-    return this.advance(orderId, step, request);
+  private dispatch(orderId: string, step: OrderStep, request: Request): Promise<Order> {
+    return changeAfterLostDisputes(this.orders, this.payments, this.clock, orderId, () => this.decisionOf(step, request));
   }
 
-  private advance(
-    orderId: string,
-    step: OrderStep,
-    { requestedBy, ifVersions }: Request = {},
-    unless?: (order: Order) => boolean,
-  ): Promise<Order> {
+  private advance(orderId: string, step: OrderStep, request: Request = {}): Promise<Order> {
+    return this.orders.change(orderId, this.decisionOf(step, request));
+  }
+
+  private decisionOf(step: OrderStep, { requestedBy, ifVersions }: Request): Decision {
     const at = this.clock.now().toISOString();
-    return this.orders.change(orderId, (order) => {
-      if (order && unless?.(order)) return [];
+    return (order) => {
       if (order && requestedBy !== undefined && (step.type === 'send' || step.type === 'deliver'))
         expectPossible(step.type, order);
       const events = decide({ actor: requestedBy ?? 'order', at, ...step }, order);
       // A repeat changes nothing, so it succeeds at any version.
       if (events.length > 0) expectVersion(order, ifVersions);
       return events;
-    });
+    };
   }
 }
 
@@ -113,5 +108,3 @@ interface Request {
   readonly requestedBy?: string | undefined;
   readonly ifVersions?: readonly number[] | undefined;
 }
-
-const mayHaveLostDispute = (order: Order): boolean => wasDisputed(order) && awaitsSending(order);

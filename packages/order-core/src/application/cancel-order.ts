@@ -1,11 +1,13 @@
 import { orderCalls } from '@ordermill/contracts';
-import { type Clock, DomainError, parseInput, UndefinedUserWarning, type Warnings } from '@ordermill/kernel';
-import { type Cause, wasRestCancelled } from '../domain/cancellation.js';
-import { decide, expectVersion, type Order, type OrderEvent, orderNotFound } from '../domain/order.js';
-import { isPartlySent, unsentGoodsOf } from '../domain/pieces.js';
+import { type Clock, parseInput, UndefinedUserWarning, type Warnings } from '@ordermill/kernel';
+import { cancelByShop, type Cause, expectCustomerMayCancel } from '../domain/cancellation.js';
+import { decide } from '../domain/order.js';
+import { isPartlySent } from '../domain/pieces.js';
 import { moneyStateOf } from '../domain/refunds.js';
 import type { ShopRules } from '../domain/rules.js';
-import type { OrderRepository, PaymentSummaries } from './ports/orders.js';
+import { expectVersion, type Order, orderNotFound } from '../domain/state.js';
+import type { PaymentSummaries } from './ports/history.js';
+import type { Orders } from './ports/orders.js';
 
 export interface CancelOrderInput {
   readonly orderId: string;
@@ -33,18 +35,13 @@ export class CancelOrder {
   private readonly undefinedUser: UndefinedUserWarning;
 
   constructor(
-    private readonly orders: OrderRepository,
+    private readonly orders: Orders,
     private readonly clock: Clock,
-    private readonly rules: ShopRules | undefined = orders.safeguards?.rules,
-    private readonly payments: PaymentSummaries | undefined = orders.safeguards?.payments,
-    warnings?: Warnings,
+    private readonly rules: ShopRules,
+    private readonly payments: PaymentSummaries,
+    warnings: Warnings,
   ) {
     this.undefinedUser = new UndefinedUserWarning('CancelOrder', 'requestedBy', warnings);
-  }
-
-  /** Whether this instance knows who may cancel a sent order, and how much of a partly sent order is left to refund. */
-  static keepsSafeguards({ rules, payments }: CancelOrder): boolean {
-    return rules !== undefined && payments !== undefined;
   }
 
   /**
@@ -59,9 +56,8 @@ export class CancelOrder {
     const at = this.clock.now().toISOString();
     return this.orders.change(orderId, (order) => {
       const isOwner = isStorefront || order?.userId === requestedBy;
-      if (!isOwner && !isAdmin) throw orderNotFound();
-      const needsAdmin = order?.status === 'sent' && !isPartlySent(order) && this.rules?.fulfilment === 'manual';
-      if (needsAdmin && !isAdmin) throw alreadySent();
+      if (!order || !(isOwner || isAdmin)) throw orderNotFound();
+      if (!isAdmin) expectCustomerMayCancel(order, this.rules);
       const byUser = isOwner ? 'cancelled_by_user' : 'cancelled_by_admin';
       const events = decide({ type: 'cancel', reason: reason ?? byUser, detail, actor: requestedBy, at }, order);
       // After the decision: a precondition counts only where the request would succeed without it (RFC 9110, 13.2.1).
@@ -88,23 +84,13 @@ export class CancelOrder {
   }
 
   private async cancelForShop(orderId: string, cause: Cause, ifVersions: readonly number[] | undefined): Promise<Order> {
-    const known = await this.orders.change(orderId, () => []);
-    const payment = (await this.payments?.of([known]))?.get(orderId);
-    const origin = { actor: 'order', at: this.clock.now().toISOString() };
-    const cancel = (order: Order): readonly OrderEvent[] => {
-      if (isPartlySent(order))
-        return decide({ type: 'cancel-items', lines: unsentGoodsOf(order), ...moneyStateOf(order, payment), ...origin }, order);
-      // A repeated call must not go on to refund the parcels that have left.
-      return wasRestCancelled(order) ? [] : decide({ type: 'cancel', ...cause, ...origin }, order);
-    };
+    const payments = await this.payments.of([await this.orders.read(orderId)]);
+    const at = this.clock.now().toISOString();
     return this.orders.change(orderId, (order) => {
       if (!order) throw orderNotFound();
-      const events = cancel(order);
+      const events = cancelByShop({ ...cause, ...moneyStateOf(order, payments.get(orderId)), actor: 'order', at }, order);
       expectVersion(order, ifVersions);
       return events;
     });
   }
 }
-
-const alreadySent = (): DomainError =>
-  new DomainError('conflict', 'order_not_cancellable', 'The order has been sent. Ask the shop to cancel it.');

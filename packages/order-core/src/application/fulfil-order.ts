@@ -1,6 +1,6 @@
 import { orderCalls, orderOperations, parcelOperations, type Shipment } from '@ordermill/contracts';
 import { parseInput } from '@ordermill/kernel';
-import type { Lines, Order } from '../domain/order.js';
+import type { Lines, Order } from '../domain/state.js';
 import type { AdvanceOrder } from './advance-order.js';
 import { type NumberedRequest, type OptionalText, type OrderRequest, parseNumberedRequest, parseRequest } from './requests.js';
 
@@ -42,12 +42,8 @@ export class FulfilOrder {
   async sendParcel(input: SendParcelInput): Promise<Order> {
     const { request, body } = parseRequest(parcelOperations.sendParcel, input);
     const { lines, ...shipment } = body;
-    return this.steps.sendParcel(
-      request.orderId,
-      request.requestedBy,
-      { lines, shipment: ifGiven(shipment) },
-      request.ifVersions,
-    );
+    const parcel = { lines, shipment: ifGiven(shipment) };
+    return this.steps.sendParcel(request.orderId, request.requestedBy, parcel, request.ifVersions);
   }
 
   /** Replaces the tracking data of one parcel. Fields that you leave out are cleared. */

@@ -1,11 +1,13 @@
 import { backOfficeOperations, type OrderNote, parcelOperations } from '@ordermill/contracts';
 import type { Clock } from '@ordermill/kernel';
 import type { CustomerCorrection } from '../domain/customer.js';
-import { decide, expectNotErased, expectVersion, type Lines, type Order, type OrderChange } from '../domain/order.js';
+import { decide, type OrderChange } from '../domain/order.js';
 import { givenAddress } from '../domain/placement.js';
 import { type MoneyState, moneyStateOf } from '../domain/refunds.js';
+import { expectNotErased, expectVersion, type Lines, type Order } from '../domain/state.js';
+import type { Notes, PaymentSummaries } from './ports/history.js';
 import type { OrderPolicy } from './ports/order-policy.js';
-import type { Notes, OrderRepository, PaymentSummaries } from './ports/orders.js';
+import type { Orders } from './ports/orders.js';
 import {
   type AddressInput,
   type NumberedRequest,
@@ -66,22 +68,17 @@ export interface AddNoteInput extends Omit<OrderRequest, 'ifVersions'> {
  */
 export class ManageOrder {
   constructor(
-    private readonly orders: OrderRepository,
+    private readonly orders: Orders,
     private readonly notes: Notes,
     private readonly clock: Clock,
     private readonly payments: PaymentSummaries,
-    private readonly policy?: OrderPolicy,
+    private readonly boundPolicy: OrderPolicy,
   ) {}
-
-  /** The policy that this instance asks. */
-  static policyOf({ policy, orders }: ManageOrder): OrderPolicy | undefined {
-    return orders.safeguards?.policy ?? policy;
-  }
 
   async changeAddress(input: ChangeAddressInput): Promise<Order> {
     const { request, body } = parseRequest(backOfficeOperations.changeOrderAddress, input);
     const shippingAddress = givenAddress(body);
-    await ManageOrder.policyOf(this)?.checkAddress(shippingAddress);
+    await this.boundPolicy.checkAddress(shippingAddress);
     return this.change(request, { type: 'change-address', shippingAddress });
   }
 
@@ -106,7 +103,8 @@ export class ManageOrder {
   async cancelItems(input: CancelItemsInput): Promise<Order> {
     const { request, body } = parseRequest(parcelOperations.cancelOrderItems, input);
     const { lines, refund, note } = body;
-    return this.change(request, { type: 'cancel-items', lines, refund, ...(await this.moneyOf(request.orderId)) }, note);
+    const money = await this.moneyOf(request.orderId);
+    return this.change(request, { type: 'cancel-items', lines, refund, ...money }, note);
   }
 
   /** The new return is the last in `returns`. A repeat opens another return, unless you give `ifVersions`. */
@@ -120,11 +118,8 @@ export class ManageOrder {
   async receiveReturn(input: ReceiveReturnInput): Promise<Order> {
     const { request, number, body } = parseNumberedRequest(parcelOperations.receiveReturn, input);
     const { lines, refund, note } = body;
-    return this.change(
-      request,
-      { type: 'receive-return', number, lines, refund, ...(await this.moneyOf(request.orderId)) },
-      note,
-    );
+    const money = await this.moneyOf(request.orderId);
+    return this.change(request, { type: 'receive-return', number, lines, refund, ...money }, note);
   }
 
   async cancelReturn(input: CancelReturnInput): Promise<Order> {
@@ -136,24 +131,18 @@ export class ManageOrder {
     const { request, body } = parseRequest(backOfficeOperations.addOrderNote, input);
     const { orderId, requestedBy: author } = request;
     const note = { orderId, text: body.text, author, createdAt: this.clock.now().toISOString() };
-    await this.notes.add(note, async () => expectNotErased(await this.read(orderId)));
+    await this.notes.add(note, async () => expectNotErased(await this.orders.read(orderId)));
     return note;
   }
 
   private async moneyOf(orderId: string): Promise<MoneyState> {
-    const order = await this.read(orderId);
+    const order = await this.orders.read(orderId);
     return moneyStateOf(order, (await this.payments.of([order])).get(orderId));
   }
 
-  private read(orderId: string): Promise<Order> {
-    return this.orders.change(orderId, () => []);
-  }
-
-  private change(
-    { orderId, requestedBy: actor, ifVersions }: OrderRequest,
-    change: OrderChange,
-    text?: OptionalText,
-  ): Promise<Order> {
+  /** Stores the change together with its note, if it has one. */
+  private change(request: OrderRequest, change: OrderChange, text?: OptionalText): Promise<Order> {
+    const { orderId, requestedBy: actor, ifVersions } = request;
     const at = this.clock.now().toISOString();
     const work = (): Promise<Order> =>
       this.orders.change(orderId, (order) => {

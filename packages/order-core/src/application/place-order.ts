@@ -1,11 +1,12 @@
 import { isPseudonym, orderCalls, type OrderDetails, type PaymentMode } from '@ordermill/contracts';
-import { type Clock, DomainError, formatMoney, type IdGenerator, invalidField, parseInput } from '@ordermill/kernel';
-import { decide, type Order } from '../domain/order.js';
+import { type Clock, formatMoney, type IdGenerator, invalidField, parseInput } from '@ordermill/kernel';
+import { decide } from '../domain/order.js';
 import { givenDetails, type Placement } from '../domain/placement.js';
 import { priceOrder } from '../domain/pricing.js';
 import type { Approvers } from '../domain/rules.js';
+import type { Order } from '../domain/state.js';
 import type { OrderPolicy, OrderToCheck } from './ports/order-policy.js';
-import type { OrderRepository } from './ports/orders.js';
+import type { Orders } from './ports/orders.js';
 import type { AddressInput, OptionalText } from './requests.js';
 
 /** The body of `POST /api/orders`, and who places the order. Give `amount`, `items` or both. */
@@ -57,79 +58,52 @@ interface ItemInput {
  */
 export class PlaceOrder {
   constructor(
-    private readonly orders: OrderRepository,
+    private readonly orders: Orders,
     private readonly ids: IdGenerator,
     private readonly clock: Clock,
-    private readonly approvers?: Approvers,
-    private readonly policy?: OrderPolicy,
+    private readonly approvers: Approvers,
+    private readonly boundPolicy: OrderPolicy,
   ) {}
 
-  /** Whether the orders that this instance places wait for `ORDER_APPROVALS`. */
-  static keepsSafeguards({ approvers, orders }: PlaceOrder): boolean {
-    return (approvers ?? orders.safeguards?.approvers) !== undefined;
-  }
-
-  /** The policy that this instance asks. */
-  static policyOf({ policy, orders }: PlaceOrder): OrderPolicy | undefined {
-    return orders.safeguards?.policy ?? policy;
-  }
-
   async execute(input: PlaceOrderInput): Promise<Order> {
-    const valid = parseInput(orderCalls.place, input);
-    const { userId, currency, description, paymentMode, voucherCode, shippingAddress, billingAddress, reference, metadata } =
-      valid;
-    const customer = valid.customer ?? asCustomer(userId, valid.userProfile);
-    if (customer && isPseudonym(customer.id)) throw invalidField('customer.id', 'must not be the id of an erased customer');
-    const price = priceOrder(valid);
-    if (voucherCode !== null && Number(price.amount) === 0) throw invalidField('voucherCode', 'cannot be used for a free order');
-    const placement = {
-      userId: customer?.id ?? userId,
-      currency,
-      description,
-      paymentMode,
-      voucherCode,
-      ...price,
-      discount: formatMoney({ minor: 0, currency }),
-      ...givenDetails({ customer, shippingAddress, billingAddress, reference, metadata }),
-    };
-    const id = valid.orderId ?? this.ids.next();
-    const isRepeat = valid.orderId !== undefined && (await exists(this.orders, id));
-    if (!isRepeat) await askPolicy(PlaceOrder.policyOf(this), placement, { id, placedBy: userId, isTrusted: valid.mayDiscount });
+    const request = parseInput(orderCalls.place, input);
+    const placement = pricePlacement(request);
+
+    const id = request.orderId ?? this.ids.next();
+    const isRepeat = request.orderId !== undefined && (await this.orders.exists(id));
+    if (!isRepeat)
+      await askPolicy(this.boundPolicy, { ...placement, id, placedBy: request.userId, isTrusted: request.mayDiscount });
 
     const at = this.clock.now().toISOString();
-    const approvers = this.approvers?.names;
     return this.orders.start(id, (order) => {
-      if (order && (order.userId !== placement.userId || order.amount !== price.amount || order.currency !== currency))
-        throw invalidField('orderId', 'is the id of an order with another customer or amount');
-      return decide({ type: 'place', placement, approvers, actor: userId, at }, order);
+      if (order) expectSameOrder(order, placement);
+      return decide({ type: 'place', placement, approvers: this.approvers.names, actor: request.userId, at }, order);
     });
   }
 }
 
-const askPolicy = async (
-  policy: OrderPolicy | undefined,
-  { discount: _discount, ...order }: Placement,
-  request: Pick<OrderToCheck, 'id' | 'placedBy' | 'isTrusted'>,
-): Promise<void> => {
-  await policy?.checkOrder({ ...order, ...request });
-  if (order.shippingAddress) await policy?.checkAddress(order.shippingAddress);
-};
-
-/** A repository rejects for an order that does not exist, with an error of its own choice, so the answer comes from the decision. */
-const exists = async (orders: OrderRepository, orderId: string): Promise<boolean> => {
-  const seen = { isMissing: false };
-  try {
-    await orders.change(orderId, (order) => {
-      seen.isMissing = order === undefined;
-      return [];
-    });
-    return !seen.isMissing;
-  } catch (error) {
-    if (seen.isMissing || (error instanceof DomainError && error.kind === 'not-found')) return false;
-    throw error;
-  }
+const pricePlacement = (request: ReturnType<typeof orderCalls.place.parse>): Placement => {
+  const { userId, currency, description, paymentMode, voucherCode } = request;
+  const customer = request.customer ?? asCustomer(userId, request.userProfile);
+  if (customer && isPseudonym(customer.id)) throw invalidField('customer.id', 'must not be the id of an erased customer');
+  const price = priceOrder(request);
+  if (voucherCode !== null && Number(price.amount) === 0) throw invalidField('voucherCode', 'cannot be used for a free order');
+  const discount = formatMoney({ minor: 0, currency });
+  const details = givenDetails({ ...request, customer });
+  return { userId: customer?.id ?? userId, currency, description, paymentMode, voucherCode, ...price, discount, ...details };
 };
 
 /** So that admins see who ordered. */
 const asCustomer = (id: string, { name, email }: UserProfile = {}): OrderDetails['customer'] =>
   name || email ? { id, email: email ?? null, name: name ?? null } : undefined;
+
+/** The policy does not get the discount, which is zero until the voucher service has accepted the voucher. */
+const askPolicy = async (policy: OrderPolicy, { discount: _discount, ...order }: Placement & OrderToCheck): Promise<void> => {
+  await policy.checkOrder({ ...order });
+  if (order.shippingAddress) await policy.checkAddress(order.shippingAddress);
+};
+
+const expectSameOrder = (order: Order, { userId, amount, currency }: Placement): void => {
+  if (order.userId !== userId || order.amount !== amount || order.currency !== currency)
+    throw invalidField('orderId', 'is the id of an order with another customer or amount');
+};

@@ -1,6 +1,5 @@
 import {
   orderCalls,
-  type OrderExportQuery,
   type OrderHistory,
   type OrderListQuery,
   orderListQuery,
@@ -9,8 +8,9 @@ import {
   withNotes,
 } from '@ordermill/contracts';
 import { causalOrder, parseInput, UndefinedUserWarning, type Warnings } from '@ordermill/kernel';
-import { type Order, orderNotFound } from '../domain/order.js';
-import type { Notes, OrderQueries, PaymentSummaries, Timeline } from './ports/orders.js';
+import { type Order, orderNotFound } from '../domain/state.js';
+import type { Notes, PaymentSummaries, Timeline } from './ports/history.js';
+import type { OrderQueries } from './ports/orders.js';
 import { toResponse } from './response.js';
 
 export interface ReadOrderInput {
@@ -77,15 +77,3 @@ const asQueryTexts = (input: ListOrdersInput): object =>
       typeof value === 'number' || typeof value === 'boolean' ? String(value) : value,
     ]),
   );
-
-/** All orders that the query finds, a page at a time. The first page may be empty. */
-export async function* allPagesOf(orders: OrderQueries, query: OrderExportQuery): AsyncGenerator<readonly Order[]> {
-  for (let cursor: string | null | undefined; cursor !== null;) {
-    const page: Page<Order> = await orders.list(query.userId, { ...query, limit: 250, cursor });
-    // A replaced OrderQueries that does not advance would make an export that never ends.
-    if (page.nextCursor !== null && (typeof page.nextCursor !== 'string' || page.nextCursor === cursor))
-      throw new TypeError('OrderQueries.list() must resolve with a new nextCursor, or with null on the last page');
-    yield page.data;
-    cursor = page.nextCursor;
-  }
-}

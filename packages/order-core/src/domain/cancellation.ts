@@ -12,8 +12,9 @@ import {
   unsentPieces,
   wasSent,
 } from './pieces.js';
-import { expectRefundable, leavesNoGoods, outcomeOf, type Refund } from './refunds.js';
+import { expectRefundable, leavesNoGoods, type MoneyState, outcomeOf, type Refund } from './refunds.js';
 import { cancelReturn } from './returns.js';
+import type { ShopRules } from './rules.js';
 import { delivered } from './shipping.js';
 import { basicsOf, type Lines, type Order, type OrderEvent, type Origin } from './state.js';
 
@@ -40,6 +41,19 @@ export const cancel = ({ at: time, actor, reason, detail }: Origin & Cause, orde
   ];
 };
 
+/** Once a warehouse has sent the whole order, only an admin may cancel it. */
+export const expectCustomerMayCancel = (order: Order, { fulfilment }: ShopRules): void => {
+  if (fulfilment === 'manual' && order.status === 'sent' && !isPartlySent(order))
+    throw new DomainError('conflict', 'order_not_cancellable', 'The order has been sent. Ask the shop to cancel it.');
+};
+
+/** Cancels the whole order, or, if it is partly sent, cancels and refunds the goods that have not left. */
+export const cancelByShop = (command: Origin & Cause & MoneyState, order: Order): readonly OrderEvent[] => {
+  if (isPartlySent(order)) return cancelItems({ ...command, lines: unsentGoodsOf(order) }, order);
+  // A repeated call must not go on to refund the parcels that have left.
+  return wasRestCancelled(order) ? [] : cancel(command, order);
+};
+
 /** For an order whose money has gone back already: cancels whatever has not left, without a further refund. */
 export const cancelUnsent = (command: Origin & Cause, order: Order): readonly OrderEvent[] => {
   if (isPartlySent(order)) return remove({ ...command, refund: 0, isPaid: true, isCovered: true }, unsentGoodsOf(order), order);
@@ -47,7 +61,7 @@ export const cancelUnsent = (command: Origin & Cause, order: Order): readonly Or
 };
 
 /** Whether the last goods of a partly sent order were cancelled, so that only its parcels remain. */
-export const wasRestCancelled = (order: Order): boolean => {
+const wasRestCancelled = (order: Order): boolean => {
   const lastParcel = order.parcels?.at(-1);
   const lastCancellation = order.cancellations?.at(-1);
   if (!lastParcel || !lastCancellation || isPartlySent(order)) return false;

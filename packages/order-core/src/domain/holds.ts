@@ -34,8 +34,6 @@ export const pendingApprovalsOf = (order: Holdable): string[] =>
 
 export const isHeldUntilPaid = (order: Holdable): boolean => openHoldsOf(order).some(({ kind }) => kind === 'payment');
 
-export const wasDisputed = (order: Holdable): boolean => readHolds(order).some(({ kind }) => kind === 'dispute');
-
 /** Of several holds, the one that is hardest to end. Approvals and a withdrawn payment have no reason; see `pendingApprovalsOf` and `isHeldUntilPaid`. */
 export const holdReasonOf = (order: Order): HoldReason | null => {
   const holds = openHoldsOf(order);

@@ -35,19 +35,7 @@ import {
   type Origin,
 } from './state.js';
 
-// The commands and events of an order. The rules of each topic are in a file beside this one.
-
-export { holdReasonOf, isHeldUntilPaid, isOnHold, pendingApprovalsOf } from './holds.js';
-export type { Paid } from './placement.js';
-export {
-  expectNotErased,
-  expectVersion,
-  type Lines,
-  type Order,
-  type OrderEvent,
-  orderNotFound,
-  type OrderState,
-} from './state.js';
+// The commands and events of an order. The rules of each topic are in a file beside this one, and follow-ups.ts says what follows an event.
 
 /** What a merchant changes. */
 export type OrderChange =

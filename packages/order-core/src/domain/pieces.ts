@@ -101,7 +101,8 @@ export interface Supply {
 
 /** Returns the wanted pieces in the order of their lines. Throws `quantity_exceeded`, which names the lines that have too few. */
 export const take = (wanted: Lines, order: Order, { kinds, countOf, purpose }: Supply): LineQuantity[] => {
-  const [lines, wantedOf] = [linesOf(order), tally(wanted)];
+  const lines = linesOf(order);
+  const wantedOf = tally(wanted);
   const errors = wanted.flatMap(({ line: index }, position) => {
     const line = lines[index];
     const fault = (field: string, message: string) => [{ path: `lines.${position}.${field}`, message }];

@@ -126,7 +126,8 @@ const namedRefund = (refund: string | number, currency: string): number => {
 
 /** An order that never had goods, such as one for two services, lasts as long as any of its lines does. */
 export const leavesNoGoods = (pieces: Lines, order: Order): boolean => {
-  const [lines, piecesOf] = [linesOf(order), tally(pieces)];
+  const lines = linesOf(order);
+  const piecesOf = tally(pieces);
   const hasGoods = lines.some(({ kind }) => kind === 'goods');
   return lines.every(
     ({ kind, quantity, cancelled, returned }, index) =>

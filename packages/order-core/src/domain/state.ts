@@ -107,6 +107,9 @@ export type Return = Readonly<ReturnResponse>;
 /** Undefined until the order is placed. */
 export type OrderState = Order | undefined;
 
+/** Must be pure, because it runs again after a conflict with another change of the order. */
+export type Decision = (order: OrderState) => readonly OrderEvent[];
+
 /** Who gives a command, and when. */
 export interface Origin {
   readonly at: string;

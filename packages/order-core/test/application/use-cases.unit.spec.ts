@@ -2,10 +2,11 @@ import { InMemoryStreams } from '@ordermill/eventing/testing';
 import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
 import { AdvanceOrder } from '../../src/application/advance-order.js';
-import { CancelOrder } from '../../src/application/cancel-order.js';
-import { PlaceOrder } from '../../src/application/place-order.js';
+import { RepositoryOrders } from '../../src/application/legacy/repository-orders.js';
+import { CancelOrder, PlaceOrder } from '../../src/application/legacy/use-cases.js';
 import { OrderRepository } from '../../src/application/ports/orders.js';
-import { evolve, type Order, type OrderEvent, orderNotFound, type OrderState } from '../../src/domain/order.js';
+import { evolve } from '../../src/domain/order.js';
+import { type Order, type OrderEvent, orderNotFound, type OrderState } from '../../src/domain/state.js';
 
 class InMemoryOrders extends OrderRepository {
   readonly streams = new InMemoryStreams<OrderState, OrderEvent>(undefined, evolve);
@@ -19,6 +20,8 @@ class InMemoryOrders extends OrderRepository {
 
 describe('order use cases', () => {
   const clock = { now: () => new Date('2026-01-02T03:04:05.678Z') };
+  const payments = { of: () => Promise.resolve(new Map()) };
+  const rules = { placement: 'customer', fulfilment: 'timer' } as const;
   let orders: InMemoryOrders;
   let order: Order;
   beforeEach(async () => {
@@ -104,7 +107,7 @@ describe('order use cases', () => {
   });
 
   it('refuses to send an order while its payment is disputed', async () => {
-    const advance = new AdvanceOrder(orders, clock);
+    const advance = new AdvanceOrder(new RepositoryOrders(orders), clock, payments, rules);
     await advance.confirm('o1', { amount: '207.00', currency: 'EUR' });
     await advance.hold('o1', 'du_1', 3);
     expect(await failure(advance.send('o1', 'root'))).to.include({ code: 'order_not_sendable' });
@@ -113,7 +116,7 @@ describe('order use cases', () => {
   });
 
   it('lets an admin send confirmed orders only', async () => {
-    const advance = new AdvanceOrder(orders, clock);
+    const advance = new AdvanceOrder(new RepositoryOrders(orders), clock, payments, rules);
     expect(await failure(advance.send('o1', 'root'))).to.include({
       code: 'order_not_sendable',
       message: 'The order waits for its payment. Only a confirmed order can be sent.',

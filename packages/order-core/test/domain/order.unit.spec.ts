@@ -1,7 +1,8 @@
 import { given } from '@ordermill/eventing/testing';
 import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
-import { decide, evolve, type OrderCommand, type OrderEvent, type OrderState } from '../../src/domain/order.js';
+import { decide, evolve, type OrderCommand } from '../../src/domain/order.js';
+import type { OrderEvent, OrderState } from '../../src/domain/state.js';
 
 const at = '2026-01-02T03:04:05.678Z';
 const by = { at, actor: 'order' };

@@ -1,7 +1,8 @@
 import { toResponse } from '../../src/application/response.js';
-import { decide, evolve, type Order, type OrderCommand, type OrderEvent, type OrderState } from '../../src/domain/order.js';
+import { decide, evolve, type OrderCommand } from '../../src/domain/order.js';
 import type { PaymentSummary } from '../../src/domain/payment-summary.js';
 import { type PriceInput, priceOrder } from '../../src/domain/pricing.js';
+import type { Order, OrderEvent, OrderState } from '../../src/domain/state.js';
 
 type WithoutOrigin<Command> = Command extends unknown ? Omit<Command, 'at' | 'actor'> : never;
 

@@ -1,6 +1,7 @@
 import type { OrderItem } from '@ordermill/contracts';
 import { expect } from 'chai';
-import { decide, evolve, type OrderChange, type OrderState, type OrderStep } from '../../src/domain/order.js';
+import { decide, evolve, type OrderChange, type OrderStep } from '../../src/domain/order.js';
+import type { OrderState } from '../../src/domain/state.js';
 
 const by = { at: '2026-01-02T03:04:05.678Z', actor: 'order' };
 const paid = { amount: '20.00', currency: 'EUR' };

@@ -5,17 +5,18 @@ import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/eventing/t
 import { type Resolve, wireService } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import { orderTable } from '../../src/adapters/http/export.js';
-import { OrderKeys } from '../../src/adapters/postgres/search/order-keys.js';
 import { orderData } from '../../src/adapters/postgres/operations.js';
+import { OrderKeys } from '../../src/adapters/postgres/search/order-keys.js';
 import { AdvanceOrder } from '../../src/application/advance-order.js';
-import { CancelOrder } from '../../src/application/cancel-order.js';
 import { FulfilOrder } from '../../src/application/fulfil-order.js';
-import { ManageOrder } from '../../src/application/manage-order.js';
-import { PlaceOrder, type PlaceOrderInput } from '../../src/application/place-order.js';
-import { OrderQueries, OrderRepository, PaymentSummaries } from '../../src/application/ports/orders.js';
+import { CancelOrder, ManageOrder, PlaceOrder } from '../../src/application/legacy/use-cases.js';
+import type { PlaceOrderInput } from '../../src/application/place-order.js';
+import { PaymentSummaries } from '../../src/application/ports/history.js';
+import { OrderQueries, OrderRepository } from '../../src/application/ports/orders.js';
 import { ReadOrders } from '../../src/application/read-orders.js';
 import { toResponse } from '../../src/application/response.js';
-import { holdReasonOf, type Order } from '../../src/domain/order.js';
+import { holdReasonOf } from '../../src/domain/holds.js';
+import type { Order } from '../../src/domain/state.js';
 import { orderModule } from '../../src/order.module.js';
 
 const money = { userId: 'ada', amount: '100.00', currency: 'EUR' };

@@ -1,25 +1,26 @@
 import { InProcessEventBus, newId } from '@ordermill/eventing/event-sourcing';
 import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/eventing/testing';
-import { Clock, IdGenerator } from '@ordermill/kernel';
+import { Clock, IdGenerator, invalidField } from '@ordermill/kernel';
 import { extendService, type Resolve, wireService, type Wiring } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import sinon from 'sinon';
+import { allPagesOf } from '../../src/adapters/http/export.js';
 import { AdvanceOrder } from '../../src/application/advance-order.js';
-import { allPagesOf } from '../../src/application/read-orders.js';
 import { pendingApprovalsOf } from '../../src/domain/holds.js';
 import {
   Approvers,
   CancelOrder,
   decide,
   orderModule,
+  OrderPolicy,
   type OrderQueries,
   OrderRepository,
   PaymentSummaries,
   PlaceOrder,
   PostgresTimeline,
-  Timeline,
   ReadOrders,
   ShopRules,
+  Timeline,
 } from '../../src/index.js';
 
 class OwnPlaceOrder extends PlaceOrder {}
@@ -61,6 +62,18 @@ describe('The order service with classes of a team', () => {
       expect(pendingApprovalsOf(order)).to.have.members(['inventory', 'fraud']);
       expect(order.version).to.equal(3);
     }
+  });
+
+  it('asks the bound policy through a subclass that has a field named policy', async () => {
+    class WithOwnPolicy extends PlaceOrder {
+      readonly policy = new OrderPolicy();
+    }
+    const refusal = invalidField('amount', 'is too low');
+    const get = start(({ provide, value }) => {
+      value(OrderPolicy, { checkOrder: () => Promise.reject(refusal), checkAddress: () => {} });
+      provide(PlaceOrder, WithOwnPolicy, OrderRepository, IdGenerator, Clock);
+    });
+    expect(await failure(get(PlaceOrder).execute(money))).to.equal(refusal);
   });
 
   it('does not let a customer cancel a sent order through a subclass without the rules', async () => {

@@ -1,11 +1,13 @@
-import { dayIn, orderNumberOf } from '@ordermill/contracts';
+import { dayIn, type OrderExportQuery, orderNumberOf, type Page } from '@ordermill/contracts';
 import { formatMoney, parseMoney } from '@ordermill/kernel';
 import type { Cell, Table } from '@ordermill/service-kit';
-import type { PaymentSummaries } from '../../application/ports/orders.js';
-import { holdReasonOf, type Order } from '../../domain/order.js';
+import type { PaymentSummaries } from '../../application/ports/history.js';
+import type { OrderQueries } from '../../application/ports/orders.js';
+import { holdReasonOf } from '../../domain/holds.js';
 import type { PaymentSummary } from '../../domain/payment-summary.js';
 import { parcelsOf } from '../../domain/pieces.js';
 import { signedPriceOf } from '../../domain/pricing.js';
+import type { Order } from '../../domain/state.js';
 
 type Column = (order: Order, payment: PaymentSummary | undefined) => Cell;
 
@@ -52,7 +54,7 @@ const columns: Readonly<Record<string, Column>> = {
   items: ({ items }) => items.map((item) => `${item.quantity} × ${item.name} (${signedPriceOf(item)})`).join(' | '),
 };
 
-/** These columns follow `day`, so that scripts find every older column in its place. */
+/** These columns follow `day`, because scripts rely on the position of each column. */
 const laterColumns: Readonly<Record<string, Column>> = {
   trackingNumbers: (order) =>
     parcelsOf(order)
@@ -84,5 +86,17 @@ async function* withPayments(
   for await (const orders of pages) {
     const payments = await summaries.of(orders);
     yield orders.map((order) => [order, payments.get(order.id)]);
+  }
+}
+
+/** All orders that the query finds, a page at a time. The first page may be empty. */
+export async function* allPagesOf(orders: OrderQueries, query: OrderExportQuery): AsyncGenerator<readonly Order[]> {
+  for (let cursor: string | null | undefined; cursor !== null;) {
+    const page: Page<Order> = await orders.list(query.userId, { ...query, limit: 250, cursor });
+    // A replaced OrderQueries that does not advance would make an export that never ends.
+    if (page.nextCursor !== null && (typeof page.nextCursor !== 'string' || page.nextCursor === cursor))
+      throw new TypeError('OrderQueries.list() must resolve with a new nextCursor, or with null on the last page');
+    yield page.data;
+    cursor = page.nextCursor;
   }
 }

@@ -1,8 +1,11 @@
 import type { HistoryEntry } from '@ordermill/contracts';
-import { Timeline } from '../../application/ports/orders.js';
-
-/** Nothing reads these columns of `orders`, but releases up to 0.4.0 have written personal data to them. */
-export const formerPersonalColumns: readonly string[] = ['search_reference', 'search_email', 'search_name'];
+import type { Safeguards } from '../../application/legacy/safeguards.js';
+import { type PaymentSummaries, Timeline } from '../../application/ports/history.js';
+import type { OrderPolicy } from '../../application/ports/order-policy.js';
+import { OrderRepository } from '../../application/ports/orders.js';
+import { withApprovals } from '../../domain/approvals.js';
+import type { Approvers, ShopRules } from '../../domain/rules.js';
+import type { Decision, Order } from '../../domain/state.js';
 
 /** Programs for releases up to 0.4.0 replace the history by binding `PostgresTimeline`, so the port follows that binding by default. */
 export class ForwardedTimeline extends Timeline {
@@ -12,5 +15,29 @@ export class ForwardedTimeline extends Timeline {
 
   override read(orderId: string): Promise<readonly HistoryEntry[]> {
     return this.timeline.read(orderId);
+  }
+}
+
+/** Gives a repository the `Safeguards` on which subclasses of the use cases rely. */
+export class WithSafeguards extends OrderRepository {
+  override readonly safeguards: Safeguards;
+
+  constructor(
+    private readonly orders: OrderRepository,
+    rules: ShopRules,
+    private readonly approvers: Approvers,
+    payments: PaymentSummaries,
+    policy: OrderPolicy,
+  ) {
+    super();
+    this.safeguards = { approvers, rules, payments, policy };
+  }
+
+  override change(orderId: string, decide: Decision): Promise<Order> {
+    return this.orders.change(orderId, (order) => withApprovals(decide(order), this.approvers.names));
+  }
+
+  override start(orderId: string, decide: Decision): Promise<Order> {
+    return this.orders.start(orderId, (order) => withApprovals(decide(order), this.approvers.names));
   }
 }

@@ -1,8 +1,6 @@
 import { ExplainedError, ReplacedBindings, type Resolve } from '@ordermill/service-kit';
-import { CancelOrder } from '../../application/cancel-order.js';
-import { ManageOrder } from '../../application/manage-order.js';
+import { CancelOrder, ManageOrder, PlaceOrder } from '../../application/legacy/use-cases.js';
 import { OrderPolicy } from '../../application/ports/order-policy.js';
-import { PlaceOrder } from '../../application/place-order.js';
 import { Approvers, ShopRules } from '../../domain/rules.js';
 import { GuardedOrderPolicy } from '../policy/guarded-order-policy.js';
 

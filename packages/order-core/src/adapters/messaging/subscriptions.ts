@@ -1,9 +1,8 @@
 import type { CloudEvent, Handlers } from '@ordermill/eventing/event-sourcing';
 import type { Resolve, Subscriptions } from '@ordermill/service-kit';
 import { AdvanceOrder } from '../../application/advance-order.js';
-import { CancelOrder } from '../../application/cancel-order.js';
-import { ShopRules } from '../../domain/rules.js';
-import { PostgresTimeline } from '../postgres/order-repository.js';
+import { CancelOrder } from '../../application/legacy/use-cases.js';
+import { PostgresTimeline } from '../postgres/timeline.js';
 
 /** Handles events of the payment and voucher services, and records each for the history of the order. */
 export const orderSubscriptions = (get: Resolve): Handlers => {
@@ -25,7 +24,8 @@ export const orderSubscriptions = (get: Resolve): Handlers => {
     'payment.dispute-closed': ({ subject, sequence, data }) => {
       if (data.reversed) return cancelOrder.afterRefund(subject);
       const tookMoney = data.outcome === 'lost' && !data.surplus;
-      return advanceOrder[tookMoney ? 'lose' : 'release'](subject, data.disputeId, versionIn(sequence));
+      if (tookMoney) return advanceOrder.lose(subject, data.disputeId, versionIn(sequence));
+      return advanceOrder.release(subject, data.disputeId, versionIn(sequence));
     },
     'payment.voided': ({ subject, data }) => cancelOrder.afterFailure(subject, { reason: data.reason }),
     'voucher.issued': onlyRecorded,
@@ -49,14 +49,3 @@ export const orderSubscriptions = (get: Resolve): Handlers => {
 const versionIn = (sequence: string): number => Math.min(Number(sequence), Number.MAX_SAFE_INTEGER);
 
 const onlyRecorded = (): Promise<void> => Promise.resolve();
-
-/** With manual fulfilment, timers that were stored earlier end without an effect. */
-export const orderTimers = (get: Resolve): Handlers => {
-  const shopRules = get(ShopRules);
-  const advanceOrder = get(AdvanceOrder);
-  const isManual = shopRules.fulfilment === 'manual';
-  return {
-    'order.dispatch-due': ({ subject }) => (isManual ? Promise.resolve() : advanceOrder.send(subject)),
-    'order.delivery-due': ({ subject }) => (isManual ? Promise.resolve() : advanceOrder.deliver(subject)),
-  };
-};

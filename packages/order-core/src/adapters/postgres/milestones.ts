@@ -1,10 +1,8 @@
 import type { OperatedDatabase } from '@ordermill/service-kit';
-import { milestoneAfter, milestoneTypes, type Order } from '../../domain/order.js';
+import { milestoneAfter, milestoneTypes } from '../../domain/order.js';
+import type { Order } from '../../domain/state.js';
 
-/**
- * Adds the milestones to orders from the view. They come from the log and not from columns, because the log is also right for orders that
- * earlier releases have stored, or are still changing during an update.
- */
+/** Adds the milestones to orders from the view. The view has no columns for them, so they are read from the log. */
 export const withMilestones = async (
   database: Pick<OperatedDatabase, 'query'>,
   orders: readonly Order[],

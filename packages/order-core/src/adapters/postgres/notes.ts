@@ -6,9 +6,9 @@ import {
   type PostgresUnitOfWork,
 } from '@ordermill/eventing/event-sourcing';
 import { z } from 'zod';
-import { Notes } from '../../application/ports/orders.js';
+import { Notes } from '../../application/ports/history.js';
 
-/** Notes have a stream of their own: they do not change the version of the order, and earlier releases do not read it. */
+/** Notes have a stream of their own, so they do not change the version of the order. */
 export const notesCategory = 'notes';
 
 /** The data of the events that stay in the log of this service, by type. */

@@ -3,15 +3,14 @@ import type { ErasureSql, OperatedDatabase, PersonalData } from '@ordermill/serv
 import { toResponse } from '../../application/response.js';
 import { pendingApprovalsOf } from '../../domain/holds.js';
 import { approvalHoldPrefix } from '../../domain/legacy/holds.js';
-import type { Order } from '../../domain/order.js';
+import type { Order } from '../../domain/state.js';
+import { formerPersonalColumns, recordedCategories } from '../legacy/stored-shapes.js';
 import { approvalsCategory } from './approval-answers.js';
-import { keyOfAll, statesOf } from './search/candidates.js';
-import { formerPersonalColumns } from '../legacy/bindings.js';
 import { withMilestones } from './milestones.js';
-import { fromRow, type OrderRow } from './order-view.js';
 import { notesCategory } from './notes.js';
+import { fromRow, type OrderRow } from './order-view.js';
 import { PostgresPaymentSummaries } from './payment-summaries.js';
-import { recordedCategories } from '../legacy/stored-shapes.js';
+import { keyOfAll, statesOf } from './search/candidates.js';
 
 export { internalEventData } from './notes.js';
 
@@ -81,14 +80,9 @@ export const exportOrders = async (
            from eventing.event_log where stream = any($1) order by position`,
     values: [orders.map(({ id }) => `${notesCategory}-${id}`)],
   });
+  const noted = new Set(notes.map(({ orderId }) => orderId));
   return {
-    orders: orders.map((order) =>
-      toResponse(
-        order,
-        payments.get(order.id),
-        notes.some(({ orderId }) => orderId === order.id),
-      ),
-    ),
+    orders: orders.map((order) => toResponse(order, payments.get(order.id), noted.has(order.id))),
     notes: notes.map(({ time, ...note }) => ({ ...note, createdAt: time.toISOString() })),
   };
 };

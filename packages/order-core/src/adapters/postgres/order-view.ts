@@ -1,9 +1,10 @@
 import type { FulfilmentState } from '@ordermill/contracts';
 import { type Projected, toViewRow, type ViewRow, viewTimes } from '@ordermill/eventing/event-sourcing';
 import { EntitySchema } from 'typeorm';
-import { evolve, type Order, type OrderEvent, type OrderState } from '../../domain/order.js';
+import { evolve } from '../../domain/order.js';
 import { isPartlySent } from '../../domain/pieces.js';
 import { givenDetails } from '../../domain/placement.js';
+import type { Order, OrderEvent, OrderState } from '../../domain/state.js';
 
 /** `partlySent` is true or null, and never false. */
 export type OrderRow = ViewRow<Order> & { readonly partlySent?: true | null };
@@ -53,7 +54,7 @@ export const orderStreams: Projected<OrderState, OrderEvent, OrderRow> = {
   initial: undefined,
   evolve,
   view: orderView,
-  toRow: (order) => order && Object.assign(toViewRow(order), { partlySent: isPartlySent(order) || null }),
+  toRow: (order) => order && { ...toViewRow(order), partlySent: isPartlySent(order) || null },
 };
 
 /** The order without its milestones, which `withMilestones` adds. */

@@ -1,10 +1,10 @@
 import type { OperatedDatabase } from '@ordermill/service-kit';
-import { PaymentSummaries } from '../../application/ports/orders.js';
-import type { Order } from '../../domain/order.js';
+import { PaymentSummaries } from '../../application/ports/history.js';
 import { type PaymentEvent, type PaymentSummary, summarizedTypes, summarizePayment } from '../../domain/payment-summary.js';
+import type { Order } from '../../domain/state.js';
 import { recordedStreams } from '../legacy/stored-shapes.js';
 
-/** Reads the history of each order, so it also knows what earlier releases have recorded. */
+/** Summarizes the events of the payment service that are recorded in the history of each order. */
 export class PostgresPaymentSummaries extends PaymentSummaries {
   constructor(private readonly database: Pick<OperatedDatabase, 'query'>) {
     super();

@@ -1,6 +1,6 @@
 import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
-import { versionsIn } from '../../../src/adapters/http/routes.js';
+import { versionsIn } from '../../../src/adapters/http/responses.js';
 
 describe('If-Match', () => {
   it('allows any version when it is absent or an asterisk', () => {

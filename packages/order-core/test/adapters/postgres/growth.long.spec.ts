@@ -4,9 +4,9 @@ import { openTestDatabase } from '@ordermill/eventing/testing';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import pg from 'pg';
-import { OrderKeys } from '../../../src/adapters/postgres/search/order-keys.js';
+import { PostgresOrderQueries } from '../../../src/adapters/postgres/order-queries.js';
 import { PostgresPaymentSummaries } from '../../../src/adapters/postgres/payment-summaries.js';
-import { PostgresOrderQueries } from '../../../src/adapters/postgres/order-repository.js';
+import { OrderKeys } from '../../../src/adapters/postgres/search/order-keys.js';
 import { orderModule } from '../../../src/order.module.js';
 
 /** The smaller of two sizes. The larger has ten times as many orders. */

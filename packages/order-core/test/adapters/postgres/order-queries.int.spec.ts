@@ -1,10 +1,13 @@
 import type { OrderListQuery, OrderStatus } from '@ordermill/contracts';
 import { openTestDatabase } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
-import { OrderKeys } from '../../../src/adapters/postgres/search/order-keys.js';
+import { PostgresOrderQueries } from '../../../src/adapters/postgres/order-queries.js';
+import { PostgresOrderRepository } from '../../../src/adapters/postgres/order-repository.js';
 import { PostgresPaymentSummaries } from '../../../src/adapters/postgres/payment-summaries.js';
-import { PostgresOrderQueries, PostgresOrderRepository } from '../../../src/adapters/postgres/order-repository.js';
-import { decide, type OrderState, type Paid } from '../../../src/domain/order.js';
+import { OrderKeys } from '../../../src/adapters/postgres/search/order-keys.js';
+import { decide } from '../../../src/domain/order.js';
+import type { Paid } from '../../../src/domain/placement.js';
+import type { OrderState } from '../../../src/domain/state.js';
 import { orderModule } from '../../../src/order.module.js';
 
 const idOf = (index: number): string => `00000000-0000-4000-8000-${String(index).padStart(12, '0')}`;
@@ -15,7 +18,11 @@ describe('orders in PostgreSQL', () => {
   let queries: PostgresOrderQueries;
   before(async () => {
     server = await openTestDatabase(orderModule);
-    repository = new PostgresOrderRepository(server.unitOfWork, { dispatch: 1_000, delivery: 2_000 });
+    repository = new PostgresOrderRepository(
+      server.unitOfWork,
+      { dispatch: 1_000, delivery: 2_000 },
+      { placement: 'customer', fulfilment: 'timer' },
+    );
     queries = new PostgresOrderQueries(
       server.database,
       new OrderKeys(server.database, new PostgresPaymentSummaries(server.database)),

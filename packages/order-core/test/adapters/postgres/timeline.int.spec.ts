@@ -4,7 +4,8 @@ import { wireService } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import { OrderRepository } from '../../../src/application/ports/orders.js';
 import { ReadOrders } from '../../../src/application/read-orders.js';
-import { decide, isOnHold } from '../../../src/domain/order.js';
+import { isOnHold } from '../../../src/domain/holds.js';
+import { decide } from '../../../src/domain/order.js';
 import { orderModule } from '../../../src/order.module.js';
 
 const orderId = '00000000-0000-4000-8000-000000000001';

@@ -1,8 +1,9 @@
 import { beginning, type Database, formatCursor, type LogCursor, parseCursor } from '@ordermill/eventing/event-sourcing';
 import { invalidField } from '@ordermill/kernel';
+import { originSuffixOf } from '../../legacy/stored-shapes.js';
 
-// The id of an event is `CURSOR@ORIGIN`, because a cursor is valid only on the PostgreSQL server that made it. Earlier releases accept no
-// origin. So ids have none on the server on which the schema was migrated, where these releases may still run.
+// The id of an event is `CURSOR@ORIGIN`, because a cursor is valid only on the PostgreSQL server that made it. An id without an origin
+// belongs to the server on which the schema was migrated.
 
 /** Where a stream begins, and how it writes ids. */
 export interface Resumption {
@@ -29,7 +30,7 @@ export const resume = async (
            from eventing.schema_versions where version = 3`,
     values: [origin, last?.origin ?? null, (last?.cursor ?? beginning).next],
   });
-  const idOf = (cursor: LogCursor): string => formatCursor(cursor) + (server?.isFirst ? '' : `@${origin}`);
+  const idOf = (cursor: LogCursor): string => formatCursor(cursor) + originSuffixOf(origin, server?.isFirst);
   if (last && server && !server.isSame) return { ...(await translate(database, userId, last, server.from)), idOf };
   return { after: server?.isReached ? last?.cursor : undefined, received: new Set(), idOf };
 };

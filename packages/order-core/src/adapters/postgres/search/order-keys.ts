@@ -3,11 +3,12 @@ import { uuidPattern } from '@ordermill/contracts';
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import { DomainError } from '@ordermill/kernel';
 import type { Background } from '@ordermill/service-kit';
-import type { PaymentSummaries } from '../../../application/ports/orders.js';
-import { isOnHold, type Order } from '../../../domain/order.js';
+import type { PaymentSummaries } from '../../../application/ports/history.js';
+import { isOnHold } from '../../../domain/holds.js';
 import type { Counted } from '../../../domain/pieces.js';
-import { type Searchable, searchKeysOf } from './search-keys.js';
+import type { Order } from '../../../domain/state.js';
 import { keyOfAll, stateOf } from './candidates.js';
+import { type Searchable, searchKeysOf } from './search-keys.js';
 
 const changesAtOnce = 1_000;
 /** An order changes several times within seconds. With a pause, its keys are written fewer times. */
@@ -24,10 +25,10 @@ const isId = new RegExp(`^${uuidPattern}$`);
 
 /**
  * Keeps the table `order_keys`, by which lists search and filter. A trigger on the log adds each changed order to `order_changes`, so the keys also
- * follow instances of earlier releases, and erasures. Any replica works off the changes: in the background, and before a list reads the keys.
+ * follow erasures. Any replica works off the changes: in the background, and before a list reads the keys.
  *
- * An earlier release writes fewer kinds of keys, and does not say for which orders. So after any write by such a release, the keys of all orders are
- * rewritten in the background. Lists do not wait for that rewrite.
+ * A write of all kinds of keys advances both `turn` and `complete_turn`. If the two differ, any order may lack keys, so the keys of all
+ * orders are rewritten in the background. Lists do not wait for that rewrite.
  */
 export class OrderKeys implements Background {
   private readonly stopping = new AbortController();
@@ -52,7 +53,7 @@ export class OrderKeys implements Background {
   async catchUp(): Promise<void> {
     const late = performance.now() + longestWaitMs;
     const { first, last, isOutdated } = await this.waiting();
-    // The first step of a rewrite covers the newest orders, which an earlier release is most likely to have written.
+    // The first step of a rewrite covers the newest orders, which are the most likely to lack keys.
     if (isOutdated) await this.takeStep();
     if (last === null) return;
     for (let next = first; next !== null && BigInt(next) <= BigInt(last); next = (await this.waiting()).first) {
@@ -86,7 +87,10 @@ export class OrderKeys implements Background {
 
   /** Callers share the step that is running. */
   private takeStep(): Promise<number> {
-    return (this.step ??= this.writeNext().finally(() => (this.step = undefined)));
+    this.step ??= this.writeNext().finally(() => {
+      this.step = undefined;
+    });
+    return this.step;
   }
 
   /** Resolves with the pause before the next step. Writes nothing if another replica has written meanwhile: it may have read newer orders. */
@@ -126,7 +130,7 @@ export class OrderKeys implements Background {
 interface Waiting {
   readonly first: string | null;
   readonly last: string | null;
-  /** True if an earlier release has written keys, and the rewrite has not started again since. */
+  /** True if incomplete keys were written, and the rewrite has not started again since. */
   readonly isOutdated: boolean;
 }
 

@@ -1,0 +1,71 @@
+// The use cases as they are exported and bound. Subclasses call the shorter constructors of earlier releases, so these classes supply
+// the dependencies that were added since. They have no instance members, which could clash with those of a subclass.
+import type { Clock, IdGenerator, Warnings } from '@ordermill/kernel';
+import type { Approvers, ShopRules } from '../../domain/rules.js';
+import { CancelOrder as PlainCancelOrder } from '../cancel-order.js';
+import { ManageOrder as PlainManageOrder } from '../manage-order.js';
+import { PlaceOrder as PlainPlaceOrder } from '../place-order.js';
+import type { Notes, PaymentSummaries } from '../ports/history.js';
+import { OrderPolicy } from '../ports/order-policy.js';
+import type { OrderRepository } from '../ports/orders.js';
+import { RepositoryOrders } from './repository-orders.js';
+import type { Safeguards } from './safeguards.js';
+
+// Each of these takes the place of a dependency that neither the constructor nor the repository has.
+const noApprovers: Approvers = { names: [] };
+const noPolicy = new OrderPolicy();
+const noRules: ShopRules = { placement: 'customer', fulfilment: 'timer' };
+const noPayments: PaymentSummaries = { of: () => Promise.resolve(new Map()) };
+
+const addedByRepository: Approvers = { names: [] };
+
+/** A subclass that overrides every method may pass no repository at all. */
+const safeguardsOf = (orders: OrderRepository | undefined): Safeguards => orders?.safeguards ?? {};
+
+/** Places an order, with the defaults and the validation of `POST /api/orders`. Rejects with a DomainError. */
+export class PlaceOrder extends PlainPlaceOrder {
+  constructor(orders: OrderRepository, ids: IdGenerator, clock: Clock, approvers?: Approvers, policy?: OrderPolicy) {
+    const fallback = safeguardsOf(orders).approvers ? addedByRepository : noApprovers;
+    super(new RepositoryOrders(orders), ids, clock, approvers ?? fallback, safeguardsOf(orders).policy ?? policy ?? noPolicy);
+  }
+
+  /** Whether the orders that this instance places wait for `ORDER_APPROVALS`. */
+  static keepsSafeguards(useCase: PlaceOrder): boolean {
+    return useCase['approvers'] !== noApprovers;
+  }
+
+  /** The policy that this instance asks. */
+  static policyOf(useCase: PlaceOrder): OrderPolicy | undefined {
+    return useCase['boundPolicy'] === noPolicy ? undefined : useCase['boundPolicy'];
+  }
+}
+
+/** Cancels an order for its owner, for an admin, or for the shop itself. */
+export class CancelOrder extends PlainCancelOrder {
+  constructor(
+    orders: OrderRepository,
+    clock: Clock,
+    rules: ShopRules | undefined = safeguardsOf(orders).rules,
+    payments: PaymentSummaries | undefined = safeguardsOf(orders).payments,
+    warnings: Warnings = console,
+  ) {
+    super(new RepositoryOrders(orders), clock, rules ?? noRules, payments ?? noPayments, warnings);
+  }
+
+  /** Whether this instance knows who may cancel a sent order, and how much of a partly sent order is left to refund. */
+  static keepsSafeguards(useCase: CancelOrder): boolean {
+    return useCase['rules'] !== noRules && useCase['payments'] !== noPayments;
+  }
+}
+
+/** What a merchant does with an order: correct it, hold and release it, cancel items, take returns, and write notes. */
+export class ManageOrder extends PlainManageOrder {
+  constructor(orders: OrderRepository, notes: Notes, clock: Clock, payments: PaymentSummaries, policy?: OrderPolicy) {
+    super(new RepositoryOrders(orders), notes, clock, payments, safeguardsOf(orders).policy ?? policy ?? noPolicy);
+  }
+
+  /** The policy that this instance asks. */
+  static policyOf(useCase: ManageOrder): OrderPolicy | undefined {
+    return useCase['boundPolicy'] === noPolicy ? undefined : useCase['boundPolicy'];
+  }
+}
