@@ -1,8 +1,10 @@
 // Runs seeded histories through a built release and through this package: node compare.mjs RELEASE_FOLDER
 import { deepStrictEqual } from 'node:assert/strict';
 import { resolve } from 'node:path';
+import { register } from 'prom-client';
 
 const released = await import(resolve(process.argv[2], 'packages/voucher-core/dist/src/index.js'));
+register.clear(); // Both copies register the same metrics.
 const current = await import(process.argv[3] ?? '../../dist/src/index.js');
 
 const pickerOf = (seed) => {
