@@ -1,6 +1,6 @@
 import { currencyDecimals, formatMoney, parseMoney } from '@ordermill/kernel';
 import { z } from 'zod';
-import type { VoucherRule } from './domain/voucher.js';
+import type { VoucherRule } from './domain/rule.js';
 
 const millisecondsPerDay = 86_400_000;
 
@@ -23,10 +23,10 @@ export const voucherSettings = z
       .default('90'),
   })
   .transform((env, context): VoucherRule => {
-    const money = (name: 'VOUCHER_THRESHOLD' | 'VOUCHER_VALUE', least: number): string => {
+    const money = (name: 'VOUCHER_THRESHOLD' | 'VOUCHER_VALUE', minMinorUnits: number): string => {
       const parsed = tryMoney(env[name], env.VOUCHER_CURRENCY);
-      if (parsed && parsed.minor >= least) return formatMoney(parsed);
-      const message = `must be an amount of ${env.VOUCHER_CURRENCY}${least > 0 ? ' above zero' : ''}, such as 5.00`;
+      if (parsed && parsed.minor >= minMinorUnits) return formatMoney(parsed);
+      const message = `must be an amount of ${env.VOUCHER_CURRENCY}${minMinorUnits > 0 ? ' above zero' : ''}, such as 5.00`;
       context.addIssue({ code: 'custom', path: [name], message });
       return z.NEVER;
     };

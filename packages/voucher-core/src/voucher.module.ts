@@ -1,68 +1,77 @@
 import { catalog } from '@ordermill/contracts';
-import { Database, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
+import { Database, defineInternalEvents, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
 import { Clock, DomainError, IdGenerator, Warnings } from '@ordermill/kernel';
 import { defineService, ExplainedError, ReplacedBindings } from '@ordermill/service-kit';
+import { RandomVoucherCodes } from './adapters/codes/random-voucher-codes.js';
 import { voucherRoutes } from './adapters/http/routes.js';
-import { Vouchers1764000300000 } from './adapters/postgres/migrations/1764000300000-vouchers.js';
-import { LockedVouchers1764000300001 } from './adapters/postgres/migrations/1764000300001-locked-vouchers.js';
-import { KnownOrders1764000300002 } from './adapters/postgres/migrations/1764000300002-known-orders.js';
+import { RepositoryVoucherStates } from './adapters/legacy/repository-voucher-states.js';
+import { voucherSubscriptions } from './adapters/messaging/subscriptions.js';
+import { voucherTimers } from './adapters/messaging/timers.js';
+import { DefaultVoucherPolicy } from './adapters/policy/default-voucher-policy.js';
+import { TimedPolicyCaller } from './adapters/policy/timed-policy-caller.js';
+import { internalEventData } from './adapters/postgres/internal-events.js';
+import { migrations } from './adapters/postgres/migrations/index.js';
 import {
-  internalEvents,
   PostgresKnownOrders,
   PostgresRedemptionRepository,
   PostgresTermsRepository,
-  PostgresVoucherQueries,
   PostgresVoucherRepository,
-  PostgresVoucherUses,
   voucherStreams,
 } from './adapters/postgres/repositories.js';
-import { RandomVoucherCodes } from './adapters/codes/random-voucher-codes.js';
-import { voucherSettings } from './settings.js';
-import { voucherSubscriptions, voucherTimers } from './adapters/messaging/subscriptions.js';
-import { TimedPolicyCaller } from './adapters/policy/timed-policy-caller.js';
+import { PostgresVoucherQueries, PostgresVoucherUses } from './adapters/postgres/voucher-queries.js';
 import { AdvanceVoucher } from './application/advance-voucher.js';
-import { ApplyVoucherPolicy, DefaultVoucherPolicy } from './application/apply-voucher-policy.js';
-import { IssueVoucher, ManageVouchers } from './application/issue-voucher.js';
+import { ApplyRulePerOrder } from './application/apply-rule-per-order.js';
+import { ApplyVoucherPolicy } from './application/apply-voucher-policy.js';
+import { IssueVoucher } from './application/issue-voucher.js';
+import { ManageVouchers } from './application/manage-vouchers.js';
 import {
   KnownOrders,
-  PolicyCaller,
   RedemptionRepository,
   TermsRepository,
-  VoucherCodes,
-  VoucherPolicy,
-  VoucherPolicyTimeout,
   VoucherQueries,
   VoucherRepository,
+  VoucherStates,
+  VoucherUses,
 } from './application/ports/repositories.js';
+import { VoucherCodes } from './application/ports/voucher-codes.js';
+import { PolicyCaller, VoucherPolicy, VoucherPolicyTimeout } from './application/ports/voucher-policy.js';
 import { ReadVouchers } from './application/read-vouchers.js';
-import { RedeemVoucher, ReleaseVoucher } from './application/redeem-voucher.js';
-import { parseRule } from './domain/terms.js';
-import { VoucherRule } from './domain/voucher.js';
+import { RedeemVoucher } from './application/redeem-voucher.js';
+import { ReleaseVoucher } from './application/release-voucher.js';
+import { parseRule, VoucherRule } from './domain/rule.js';
+import { voucherSettings } from './settings.js';
 
 export const voucherModule = defineService({
   name: 'voucher',
-  catalog: { ...catalog, ...internalEvents },
+  catalog: { ...catalog, ...defineInternalEvents('/voucher', internalEventData) },
   settings: voucherSettings,
   projections: [projectionOf(voucherStreams)],
-  migrations: [Vouchers1764000300000, LockedVouchers1764000300001, KnownOrders1764000300002],
+  migrations,
   otherStreams: ['redemption', 'terms'],
 
   wire: ({ use, provide, value }, rule) => {
+    // Settings
     value(VoucherRule, rule);
-    provide(VoucherPolicy, DefaultVoucherPolicy, VoucherRule);
     value(VoucherPolicyTimeout, { ms: 10_000 });
-    provide(PolicyCaller, TimedPolicyCaller, VoucherPolicyTimeout);
+
+    // Ports and their adapters
+    provide(VoucherPolicy, DefaultVoucherPolicy, VoucherRule);
+    provide(PolicyCaller, TimedPolicyCaller, VoucherPolicy, VoucherPolicyTimeout);
     provide(VoucherCodes, RandomVoucherCodes);
     provide(VoucherRepository, PostgresVoucherRepository, PostgresUnitOfWork);
+    provide(VoucherStates, RepositoryVoucherStates, VoucherRepository);
     provide(RedemptionRepository, PostgresRedemptionRepository, PostgresUnitOfWork);
     provide(TermsRepository, PostgresTermsRepository, PostgresUnitOfWork);
     provide(KnownOrders, PostgresKnownOrders, PostgresUnitOfWork);
     provide(VoucherQueries, PostgresVoucherQueries, Database);
-    use(AdvanceVoucher, VoucherRepository, VoucherCodes, Clock, VoucherRule);
-    use(ApplyVoucherPolicy, VoucherPolicy, AdvanceVoucher, VoucherRepository, TermsRepository, Clock, PolicyCaller);
+    provide(VoucherUses, PostgresVoucherUses, Database);
+
+    // Use cases
+    use(AdvanceVoucher, VoucherRepository, VoucherCodes, Clock);
+    use(ApplyVoucherPolicy, VoucherPolicy, ApplyRulePerOrder, AdvanceVoucher, TermsRepository);
+    use(ApplyRulePerOrder, PolicyCaller, AdvanceVoucher, VoucherStates, TermsRepository, Clock, VoucherRule);
     use(RedeemVoucher, VoucherRepository, RedemptionRepository, VoucherQueries, Clock);
     use(ReleaseVoucher, VoucherRepository, RedemptionRepository, VoucherQueries, Clock);
-    use(PostgresVoucherUses, Database);
     use(ReadVouchers, VoucherQueries, Warnings);
     use(IssueVoucher, VoucherRepository, KnownOrders, VoucherCodes, Clock);
     use(ManageVouchers, VoucherRepository, ReadVouchers, VoucherCodes, IdGenerator, Clock, VoucherRule);

@@ -1,19 +1,9 @@
-import { type GrantVoucherBody, voucherCalls } from '@ordermill/contracts';
-import { type Clock, type IdGenerator, invalidField, parseInput } from '@ordermill/kernel';
-import {
-  decideGrant,
-  decideRevocation,
-  type Grant,
-  type GrantedVoucher,
-  idOfOrder,
-  parseValue,
-  toGrantedVoucher,
-} from '../domain/grant.js';
-import { maxTimeToLiveMs, parseTimeToLive } from '../domain/terms.js';
-import type { VoucherRule } from '../domain/voucher.js';
-import { nextCode } from './advance-voucher.js';
-import type { KnownOrders, VoucherCodes, VoucherRepository } from './ports/repositories.js';
-import type { ReadVouchers } from './read-vouchers.js';
+import { voucherCalls } from '@ordermill/contracts';
+import { type Clock, parseInput } from '@ordermill/kernel';
+import { decideGrant, type GrantedVoucher, idBelongsToOrder, parseValue, toGrantedVoucher } from '../domain/grant.js';
+import { parseTimeToLive } from '../domain/rule.js';
+import type { KnownOrders, VoucherRepository } from './ports/repositories.js';
+import { nextCode, type VoucherCodes } from './ports/voucher-codes.js';
 
 export interface IssueVoucherInput {
   /** A UUID that makes the call safe to repeat, and becomes the subject of the voucher's events. It must not be the id of an order. */
@@ -55,41 +45,9 @@ export class IssueVoucher {
     const isOrder = await this.orders.has(id);
     const voucher = await this.vouchers.change(id, (stored) => {
       // An order that took the id after the voucher must not make a repeated call fail.
-      if (isOrder && stored === undefined) throw idOfOrder();
+      if (isOrder && stored === undefined) throw idBelongsToOrder();
       return decideGrant(grant, () => nextCode(this.codes), stored);
     });
     return toGrantedVoucher(voucher);
-  }
-}
-
-/** What admins do with vouchers. The routes have validated the input. */
-export class ManageVouchers {
-  constructor(
-    private readonly vouchers: VoucherRepository,
-    private readonly readVouchers: ReadVouchers,
-    private readonly codes: VoucherCodes,
-    private readonly ids: IdGenerator,
-    private readonly clock: Clock,
-    private readonly rule: VoucherRule,
-  ) {}
-
-  /** The currency and the lifetime default to those of earned vouchers. */
-  async grant(body: GrantVoucherBody, actor: string): Promise<GrantedVoucher> {
-    const now = this.clock.now();
-    const currency = body.currency ?? this.rule.currency;
-    const timeToLive = body.expiresAt ? Date.parse(body.expiresAt) - now.getTime() : Math.round(this.rule.timeToLive);
-    if (!(timeToLive > 0 && timeToLive <= maxTimeToLiveMs))
-      throw invalidField('expiresAt', 'must be in the future, and at most 100,000 days from now');
-    const amount = parseValue(body.amount, currency, 'amount');
-    const grant: Grant = { userId: body.userId, amount, currency, timeToLive, actor, at: now.toISOString() };
-    return toGrantedVoucher(
-      await this.vouchers.start(this.ids.next(), (stored) => decideGrant(grant, () => nextCode(this.codes), stored)),
-    );
-  }
-
-  async revoke(code: string, actor: string): Promise<GrantedVoucher> {
-    const { orderId: id } = await this.readVouchers.find({ code });
-    const at = this.clock.now().toISOString();
-    return toGrantedVoucher(await this.vouchers.change(id, (stored) => decideRevocation({ actor, at }, stored)));
   }
 }

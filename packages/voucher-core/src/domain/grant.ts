@@ -1,6 +1,6 @@
 import { maximumAmount } from '@ordermill/contracts';
 import { DomainError, formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
-import type { Voucher, VoucherEvent, VoucherState } from './voucher.js';
+import { exists, type Voucher, type VoucherEvent, type VoucherState } from './voucher.js';
 
 /** A voucher that the shop gave to a customer, and that no order has earned. */
 export interface GrantedVoucher extends Omit<Voucher, 'orderId' | 'isGranted'> {
@@ -10,7 +10,7 @@ export interface GrantedVoucher extends Omit<Voucher, 'orderId' | 'isGranted'> {
   readonly isGranted: true;
 }
 
-export interface Grant {
+interface Grant {
   readonly userId: string;
   readonly amount: string;
   readonly currency: string;
@@ -27,7 +27,7 @@ export const parseValue = (value: string | number, currency: string, path: strin
   return amount;
 };
 
-export const idOfOrder = (): DomainError => invalidField('id', 'is the id of an order. Give the voucher an id of its own');
+export const idBelongsToOrder = (): DomainError => invalidField('id', 'is the id of an order. Give the voucher an id of its own');
 
 /** A repeat of the same grant has no effect, even if the voucher has been used, revoked or has expired since. */
 export const decideGrant = (grant: Grant, nextCode: () => string, voucher: VoucherState): readonly VoucherEvent[] => {
@@ -37,7 +37,7 @@ export const decideGrant = (grant: Grant, nextCode: () => string, voucher: Vouch
     const data = { code: nextCode(), userId, amount, currency, expiresAt, locked: false, isGranted: true } as const;
     return [{ type: 'voucher.issued', time: at, actor, data }];
   }
-  if (typeof voucher !== 'object' || !voucher.isGranted) throw idOfOrder();
+  if (!exists(voucher) || !voucher.isGranted) throw idBelongsToOrder();
   const isSame =
     voucher.userId === userId &&
     voucher.amount === amount &&
@@ -49,7 +49,7 @@ export const decideGrant = (grant: Grant, nextCode: () => string, voucher: Vouch
 
 /** An admin takes back a granted voucher. An earned voucher follows its order instead. */
 export const decideRevocation = ({ actor, at }: Pick<Grant, 'actor' | 'at'>, voucher: VoucherState): readonly VoucherEvent[] => {
-  if (typeof voucher !== 'object' || !voucher.isGranted)
+  if (!exists(voucher) || !voucher.isGranted)
     throw notRevocable('An order has earned this voucher. It is revoked when that order is cancelled or refunded.');
   const { code, userId, amount, currency, status } = voucher;
   if (status === 'revoked') return [];
@@ -61,7 +61,7 @@ export const decideRevocation = ({ actor, at }: Pick<Grant, 'actor' | 'at'>, vou
 const notRevocable = (detail: string): DomainError => new DomainError('conflict', 'voucher_not_revocable', detail);
 
 export const toGrantedVoucher = (voucher: VoucherState): GrantedVoucher => {
-  if (typeof voucher !== 'object' || !voucher.isGranted) throw new TypeError('The stream has no granted voucher');
+  if (!exists(voucher) || !voucher.isGranted) throw new TypeError('The stream has no granted voucher');
   const { orderId: id, code, userId, amount, currency, status, locked, expiresAt, createdAt, updatedAt, version } = voucher;
   const times = { expiresAt, createdAt, updatedAt };
   return { id, code, orderId: null, isGranted: true, userId, amount, currency, status, locked, ...times, version };

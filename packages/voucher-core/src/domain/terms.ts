@@ -1,6 +1,5 @@
 import type { DomainEvent } from '@ordermill/contracts';
-import { formatMoney, invalidField, currencyDecimals, parseMoney } from '@ordermill/kernel';
-import type { ReducedOrder, VoucherRule } from './voucher.js';
+import type { ReducedOrder, VoucherRule } from './rule.js';
 
 export interface Reduction extends ReducedOrder {
   readonly reason: string;
@@ -17,6 +16,9 @@ export interface Terms {
   readonly reductions: readonly Reduction[];
 }
 
+/** The rule that judges a reduction: the stored one, even if its policy has been removed since. Null if the order earns no voucher. */
+export const ruleOf = ({ rule }: Terms, fallback: VoucherRule): VoucherRule | null => (rule === undefined ? fallback : rule);
+
 export const noTerms: Terms = { rule: undefined, reductions: [] };
 
 /** Both events are internal. */
@@ -24,49 +26,17 @@ export type TermsEvent =
   | DomainEvent<'voucher.rule-chosen', { readonly rule: VoucherRule | null }>
   | DomainEvent<'voucher.reduction-noted', Reduction>;
 
-export type TermsCommand = { readonly at: string } & (
-  | { readonly type: 'choose-rule'; readonly rule: VoucherRule | null }
-  | { readonly type: 'note-reduction'; readonly reduction: Reduction }
-);
+/** The first rule is final. */
+export const chooseRule = (terms: Terms, rule: VoucherRule | null, at: string): readonly TermsEvent[] =>
+  terms.rule === undefined ? [{ type: 'voucher.rule-chosen', time: at, actor: 'voucher', data: { rule } }] : [];
 
-/** The first rule is final. Once it is known, a reduction can be judged at once, and needs no note. */
-export const decideTerms = (command: TermsCommand, terms: Terms): readonly TermsEvent[] => {
-  if (terms.rule !== undefined) return [];
-  const metadata = { time: command.at, actor: 'voucher' };
-  if (command.type === 'choose-rule') return [{ type: 'voucher.rule-chosen', ...metadata, data: { rule: command.rule } }];
-  const { kept, currency, reason } = command.reduction;
-  if (terms.reductions.some((noted) => noted.kept === kept)) return [];
-  return [{ type: 'voucher.reduction-noted', ...metadata, data: { kept, currency, reason } }];
+/** Once the rule is known, a reduction can be judged at once, and needs no note. */
+export const noteReduction = (terms: Terms, { kept, currency, reason }: Reduction, at: string): readonly TermsEvent[] => {
+  if (terms.rule !== undefined || terms.reductions.some((noted) => noted.kept === kept)) return [];
+  return [{ type: 'voucher.reduction-noted', time: at, actor: 'voucher', data: { kept, currency, reason } }];
 };
 
 export const evolveTerms = (terms: Terms, event: TermsEvent): Terms =>
   event.type === 'voucher.rule-chosen'
     ? { ...terms, rule: event.data.rule }
     : { ...terms, reductions: [...terms.reductions, event.data] };
-
-/** As for VOUCHER_TTL_DAYS, so that the expiry is always a valid date. */
-export const maxTimeToLiveMs = 100_000 * 86_400_000;
-
-export const parseTimeToLive = (timeToLive: unknown): number => {
-  if (typeof timeToLive !== 'number' || !(timeToLive >= 1 && timeToLive <= maxTimeToLiveMs))
-    throw invalidField('timeToLive', 'must be a number of milliseconds above zero, and at most 100,000 days');
-  return Math.round(timeToLive);
-};
-
-/** Checks the answer of a policy, and writes its amounts with all decimals. Throws a DomainError that names the invalid field. */
-export const parseRule = (answer: unknown): VoucherRule => {
-  if (typeof answer !== 'object' || answer === null) throw invalidField('rule', 'must be an object, or undefined for no voucher');
-  const { threshold, value, currency, timeToLive }: Partial<Record<keyof VoucherRule, unknown>> = answer;
-  if (typeof currency !== 'string' || !currencyDecimals.has(currency))
-    throw invalidField('currency', 'must be an active ISO 4217 code, such as "EUR"');
-  if (typeof threshold !== 'string') throw invalidField('threshold', 'must be a string, such as "100.00"');
-  if (typeof value !== 'string') throw invalidField('value', 'must be a string, such as "5.00"');
-  const worth = parseMoney(value, currency, 'value');
-  if (worth.minor === 0) throw invalidField('value', 'must be above zero; return undefined for no voucher');
-  return {
-    threshold: formatMoney(parseMoney(threshold, currency, 'threshold')),
-    value: formatMoney(worth),
-    currency,
-    timeToLive: parseTimeToLive(timeToLive),
-  };
-};

@@ -4,11 +4,13 @@ import { openTestDatabase } from '@ordermill/eventing/testing';
 import { DomainError, SystemClock } from '@ordermill/kernel';
 import { expect } from 'chai';
 import fc from 'fast-check';
-import { PostgresTermsRepository, PostgresVoucherRepository } from '../../src/adapters/postgres/repositories.js';
 import { RandomVoucherCodes } from '../../src/adapters/codes/random-voucher-codes.js';
+import { DefaultVoucherPolicy } from '../../src/adapters/policy/default-voucher-policy.js';
 import { TimedPolicyCaller } from '../../src/adapters/policy/timed-policy-caller.js';
+import { PostgresTermsRepository, PostgresVoucherRepository } from '../../src/adapters/postgres/repositories.js';
 import { AdvanceVoucher } from '../../src/application/advance-voucher.js';
-import { ApplyVoucherPolicy, DefaultVoucherPolicy } from '../../src/application/apply-voucher-policy.js';
+import { ApplyRulePerOrder } from '../../src/application/apply-rule-per-order.js';
+import { ApplyVoucherPolicy } from '../../src/application/apply-voucher-policy.js';
 import { type VoucherCodes, voucherModule, type VoucherPolicy, type VoucherRule } from '../../src/index.js';
 
 const settings = { threshold: '100.00', value: '5.00', currency: 'EUR', timeToLive: 86_400_000 };
@@ -34,21 +36,16 @@ describe('VoucherPolicy', () => {
     const unitOfWork = new PostgresUnitOfWork(server.database, voucherModule.catalog);
     const vouchers = new PostgresVoucherRepository(unitOfWork);
     const clock = new SystemClock();
-    const advance = new AdvanceVoucher(vouchers, codes, clock, settings);
-    const apply = new ApplyVoucherPolicy(
-      policy,
-      advance,
-      vouchers,
-      new PostgresTermsRepository(unitOfWork),
-      clock,
-      new TimedPolicyCaller({ ms }),
-    );
-    return (orderId: string, amount: number, step: Step): Promise<void> =>
+    const terms = new PostgresTermsRepository(unitOfWork);
+    const advance = new AdvanceVoucher(vouchers, codes, clock);
+    const perOrder = new ApplyRulePerOrder(new TimedPolicyCaller(policy, { ms }), advance, vouchers, terms, clock, settings);
+    const apply = new ApplyVoucherPolicy(policy, perOrder, advance, terms).strategy;
+    return (orderId: string, amount: number, step: Step): Promise<unknown> =>
       unitOfWork.run(() => {
         const order = { userId: 'ada', amount: String(amount), discount: '0', currency: 'EUR' };
         if (step === 'sent') return apply.sent(orderId, order);
         if (step === 'delivered') return apply.delivered(orderId, order);
-        return apply.reduced(orderId, { kept: String(step), currency: 'EUR' }, 'goods_returned');
+        return apply.reduced(orderId, { kept: String(step), currency: 'EUR', reason: 'goods_returned' });
       });
   };
   const byDefault = () => replicaWith(new DefaultVoucherPolicy(settings));

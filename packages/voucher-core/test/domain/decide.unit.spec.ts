@@ -1,6 +1,7 @@
 import { given } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
-import { decide, evolve, type VoucherCommand, type VoucherEvent, type VoucherState } from '../../src/domain/voucher.js';
+import { decide, type VoucherCommand } from '../../src/domain/decide.js';
+import { evolve, type VoucherEvent, type VoucherState } from '../../src/domain/voucher.js';
 
 const at = '2026-01-02T00:00:00.000Z';
 const stated = { time: at, actor: 'voucher' };
@@ -88,6 +89,11 @@ describe('Voucher', () => {
     aVoucher(issued(), revoked).when(expire).then();
     aVoucher(issued(), expired).when(revoke).then();
     aVoucher().when(expire).then();
+  });
+
+  it('keeps its state after an unknown event', () => {
+    const unknown = { type: 'voucher.renamed', ...stated, data: {} } as unknown as VoucherEvent;
+    aVoucher(issued(), unknown).when(expire).then(expired);
   });
 
   it('goes by the lowest amount that the customer keeps, in any order of events and with repeats', () => {

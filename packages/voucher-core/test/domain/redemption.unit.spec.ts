@@ -1,5 +1,6 @@
 import { given } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
+import { decide, type VoucherCommand } from '../../src/domain/decide.js';
 import {
   decideRedemption,
   discountOf,
@@ -9,7 +10,7 @@ import {
   type RedemptionState,
   rejectionOf,
 } from '../../src/domain/redemption.js';
-import { decide, evolve, type VoucherCommand, type VoucherEvent, type VoucherState } from '../../src/domain/voucher.js';
+import { evolve, type VoucherEvent, type VoucherState } from '../../src/domain/voucher.js';
 
 const at = '2026-01-02T00:00:00.000Z';
 const stated = { time: at, actor: 'voucher' };
@@ -103,16 +104,16 @@ describe('A redemption', () => {
   const rejected: RedemptionEvent = { type: 'voucher.rejected', ...stated, data: rejection };
   const released: RedemptionEvent = { type: 'voucher.released', ...stated, data: { ...voucher, reason } };
   const withheld: RedemptionEvent = { type: 'voucher.redemption-withheld', ...stated, data: { reason } };
-  const grant: RedemptionCommand = { type: 'grant', grant: voucher, at };
+  const accept: RedemptionCommand = { type: 'accept', discount: voucher, at };
   const reject: RedemptionCommand = { type: 'reject', rejection, at };
-  const release: RedemptionCommand = { type: 'release', at };
+  const release: RedemptionCommand = { type: 'release', reason, at };
 
-  it('is granted or rejected, once', () => {
-    aRedemption().when(grant).then(redeemed);
+  it('is accepted or rejected, once', () => {
+    aRedemption().when(accept).then(redeemed);
     aRedemption().when(reject).then(rejected);
     for (const events of [[redeemed], [rejected]]) {
       aRedemption(...events)
-        .when(grant)
+        .when(accept)
         .then();
       aRedemption(...events)
         .when(reject)
@@ -128,7 +129,7 @@ describe('A redemption', () => {
 
   it('does not happen when the cancellation arrives first', () => {
     aRedemption().when(release).then(withheld);
-    aRedemption(withheld).when(grant).then();
+    aRedemption(withheld).when(accept).then();
     aRedemption(withheld).when(reject).then();
   });
 });

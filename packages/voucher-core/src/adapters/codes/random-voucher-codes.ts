@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import { VoucherCodes } from '../../application/ports/repositories.js';
+import { VoucherCodes } from '../../application/ports/voucher-codes.js';
 
 // Without characters that look alike (0 and O; 1, I and L), and without U, so that codes rarely form words.
 const alphabet = '23456789ABCDEFGHJKMNPQRSTVWXYZ';

@@ -1,15 +1,15 @@
 import { type GrantedVoucherResponse, voucherOperations, type VoucherResponse } from '@ordermill/contracts';
 import { hasRole, mount, requireAnyRole, type Resolve } from '@ordermill/service-kit';
-import { ManageVouchers } from '../../application/issue-voucher.js';
+import { ManageVouchers } from '../../application/manage-vouchers.js';
+import { VoucherUses } from '../../application/ports/repositories.js';
 import { ReadVouchers } from '../../application/read-vouchers.js';
 import type { GrantedVoucher } from '../../domain/grant.js';
 import type { Voucher } from '../../domain/voucher.js';
-import { PostgresVoucherUses } from '../postgres/repositories.js';
 
 export const voucherRoutes = (get: Resolve) => {
   const readVouchers = get(ReadVouchers);
   const manageVouchers = get(ManageVouchers);
-  const uses = get(PostgresVoucherUses);
+  const uses = get(VoucherUses);
   const toResponses = async (vouchers: readonly Voucher[]): Promise<VoucherResponse[]> => {
     const usedBy = await uses.of(vouchers);
     return vouchers.map(({ userId: _owner, version: _version, ...voucher }) => ({

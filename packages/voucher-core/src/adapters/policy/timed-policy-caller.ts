@@ -1,18 +1,24 @@
 import { inspect } from 'node:util';
+import { DomainError } from '@ordermill/kernel';
 import { checkTimeout, HandlerTimeout, withDeadline } from '@ordermill/service-kit';
-import type { PolicyCaller, SentOrder, VoucherPolicy, VoucherPolicyTimeout } from '../../application/ports/repositories.js';
+import type { PolicyCaller, SentOrder, VoucherPolicy, VoucherPolicyTimeout } from '../../application/ports/voucher-policy.js';
+import { parseRule, type VoucherRule } from '../../domain/rule.js';
 
-/** Makes a policy that hangs or throws fail only the event for which it was asked. */
+/** Makes a policy that hangs, throws or returns an invalid rule fail only the event for which it was asked. */
 export class TimedPolicyCaller implements PolicyCaller {
-  constructor(private readonly timeout: VoucherPolicyTimeout) {
+  constructor(
+    private readonly policy: VoucherPolicy,
+    private readonly timeout: VoucherPolicyTimeout,
+  ) {
     checkTimeout('VoucherPolicyTimeout.ms', timeout.ms);
   }
 
-  ask(policy: VoucherPolicy, order: SentOrder): Promise<unknown> {
+  async ask(order: SentOrder): Promise<VoucherRule | null> {
     const { ms } = this.timeout;
-    return withDeadline(callPolicy(policy, order), ms, () => {
+    const answer = await withDeadline(callPolicy(this.policy, order), ms, () => {
       throw new HandlerTimeout(`VoucherPolicy.ruleFor did not answer within ${ms / 1_000} seconds (VoucherPolicyTimeout)`);
     });
+    return answer === undefined ? null : checkAnswer(answer);
   }
 }
 
@@ -24,5 +30,16 @@ const callPolicy = async (policy: VoucherPolicy, order: SentOrder): Promise<unkn
     const isPermanent = cause instanceof Error && 'permanent' in cause && cause.permanent === true;
     if (isPermanent) throw cause;
     throw new Error(`VoucherPolicy.ruleFor failed: ${cause instanceof Error ? cause.message : inspect(cause)}`, { cause });
+  }
+};
+
+/** The error is permanent, so the event becomes a dead letter without retries. */
+const checkAnswer = (answer: unknown): VoucherRule => {
+  try {
+    return parseRule(answer);
+  } catch (cause) {
+    if (!(cause instanceof DomainError)) throw cause;
+    const message = `VoucherPolicy.ruleFor returned an invalid rule (${cause.message}). Correct the policy, then redrive the event.`;
+    throw new DomainError('invalid', 'invalid_voucher_rule', message, { cause });
   }
 };

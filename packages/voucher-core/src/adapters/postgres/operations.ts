@@ -2,13 +2,13 @@ import type { PersonalData } from '@ordermill/service-kit';
 
 export { internalEventData } from './internal-events.js';
 
-/** SQL: the order that uses a row of `vouchers`. The log has it, whichever release stored the voucher. */
+/** SQL: the order that uses a row of `vouchers`. Only the log records it. */
 export const usedBySql = `(
   select data ->> 'redeemedBy' from eventing.event_log
   where vouchers.status = 'redeemed' and stream = 'voucher-' || vouchers.order_id and type = 'voucher.reserved'
   order by version desc limit 1)`;
 
-/** SQL: true if a row of `vouchers` was granted, or else null. It comes from the log, so that it survives a rebuild by any release. */
+/** SQL: true if a row of `vouchers` was granted, or else null. Only the log records it. */
 export const isGrantedSql = `(
   select true from eventing.event_log
   where stream = 'voucher-' || vouchers.order_id and version = 1 and data ->> 'isGranted' = 'true')`;

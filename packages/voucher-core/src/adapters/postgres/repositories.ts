@@ -1,57 +1,23 @@
-import type { Page, VoucherListQuery } from '@ordermill/contracts';
-import {
-  type Database,
-  defineInternalEvents,
-  EventSourcedRepository,
-  type PostgresUnitOfWork,
-  type Projected,
-  readPage,
-  type TimerChange,
-  toViewRow,
-  type ViewRow,
-  viewTimes,
-} from '@ordermill/eventing/event-sourcing';
-import { EntitySchema } from 'typeorm';
-import {
-  type KnownOrders,
-  type RedemptionRepository,
-  type TermsRepository,
-  VoucherQueries,
-  type VoucherRepository,
+import { EventSourcedRepository, type PostgresUnitOfWork, type Projected } from '@ordermill/eventing/event-sourcing';
+import type {
+  KnownOrders,
+  RedemptionRepository,
+  TermsRepository,
+  VoucherRepository,
 } from '../../application/ports/repositories.js';
 import { evolveRedemption, type RedemptionEvent, type RedemptionState } from '../../domain/redemption.js';
 import { evolveTerms, noTerms, type Terms, type TermsEvent } from '../../domain/terms.js';
-import { evolve, type Voucher, type VoucherEvent, type VoucherState } from '../../domain/voucher.js';
-import { internalEventData } from './internal-events.js';
-import { isGrantedSql, usedBySql } from './operations.js';
-
-type VoucherRow = Omit<ViewRow<Voucher>, 'expiresAt' | 'isGranted'> & { readonly expiresAt: Date };
-
-const voucherView = new EntitySchema<VoucherRow>({
-  name: 'voucher',
-  tableName: 'vouchers',
-  columns: {
-    orderId: { type: 'uuid', name: 'order_id', primary: true },
-    code: { type: 'text', unique: true },
-    userId: { type: 'text', name: 'user_id' },
-    amount: { type: 'numeric' },
-    currency: { type: 'text' },
-    status: { type: 'text' },
-    locked: { type: 'boolean' },
-    expiresAt: { type: 'timestamptz', name: 'expires_at' },
-    createdAt: { type: 'timestamptz', name: 'created_at' },
-    updatedAt: { type: 'timestamptz', name: 'updated_at' },
-    version: { type: 'integer' },
-  },
-});
+import { evolve, type VoucherEvent, type VoucherState } from '../../domain/voucher.js';
+import { followUpTimers } from './follow-up-timers.js';
+import { toRow, type VoucherRow, voucherView } from './voucher-queries.js';
 
 export const voucherStreams: Projected<VoucherState, VoucherEvent, VoucherRow> = {
   category: 'voucher',
   initial: undefined,
   evolve,
   view: voucherView,
-  toRow: (voucher) =>
-    typeof voucher === 'object' ? { ...toViewRow(voucher), expiresAt: new Date(voucher.expiresAt) } : undefined,
+  toRow,
+  timers: followUpTimers,
 };
 
 export class PostgresVoucherRepository
@@ -59,16 +25,9 @@ export class PostgresVoucherRepository
   implements VoucherRepository
 {
   constructor(unitOfWork: PostgresUnitOfWork) {
-    super(unitOfWork, { ...voucherStreams, timers: timersAfter });
+    super(unitOfWork, voucherStreams);
   }
 }
-
-const timersAfter = (event: VoucherEvent, orderId: string): readonly TimerChange[] => {
-  const key = `expiry-${orderId}`;
-  if (event.type === 'voucher.issued' || event.type === 'voucher.returned')
-    return [{ set: { key, type: 'voucher.expiry-due', subject: orderId, due: new Date(event.data.expiresAt) } }];
-  return event.type === 'voucher.revoked' || event.type === 'voucher.reserved' ? [{ cancel: key }] : [];
-};
 
 export class PostgresRedemptionRepository
   extends EventSourcedRepository<RedemptionState, RedemptionEvent, never>
@@ -101,52 +60,3 @@ export class PostgresKnownOrders implements KnownOrders {
     return rows.length > 0;
   }
 }
-
-export class PostgresVoucherQueries extends VoucherQueries {
-  constructor(private readonly database: Database) {
-    super();
-  }
-
-  override async findByCode(code: string): Promise<Voucher | undefined> {
-    const row = await this.database.findRow(voucherView, { code });
-    return row ? (await this.toVouchers([row]))[0] : undefined;
-  }
-
-  override async list(userId: string, { status, ...query }: VoucherListQuery): Promise<Page<Voucher>> {
-    const where = [
-      ['user_id =', userId],
-      ['status =', status],
-    ] as const;
-    const { rows, nextCursor } = await readPage(this.database, voucherView, 'orderId', where, query);
-    return { data: await this.toVouchers(rows), nextCursor };
-  }
-
-  private async toVouchers(rows: readonly VoucherRow[]): Promise<Voucher[]> {
-    if (rows.length === 0) return [];
-    const granted = await this.database.query<{ code: string }>({
-      text: `select code from vouchers where code = any($1) and ${isGrantedSql}`,
-      values: [rows.map(({ code }) => code)],
-    });
-    const codes = new Set(granted.map(({ code }) => code));
-    return rows.map((row) => (codes.has(row.code) ? { ...fromRow(row), isGranted: true } : fromRow(row)));
-  }
-}
-
-export class PostgresVoucherUses {
-  constructor(private readonly database: Database) {}
-
-  /** The order that uses each redeemed voucher, by code. */
-  async of(vouchers: readonly Voucher[]): Promise<ReadonlyMap<string, string | null>> {
-    const codes = vouchers.flatMap(({ code, status }) => (status === 'redeemed' ? code : []));
-    if (codes.length === 0) return new Map();
-    const rows = await this.database.query<{ code: string; usedBy: string | null }>({
-      text: `select code, ${usedBySql} as "usedBy" from vouchers where code = any($1)`,
-      values: [codes],
-    });
-    return new Map(rows.map(({ code, usedBy }) => [code, usedBy]));
-  }
-}
-
-const fromRow = (row: VoucherRow): Voucher => ({ ...row, ...viewTimes(row), expiresAt: row.expiresAt.toISOString() });
-
-export const internalEvents = defineInternalEvents('/voucher', internalEventData);

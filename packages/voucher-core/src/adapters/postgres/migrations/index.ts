@@ -1,0 +1,5 @@
+import { Vouchers1764000300000 } from './1764000300000-vouchers.js';
+import { LockedVouchers1764000300001 } from './1764000300001-locked-vouchers.js';
+import { KnownOrders1764000300002 } from './1764000300002-known-orders.js';
+
+export const migrations = [Vouchers1764000300000, LockedVouchers1764000300001, KnownOrders1764000300002];
