@@ -30,10 +30,10 @@ describe('EventBusQueues', () => {
 
   it('pauses after many events, even if the queues are empty', async () => {
     const queues = queuesWith([0]);
-    for (let index = 0; index < 600; index += 1) await queues.send('voucher', event, false);
     const began = performance.now();
+    for (let index = 0; index < 600; index += 1) await queues.send('voucher', event, false);
     expect(await queues.capacity('order', signal)).to.equal(400);
-    expect(performance.now() - began).to.be.greaterThan(100);
+    expect(performance.now() - began).to.be.greaterThan(200);
   });
 
   it('returns 0 when it is aborted', async () => {
