@@ -1,6 +1,6 @@
 import type { EventBody, EventEnvelope } from '@ordermill/contracts';
 import { type Clock, DomainError } from '@ordermill/kernel';
-import type { EventArchive } from './ports/replays.js';
+import type { EventArchive } from './ports/event-archive.js';
 
 export interface AppendEventInput {
   readonly event: EventBody;

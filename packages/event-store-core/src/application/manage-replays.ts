@@ -1,10 +1,11 @@
 import type { Page, ReplayBody, ReplayListQuery } from '@ordermill/contracts';
 import { type Clock, DomainError, type IdGenerator } from '@ordermill/kernel';
 import { rangeOf, type Replay } from '../domain/replay.js';
-import type { EventArchive, Replays } from './ports/replays.js';
+import type { EventArchive } from './ports/event-archive.js';
+import type { Replays } from './ports/replays.js';
 
-/** Starts, shows and stops replays. ReplayRunner runs them. */
-export class RequestReplay {
+/** Starts, shows and stops replays. `RunReplay` sends their events in the background. */
+export class ManageReplays {
   constructor(
     private readonly archive: EventArchive,
     private readonly replays: Replays,

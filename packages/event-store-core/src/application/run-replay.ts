@@ -1,6 +1,7 @@
 import type { ArchivedEvent } from '@ordermill/contracts';
 import type { Clock } from '@ordermill/kernel';
-import type { ClaimedReplay, EventArchive, Replays, ServiceQueues } from './ports/replays.js';
+import type { EventArchive } from './ports/event-archive.js';
+import type { ClaimedReplay, Replays, ServiceQueues } from './ports/replays.js';
 
 const pageSize = 500;
 const batchSize = 50;

@@ -1,7 +1,8 @@
 import { catalog } from '@ordermill/contracts';
 import type { CloudEvent } from '@ordermill/eventing/event-sourcing';
 import { openTestDatabase } from '@ordermill/eventing/testing';
-import { ArchiveInbox, PostgresEventArchive } from '../../src/adapters/postgres/event-archive.js';
+import { ArchiveInbox } from '../../src/adapters/postgres/archive-inbox.js';
+import { PostgresEventArchive } from '../../src/adapters/postgres/event-archive.js';
 import { PostgresReplays } from '../../src/adapters/postgres/replays.js';
 import { eventStoreModule } from '../../src/index.js';
 

@@ -3,17 +3,19 @@ import { ownerOf } from '@ordermill/eventing/event-sourcing';
 import { DomainError } from '@ordermill/kernel';
 import { mount, type Resolve } from '@ordermill/service-kit';
 import { AppendEvent } from '../../application/append-event.js';
-import { EventArchive } from '../../application/ports/replays.js';
-import { RequestReplay } from '../../application/manage-replays.js';
+import { ManageReplays } from '../../application/manage-replays.js';
+import { EventArchive } from '../../application/ports/event-archive.js';
 
 export const eventStoreRoutes = (get: Resolve) => {
-  const [archive, append, replays] = [get(EventArchive), get(AppendEvent), get(RequestReplay)];
+  const archive = get(EventArchive);
+  const appendEvent = get(AppendEvent);
+  const replays = get(ManageReplays);
   return mount(eventOperations, {
     listEvents: ({ query }) => archive.page(query),
 
     appendEvent: async ({ body: event, user, ctx }) => {
       expectForeign(event);
-      const outcome = await append.execute({ event, userId: user.userId });
+      const outcome = await appendEvent.execute({ event, userId: user.userId });
       ctx.status = outcome.isNew ? 201 : 200;
       return outcome.event;
     },

@@ -8,16 +8,14 @@ import {
   isPseudonym,
 } from '@ordermill/contracts';
 import {
-  type CloudEvent,
   currentTrace,
   dataSchemaOf,
   firstMebibyte,
   type Found,
-  Inbox,
   type PostgresUnitOfWork,
 } from '@ordermill/eventing/event-sourcing';
 import { DomainError } from '@ordermill/kernel';
-import { EventArchive, type PostedEvent } from '../../application/ports/replays.js';
+import type { EventArchive, PostedEvent } from '../../application/ports/event-archive.js';
 import type { ReplayRange } from '../../domain/replay.js';
 
 interface Row {
@@ -28,7 +26,7 @@ interface Row {
 
 const sequenceDigits = 10;
 
-// Old archives contain events of Ordermill types from other sources: services reject them.
+// Services accept an event only from the owner of its type, so events from other sources do not count.
 const isFromOwner = `source = '/' || split_part(type, '.', 1)`;
 
 const personalNames = deriveErasureRules().everywhere.map(({ name }) => name);
@@ -36,12 +34,10 @@ const personalNames = deriveErasureRules().everywhere.map(({ name }) => name);
 /** In JSON text: a personal field with a value. */
 const personalField = new RegExp(`[{,]"(${personalNames.join('|')})":(?!null|"")`);
 
-export class PostgresEventArchive extends EventArchive {
-  constructor(private readonly unitOfWork: PostgresUnitOfWork) {
-    super();
-  }
+export class PostgresEventArchive implements EventArchive {
+  constructor(private readonly unitOfWork: PostgresUnitOfWork) {}
 
-  override async page({ subject, type, timeFrom, timeTo, after, limit }: EventListQuery): Promise<EventPage> {
+  async page({ subject, type, timeFrom, timeTo, after, limit }: EventListQuery): Promise<EventPage> {
     const conditions: readonly (readonly [condition: string, value: unknown])[] = [
       ['position >', after],
       ['subject =', subject],
@@ -51,22 +47,22 @@ export class PostgresEventArchive extends EventArchive {
     ];
     const given = conditions.filter(([, value]) => value !== undefined);
     const where = given.map(([condition], index) => `${condition} $${index + 1}`).join(' and ');
-    const chosen = `from archive where ${where}`;
-    const inOrder = `order by position limit $${given.length + 1}`;
-    // By time, all matches are looked up first. Otherwise PostgreSQL may scan all positions until it has found enough.
-    const byTime = `with found as materialized (select position ${chosen})
-      select position, event from archive where position = any (array(select position from found ${inOrder})) order by position`;
-    const isByTime = timeFrom !== undefined || timeTo !== undefined;
     const values = [...given.map(([, value]) => value), limit + 1];
-    const rows = await this.read(isByTime ? byTime : `select position, event ${chosen} ${inOrder}`, values);
+    const byPosition = `select position, event from archive where ${where} order by position limit $${values.length}`;
+    // By time, all matches are looked up first. Otherwise PostgreSQL may scan all positions until it has found enough.
+    const byTime = `with found as materialized (select position from archive where ${where})
+      select position, event from archive
+      where position = any (array(select position from found order by position limit $${values.length})) order by position`;
+    const isByTime = timeFrom !== undefined || timeTo !== undefined;
+    const rows = await this.read(isByTime ? byTime : byPosition, values);
     const data = rows.slice(0, limit).map(toArchived);
-    return { data, nextAfter: (rows[0]?.found ?? 0) > data.length ? (data.at(-1)?.position ?? null) : null };
+    const hasMore = (rows[0]?.found ?? 0) > data.length;
+    return { data, nextAfter: hasMore ? (data.at(-1)?.position ?? null) : null };
   }
 
-  override append(posted: PostedEvent): Promise<{ readonly event: EventEnvelope; readonly isNew: boolean }> {
-    const { unitOfWork } = this;
+  append(posted: PostedEvent): Promise<{ readonly event: EventEnvelope; readonly isNew: boolean }> {
     const event = { traceparent: currentTrace(), dataschema: dataSchemaOf(posted.type, 1), ...posted };
-    return unitOfWork.run(async (transaction) => {
+    return this.unitOfWork.run(async (transaction) => {
       const stored = await this.find(event);
       if (stored) return { event: stored, isNew: false };
       const { id, source, type, subject, time, data, actor, correlationid, causationid, traceparent, dataschema } = event;
@@ -79,7 +75,7 @@ export class PostgresEventArchive extends EventArchive {
         correlationid,
         dataschema,
         traceparent,
-        ...(causationid === undefined ? {} : { causationid }),
+        ...(causationid !== undefined && { causationid }),
       };
       transaction.events.push({
         stream,
@@ -114,27 +110,28 @@ export class PostgresEventArchive extends EventArchive {
       throw new DomainError('conflict', 'order_erased', `The customer of this order was erased. Leave out "${field}".`);
   }
 
-  override async head(): Promise<number> {
+  async head(): Promise<number> {
     const [row] = await this.unitOfWork.database.query<{ head: string }>({
       text: 'select coalesce(max(position), 0)::text as head from archive',
     });
     return Number(row?.head);
   }
 
-  override async count({ types, subject, from, to }: ReplayRange): Promise<number> {
-    const [row] = await this.unitOfWork.database.query<{ count: string }>({
+  async count({ types, subject, from, to }: ReplayRange): Promise<number> {
+    const ofAllSubjects = {
+      text: `select count(*)::text as count from archive where position between $1 and $2 and type = any($3) and ${isFromOwner}`,
+      values: [from, to, types],
+    };
+    const ofOneSubject = {
       text: `select count(*)::text as count from archive
-             where position between $1 and $2 and type = any($3) and ${isFromOwner}${subject === null ? '' : ' and subject = $4'}`,
-      values: [from, to, types, ...(subject === null ? [] : [subject])],
-    });
+             where position between $1 and $2 and type = any($3) and ${isFromOwner} and subject = $4`,
+      values: [from, to, types, subject],
+    };
+    const [row] = await this.unitOfWork.database.query<{ count: string }>(subject === null ? ofAllSubjects : ofOneSubject);
     return Number(row?.count);
   }
 
-  override async next(
-    { types, subject, from, to }: ReplayRange,
-    after: number,
-    limit: number,
-  ): Promise<readonly ArchivedEvent[]> {
+  async next({ types, subject, from, to }: ReplayRange, after: number, limit: number): Promise<readonly ArchivedEvent[]> {
     const begin = Math.max(after, from - 1);
     if (subject !== null) {
       const text = `select position, event from archive
@@ -172,6 +169,7 @@ export class PostgresEventArchive extends EventArchive {
     return found?.event;
   }
 
+  /** Reads about one mebibyte of events at most. `found` also counts the rows that did not fit. */
   private read(query: string, values: readonly unknown[]): Promise<(Row & Found)[]> {
     const text = `select position, event, found from ${firstMebibyte(query, 'position', 'octet_length(event::text)')}`;
     return this.unitOfWork.database.query({ text, values: [...values] });
@@ -186,37 +184,6 @@ const insertAuditEntries = (rows: string): string => `
   select id, at, actor, 'append', "eventId", "eventType"
   from jsonb_to_recordset(${rows}) as row (id uuid, at timestamptz, actor text, "eventId" text, "eventType" text)`;
 
-/** Stores every event that arrives. The archive itself detects repeats, and no handler runs. */
-export class ArchiveInbox extends Inbox {
-  override readonly service: string;
-
-  constructor(private readonly unitOfWork: PostgresUnitOfWork) {
-    super();
-    this.service = unitOfWork.service;
-  }
-
-  override async once(
-    events: readonly CloudEvent[],
-    _handle?: (event: CloudEvent) => Promise<unknown>,
-    triesOf: (event: CloudEvent) => number = () => 1,
-  ): Promise<readonly CloudEvent[]> {
-    await this.unitOfWork.database.query({
-      name: 'archive-events',
-      text: `${insertArchived('$1::jsonb')} on conflict (source, id) do nothing`,
-      values: [JSON.stringify(archiveRows(events, triesOf))],
-    });
-    return [];
-  }
-
-  override countTry(body: Uint8Array): Promise<number> {
-    return this.unitOfWork.countTry(body);
-  }
-
-  override forgetTries(body: Uint8Array): Promise<void> {
-    return this.unitOfWork.forgetTries(body);
-  }
-}
-
 // Any constant: it only has to be the same for every replica.
 const archiveLock = 1_868_000_101;
 
@@ -224,7 +191,7 @@ const archiveLock = 1_868_000_101;
  * Inserts rows of `archiveRows` from a JSON parameter. The lock is held until the commit, so that positions become visible in order: readers
  * continue after the last position that they have seen.
  */
-const insertArchived = (rows: string): string => `
+export const insertArchived = (rows: string): string => `
   with lock as materialized (select pg_advisory_xact_lock(${archiveLock}))
   insert into archive (id, source, type, subject, time, event, tries)
   select row.id, row.source, row.type, row.subject, row.time, row.event::json, row.tries
@@ -233,7 +200,7 @@ const insertArchived = (rows: string): string => `
   order by row.place`;
 
 /** The event is stored as text, so that it stays unchanged. */
-const archiveRows = <Event extends EventEnvelope>(
+export const archiveRows = <Event extends EventEnvelope>(
   events: readonly Event[],
   triesOf: (event: Event) => number = () => 1,
 ): readonly object[] =>
@@ -242,7 +209,8 @@ const archiveRows = <Event extends EventEnvelope>(
     return { place, id, source, type, subject, time: inUtc(time), event: JSON.stringify(event), tries: triesOf(event) };
   });
 
-const [firstTime, lastTime] = [Date.parse('0001-01-01T00:00:00Z'), Date.parse('9999-12-31T23:59:59.999Z')];
+const firstTime = Date.parse('0001-01-01T00:00:00Z');
+const lastTime = Date.parse('9999-12-31T23:59:59.999Z');
 
 /** PostgreSQL reads no year 0, no year 10000 and no offset of 16 hours or more. */
 const inUtc = (time: string): string => new Date(Math.min(Math.max(Date.parse(time), firstTime), lastTime)).toISOString();

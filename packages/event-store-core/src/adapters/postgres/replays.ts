@@ -1,6 +1,6 @@
 import type { Page, ReplayListQuery } from '@ordermill/contracts';
 import type { Database, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
-import { type ClaimedReplay, Replays } from '../../application/ports/replays.js';
+import type { ClaimedReplay, Replays } from '../../application/ports/replays.js';
 import type { Replay } from '../../domain/replay.js';
 
 interface Row extends Pick<Replay, 'id' | 'service' | 'types' | 'subject' | 'status' | 'error' | 'actor'> {
@@ -26,24 +26,23 @@ const insertReplays = (rows: string): string => `
   from jsonb_to_recordset(${rows}) as row (id uuid, service text, types text[], subject text, "from" bigint, "to" bigint,
     status text, total bigint, actor text, "createdAt" timestamptz)`;
 
-export class PostgresReplays extends Replays {
+export class PostgresReplays implements Replays {
   private readonly database: Database;
 
   constructor(private readonly unitOfWork: PostgresUnitOfWork) {
-    super();
     this.database = unitOfWork.database;
   }
 
-  override add(replay: Replay): Promise<void> {
+  add(replay: Replay): Promise<void> {
     return this.unitOfWork.run(async (transaction) => transaction.write(insertReplays, [replay]));
   }
 
-  override async find(id: string): Promise<Replay | undefined> {
+  async find(id: string): Promise<Replay | undefined> {
     const [row] = await this.database.query<Row>({ text: `select ${columns} from replays where id = $1`, values: [id] });
     return row && toReplay(row);
   }
 
-  override async list({ limit, cursor }: ReplayListQuery): Promise<Page<Replay>> {
+  async list({ limit, cursor }: ReplayListQuery): Promise<Page<Replay>> {
     const rows = await this.database.query<Row>({
       text: `select ${columns} from replays where $1::uuid is null or id < $1 order by id desc limit $2`,
       values: [cursor ?? null, limit + 1],
@@ -52,7 +51,7 @@ export class PostgresReplays extends Replays {
     return { data, nextCursor: rows.length > limit ? (data.at(-1)?.id ?? null) : null };
   }
 
-  override async cancel(id: string, at: Date): Promise<Replay | undefined> {
+  async cancel(id: string, at: Date): Promise<Replay | undefined> {
     await this.database.query({
       text: `update replays set status = 'cancelled', finished_at = $2, error = null
              where id = $1 and status in ('waiting', 'running')`,
@@ -61,7 +60,7 @@ export class PostgresReplays extends Replays {
     return this.find(id);
   }
 
-  override async claim(except: readonly string[]): Promise<readonly ClaimedReplay[]> {
+  async claim(except: readonly string[]): Promise<readonly ClaimedReplay[]> {
     const rows = await this.database.query<Row & { position: string; claim: string; resumed: boolean }>({
       name: 'claim-replays',
       text: `with free as (
@@ -80,7 +79,7 @@ export class PostgresReplays extends Replays {
     }));
   }
 
-  override async advance({ replay, claim }: ClaimedReplay, position: number, sent: number): Promise<boolean> {
+  async advance({ replay, claim }: ClaimedReplay, position: number, sent: number): Promise<boolean> {
     const rows = await this.database.query({
       name: 'advance-replay',
       text: `update replays set position = $3, sent = sent + $4, error = null, claimed_until = now() + ${lease}
@@ -90,14 +89,14 @@ export class PostgresReplays extends Replays {
     return rows.length > 0;
   }
 
-  override async finish({ replay, claim }: ClaimedReplay, at: Date): Promise<void> {
+  async finish({ replay, claim }: ClaimedReplay, at: Date): Promise<void> {
     await this.database.query({
       text: `update replays set status = 'done', finished_at = $3, error = null where ${isClaimed}`,
       values: [replay.id, claim, at],
     });
   }
 
-  override async release({ replay, claim }: ClaimedReplay, error?: string): Promise<void> {
+  async release({ replay, claim }: ClaimedReplay, error?: string): Promise<void> {
     await this.database.query({
       text: `update replays set error = $3, claimed_until = case when $3::text is null then null else now() + ${pauseAfterError} end
              where ${isClaimed}`,

@@ -1,46 +1,45 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ArchivedEvent } from '@ordermill/contracts';
 import type { EventBus } from '@ordermill/eventing/event-sourcing';
-import { ServiceQueues } from '../../application/ports/replays.js';
+import type { ServiceQueues } from '../../application/ports/replays.js';
 
 // New events wait behind at most this many replayed events: two batches of a consumer.
 const maxQueued = 400;
 const minBatch = 100;
 // For all replays together, so that new orders are not delayed.
 const eventsPerSecond = 2_500;
-const milliseconds = { pause: 10, longestWait: 1_000, perEvent: 1_000 / eventsPerSecond };
+const pollMs = 10;
+const maxWaitMs = 1_000;
 
 /** Sends events through the bus. Limits the speed of replays and the length of queues, so that new events are handled soon. */
-export class EventBusQueues extends ServiceQueues {
+export class EventBusQueues implements ServiceQueues {
   private readonly unconfirmed = new Map<string, number>();
   private nextAt = 0;
 
-  constructor(private readonly bus: EventBus) {
-    super();
-  }
+  constructor(private readonly bus: EventBus) {}
 
-  override async capacity(service: string, signal: AbortSignal): Promise<number> {
+  async capacity(service: string, signal: AbortSignal): Promise<number> {
     const began = performance.now();
     await pause(this.nextAt - began, signal);
-    while (!signal.aborted && performance.now() - began < milliseconds.longestWait) {
+    while (!signal.aborted && performance.now() - began < maxWaitMs) {
       const capacity = maxQueued - (await this.bus.waiting(service)) - (this.unconfirmed.get(service) ?? 0);
       if (capacity >= minBatch) return capacity;
-      await pause(milliseconds.pause, signal);
+      await pause(pollMs, signal);
     }
     return 0;
   }
 
-  override async send(service: string, { position: _position, ...event }: ArchivedEvent, again: boolean): Promise<void> {
-    this.count(service, 1);
-    this.nextAt = Math.max(this.nextAt, performance.now()) + milliseconds.perEvent;
+  async send(service: string, { position: _position, ...event }: ArchivedEvent, mayBeRepeat: boolean): Promise<void> {
+    this.addUnconfirmed(service, 1);
+    this.nextAt = Math.max(this.nextAt, performance.now()) + 1_000 / eventsPerSecond;
     try {
-      await this.bus.send(service, event, again);
+      await this.bus.send(service, event, mayBeRepeat);
     } finally {
-      this.count(service, -1);
+      this.addUnconfirmed(service, -1);
     }
   }
 
-  private count(service: string, change: number): void {
+  private addUnconfirmed(service: string, change: number): void {
     this.unconfirmed.set(service, (this.unconfirmed.get(service) ?? 0) + change);
   }
 }
