@@ -46,8 +46,7 @@ await change(
     const pick = (...names) => Object.fromEntries(names.map((each) => [each, dependencies[each]]));
     manifest.exports = { '.': manifest.exports['.'] };
     manifest.keywords = [name];
-    manifest.dependencies = pick('@ordermill/contracts', '@ordermill/service-kit', 'zod');
-    manifest.devDependencies = pick('@ordermill/eventing');
+    manifest.dependencies = pick('@ordermill/contracts', '@ordermill/eventing', '@ordermill/service-kit', 'zod');
     return `${JSON.stringify(manifest, null, 2)}\n`;
   },
   `packages/${name}-core/package.json`,
@@ -56,41 +55,55 @@ await change(
 const sources = {
   [`${name}-core/README.md`]: `# @ordermill/${name}-core
 
-The ${name} service of [Ordermill](../../README.md) as a library.
+The ${name} service of [Ordermill](../../README.md) as a library. It has the layout of [the voucher core](../voucher-core/README.md).
 `,
   [`${name}-core/src/index.ts`]: `export { ${name}Module } from './${name}.module.js';
 `,
   [`${name}-core/src/${name}.module.ts`]: `import { catalog } from '@ordermill/contracts';
-import { defineService, mount } from '@ordermill/service-kit';
-import { z } from 'zod';
-import { ${name}Subscriptions } from './adapters/subscriptions.js';
+import { defineService } from '@ordermill/service-kit';
+import { ${name}Routes } from './adapters/http/routes.js';
+import { ${name}Subscriptions } from './adapters/messaging/subscriptions.js';
+import { migrations } from './adapters/postgres/migrations/index.js';
+import { ${name}Settings } from './settings.js';
 
 export const ${name}Module = defineService({
   name: '${name}',
   catalog,
-  settings: z.object({}),
+  settings: ${name}Settings,
   projections: [],
-  migrations: [],
+  migrations,
 
   wire: () => undefined,
 
   adapters: (get) => ({
-    router: mount({}, {}),
+    router: ${name}Routes(get),
     handlers: ${name}Subscriptions(get),
     timers: {},
   }),
 });
 `,
-  [`${name}-core/src/adapters/subscriptions.ts`]: `import type { Resolve, Subscriptions } from '@ordermill/service-kit';
+  [`${name}-core/src/settings.ts`]: `import { z } from 'zod';
+
+export const ${name}Settings = z.object({});
+`,
+  [`${name}-core/src/adapters/postgres/migrations/index.ts`]: `import type { Migration } from '@ordermill/eventing/event-sourcing';
+
+export const migrations: readonly Migration[] = [];
+`,
+  [`${name}-core/src/adapters/http/routes.ts`]: `import { mount, type Resolve } from '@ordermill/service-kit';
+
+export const ${name}Routes = (_get: Resolve) => mount({}, {});
+`,
+  [`${name}-core/src/adapters/messaging/subscriptions.ts`]: `import type { Resolve, Subscriptions } from '@ordermill/service-kit';
 
 // oxlint-disable-next-line typescript/no-generated-empty-object-type -- Empty until an event lists this service as a consumer.
 export const ${name}Subscriptions = (_get: Resolve): Subscriptions<'${name}'> => ({});
 `,
-  [`${name}-core/test/${name}.int.spec.ts`]: `import { InProcessEventBus } from '@ordermill/eventing/event-sourcing';
+  [`${name}-core/test/module/${name}-module.int.spec.ts`]: `import { InProcessEventBus } from '@ordermill/eventing/event-sourcing';
 import { InMemoryDeadLetterStore, testServerUrl } from '@ordermill/eventing/testing';
 import { createLogger, createService } from '@ordermill/service-kit';
 import { expect } from 'chai';
-import { ${name}Module } from '../src/index.js';
+import { ${name}Module } from '../../src/index.js';
 
 describe('The ${name} service', () => {
   it('is ready when it has migrated its database', async () => {
