@@ -17,6 +17,13 @@ const layers = [
     to: { pathNot: ['^packages/$1/src/(?:application|domain)/', sharedPackages] },
   },
   {
+    name: 'driven-adapters-do-not-import-driving-ones',
+    comment:
+      'An adapter that implements a port must not depend on routes or handlers. Move the shared code to the domain or to a port.',
+    from: { path: '^packages/([^/]+-core)/src/adapters/', pathNot: '/adapters/(?:http|messaging|legacy)/' },
+    to: { path: '^packages/$1/src/adapters/(?:http|messaging)/' },
+  },
+  {
     name: 'adapters-do-not-import-modules',
     comment: 'The module imports the adapters, not the other way round.',
     from: { path: '^packages/([^/]+-core)/src/adapters/' },

@@ -4,16 +4,18 @@ const probe = (rule, directory, imports, extraFiles = {}) => ({ rule, directory,
 const importing = (specifier) => `import '${specifier}';\n`;
 
 export const probes = [
-  probe('domain-is-pure', 'order-core/src/domain', ['typeorm']),
-  probe('domain-is-pure', 'order-core/src/domain', ['node:crypto']),
-  probe('domain-is-pure', 'order-core/src/domain', ['@ordermill/eventing/event-sourcing']),
-  probe('domain-is-pure', 'order-core/src/domain', ['../application/ports/orders.js']),
-  probe('domain-is-pure', 'order-core/src/domain', ['../adapters/http/routes.js']),
-  probe('application-uses-ports', 'payment-core/src/application', ['pg']),
+  probe('domain-is-pure', 'voucher-core/src/domain', ['typeorm']),
+  probe('domain-is-pure', 'voucher-core/src/domain', ['node:crypto']),
+  probe('domain-is-pure', 'voucher-core/src/domain', ['@ordermill/eventing/event-sourcing']),
+  probe('domain-is-pure', 'voucher-core/src/domain', ['../application/ports/repositories.js']),
+  probe('domain-is-pure', 'voucher-core/src/domain', ['../adapters/http/routes.js']),
+  probe('application-uses-ports', 'voucher-core/src/application', ['pg']),
   probe('application-uses-ports', 'payment-core/src/application', ['koa']),
-  probe('application-uses-ports', 'payment-core/src/application', ['node:fs']),
-  probe('application-uses-ports', 'payment-core/src/application', ['@ordermill/service-kit']),
-  probe('application-uses-ports', 'payment-core/src/application', ['../adapters/http/routes.js']),
+  probe('application-uses-ports', 'voucher-core/src/application', ['node:fs']),
+  probe('application-uses-ports', 'voucher-core/src/application', ['@ordermill/service-kit']),
+  probe('application-uses-ports', 'voucher-core/src/application', ['../adapters/http/routes.js']),
+  probe('driven-adapters-do-not-import-driving-ones', 'voucher-core/src/adapters/postgres', ['../http/routes.js']),
+  probe('driven-adapters-do-not-import-driving-ones', 'voucher-core/src/adapters/policy', ['../messaging/timers.js']),
   probe('adapters-do-not-import-modules', 'order-core/src/adapters', ['../order.module.js']),
   probe('only-service-kit-uses-inversify', 'wired/src', ['inversify'], {
     'packages/wired/package.json': '{ "name": "@ordermill/wired", "dependencies": { "inversify": "*" } }\n',
@@ -77,18 +79,18 @@ export const probes = [
 
 /** Files that break no rule. They prove that the rules allow these imports. */
 export const allowed = [
-  probe(undefined, 'order-core/src/domain', ['@ordermill/kernel', '@ordermill/contracts', './order.js']),
-  probe(undefined, 'order-core/src/application', [
+  probe(undefined, 'voucher-core/src/domain', ['@ordermill/kernel', '@ordermill/contracts', './voucher.js']),
+  probe(undefined, 'voucher-core/src/application', [
     '@ordermill/kernel',
     '@ordermill/contracts',
-    './ports/orders.js',
-    '../domain/order.js',
+    './ports/repositories.js',
+    '../domain/voucher.js',
   ]),
-  probe(undefined, 'order-core/src/adapters', [
+  probe(undefined, 'voucher-core/src/adapters', [
     'typeorm',
     'node:crypto',
     '@ordermill/eventing/event-sourcing',
-    '../application/ports/orders.js',
+    '../application/ports/repositories.js',
   ]),
   probe(undefined, 'order-service/src', ['@ordermill/order-core', '@ordermill/service-kit']),
   probe(undefined, 'contracts/src', ['zod']),
