@@ -1,13 +1,8 @@
 import type { PaymentMode } from '@ordermill/contracts';
-import {
-  type ChargeOutcome,
-  type Receipt,
-  receiveMoney,
-  settleAttempt,
-  type Settlement,
-  startAttempt,
-} from './collecting/attempts.js';
+import { type ChargeOutcome, settleAttempt, type Settlement, startAttempt } from './collecting/attempts.js';
 import type { CardSummary } from './collecting/card.js';
+import type { Verdict } from './collecting/policy.js';
+import { type Receipt, receiveMoney } from './collecting/receipts.js';
 import type { EventMetadata, PaymentEvent } from './events.js';
 import {
   type AtProvider,
@@ -19,16 +14,8 @@ import {
   paymentNotFound,
   type PaymentState,
 } from './payment.js';
-import {
-  type Cancellation,
-  refundCancelled,
-  refunded,
-  refundPart,
-  type RefundRequest,
-  stopped,
-  unfinishedRefund,
-} from './refunds/refunds.js';
-import type { Verdict } from './collecting/policy.js';
+import { type Cancellation, refundCancelled, refundPart, type RefundRequest } from './refunds/new-refunds.js';
+import { recordAnswer, type RefundAnswer } from './refunds/sending.js';
 
 export type { ChargeOutcome };
 
@@ -40,9 +27,7 @@ export type PaymentCommand = { readonly at: string } & (
   | ({ readonly type: 'cancel'; readonly charge: Charge } & Cancellation)
   | { readonly type: 'expire' }
   | { readonly type: 'refund'; readonly request: RefundRequest; readonly actor: string }
-  | { readonly type: 'refund-succeeded'; readonly refundId: string }
-  | { readonly type: 'refund-pending'; readonly refundId: string }
-  | { readonly type: 'refund-failed'; readonly refundId: string; readonly refusals: number; readonly code: string }
+  | RefundAnswer
 );
 
 /** A policy decides at once, or the payment waits for the customer until `expiresAt`. */
@@ -59,12 +44,7 @@ export const decide = (command: PaymentCommand, payment: PaymentState): readonly
   const metadata = { time: command.at, actor: 'actor' in command ? command.actor : 'payment' };
   if (command.type === 'request') return payment ? [] : requestPayment(command.charge, command.terms, metadata);
   if (command.type === 'cancel') return cancel(command, payment, metadata);
-  if (command.type === 'expire') {
-    // A charge may still succeed, and a payment page may be paid already. If not, the payment expires after them.
-    return payment?.status === 'pending' && !payment.withdrawal && !openAttempt(payment) && !payment.checkout
-      ? [voided(payment, 'payment_expired', metadata)]
-      : [];
-  }
+  if (command.type === 'expire') return expire(payment, metadata);
   if (!payment) throw paymentNotFound();
   switch (command.type) {
     case 'attempt':
@@ -75,20 +55,10 @@ export const decide = (command: PaymentCommand, payment: PaymentState): readonly
       return settleAttempt(payment, command, metadata);
     case 'refund':
       return refundPart(payment, command.request, metadata);
-    case 'refund-succeeded': {
-      const refund = unfinishedRefund(payment, command.refundId);
-      return refund ? [refunded(payment, refund, metadata)] : [];
-    }
+    case 'refund-succeeded':
     case 'refund-pending':
-      return unfinishedRefund(payment, command.refundId)
-        ? [{ type: 'payment.refund-pending', ...metadata, data: { refundId: command.refundId } }]
-        : [];
-    case 'refund-failed': {
-      const { refundId, refusals, code } = command;
-      // Another process may have recorded this refusal already. A bank can also reject a refund that had succeeded.
-      const isNew = payment.refusals[refundId] === refusals && payment.refunds.some(({ id }) => id === refundId);
-      return isNew ? [stopped(payment, refundId, code, metadata)] : [];
-    }
+    case 'refund-failed':
+      return recordAnswer(payment, command, metadata);
   }
 };
 
@@ -117,6 +87,13 @@ const cancel = (
   if (payment.status === 'voided' || payment.status === 'declined') return [];
   const hasNoMoney = payment.status === 'confirmed' && (isFree(payment) || isAllWaived(payment) || isOnCredit(payment));
   return hasNoMoney ? [voided(payment, reason, metadata)] : refundCancelled(payment, cancellation, metadata);
+};
+
+const expire = (payment: PaymentState, metadata: EventMetadata): readonly PaymentEvent[] => {
+  if (payment?.status !== 'pending' || payment.withdrawal) return [];
+  // A charge may still succeed, and a payment page may be paid already. If not, the payment expires after them.
+  if (openAttempt(payment) || payment.checkout) return [];
+  return [voided(payment, 'payment_expired', metadata)];
 };
 
 const voided = ({ userId, amount, currency }: Charge, reason: string, metadata: EventMetadata): PaymentEvent => ({

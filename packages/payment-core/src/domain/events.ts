@@ -49,7 +49,7 @@ interface InternalData {
     provider?: string;
   };
   /**
-   * A refund goes on. `refusals` replaces the count that is part of its idempotency key. With `pendingReason`, the gateway has the refund already.
+   * A refund resumes. `refusals` replaces the count that is part of its idempotency key. With `pendingReason`, the gateway has the refund already.
    * `requestId` lets us request a refund that was made at the gateway, and null ends that.
    */
   'payment.refund-pending': { refundId: string; refusals?: number; pendingReason?: string | null; requestId?: string | null };

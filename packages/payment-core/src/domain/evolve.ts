@@ -1,18 +1,22 @@
-// Builds a payment from its events. Each event is one named step: those of refunds are in `refund-steps.ts`, and those of disputes in `disputes.ts`.
-import { type PaymentAttempt, sentUnpaidCase } from '@ordermill/contracts';
-import { formatMoney } from '@ordermill/kernel';
-import { endCase, loseDispute, openDispute, winDispute } from './disputes/disputes.js';
-import type { PaymentEvent, PaymentEventOf } from './events.js';
-import { leftOf, onlyProvider, type PaymentState, type StoredPayment } from './payment.js';
+// Builds a payment from its events. Each event is one named step, which lies in the folder of its topic.
+import { sentUnpaidCase } from '@ordermill/contracts';
 import {
-  claimRefund,
-  leaveGateway,
-  openRefund,
-  payRefund,
-  resizeRefund,
-  resumeRefund,
-  stopRefund,
-} from './refunds/refund-steps.js';
+  addAttempt,
+  addCheckout,
+  closeCheckout,
+  declineAttempt,
+  declinePayment,
+  receivePayment,
+  receiveSurplus,
+  removeReceipt,
+  removeSurplus,
+  setUnpaidCase,
+} from './collecting/evolve-collecting.js';
+import { endCase, loseDispute, openDispute, winDispute } from './disputes/evolve-disputes.js';
+import type { PaymentEvent } from './events.js';
+import type { PaymentState, StoredPayment } from './payment.js';
+import { claimRefund, openRefund, payRefund, resizeRefund, stopRefund } from './refunds/evolve-refunds.js';
+import { storePaidElsewhere, storePending } from './refunds/stored-refunds.js';
 
 /** `id` is the id of the order. */
 export const evolve = (payment: PaymentState, event: PaymentEvent, id: string): PaymentState => {
@@ -60,12 +64,7 @@ const apply = (payment: StoredPayment, event: PaymentEvent): StoredPayment => {
     case 'payment.email-changed':
       return { ...payment, email: event.data.email ?? undefined, emailVersion: event.data.orderVersion };
     case 'payment.checkout-requested':
-      return {
-        ...payment,
-        checkout: { ...event.data, startedAt: event.time, page: null },
-        checkouts: (payment.checkouts ?? 0) + 1,
-        pageProviders: { ...payment.pageProviders, [event.data.checkoutId]: onlyProvider(event.data) },
-      };
+      return addCheckout(payment, event);
     case 'payment.checkout-opened':
       return payment.checkout ? { ...payment, checkout: { ...payment.checkout, page: event.data } } : payment;
     case 'payment.checkout-closed':
@@ -84,10 +83,8 @@ const apply = (payment: StoredPayment, event: PaymentEvent): StoredPayment => {
       return receiveSurplus(payment, event);
     case 'payment.surplus-withdrawn':
       return removeSurplus(payment, event);
-    case 'payment.declined': {
-      const { policy, reason } = event.data.decision;
-      return { ...payment, status: 'declined', policy, reason, attempts: addDecidedAttempt(payment, event) };
-    }
+    case 'payment.declined':
+      return declinePayment(payment, event);
     case 'payment.voided':
       return { ...payment, status: 'voided', reason: event.data.reason };
     case 'payment.refund-claimed':
@@ -95,13 +92,13 @@ const apply = (payment: StoredPayment, event: PaymentEvent): StoredPayment => {
     case 'payment.refund-requested':
       return openRefund(payment, event);
     case 'payment.refund-pending':
-      return resumeRefund(payment, event);
+      return storePending(payment, event);
     case 'payment.refund-failed':
       return stopRefund(payment, event);
     case 'payment.refund-resized':
       return resizeRefund(payment, event);
     case 'payment.refund-paid-elsewhere':
-      return leaveGateway(payment, event);
+      return storePaidElsewhere(payment, event.data.refundId);
     case 'payment.refunded':
       return payRefund(payment, event);
     case 'payment.reversed':
@@ -116,118 +113,3 @@ const apply = (payment: StoredPayment, event: PaymentEvent): StoredPayment => {
       return event.data.disputeId === sentUnpaidCase ? setUnpaidCase(payment, 'closed') : endCase(payment, event);
   }
 };
-
-const closeCheckout = (payment: StoredPayment, { data }: PaymentEventOf<'payment.checkout-closed'>): StoredPayment => {
-  const { checkout, leftPages = [] } = payment;
-  if (checkout?.checkoutId !== data.checkoutId)
-    return { ...payment, leftPages: leftPages.filter(({ checkoutId }) => checkoutId !== data.checkoutId) };
-  if (data.reason !== 'left' || !checkout.page) return { ...payment, checkout: null };
-  return { ...payment, checkout: null, leftPages: [...leftPages, { ...checkout, page: checkout.page }] };
-};
-
-const addAttempt = (payment: StoredPayment, { time, data }: PaymentEventOf<'payment.attempted'>): StoredPayment => {
-  const attempt: PaymentAttempt = {
-    id: data.attemptId,
-    number: payment.attempts.length + 1,
-    status: 'processing',
-    reason: null,
-    card: data.card,
-    createdAt: time,
-  };
-  return { ...payment, attempts: [...payment.attempts, attempt], attemptLabel: data.label, attemptProvider: data.provider };
-};
-
-const declineAttempt = (payment: StoredPayment, { data }: PaymentEventOf<'payment.attempt-failed'>): StoredPayment => ({
-  ...payment,
-  attempts: settleAttempt(payment, data.attemptId, 'declined', data.code),
-  reason: payment.status === 'pending' ? data.code : payment.reason,
-});
-
-/** The order is paid: through the gateway if the event has an attempt, and otherwise outside it or by a policy. */
-const receivePayment = (payment: StoredPayment, event: PaymentEventOf<'payment.confirmed'>): StoredPayment => {
-  const { decision, attemptId, reference, waived } = event.data;
-  const { policy, reason } = decision;
-  const confirmed: StoredPayment = {
-    ...payment,
-    status: 'confirmed',
-    policy,
-    reason,
-    ...(waived !== undefined && { waived }),
-    ...(payment.withdrawal && { withdrawal: null }),
-  };
-  if (attemptId === null)
-    return {
-      ...confirmed,
-      receipt: reference,
-      ...(reference !== null && { receiptAmount: formatMoney(leftOf(confirmed)) }),
-      attempts: addDecidedAttempt(payment, event),
-    };
-  const isCardAttempt = payment.attempts.some(({ id }) => id === attemptId);
-  const attempts = isCardAttempt ? settleAttempt(payment, attemptId, 'succeeded', reason) : addDecidedAttempt(payment, event);
-  const provider = onlyProvider(event.data);
-  return {
-    ...confirmed,
-    reference,
-    ...provider,
-    attempts: attempts.map((attempt) => (attempt.id === attemptId ? { ...attempt, ...provider } : attempt)),
-  };
-};
-
-/** Money arrives that does not pay the order. */
-const receiveSurplus = (payment: StoredPayment, { data }: PaymentEventOf<'payment.surplus-received'>): StoredPayment => {
-  const { attemptId, manual, ...capture } = data;
-  if (manual) return { ...payment, manualSurpluses: { ...payment.manualSurpluses, [attemptId]: 'recorded' } };
-  return {
-    ...payment,
-    surpluses: [...(payment.surpluses ?? []), capture],
-    attempts: settleAttempt(payment, attemptId, 'succeeded', 'the card was charged'),
-  };
-};
-
-const removeSurplus = (payment: StoredPayment, { data }: PaymentEventOf<'payment.surplus-withdrawn'>): StoredPayment => ({
-  ...payment,
-  manualSurpluses: { ...payment.manualSurpluses, [data.refundId]: 'withdrawn' },
-  refunds: payment.refunds.filter(({ id }) => id !== data.refundId),
-});
-
-/** Adds an attempt without a card: a policy decided, an admin received the money, or the customer used a payment page. */
-const addDecidedAttempt = (
-  { attempts }: StoredPayment,
-  { type, time, data }: PaymentEventOf<'payment.confirmed' | 'payment.declined'>,
-): readonly PaymentAttempt[] => [
-  ...attempts,
-  {
-    id: 'attemptId' in data ? data.attemptId : null,
-    number: attempts.length + 1,
-    status: type === 'payment.confirmed' ? 'succeeded' : 'declined',
-    reason: data.decision.reason,
-    card: null,
-    createdAt: time,
-  },
-];
-
-const settleAttempt = (
-  { attempts }: StoredPayment,
-  attemptId: string,
-  status: PaymentAttempt['status'],
-  reason: string,
-): readonly PaymentAttempt[] => attempts.map((attempt) => (attempt.id === attemptId ? { ...attempt, status, reason } : attempt));
-
-/** The payment is as it was before the receipt, except that it does not expire. */
-const removeReceipt = (
-  { receiptAmount: _amount, ...payment }: StoredPayment,
-  { time, data }: PaymentEventOf<'payment.confirmation-withdrawn'>,
-): StoredPayment => {
-  // No attempt can follow the one that paid the order.
-  const attempts = payment.attempts.map((attempt) =>
-    attempt.number === payment.attempts.length ? { ...attempt, status: 'declined' as const, withdrawnAt: time } : attempt,
-  );
-  const withdrawal = { amount: data.amount, createdAt: time };
-  const withdrawnReceipts = [...(payment.withdrawnReceipts ?? []), data.reference];
-  const unpaid = { ...payment, attempts, withdrawal, withdrawnReceipts, receipt: null, waived: null, expiresAt: null };
-  if (data.onCredit) return { ...unpaid, policy: 'credit-limit', reason: attempts[0]?.reason ?? null };
-  return { ...unpaid, status: 'pending', policy: null, reason: null };
-};
-
-const setUnpaidCase = (payment: StoredPayment, state: 'open' | 'closed'): StoredPayment =>
-  payment.withdrawal ? { ...payment, withdrawal: { ...payment.withdrawal, case: state } } : payment;

@@ -1,6 +1,7 @@
 // When to read a provider's state again. Webhooks can be lost, so whatever is in progress is polled.
 import { payableForMs } from './collecting/checkout.js';
-import { hasChargeback, mayStillBePaid, type StoredPayment } from './payment.js';
+import { hasChargeback, type StoredPayment } from './payment.js';
+import { mayStillBePaid } from './refunds/stored-shape-questions.js';
 
 /** When to ask the gateway again; undefined if nothing is in progress. */
 export type NextRead = (payment: StoredPayment, now: Date) => Date | undefined;

@@ -1,23 +1,17 @@
-import { isPseudonym } from '@ordermill/contracts';
-import { formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
-import type { CardSummary } from './card.js';
-import type { EventMetadata, PaymentEvent, PaymentEventOf } from '../events.js';
+import { parseMoney } from '@ordermill/kernel';
+import type { EventMetadata, PaymentEvent } from '../events.js';
 import {
   type AtProvider,
   capturesOf,
   conflict,
-  inMinorUnits,
-  isFree,
-  isOnCredit,
   labelOf,
-  leftOf,
   onlyProvider,
   openAttempt,
   type StoredCapture,
   type StoredPayment,
 } from '../payment.js';
-import { refundRest } from '../refunds/refunds.js';
-import { expectNoSurplus, plainReference, referenceUsed } from './surplus.js';
+import { refundRest } from '../refunds/new-refunds.js';
+import type { CardSummary } from './card.js';
 import { isWaivable, waive, type WaiverLimits } from './waiver.js';
 import { withWithdrawalEnded } from './withdrawal.js';
 
@@ -50,88 +44,7 @@ export const startAttempt = (
   return [{ type: 'payment.attempted', ...metadata, data }];
 };
 
-/** Money that was received outside the gateway. */
-export interface Receipt {
-  /** Identifies the money where it was received, such as a bank transfer. Repeating a reference changes nothing, but is refused with another amount. */
-  readonly reference: string;
-  /** How much has arrived, by default all that is due. It can be less for an invoice or a withdrawn payment whose order has lost items, and the rest is then waived. */
-  readonly amount?: string | number | undefined;
-  /** Whether to record the money even if the order is cancelled. Its refund then opens. */
-  readonly late?: boolean | undefined;
-  /** Whether to record the money even if an admin has withdrawn a payment with this reference. A program that repeats its calls must not set it. */
-  readonly again?: boolean | undefined;
-}
-
-/**
- * Records money that was received outside the gateway, once per receipt. An order on credit is confirmed before it is paid. With `late`, money for a
- * cancelled order is recorded too, and its refund opens. Throws DomainError if the order cannot be paid or a card is being charged.
- */
-export const receiveMoney = (
-  payment: StoredPayment,
-  { reference, amount: arrived, late = false, again = false }: Receipt,
-  metadata: EventMetadata,
-): readonly PaymentEvent[] => {
-  const { orderId, userId, amount, currency, status } = payment;
-  // The step cannot go without a reference, and an erased order takes none.
-  const receipt = isPseudonym(userId) && (late || payment.withdrawal) ? 'erased' : reference;
-  const isKnown = payment.receipt !== null && [receipt, reference].map(plainReference).includes(plainReference(payment.receipt));
-  if (isKnown) {
-    const { receiptAmount = amount } = payment;
-    if (arrived === undefined || parseMoney(arrived, currency).minor === inMinorUnits(payment, receiptAmount)) return [];
-    throw referenceUsed({ amount: receiptAmount, currency });
-  }
-  if (!again && payment.withdrawnReceipts?.map(plainReference).includes(plainReference(reference)))
-    throw conflict(
-      'reference_used',
-      'An admin has withdrawn the payment with this reference, so only an admin can record it again.',
-    );
-  expectNoSurplus(payment, reference);
-  const decision = { policy: 'elsewhere', reason: `received elsewhere: ${receipt}`, seed: null };
-  const data = { userId, amount, currency, decision, attemptId: null, reference: receipt };
-  const confirmed = (): PaymentEventOf<'payment.confirmed'> => ({
-    type: 'payment.confirmed',
-    ...metadata,
-    data: { ...data, ...waivedRest(payment, arrived) },
-  });
-  const wasLeftUnpaid = (status === 'voided' || status === 'declined') && !isFree(payment) && !payment.waived;
-  if (!wasLeftUnpaid) {
-    if (isOnCredit(payment)) return withWithdrawalEnded(payment, confirmed());
-    if (status === 'confirmed' || status === 'refunded')
-      throw conflict('already_paid', 'The order is paid already. If further money has arrived, record it as a surplus.');
-    expectPayable(payment);
-    return withWithdrawalEnded(payment, confirmed());
-  }
-  if (!late)
-    throw conflict(
-      status === 'declined' ? 'payment_not_manual' : 'payment_not_payable',
-      `The payment was ${status}, and its order is cancelled. If the money has arrived anyway, send "late": true to record it and open its refund.`,
-    );
-  // A payment has at most one receipt, so the id of the order can name its refund.
-  return [confirmed(), ...refundRest({ ...payment, receipt }, { refundId: orderId, reason: 'order_cancelled' }, metadata)];
-};
-
-/** Throws DomainError for any other difference from the amount due, so that an instalment is not mistaken for the whole payment. */
-const waivedRest = (payment: StoredPayment, arrived: Receipt['amount']): { readonly waived?: string } => {
-  if (arrived === undefined) return {};
-  const { currency, claims } = payment;
-  const due = leftOf(payment);
-  const minor = due.minor - parseMoney(arrived, currency).minor;
-  if (minor === 0) return {};
-  if (minor < 0)
-    throw invalidField(
-      'amount',
-      `must be at most the ${formatMoney(due)} ${currency} that are due. Record a wrong transfer as a surplus`,
-    );
-  const mayLoseItemsUnpaid = isOnCredit(payment) || (payment.status === 'pending' && Boolean(payment.withdrawal));
-  if (!mayLoseItemsUnpaid || !claims)
-    throw invalidField(
-      'amount',
-      `must be ${formatMoney(due)} ${currency}: only an open invoice or a withdrawn payment with cancelled or returned items can be settled with less. Record a wrong transfer as a surplus`,
-    );
-  return { waived: formatMoney({ minor, currency }) };
-};
-
-const expectPayable = (payment: StoredPayment): void => {
+export const expectPayable = (payment: StoredPayment): void => {
   const { status, paymentMode } = payment;
   if (status === 'confirmed' || status === 'refunded') throw conflict('already_paid', 'The order is paid already.');
   if (status === 'voided') throw conflict('payment_not_payable', 'The payment is voided. It can no longer be paid.');

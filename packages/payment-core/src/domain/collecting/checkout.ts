@@ -1,6 +1,6 @@
-import { expectChargeable, hasLostItemsUnpaid, maxAttempts, recordCapture } from './attempts.js';
 import type { EventMetadata, PaymentEvent } from '../events.js';
 import { type AtProvider, type Capture, type Checkout, conflict, labelOf, onlyProvider, type StoredPayment } from '../payment.js';
+import { expectChargeable, hasLostItemsUnpaid, maxAttempts, recordCapture } from './attempts.js';
 import { isWaivable, waive, type WaiverLimits } from './waiver.js';
 
 /** What the gateway says about a payment page. */
@@ -22,17 +22,30 @@ export const startCheckout = (
   request: Pick<Checkout, 'checkoutId' | 'returnUrl' | 'provider'>,
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
-  expectChargeable(payment);
-  if (payment.checkout) return [];
   const now = Date.parse(metadata.time);
-  const leftMs = payableForMs(payment, now);
-  if (leftMs === 0) throw conflict('payment_not_payable', 'The time to pay this order has passed.');
-  if ((payment.checkouts ?? 0) >= maxAttempts)
-    throw conflict('payment_not_payable', `${maxAttempts} payment pages were tried. Place a new order.`);
-  const end = now + Math.min(Math.max(leftMs, lifetimeMs.shortest), lifetimeMs.longest);
+  expectPayableOnPage(payment, now);
+  if (payment.checkout) return [];
+  const end = now + Math.min(Math.max(payableForMs(payment, now), lifetimeMs.shortest), lifetimeMs.longest);
   const expiresAt = new Date(end - (end % 1_000)).toISOString();
   return [{ type: 'payment.checkout-requested', ...metadata, data: { ...request, expiresAt, label: labelOf(payment) } }];
 };
+
+/** Throws DomainError unless the order can be paid, and has a payment page or may get another. */
+export const expectPayableOnPage = (payment: StoredPayment, now: number): void => {
+  expectChargeable(payment);
+  if (payment.checkout) return;
+  if (payableForMs(payment, now) === 0) throw conflict('payment_not_payable', 'The time to pay this order has passed.');
+  if ((payment.checkouts ?? 0) >= maxAttempts)
+    throw conflict('payment_not_payable', `${maxAttempts} payment pages were tried. Place a new order.`);
+};
+
+/** The page of a checkout, if the order still waits for money on it. */
+export const findPayablePage = ({ status, checkout }: StoredPayment, { checkoutId }: Checkout): Checkout['page'] =>
+  status === 'pending' && checkout?.checkoutId === checkoutId ? checkout.page : null;
+
+/** A page is closed early when its payment expires. */
+export const pageClosesAt = ({ expiresAt }: StoredPayment, checkout: Checkout): string =>
+  expiresAt !== null && expiresAt < checkout.expiresAt ? expiresAt : checkout.expiresAt;
 
 /** How much longer the order waits for its money. At zero, its payment page must be closed. */
 export const payableForMs = (payment: StoredPayment, now: number): number => {

@@ -2,8 +2,10 @@
 import { isPseudonym } from '@ordermill/contracts';
 import { DomainError, formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
 import type { EventMetadata, PaymentEvent } from '../events.js';
-import { type Capture, capturesOf, conflict, isOfManualSurplus, type StoredPayment } from '../payment.js';
-import { expectStopped, refundOf } from '../refunds/refunds.js';
+import { type Capture, capturesOf, conflict, type StoredPayment } from '../payment.js';
+import { allows, type Refund } from '../refunds/refund.js';
+import { notStopped } from '../refunds/stopped-refunds.js';
+import { getRefund, isOfManualSurplus, refundsOf } from '../refunds/stored-refunds.js';
 
 export interface Surplus {
   readonly refundId: string;
@@ -45,9 +47,9 @@ export const withdrawSurplus = (payment: StoredPayment, typedId: string, metadat
   if (!isOfManualSurplus(payment, refundId))
     throw new DomainError('not-found', 'refund_not_found', 'No surplus that an admin recorded has a refund with this id.');
   if (payment.manualSurpluses?.[refundId] === 'withdrawn') return [];
-  const refund = refundOf(payment, refundId);
-  expectStopped(refund);
-  const data = { refundId, reference: refund.surplus?.reference ?? '', amount: refund.amount, currency: payment.currency };
+  const refund = getRefund(payment, refundId);
+  if (!allows(refund, 'discard')) throw notStopped(refund);
+  const data = { refundId, ...moneyOf(refund) };
   return [{ type: 'payment.surplus-withdrawn', ...metadata, data }];
 };
 
@@ -80,4 +82,12 @@ const allMoneyOf = (payment: StoredPayment): readonly Capture[] => {
 };
 
 const manualSurplusesOf = (payment: StoredPayment): readonly Capture[] =>
-  payment.refunds.flatMap(({ id, amount, surplus }) => (surplus && isOfManualSurplus(payment, id) ? { ...surplus, amount } : []));
+  refundsOf(payment)
+    .filter(({ kind }) => kind === 'manual-surplus')
+    .map(moneyOf);
+
+const moneyOf = ({ charge, amount }: Refund): Capture => ({
+  reference: charge.reference ?? '',
+  amount,
+  currency: charge.currency,
+});

@@ -4,7 +4,8 @@ import { sentUnpaidCase } from '@ordermill/contracts';
 import type { EventMetadata, PaymentEvent, PaymentEventOf } from '../events.js';
 import { after } from '../evolve.js';
 import { conflict, inMinorUnits, leftOf, type StoredPayment } from '../payment.js';
-import { startRefund } from '../refunds/refunds.js';
+import { startRefund } from '../refunds/new-refunds.js';
+import { refundsOfOrder } from '../refunds/stored-refunds.js';
 
 /**
  * A repeat changes nothing. With the number of the `attempt`, that also holds after the order was paid again. Throws DomainError if no admin has
@@ -26,8 +27,7 @@ export const withdrawReceipt = (
         ? 'No transfer or cash payment is recorded for this order, so there is nothing to withdraw.'
         : 'A payment provider took this money, so it cannot be withdrawn. Refund it instead.',
     );
-  // The refund of a surplus returns other money.
-  if (payment.refunds.some(({ surplus }) => !surplus))
+  if (refundsOfOrder(payment).length > 0)
     throw conflict('payment_has_refund', 'The payment has a refund, so it can no longer be withdrawn.');
   // A cancellation voids a payment that was settled with an amount of 0.
   if (payment.status !== 'confirmed')

@@ -1,20 +1,13 @@
-import { type Refund, sentUnpaidCase } from '@ordermill/contracts';
+import { sentUnpaidCase } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
+import { closeUnpaidCase } from '../collecting/withdrawal.js';
 import type { EventMetadata, PaymentEvent } from '../events.js';
-import {
-  capturesOf,
-  conflict,
-  isSameCharge,
-  mayStillBePaid,
-  refundsOfCharge,
-  requestIdOf,
-  type StoredCapture,
-  type StoredDispute,
-  type StoredPayment,
-} from '../payment.js';
+import { capturesOf, conflict, isSameCharge, type StoredCapture, type StoredDispute, type StoredPayment } from '../payment.js';
+import { hasRequest, mayBePaidByGateway, type Refund } from '../refunds/refund.js';
+import { refundsOfCharge } from '../refunds/stored-refunds.js';
 import { reconcile } from '../reports/reconcile.js';
 import { type ChargeReport, type GatewayReport, type ReportedRefund, withUniqueIds } from '../reports/report.js';
-import { closeUnpaidCase } from '../collecting/withdrawal.js';
+import { findDispute } from './stored-disputes.js';
 
 /** Closes the case of unpaid goods, or the one that a dispute has left after its end. Throws DomainError if there is no such dispute, or if it is still open. */
 export const closeCase = (payment: StoredPayment, disputeId: string, metadata: EventMetadata): readonly PaymentEvent[] => {
@@ -66,31 +59,31 @@ export const endUnreportedDispute = (
 };
 
 /**
- * For a provider that cannot be asked. A refund that was under way before the dispute may have been paid, so a loss must not replace it. It
+ * For a provider that cannot be asked. A refund that was under way before the dispute may have been paid, so a loss must not cover it. It
  * then stops, and an admin looks it up.
  */
 const assumeReport = (payment: StoredPayment, capture: StoredCapture, dispute: StoredDispute): GatewayReport => {
   const mayBeSent = ({ createdAt }: Refund): boolean => dispute.refundable === true || createdAt < dispute.createdAt;
   const refunds = refundsOfCharge(payment, capture)
-    .filter((refund) => mayStillBePaid(refund) && mayBeSent(refund) && requestIdOf(payment, refund) !== undefined)
-    .map(({ id, amount }): ReportedRefund => {
-      const request = { refundId: id, refusals: payment.refusals[id] ?? 0 };
+    .filter((refund) => mayBePaidByGateway(refund) && mayBeSent(refund) && hasRequest(refund))
+    .map(({ id, amount, refusals }): ReportedRefund => {
+      const request = { refundId: id, refusals };
       return { id: `assumed-${id}`, amount, status: 'pending', request, code: '' };
     });
   return { refunds, disputes: [] };
 };
 
 const getDispute = (payment: StoredPayment, disputeId: string): StoredDispute => {
-  const dispute = payment.disputes?.find(({ id }) => id === disputeId);
+  const dispute = findDispute(payment, disputeId);
   if (!dispute) throw new DomainError('not-found', 'dispute_not_found', 'The payment has no dispute with this id.');
   return dispute;
 };
 
 /** A dispute over a surplus does not name its charge, so the surplus with the same amount is preferred, as in the ledger. */
 const findDisputedCharge = (payment: StoredPayment, { id, provider, amount }: StoredDispute): StoredCapture => {
-  const isOverSurplus = payment.surplusDisputes?.includes(id) ?? false;
-  const charges = isOverSurplus ? (payment.surpluses ?? []).filter((each) => each.provider === provider) : capturesOf(payment);
-  const capture = (isOverSurplus ? charges.find((each) => Number(each.amount) === Number(amount)) : undefined) ?? charges[0];
+  const surpluses = (payment.surpluses ?? []).filter((each) => each.provider === provider);
+  const surplus = surpluses.find((each) => Number(each.amount) === Number(amount)) ?? surpluses[0];
+  const capture = payment.surplusDisputes?.includes(id) ? surplus : capturesOf(payment)[0];
   if (!capture) throw new TypeError(`The dispute ${id} has no charge`);
   return capture;
 };

@@ -1,30 +1,27 @@
-import type { Refund } from '@ordermill/contracts';
 import { formatMoney, parseMoney } from '@ordermill/kernel';
-import { isForeign, type StoredPayment } from '../payment.js';
-import { goesThroughGateway } from '../refunds/refunds.js';
+import { isSameCharge, type StoredCapture, type StoredPayment } from '../payment.js';
+import { beginsAtGateway, type Refund } from '../refunds/refund.js';
+import { refundsOfOrder } from '../refunds/stored-refunds.js';
 import { type GatewayReport, refusalsBefore, type ReportedRefund } from '../reports/report.js';
 
 /**
  * The second 0.1.0 recorded a refund as succeeded when the gateway answered that the charge was refunded already. This moves its amount from the
  * refunds that were made at the gateway to an answer of its own, so that the money counts once.
  */
-export const withAssumedRefunds = (payment: StoredPayment, report: GatewayReport): GatewayReport => ({
-  ...report,
-  refunds: payment.refunds
-    .filter(
-      (refund) => refund.status === 'succeeded' && !isForeign(refund) && !refund.surplus && goesThroughGateway(payment, refund),
-    )
-    .reduce((reported, refund) => withAnswerTo(refund, payment, reported), report.refunds),
-});
+export const withAssumedRefunds = (payment: StoredPayment, capture: StoredCapture, report: GatewayReport): GatewayReport => {
+  if (!isSameCharge(capture, payment)) return report;
+  const paid = refundsOfOrder(payment).filter(({ state, kind }) => state === 'paid' && !beginsAtGateway(kind));
+  return { ...report, refunds: paid.reduce((reported, refund) => withAnswerTo(refund, payment, reported), report.refunds) };
+};
 
 const withAnswerTo = (
   refund: Refund,
-  { refunds, refusals, currency }: StoredPayment,
+  { refunds, currency }: StoredPayment,
   reported: readonly ReportedRefund[],
 ): readonly ReportedRefund[] => {
-  const { id, amount } = refund;
+  const { id, amount, refusals } = refund;
   const answers = reported.filter((each) => each.id === id || each.request?.refundId === id);
-  if (answers.some((each) => each.status !== 'failed' || refusalsBefore(each, id) === refusals[id])) return reported;
+  if (answers.some((each) => each.status !== 'failed' || refusalsBefore(each, id) === refusals)) return reported;
   const minorOf = (money: { readonly amount: string } | undefined): number => parseMoney(money?.amount ?? 0, currency).minor;
   let missing = minorOf(refund);
   const others = reported.flatMap((each) => {

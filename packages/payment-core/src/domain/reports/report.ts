@@ -1,6 +1,7 @@
 import type { Dispute, Refund } from '@ordermill/contracts';
-import { chargeOf, isForeign, requestIdOf, type StoredCapture, type StoredPayment } from '../payment.js';
-import { goesThroughGateway } from '../refunds/refunds.js';
+import type { StoredCapture, StoredPayment } from '../payment.js';
+import { beginsAtGateway } from '../refunds/refund.js';
+import { refundsOf } from '../refunds/stored-refunds.js';
 
 /** What the gateway knows about one charge. Amounts are in the currency of the charge. */
 export interface GatewayReport {
@@ -38,10 +39,7 @@ export const refusalsBefore = ({ request }: ReportedRefund, refundId: string): n
 
 /** One order can have charges at two providers, whose ids may be equal. The id that comes second gets the name of its provider in front. */
 export const withUniqueIds = (payment: StoredPayment, { provider }: StoredCapture, report: GatewayReport): GatewayReport => {
-  const known = [
-    ...payment.refunds.map((refund) => ({ id: refund.id, provider: chargeOf(payment, refund).provider })),
-    ...(payment.disputes ?? []),
-  ];
+  const known = [...refundsOf(payment).map(({ id, charge }) => ({ id, provider: charge.provider })), ...(payment.disputes ?? [])];
   const rename = <Item extends { readonly id: string }>(item: Item): Item => {
     const prefixed = `${provider ?? 'earlier'}:${item.id}`;
     const isTaken = known.some((each) => each.id === prefixed || (each.id === item.id && each.provider !== provider));
@@ -52,14 +50,15 @@ export const withUniqueIds = (payment: StoredPayment, { provider }: StoredCaptur
 
 /** Names the reported refunds as the payment does, where that differs for a refund that was made at the gateway. */
 export const withOwnNames = (payment: StoredPayment, report: GatewayReport): GatewayReport => {
-  const foreign = payment.refunds.filter(isForeign);
+  const madeAtGateway = refundsOf(payment).filter(({ kind }) => beginsAtGateway(kind));
   const rename = (reported: ReportedRefund): ReportedRefund => {
     const { id, request } = reported;
     // An admin has paid it in another way. If the gateway pays it after all, that is a further refund.
-    if (foreign.some((refund) => refund.id === id && !goesThroughGateway(payment, refund)))
+    if (madeAtGateway.some((refund) => refund.id === id && refund.state === 'paid-elsewhere'))
       return { ...reported, id: `${id}-at-gateway` };
     if (!request) return reported;
-    const repeated = foreign.find((refund) => requestIdOf(payment, refund) === request.refundId);
+    // An admin has repeated it, and that request had an id of its own.
+    const repeated = madeAtGateway.find((refund) => refund.requestId === request.refundId);
     return repeated ? { ...reported, request: { ...request, refundId: repeated.id } } : reported;
   };
   return { ...report, refunds: report.refunds.map(rename) };

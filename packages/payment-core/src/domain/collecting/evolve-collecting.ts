@@ -1,0 +1,132 @@
+// How the events of payment pages, attempts and received money change a payment.
+import type { PaymentAttempt } from '@ordermill/contracts';
+import { formatMoney } from '@ordermill/kernel';
+import type { PaymentEventOf } from '../events.js';
+import { leftOf, onlyProvider, type StoredPayment } from '../payment.js';
+import { removeRefund } from '../refunds/stored-refunds.js';
+
+export const addCheckout = (payment: StoredPayment, event: PaymentEventOf<'payment.checkout-requested'>): StoredPayment => ({
+  ...payment,
+  checkout: { ...event.data, startedAt: event.time, page: null },
+  checkouts: (payment.checkouts ?? 0) + 1,
+  pageProviders: { ...payment.pageProviders, [event.data.checkoutId]: onlyProvider(event.data) },
+});
+
+export const closeCheckout = (payment: StoredPayment, { data }: PaymentEventOf<'payment.checkout-closed'>): StoredPayment => {
+  const { checkout, leftPages = [] } = payment;
+  if (checkout?.checkoutId !== data.checkoutId)
+    return { ...payment, leftPages: leftPages.filter(({ checkoutId }) => checkoutId !== data.checkoutId) };
+  if (data.reason !== 'left' || !checkout.page) return { ...payment, checkout: null };
+  return { ...payment, checkout: null, leftPages: [...leftPages, { ...checkout, page: checkout.page }] };
+};
+
+export const addAttempt = (payment: StoredPayment, { time, data }: PaymentEventOf<'payment.attempted'>): StoredPayment => {
+  const attempt: PaymentAttempt = {
+    id: data.attemptId,
+    number: payment.attempts.length + 1,
+    status: 'processing',
+    reason: null,
+    card: data.card,
+    createdAt: time,
+  };
+  return { ...payment, attempts: [...payment.attempts, attempt], attemptLabel: data.label, attemptProvider: data.provider };
+};
+
+export const declineAttempt = (payment: StoredPayment, { data }: PaymentEventOf<'payment.attempt-failed'>): StoredPayment => ({
+  ...payment,
+  attempts: withOutcome(payment, data.attemptId, 'declined', data.code),
+  reason: payment.status === 'pending' ? data.code : payment.reason,
+});
+
+/** The order is paid: through the gateway if the event has an attempt, and otherwise outside it or by a policy. */
+export const receivePayment = (payment: StoredPayment, event: PaymentEventOf<'payment.confirmed'>): StoredPayment => {
+  const { decision, attemptId, reference, waived } = event.data;
+  const { policy, reason } = decision;
+  const confirmed: StoredPayment = {
+    ...payment,
+    status: 'confirmed',
+    policy,
+    reason,
+    ...(waived !== undefined && { waived }),
+    ...(payment.withdrawal && { withdrawal: null }),
+  };
+  if (attemptId === null)
+    return {
+      ...confirmed,
+      receipt: reference,
+      ...(reference !== null && { receiptAmount: formatMoney(leftOf(confirmed)) }),
+      attempts: addDecidedAttempt(payment, event),
+    };
+  const isCardAttempt = payment.attempts.some(({ id }) => id === attemptId);
+  const attempts = isCardAttempt ? withOutcome(payment, attemptId, 'succeeded', reason) : addDecidedAttempt(payment, event);
+  const provider = onlyProvider(event.data);
+  return {
+    ...confirmed,
+    reference,
+    ...provider,
+    attempts: attempts.map((attempt) => (attempt.id === attemptId ? { ...attempt, ...provider } : attempt)),
+  };
+};
+
+export const declinePayment = (payment: StoredPayment, event: PaymentEventOf<'payment.declined'>): StoredPayment => {
+  const { policy, reason } = event.data.decision;
+  return { ...payment, status: 'declined', policy, reason, attempts: addDecidedAttempt(payment, event) };
+};
+
+/** Money arrives that does not pay the order. */
+export const receiveSurplus = (payment: StoredPayment, { data }: PaymentEventOf<'payment.surplus-received'>): StoredPayment => {
+  const { attemptId, manual, ...capture } = data;
+  if (manual) return { ...payment, manualSurpluses: { ...payment.manualSurpluses, [attemptId]: 'recorded' } };
+  return {
+    ...payment,
+    surpluses: [...(payment.surpluses ?? []), capture],
+    attempts: withOutcome(payment, attemptId, 'succeeded', 'the card was charged'),
+  };
+};
+
+export const removeSurplus = (payment: StoredPayment, { data }: PaymentEventOf<'payment.surplus-withdrawn'>): StoredPayment => ({
+  ...removeRefund(payment, data.refundId),
+  manualSurpluses: { ...payment.manualSurpluses, [data.refundId]: 'withdrawn' },
+});
+
+/** Adds an attempt without a card: a policy decided, an admin received the money, or the customer used a payment page. */
+const addDecidedAttempt = (
+  { attempts }: StoredPayment,
+  { type, time, data }: PaymentEventOf<'payment.confirmed' | 'payment.declined'>,
+): readonly PaymentAttempt[] => [
+  ...attempts,
+  {
+    id: 'attemptId' in data ? data.attemptId : null,
+    number: attempts.length + 1,
+    status: type === 'payment.confirmed' ? 'succeeded' : 'declined',
+    reason: data.decision.reason,
+    card: null,
+    createdAt: time,
+  },
+];
+
+const withOutcome = (
+  { attempts }: StoredPayment,
+  attemptId: string,
+  status: PaymentAttempt['status'],
+  reason: string,
+): readonly PaymentAttempt[] => attempts.map((attempt) => (attempt.id === attemptId ? { ...attempt, status, reason } : attempt));
+
+/** The payment is as it was before the receipt, except that it does not expire. */
+export const removeReceipt = (
+  { receiptAmount: _amount, ...payment }: StoredPayment,
+  { time, data }: PaymentEventOf<'payment.confirmation-withdrawn'>,
+): StoredPayment => {
+  // No attempt can follow the one that paid the order.
+  const attempts = payment.attempts.map((attempt) =>
+    attempt.number === payment.attempts.length ? { ...attempt, status: 'declined' as const, withdrawnAt: time } : attempt,
+  );
+  const withdrawal = { amount: data.amount, createdAt: time };
+  const withdrawnReceipts = [...(payment.withdrawnReceipts ?? []), data.reference];
+  const unpaid = { ...payment, attempts, withdrawal, withdrawnReceipts, receipt: null, waived: null, expiresAt: null };
+  if (data.onCredit) return { ...unpaid, policy: 'credit-limit', reason: attempts[0]?.reason ?? null };
+  return { ...unpaid, status: 'pending', policy: null, reason: null };
+};
+
+export const setUnpaidCase = (payment: StoredPayment, state: 'open' | 'closed'): StoredPayment =>
+  payment.withdrawal ? { ...payment, withdrawal: { ...payment.withdrawal, case: state } } : payment;

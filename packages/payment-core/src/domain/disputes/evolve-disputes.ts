@@ -1,0 +1,69 @@
+// How the events of a dispute change a payment. `reconcile` decides which of these events happen.
+import type { PaymentEventOf } from '../events.js';
+import { noteEarlierLoss } from '../legacy/unrecorded-cancellations.js';
+import { inMinorUnits, leftOf, onlyProvider, type StoredDispute, type StoredPayment } from '../payment.js';
+import { findRefund, removeRefund } from '../refunds/stored-refunds.js';
+import { regainAll, regainPart } from './late-wins.js';
+import { changeDispute, findDispute } from './stored-disputes.js';
+
+/** A dispute opens, its terms change, or a lost one is appealed. */
+export const openDispute = (payment: StoredPayment, { time, data }: PaymentEventOf<'payment.disputed'>): StoredPayment => {
+  const { disputeId: id, amount, reason, refundable = false, dueBy = null, withdrawn, answered, returned } = data;
+  const known = findDispute(payment, id);
+  const dispute: StoredDispute = {
+    ...(known && withoutProgress(known)),
+    id,
+    status: 'open',
+    amount,
+    reason,
+    refundable,
+    dueBy,
+    ...(withdrawn !== undefined && { withdrawn }),
+    ...onlyProvider(data),
+    // A dispute that opens again after a win counts as new.
+    createdAt: known && known.status !== 'won' ? known.createdAt : time,
+    ...(answered && { answered }),
+    ...(returned !== undefined && { returnedWhileOpen: returned }),
+  };
+  const others = (payment.disputes ?? []).filter((each) => each !== known);
+  const opened = { ...payment, disputes: [...others, dispute] };
+  return data.surplus && !known ? { ...opened, surplusDisputes: [...(payment.surplusDisputes ?? []), id] } : opened;
+};
+
+/** These two properties hold only as long as each event repeats them. */
+const withoutProgress = ({ answered: _answered, returnedWhileOpen: _returned, ...rest }: StoredDispute): StoredDispute => rest;
+
+/** The bank keeps the money, except for what it has `returned`. The events before this one have booked the loss. */
+export const loseDispute = (payment: StoredPayment, { data }: PaymentEventOf<'payment.dispute-closed'>): StoredPayment => {
+  const { disputeId, returned, refundedBefore, surplus } = data;
+  const known = findDispute(payment, disputeId);
+  const lost = changeDispute(noteEarlierLoss(payment, known), disputeId, ({ returned: _earlier, ...dispute }) => ({
+    ...dispute,
+    status: 'lost',
+    ...(returned !== undefined && { returned }),
+    ...(refundedBefore !== undefined && { refundedBefore }),
+  }));
+  if (surplus) return lost;
+  const newlyReturned = inMinorUnits(payment, returned) - inMinorUnits(payment, known?.returned);
+  // The bank also returns money that it took although we had refunded it. That money was never part of the loss.
+  const regained = Math.min(newlyReturned, leftOf(payment).minor);
+  return regained > 0 ? regainPart(lost, disputeId, regained) : lost;
+};
+
+/** The merchant keeps the money, or regains it if the dispute had been lost. */
+export const winDispute = (payment: StoredPayment, { data }: PaymentEventOf<'payment.dispute-closed'>): StoredPayment => {
+  const { disputeId } = data;
+  const loss = findRefund(payment, disputeId);
+  let won = payment;
+  if (loss && !loss.isOfSurplus) {
+    won = regainAll(payment, loss);
+    // The order and its vouchers have followed this status and do not change back, so the payment does not either.
+    if (payment.status === 'refunded') won = { ...won, staysRefunded: true };
+  }
+  won = removeRefund(won, disputeId);
+  return changeDispute(won, disputeId, ({ returned: _part, ...dispute }) => ({ ...dispute, status: 'won' }));
+};
+
+/** An admin has settled what the dispute left, without a refund. */
+export const endCase = (payment: StoredPayment, { data }: PaymentEventOf<'payment.case-closed'>): StoredPayment =>
+  changeDispute(payment, data.disputeId, ({ owed: _owed, ...dispute }) => ({ ...dispute, caseClosedAs: dispute.status }));

@@ -1,0 +1,55 @@
+// Reads and writes what a payment stores about its disputes, in the words of `late-wins.ts`. Numbers are in minor units.
+import { decimalsOf, formatMoney } from '@ordermill/kernel';
+import { inMinorUnits, type Payment, type StoredDispute, type StoredPayment } from '../payment.js';
+import type { Refund } from '../refunds/refund.js';
+import { refundsOfOrder } from '../refunds/stored-refunds.js';
+
+export const findDispute = ({ disputes }: StoredPayment, disputeId: string): StoredDispute | undefined =>
+  disputes?.find(({ id }) => id === disputeId);
+
+export const changeDispute = (
+  payment: StoredPayment,
+  disputeId: string,
+  change: (dispute: StoredDispute) => StoredDispute,
+): StoredPayment => ({
+  ...payment,
+  disputes: (payment.disputes ?? []).map((dispute) => (dispute.id === disputeId ? change(dispute) : dispute)),
+});
+
+/** The first loss of the money that paid the order. */
+export const lossOf = (payment: StoredPayment): Refund | undefined =>
+  refundsOfOrder(payment).find(({ kind }) => kind === 'dispute-loss');
+
+export const coveredOf = (payment: StoredPayment): number => payment.displaced ?? 0;
+
+export const withCovered = (payment: StoredPayment, covered: number): StoredPayment => ({ ...payment, displaced: covered });
+
+export const owedOf = (payment: StoredPayment, disputeId: string): number =>
+  inMinorUnits(payment, findDispute(payment, disputeId)?.owed);
+
+/** Owing nothing ends the case. */
+export const withOwed = (payment: StoredPayment, disputeId: string, minor: number): StoredPayment =>
+  changeDispute(payment, disputeId, ({ owed: _owed, ...dispute }) =>
+    minor > 0 ? { ...dispute, owed: formatMoney({ minor, currency: payment.currency }) } : dispute,
+  );
+
+/** The newest dispute that was won after its loss. */
+export const lateWinOf = ({ lateWin }: StoredPayment): { readonly disputeId: string; readonly kept: number } | undefined =>
+  lateWin && { disputeId: lateWin.disputeId, kept: lateWin.unclaimed };
+
+export const withLateWin = (payment: StoredPayment, disputeId: string, kept: number): StoredPayment => ({
+  ...payment,
+  lateWin: { disputeId, unclaimed: kept },
+});
+
+/** What the bank has taken because of a dispute and not returned. A loss still counts during its appeal. */
+export const chargedBackBy = ({ refunds, currency }: Payment, dispute: StoredDispute): number => {
+  const { id, amount, status, withdrawn, returned, returnedWhileOpen, refundedBefore } = dispute;
+  if (status === 'won') return 0;
+  const wasEverLost = status === 'lost' || refundedBefore !== undefined || refunds.some((refund) => refund.id === id);
+  const wasTakenWhileOpen = withdrawn === true || returnedWhileOpen !== undefined;
+  if (!wasEverLost && !wasTakenWhileOpen) return 0;
+  const returnedSoFar = status === 'open' ? (returnedWhileOpen ?? returned) : returned;
+  // A dispute over a surplus may be in another currency, whose decimals `parseMoney` would refuse.
+  return Math.round((Number(amount) - Number(returnedSoFar ?? 0)) * 10 ** decimalsOf(currency));
+};

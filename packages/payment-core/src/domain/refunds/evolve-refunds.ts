@@ -1,0 +1,81 @@
+// What the events of a refund mean for the rest of the payment: for its status, and for what a dispute leaves owed.
+import { coverByLoss, reduceOwed } from '../disputes/late-wins.js';
+import { lossOf } from '../disputes/stored-disputes.js';
+import type { PaymentEventOf } from '../events.js';
+import { inMinorUnits, isAllWaived, leftOf, receivedOf, type StoredPayment, sumOf } from '../payment.js';
+import { failures, hasRequest, isPaid, type Refund } from './refund.js';
+import {
+  findRefund,
+  isOfManualSurplus,
+  kindOf,
+  refundsOfOrder,
+  storeAmount,
+  storeNew,
+  storePaid,
+  storeRefusal,
+  storeStopped,
+} from './stored-refunds.js';
+
+/** The order asks for the refund of some pieces. A lost dispute may have covered the part for which no money is left. */
+export const claimRefund = (payment: StoredPayment, { data }: PaymentEventOf<'payment.refund-claimed'>): StoredPayment => {
+  const { covered, ...claim } = data;
+  const beyondPayment = Math.max(0, inMinorUnits(payment, claim.amount) - leftOf(payment).minor);
+  const stored = { ...claim, ...(payment.withdrawal && { awaitsMoney: true }) };
+  const claimed = { ...payment, claims: [...(payment.claims ?? []), stored] };
+  return coverByLoss(claimed, beyondPayment + inMinorUnits(payment, covered));
+};
+
+/** Money is set aside for the customer. */
+export const openRefund = (payment: StoredPayment, event: PaymentEventOf<'payment.refund-requested'>): StoredPayment => {
+  const kind = kindOf(event.data);
+  let opened = storeNew(payment, event);
+  if (kind === 'order-cancelled') opened = { ...opened, owesAll: true, isCancelled: true };
+  if (event.data.surplus) return opened;
+  // A refund for items pays for those items, and not for what was owed before.
+  return reduceOwed(opened, kind === 'items' ? 0 : inMinorUnits(payment, event.data.amount));
+};
+
+/** The money stays set aside for the customer. */
+export const stopRefund = (payment: StoredPayment, { data }: PaymentEventOf<'payment.refund-failed'>): StoredPayment => {
+  const { refundId, code } = data;
+  const refund = findRefund(payment, refundId);
+  const stopped = updateStatus(storeStopped(payment, refundId, code));
+  // After these failures the provider may have our request after all, so a repeat needs the same idempotency key.
+  const keepsKey = refund && hasRequest(refund) && (code === failures.providerGone || code === failures.notReported);
+  return keepsKey ? stopped : storeRefusal(stopped, refundId);
+};
+
+export const payRefund = (payment: StoredPayment, event: PaymentEventOf<'payment.refunded'>): StoredPayment => {
+  const paid = storePaid(payment, event);
+  // A transfer that was not due says nothing about the payment, which may even be free or unpaid.
+  return isOfManualSurplus(payment, event.data.refundId) ? paid : updateStatus(paid, event.data.reason);
+};
+
+export const resizeRefund = (payment: StoredPayment, event: PaymentEventOf<'payment.refund-resized'>): StoredPayment => {
+  const { refundId, amount } = event.data;
+  const before = findRefund(payment, refundId);
+  const resized = updateStatus(storeAmount(payment, refundId, amount));
+  if (!before || !staysDue(payment, before, event.actor)) return resized;
+  return coverByLoss(resized, inMinorUnits(payment, before.amount) - inMinorUnits(payment, amount));
+};
+
+/** Whether the customer is still due what `actor` takes off a refund. */
+const staysDue = (payment: StoredPayment, refund: Refund, actor: string): boolean => {
+  if (refund.isOfSurplus || refund.kind === 'dispute-loss') return false;
+  // The service itself reduces a refund only because of what the gateway reports.
+  if (actor === 'payment') return true;
+  // An admin who discards a refund no longer wants to pay it, unless they discard it because a lost dispute has paid it.
+  return refund.state === 'stopped-by-loss' && lossOf(payment) !== undefined;
+};
+
+/** A payment is `refunded` while all received money has been paid back. */
+const updateStatus = (payment: StoredPayment, reason = payment.reason): StoredPayment => {
+  if (payment.staysRefunded) return payment;
+  if (isAllPaidBack(payment)) return payment.status === 'refunded' ? payment : { ...payment, status: 'refunded', reason };
+  return payment.status === 'refunded' ? { ...payment, status: 'confirmed' } : payment;
+};
+
+const isAllPaidBack = (payment: StoredPayment): boolean => {
+  const paid = refundsOfOrder(payment).filter(isPaid);
+  return !isAllWaived(payment) && sumOf(paid, payment.currency).minor >= receivedOf(payment).minor;
+};

@@ -1,0 +1,40 @@
+import { parseMoney } from '@ordermill/kernel';
+import type { EventMetadata, PaymentEvent } from '../events.js';
+import { leftOf, type StoredPayment, sumOf } from '../payment.js';
+import { startRefund } from './new-refunds.js';
+
+/** The refund that an order asks for when some of its items are cancelled, or when a return has arrived. */
+export interface ItemRefund {
+  readonly refundId: string;
+  readonly reason: 'items_cancelled' | 'items_returned';
+  /** Which cancellation or return of the order it is. */
+  readonly number: number;
+  readonly amount: string;
+  /** What the pieces are worth beyond `amount`, if other money has gone back for them. */
+  readonly covered?: string | undefined;
+  /** The gateway refunds only multiples of this many minor units. */
+  readonly gatewayStep: number;
+}
+
+/** Refunds each cancellation and return once, with at most the money that remains. It never throws, and never counts as a full refund. */
+export const refundItems = (payment: StoredPayment, request: ItemRefund, metadata: EventMetadata): readonly PaymentEvent[] => {
+  const { status, currency, claims = [] } = payment;
+  const { reason, number, amount, covered } = request;
+  if (claims.some((claim) => claim.reason === reason && claim.number === number)) return [];
+  const data = { reason, number, amount, ...(covered !== undefined && { covered }) };
+  const claimed: PaymentEvent = { type: 'payment.refund-claimed', ...metadata, data };
+  const hasMoney = (status === 'confirmed' || status === 'refunded') && payment.policy !== 'credit-limit';
+  const minor = hasMoney ? Math.min(roundedRefund(payment, request), leftOf(payment).minor) : 0;
+  return minor > 0 ? [claimed, ...startRefund(payment, request, { minor, currency }, metadata)] : [claimed];
+};
+
+/**
+ * Rounds the sum of all refunds for items up to what the gateway can pay, and returns this refund's part of it. So the customer never gets too
+ * little, and the rounding of several refunds does not add up.
+ */
+const roundedRefund = ({ claims = [], currency, reference }: StoredPayment, { amount, gatewayStep }: ItemRefund): number => {
+  const step = reference === null ? 1 : gatewayStep;
+  const roundUp = (minor: number): number => Math.ceil(minor / step) * step;
+  const earlier = sumOf(claims, currency).minor;
+  return roundUp(earlier + parseMoney(amount, currency).minor) - roundUp(earlier);
+};

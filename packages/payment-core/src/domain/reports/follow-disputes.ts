@@ -1,0 +1,144 @@
+// The phases of `reconcile` that record disputes and their losses, in the order in which they run.
+import type { EventData } from '@ordermill/contracts';
+import { findDispute } from '../disputes/stored-disputes.js';
+import { onlyProvider } from '../payment.js';
+import type { Refund } from '../refunds/refund.js';
+import { isReversed } from '../refunds/reversal.js';
+import type { Reconciliation } from './reconciliation.js';
+import type { ReportedDispute } from './report.js';
+
+/** The end of a dispute that the payment does not know yet. A loss is repeated after an appeal, or if the bank returns a part of it. */
+export interface Outcome {
+  readonly type: 'win' | 'first-loss' | 'repeated-loss';
+  readonly dispute: ReportedDispute;
+}
+
+export const undoLossesOfWonDisputes = (run: Reconciliation): void => {
+  for (const dispute of run.report.disputes) {
+    const loss = findLoss(run, dispute);
+    if (dispute.status !== 'won' || !loss) continue;
+    closeDispute(run, { type: 'win', dispute });
+    // Closing has removed the loss already. The log records the removal too, as it does for every other refund.
+    run.resize(loss, 0);
+    // All of a surplus belongs to the customer, so what the merchant regains of it is refunded.
+    if (loss.isOfSurplus) run.addRefund(`${dispute.id}-won`, loss.amount, 'dispute_won');
+  }
+};
+
+export const findNewOutcomes = (run: Reconciliation): readonly Outcome[] =>
+  run.report.disputes.flatMap((dispute) => {
+    const type = newOutcomeOf(run, dispute);
+    return type ? [{ type, dispute }] : [];
+  });
+
+const newOutcomeOf = (run: Reconciliation, dispute: ReportedDispute): Outcome['type'] | undefined => {
+  const known = findDispute(run.payment, dispute.id);
+  if (dispute.status === 'open') return undefined;
+  if (dispute.status === 'won') return known?.status === 'won' ? undefined : 'win';
+  if (known?.status === 'lost') return returnedOf(run, dispute) === run.minor(known.returned) ? undefined : 'repeated-loss';
+  return findLoss(run, dispute) ? 'repeated-loss' : 'first-loss';
+};
+
+/** An open dispute is announced again when its terms change, as when it is answered or an inquiry becomes a chargeback. */
+export const openDisputes = (run: Reconciliation, outcomes: readonly Outcome[]): void => {
+  for (const dispute of run.report.disputes) {
+    const known = findDispute(run.payment, dispute.id);
+    const opening = describeOpening(run, dispute);
+    const isNewlyOpen = dispute.status === 'open' && !isOpenOnTerms(run, opening);
+    const hasEndedUnseen = outcomes.some((each) => each.dispute === dispute) && (!known || known.status === 'won');
+    if (isNewlyOpen || hasEndedUnseen) run.add({ type: 'payment.disputed', ...run.metadata, data: opening });
+  }
+};
+
+const describeOpening = (run: Reconciliation, dispute: ReportedDispute): EventData<'payment.disputed'> => {
+  const { id, status, reason, refundable = false, dueBy = null, withdrawn = false, answered } = dispute;
+  const returnedWhileOpen = status === 'open' ? dispute.returned : undefined;
+  // The merchant keeps a returned part during an appeal, even if the gateway does not repeat it.
+  const returned = run.minor(returnedWhileOpen ?? findDispute(run.payment, id)?.returned);
+  return {
+    ...describeDispute(run, dispute),
+    reason,
+    refundable,
+    withdrawn,
+    ...(dueBy !== null && { dueBy }),
+    ...(status === 'open' && answered && { answered }),
+    ...(returned > 0 && { returned: run.format(returned) }),
+  };
+};
+
+const isOpenOnTerms = (run: Reconciliation, terms: EventData<'payment.disputed'>): boolean => {
+  const known = findDispute(run.payment, terms.disputeId);
+  return (
+    known?.status === 'open' &&
+    known.refundable === terms.refundable &&
+    known.dueBy === (terms.dueBy ?? null) &&
+    (known.withdrawn ?? false) === terms.withdrawn &&
+    known.answered === terms.answered &&
+    run.minor(known.returnedWhileOpen) === run.minor(terms.returned)
+  );
+};
+
+/** Books what each lost dispute has taken as a paid refund of the kind `dispute-loss`. A loss still counts during its appeal. */
+export const bookLosses = (run: Reconciliation): void => {
+  for (const dispute of run.report.disputes) {
+    const loss = findLoss(run, dispute);
+    if (loss) resizeLoss(run, loss, sizeOfLoss(run, dispute));
+    else if (dispute.status === 'lost') addLoss(run, dispute, sizeOfLoss(run, dispute));
+  }
+};
+
+/** A bank can take the whole charge after a partial refund, but refunds never add up to more than their charge. */
+const sizeOfLoss = (run: Reconciliation, dispute: ReportedDispute): number => {
+  const taken = run.minor(dispute.amount) - returnedOf(run, dispute);
+  const notRefunded = run.minor(run.capture.amount) - refundedBeside(run, dispute);
+  return Math.max(0, Math.min(taken, notRefunded));
+};
+
+const addLoss = (run: Reconciliation, { id }: ReportedDispute, size: number): void => {
+  if (size === 0) return;
+  run.addRefund(id, run.format(size), 'dispute_lost');
+  run.pay(id);
+};
+
+const resizeLoss = (run: Reconciliation, loss: Refund, size: number): void => {
+  run.resize(loss, size);
+  const hasRegainedSurplus = loss.isOfSurplus && size < run.minor(loss.amount) && run.left() > 0;
+  if (hasRegainedSurplus) run.addRefund(`${loss.id}-won-${run.payment.version}`, run.format(run.left()), 'dispute_won');
+};
+
+export const closeDispute = (run: Reconciliation, { type, dispute }: Outcome): void => {
+  const returned = type === 'win' ? 0 : returnedOf(run, dispute);
+  const refundedBefore = type === 'first-loss' ? refundedBeside(run, dispute) : 0;
+  const data: EventData<'payment.dispute-closed'> = {
+    ...describeDispute(run, dispute),
+    outcome: type === 'win' ? 'won' : 'lost',
+    reversed: isReversed(run.payment),
+    ...(returned > 0 && { returned: run.format(returned) }),
+    ...(refundedBefore > 0 && { refundedBefore: run.format(refundedBefore) }),
+  };
+  run.add({ type: 'payment.dispute-closed', ...run.metadata, data });
+};
+
+/** The money of this charge that has left, or is leaving, in other ways than by this dispute. */
+export const refundedBeside = (run: Reconciliation, dispute: ReportedDispute): number =>
+  run.sum(run.refunds().filter((refund) => refund.id !== dispute.id && run.isSent(refund)));
+
+/** The part of a lost dispute that the bank has returned to the merchant. During an appeal, it stays what it was. */
+export const returnedOf = (run: Reconciliation, dispute: ReportedDispute): number => {
+  const returned = dispute.status === 'lost' ? dispute.returned : findDispute(run.payment, dispute.id)?.returned;
+  return Math.min(run.minor(returned), run.minor(dispute.amount));
+};
+
+const findLoss = (run: Reconciliation, dispute: ReportedDispute): Refund | undefined =>
+  run.refunds().find(({ id }) => id === dispute.id);
+
+type DisputeData = Omit<EventData<'payment.dispute-closed'>, 'outcome' | 'reversed'>;
+
+const describeDispute = (run: Reconciliation, { id, amount }: ReportedDispute): DisputeData => ({
+  userId: run.payment.userId,
+  amount,
+  currency: run.capture.currency,
+  disputeId: id,
+  ...(run.isOfSurplus() && { surplus: true }),
+  ...onlyProvider(run.capture),
+});

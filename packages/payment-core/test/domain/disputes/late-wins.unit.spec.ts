@@ -1,0 +1,49 @@
+import { expect } from 'chai';
+import fc from 'fast-check';
+import { closeCase } from '../../../src/domain/disputes/cases.js';
+import { cancel, confirmed, dispute, items, refundAmounts, stated, type Step, take } from '../steps.js';
+
+describe('A lost dispute that is won later', () => {
+  const [lose, win] = [dispute('lost'), dispute('won')];
+  const close: Step = (payment) => closeCase(payment, 'du_1', stated);
+  const outcomeOf = (...steps: readonly Step[]) => {
+    const payment = take(confirmed('card'), ...steps);
+    return { owed: payment.disputes?.[0]?.owed, refunds: refundAmounts(payment) };
+  };
+
+  for (const [what, event, owed] of [
+    ['the loss cancelled the unsent pieces', items(1, '0', { covered: '40' }), '40'],
+    ['the loss cancelled the order', cancel(true), '100'],
+    ['an admin chose to refund nothing for other reasons', items(1, '0'), undefined],
+  ] as const)
+    it(`leaves ${owed ?? 'nothing'} to decide if ${what}, whenever and however often that event arrives`, () => {
+      for (const steps of [
+        [lose, event, win],
+        [lose, win, event],
+        [lose, event, win, event],
+        [lose, win, event, event],
+      ])
+        expect(outcomeOf(...steps)).to.deep.equal({ owed, refunds: [] });
+      expect(outcomeOf(lose, win, event, close, event)).to.deep.equal({ owed: undefined, refunds: [] });
+    });
+
+  it('refunds an order that an admin cancels after closing its case', () => {
+    expect(outcomeOf(lose, items(1, '30'), win, close, cancel(false))).to.deep.equal({ owed: undefined, refunds: ['100'] });
+  });
+
+  it('refunds or owes exactly what the customer gave up, in any order of events', () => {
+    const piece = fc.record({ worth: fc.integer({ min: 1, max: 33 }), isCovered: fc.boolean(), isLate: fc.boolean() });
+    const property = fc.property(fc.constantFrom('100', '60', '25'), fc.array(piece, { maxLength: 3 }), (amount, pieces) => {
+      // The order asks for no refund only if the loss has taken all the money.
+      const events = pieces.map(({ worth, isCovered }, index) =>
+        isCovered && amount === '100' ? items(index, '0', { covered: `${worth}` }) : items(index, `${worth}`),
+      );
+      const early = events.filter((_, index) => !pieces[index]?.isLate);
+      const steps = [dispute('lost', amount), ...early, dispute('won', amount), ...events.toReversed()];
+      const { owed = '0', refunds } = outcomeOf(...steps);
+      const total = [owed, ...refunds].reduce((sum, each) => sum + Number(each), 0);
+      expect(total).to.equal(pieces.reduce((sum, { worth }) => sum + worth, 0));
+    });
+    fc.assert(property, { seed: 44, numRuns: 300 });
+  });
+});
