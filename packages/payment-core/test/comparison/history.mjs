@@ -74,7 +74,7 @@ export class History {
   by = (actor = 'payment') => ({ time: this.time(), actor });
   isOldRelease = () => this.events.length < this.oldEvents;
   anyRefundId = () => (this.chance(0.95) && this.pick(this.payment.refunds)?.id) || `r${Math.ceil(this.random() * this.ids)}`;
-  anyDisputeId = () => (this.chance(0.97) && this.pick(this.payment.disputes)?.id) || 'unknown';
+  anyDisputeId = () => (this.chance(0.97) && this.pick(this.payment.disputes ?? [])?.id) || 'unknown';
 
   run() {
     const theme = this.pick(['card', 'card', 'card', 'card', 'card', 'card', 'surplus', 'surplus', 'transfers', 'collecting']);
@@ -105,6 +105,14 @@ export class History {
       this.cancel();
     }
     this.request(theme);
+    // The exported type allows a state without `disputes`.
+    if (this.wild(0.05)) this.payment = without(this.payment, 'disputes');
+    if (theme === 'transfers' && this.chance(0.5)) {
+      this.decide({ type: 'receive', actor: 'admin', reference: 't-0' });
+      for (const step of ['withdraw', 'unpaidCase', 'unpaidCase', 'items', 'items']) if (this.chance(0.8)) this[step]();
+      if (this.chance(0.2)) this.decide({ type: 'receive', actor: 'admin', reference: 't-1', amount: 0 });
+      if (this.chance(0.3)) this.cancel();
+    }
     if (theme === 'collecting' && this.chance(0.03))
       for (let count = 0; count < 21; count += 1) {
         this.attempt();
@@ -112,6 +120,10 @@ export class History {
         this.checkout();
         this.page({ status: 'expired' });
       }
+    if (theme === 'collecting' && this.chance(0.15)) {
+      this.checkout();
+      this.page({ status: 'refused', code: 'amount_too_small' });
+    }
     if (theme !== 'card' && theme !== 'surplus') return;
     this.attempt();
     this.settle({ status: 'captured', reference: 'ch1' });
@@ -162,7 +174,7 @@ export class History {
     for (const event of events) this.call('timersAfter', event, orderId, this.payment);
     if (!this.payment) return;
     this.call('refundsToSend', this.payment);
-    for (const dispute of this.payment.disputes) this.call('chargedBackBy', this.payment, dispute);
+    for (const dispute of this.payment.disputes ?? []) this.call('chargedBackBy', this.payment, dispute);
   }
 
   asOldRelease(event) {
