@@ -46,99 +46,185 @@ export interface PaymentSummary extends Readonly<OrderPayment> {
 /** The events may have arrived in any order. Undefined without events. */
 export const summarizePayment = (events: readonly PaymentEvent[], currency: string): PaymentSummary | undefined => {
   if (events.length === 0) return undefined;
-  // It never throws: one odd event must not break every list that has its order.
-  const minorOf = (amount = '0'): number => Math.round(Number(amount) * 10 ** decimalsOf(currency));
-  const refunds = new Map<string, number>();
-  const itemRefunds = new Map<string, ItemRefund>();
-  const lostDisputes: PaymentSummary['lostDisputes'][number][] = [];
-  let status: OrderPayment['status'] = 'pending';
-  let confirmed: EventData<'payment.confirmed'> | undefined;
-  /** The approval on credit, which counts again if the payment of its invoice is withdrawn. */
-  let approval: typeof confirmed;
-  let withdrawn = false;
-  let hasOwnChanges = false;
-  const openDisputes = new Set<string>();
-  const received = (): number => minorOf(confirmed?.amount) - minorOf(confirmed?.waived);
-  // A lost dispute counts only up to the payment, also if a refund succeeds after it.
-  const sumOfRefunds = (): number =>
-    Math.min(
-      [...refunds.values()].reduce((sum, minor) => sum + minor, 0),
-      confirmed ? minorOf(confirmed.amount) : Infinity,
-    );
-  const isAllRefunded = (): boolean => status === 'confirmed' && sumOfRefunds() > 0 && sumOfRefunds() >= received();
-  // Surplus money never paid the order.
-  const own = events
-    .filter(({ data }) => !('surplus' in data && data.surplus) && (data.currency ?? currency) === currency)
-    .toSorted((a, b) => a.sequence - b.sequence);
-  for (const { type, sequence, data } of own) {
-    const paysInvoice = type === 'payment.confirmed' && confirmed !== undefined;
-    hasOwnChanges ||= paysInvoice || type === 'payment.voided' || type === 'payment.refunded' || type === 'payment.disputed';
-    if (type === 'payment.refund-failed') {
-      hasOwnChanges = true;
-      itemRefunds.delete(data.refundId);
+  const payment = events
+    .filter((event) => isOrdersMoney(event, currency))
+    .toSorted((a, b) => a.sequence - b.sequence)
+    .reduce(evolve, newPayment(currency));
+  return toSummary(payment);
+};
+
+/** Surplus money never paid the order. */
+const isOrdersMoney = ({ data }: PaymentEvent, currency: string): boolean =>
+  !('surplus' in data && data.surplus) && (data.currency ?? currency) === currency;
+
+/** In minor units, by the id of a refund or dispute. */
+type Amounts = ReadonlyMap<string, number>;
+
+interface Payment extends Pick<PaymentSummary, 'status' | 'lostDisputes' | 'hasOwnChanges'> {
+  readonly currency: string;
+  readonly confirmation?: EventData<'payment.confirmed'> | undefined;
+  /** It counts again if the payment of the invoice is withdrawn. */
+  readonly creditApproval?: EventData<'payment.confirmed'>;
+  readonly isWithdrawn: boolean;
+  /** The paid refunds, and the losses of disputes. A loss has the id of its dispute. */
+  readonly refundsAndLosses: Amounts;
+  readonly refunds: Amounts;
+  /** As the ledger counts them: unlike a loss, a chargeback counts in full, and as soon as the bank takes it. */
+  readonly chargebacks: Amounts;
+  readonly itemRefunds: ReadonlyMap<string, ItemRefund>;
+  readonly openDisputes: readonly string[];
+}
+
+const newPayment = (currency: string): Payment => ({
+  currency,
+  status: 'pending',
+  isWithdrawn: false,
+  refundsAndLosses: new Map(),
+  refunds: new Map(),
+  chargebacks: new Map(),
+  itemRefunds: new Map(),
+  openDisputes: [],
+  lostDisputes: [],
+  hasOwnChanges: false,
+});
+
+const evolve = (payment: Payment, { type, sequence, data }: PaymentEvent): Payment => {
+  switch (type) {
+    case 'payment.requested':
+      return payment;
+    case 'payment.confirmed':
+      return confirm(payment, data);
+    case 'payment.confirmation-withdrawn': {
+      const status = data.onCredit ? 'confirmed' : 'pending';
+      return { ...payment, status, confirmation: payment.creditApproval, isWithdrawn: true, hasOwnChanges: true };
     }
-    const isSettled = type === 'payment.refunded' || (type === 'payment.refund-failed' && data.discarded);
-    if (isSettled && data.reason?.startsWith('items_')) {
-      const minor = type === 'payment.refunded' ? minorOf(data.amount) : 0;
-      itemRefunds.set(data.refundId, { reason: data.reason, number: data.number, minor });
-    }
-    if (type === 'payment.confirmed') {
-      [status, confirmed, withdrawn] = ['confirmed', data, false];
-      if (data.decision.policy === 'credit-limit') approval = data;
-    } else if (type === 'payment.confirmation-withdrawn') {
-      [status, confirmed, withdrawn] = [data.onCredit ? 'confirmed' : 'pending', approval, true];
-      hasOwnChanges = true;
-    } else if (type === 'payment.declined') status = 'declined';
-    else if (type === 'payment.voided') status = 'voided';
-    else if (type === 'payment.refunded') refunds.set(data.refundId, minorOf(data.amount));
-    else if (type === 'payment.refund-failed') refunds.delete(data.refundId);
-    else if (type === 'payment.disputed') openDisputes.add(data.disputeId);
-    else if (type === 'payment.dispute-closed') {
-      openDisputes.delete(data.disputeId);
-      if (data.returned === data.amount) refunds.delete(data.disputeId);
-      if (data.outcome === 'lost') lostDisputes.push({ disputeId: data.disputeId, paymentVersion: sequence });
-      else if (refunds.has(data.disputeId)) {
-        // A win after a loss brings the money back, but the status does not change back.
-        if (isAllRefunded()) status = 'refunded';
-        refunds.delete(data.disputeId);
-      }
+    case 'payment.declined':
+      return { ...payment, status: 'declined' };
+    case 'payment.voided':
+      return { ...payment, status: 'voided', hasOwnChanges: true };
+    case 'payment.refunded':
+      return payRefund(payment, data);
+    case 'payment.refund-failed':
+      return stopRefund(payment, data);
+    case 'payment.disputed':
+      return openDispute(payment, data);
+    case 'payment.dispute-closed': {
+      const closed = closeDispute(payment, data);
+      return data.outcome === 'lost' ? loseDispute(closed, data, sequence) : winDispute(closed, data);
     }
   }
-  const refunded = sumOfRefunds();
-  const ledger = sumMoneyOut(own, minorOf);
-  const onCredit = confirmed?.decision.policy === 'credit-limit';
-  const ifMoved = (minor: number): string => formatMoney({ minor: onCredit ? 0 : minor, currency });
+};
+
+const confirm = (payment: Payment, confirmation: EventData<'payment.confirmed'>): Payment => ({
+  ...payment,
+  status: 'confirmed',
+  confirmation,
+  ...(isOnCredit(confirmation) && { creditApproval: confirmation }),
+  isWithdrawn: false,
+  // A second confirmation pays the invoice of an order that is confirmed already.
+  hasOwnChanges: payment.hasOwnChanges || payment.confirmation !== undefined,
+});
+
+const payRefund = (payment: Payment, { refundId, amount, reason, number }: EventData<'payment.refunded'>): Payment => {
+  const minor = minorOf(payment, amount);
   return {
-    status: isAllRefunded() ? 'refunded' : status,
-    refunded: formatMoney({ minor: refunded, currency }),
-    ...(onCredit && { onCredit }),
-    ...(openDisputes.size > 0 && { disputed: true }),
-    ...(withdrawn && { withdrawn }),
-    ...(ledger.chargebacks > 0 && { ledger: { refunds: ifMoved(ledger.refunds), chargebacks: ifMoved(ledger.chargebacks) } }),
-    moved: { received: ifMoved(received()), refunded: ifMoved(refunded) },
-    reference: confirmed?.reference ?? null,
-    lostDisputes,
-    ...(itemRefunds.size > 0 && { itemRefunds: [...itemRefunds.values()] }),
-    ...(lostDisputes.some(({ disputeId }) => refunds.has(disputeId)) && { hasLoss: true }),
-    hasOwnChanges,
+    ...payment,
+    refundsAndLosses: withEntry(payment.refundsAndLosses, refundId, minor),
+    ...(reason !== 'dispute_lost' && { refunds: withEntry(payment.refunds, refundId, minor) }),
+    ...(isForItems(reason) && { itemRefunds: withEntry(payment.itemRefunds, refundId, { reason, number, minor }) }),
+    hasOwnChanges: true,
   };
 };
 
-/** The money that has left, in minor units, by the rules of the ledger: a chargeback counts in full, and as soon as the bank takes it. */
-const sumMoneyOut = (
-  events: readonly PaymentEvent[],
-  minorOf: (amount?: string) => number,
-): { readonly refunds: number; readonly chargebacks: number } => {
-  const refunds = new Map<string, number>();
-  const chargebacks = new Map<string, number>();
-  for (const { type, data } of events) {
-    if (type === 'payment.refunded' && data.reason !== 'dispute_lost') refunds.set(data.refundId, minorOf(data.amount));
-    if (type === 'payment.refund-failed') refunds.delete(data.refundId);
-    if (type === 'payment.disputed' && (data.withdrawn || data.returned !== undefined))
-      chargebacks.set(data.disputeId, minorOf(data.amount) - minorOf(data.returned));
-    if (type === 'payment.dispute-closed')
-      chargebacks.set(data.disputeId, data.outcome === 'lost' ? minorOf(data.amount) - minorOf(data.returned) : 0);
-  }
-  const total = (amounts: ReadonlyMap<string, number>): number => [...amounts.values()].reduce((sum, minor) => sum + minor, 0);
-  return { refunds: total(refunds), chargebacks: total(chargebacks) };
+/** A bank can also reject a refund that was paid. */
+const stopRefund = (payment: Payment, { refundId, reason, number, discarded }: EventData<'payment.refund-failed'>): Payment => {
+  const others = without(payment.itemRefunds, refundId);
+  return {
+    ...payment,
+    refundsAndLosses: without(payment.refundsAndLosses, refundId),
+    refunds: without(payment.refunds, refundId),
+    itemRefunds: discarded && isForItems(reason) ? withEntry(others, refundId, { reason, number, minor: 0 }) : others,
+    hasOwnChanges: true,
+  };
 };
+
+const openDispute = (payment: Payment, dispute: EventData<'payment.disputed'>): Payment => {
+  const opened = { ...payment, openDisputes: [...payment.openDisputes, dispute.disputeId], hasOwnChanges: true };
+  const isMoneyTaken = dispute.withdrawn === true || dispute.returned !== undefined;
+  return isMoneyTaken ? chargeBack(opened, dispute) : opened;
+};
+
+type Dispute = EventData<'payment.disputed' | 'payment.dispute-closed'>;
+
+/** A smaller loss is announced by `payment.refunded`, but the end of a loss is not. */
+const closeDispute = (payment: Payment, { disputeId, amount, returned }: Dispute): Payment => ({
+  ...payment,
+  openDisputes: payment.openDisputes.filter((id) => id !== disputeId),
+  ...(returned === amount && { refundsAndLosses: without(payment.refundsAndLosses, disputeId) }),
+});
+
+const loseDispute = (payment: Payment, dispute: Dispute, paymentVersion: number): Payment => ({
+  ...chargeBack(payment, dispute),
+  lostDisputes: [...payment.lostDisputes, { disputeId: dispute.disputeId, paymentVersion }],
+});
+
+/** A win after a loss brings the money back, but the status `refunded` does not change back. */
+const winDispute = (payment: Payment, { disputeId }: Dispute): Payment => ({
+  ...payment,
+  ...(payment.refundsAndLosses.has(disputeId) && { status: statusOf(payment) }),
+  refundsAndLosses: without(payment.refundsAndLosses, disputeId),
+  chargebacks: without(payment.chargebacks, disputeId),
+});
+
+const chargeBack = (payment: Payment, { disputeId, amount, returned }: Dispute): Payment => ({
+  ...payment,
+  chargebacks: withEntry(payment.chargebacks, disputeId, minorOf(payment, amount) - minorOf(payment, returned)),
+});
+
+const toSummary = (payment: Payment): PaymentSummary => {
+  const { currency, confirmation, refunds, chargebacks, itemRefunds, lostDisputes } = payment;
+  const onCredit = isOnCredit(confirmation);
+  const ifMoved = (minor: number): string => formatMoney({ minor: onCredit ? 0 : minor, currency });
+  return {
+    status: statusOf(payment),
+    refunded: formatMoney({ minor: refundedOf(payment), currency }),
+    ...(onCredit && { onCredit }),
+    ...(payment.openDisputes.length > 0 && { disputed: true }),
+    ...(payment.isWithdrawn && { withdrawn: true }),
+    ...(sum(chargebacks) > 0 && { ledger: { refunds: ifMoved(sum(refunds)), chargebacks: ifMoved(sum(chargebacks)) } }),
+    moved: { received: ifMoved(receivedOf(payment)), refunded: ifMoved(refundedOf(payment)) },
+    reference: confirmation?.reference ?? null,
+    lostDisputes,
+    ...(itemRefunds.size > 0 && { itemRefunds: [...itemRefunds.values()] }),
+    ...(lostDisputes.some(({ disputeId }) => payment.refundsAndLosses.has(disputeId)) && { hasLoss: true }),
+    hasOwnChanges: payment.hasOwnChanges,
+  };
+};
+
+/** A confirmed payment counts as `refunded` while all its money is back with the customer. */
+const statusOf = (payment: Payment): OrderPayment['status'] => {
+  const refunded = refundedOf(payment);
+  return payment.status === 'confirmed' && refunded > 0 && refunded >= receivedOf(payment) ? 'refunded' : payment.status;
+};
+
+const receivedOf = (payment: Payment): number =>
+  minorOf(payment, payment.confirmation?.amount) - minorOf(payment, payment.confirmation?.waived);
+
+/** A lost dispute counts only up to the payment, also if a refund succeeds after it. */
+const refundedOf = (payment: Payment): number =>
+  Math.min(sum(payment.refundsAndLosses), payment.confirmation ? minorOf(payment, payment.confirmation.amount) : Infinity);
+
+const isOnCredit = (confirmation: Payment['confirmation']): boolean => confirmation?.decision.policy === 'credit-limit';
+
+const isForItems = (reason: string | undefined): reason is `items_${string}` => reason?.startsWith('items_') ?? false;
+
+/** Unlike `parseMoney`, it never throws: one odd event must not break every list that has its order. */
+const minorOf = ({ currency }: Payment, amount = '0'): number => Math.round(Number(amount) * 10 ** decimalsOf(currency));
+
+const sum = (amounts: Amounts): number => [...amounts.values()].reduce((total, minor) => total + minor, 0);
+
+const withEntry = <Value>(map: ReadonlyMap<string, Value>, id: string, value: Value): ReadonlyMap<string, Value> =>
+  new Map(map).set(id, value);
+
+const without = <Value>(map: ReadonlyMap<string, Value>, id: string): ReadonlyMap<string, Value> =>
+  new Map([...map].filter(([key]) => key !== id));
