@@ -1,7 +1,8 @@
 import type { PaymentEvent } from './events.js';
 import type { PaymentState } from './payment.js';
 import { nextLeftPageRead, nextPageRead, nextReportRead } from './polls.js';
-import { isForeign, refundsToSend } from './refunds/stored-shape-questions.js';
+import { beginsAtGateway } from './refunds/refund.js';
+import { kindOf, refundsOf } from './refunds/stored-refunds.js';
 
 /** Work that an event makes due, or no longer necessary. */
 export type FollowUp =
@@ -47,7 +48,7 @@ export const followUpsOf = (event: PaymentEvent, payment: PaymentState): readonl
       // A page that was opened after a withdrawal still asks for the price of these items.
       return payment?.withdrawal ? closePage(payment, now) : [];
     case 'payment.refund-requested':
-      if (isForeign(event.data)) return pollReports(payment, now);
+      if (beginsAtGateway(kindOf(event.data))) return pollReports(payment, now);
       return event.data.manual ? [] : [{ type: 'carry-out-refund', refundId: event.data.refundId, at: now }];
     case 'payment.refund-pending':
       // A refund that the gateway holds needs no further request, and is polled already.
@@ -98,7 +99,7 @@ const pollReports = (payment: PaymentState, now: Date): readonly FollowUp[] => {
 
 /** Refunds that can be sent go out at once. But sending reads the report, so one that keeps changing would be read without a pause. */
 const resumeRefunds = (payment: PaymentState, actor: string, now: Date): readonly FollowUp[] => {
-  if (!payment || refundsToSend(payment).length === 0) return pollReports(payment, now);
+  if (!payment || !refundsOf(payment).some(({ state }) => state === 'requested')) return pollReports(payment, now);
   const keepsChanging = actor === 'payment' && payment.version > maxEventsForPromptReads;
   return keepsChanging ? pollReports(payment, now) : [{ type: 'resume-refunds', at: now }];
 };

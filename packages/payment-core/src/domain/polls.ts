@@ -1,7 +1,8 @@
 // When to read a provider's state again. Webhooks can be lost, so whatever is in progress is polled.
 import { payableForMs } from './collecting/checkout.js';
 import { hasChargeback, type StoredPayment } from './payment.js';
-import { mayStillBePaid } from './refunds/stored-shape-questions.js';
+import { mayBePaidByGateway } from './refunds/refund.js';
+import { refundsOf } from './refunds/stored-refunds.js';
 
 /** When to ask the gateway again; undefined if nothing is in progress. */
 export type NextRead = (payment: StoredPayment, now: Date) => Date | undefined;
@@ -31,7 +32,7 @@ export const nextLeftPageRead: NextRead = ({ leftPages = [] }, now) => {
 
 export const nextReportRead: NextRead = (payment, now) => {
   const disputes = (payment.disputes ?? []).filter(({ status }) => status === 'open');
-  const refunds = payment.refunds.filter(mayStillBePaid);
+  const refunds = refundsOf(payment).filter(mayBePaidByGateway);
   const pauses = [
     ...disputes.map(({ createdAt }) => pauseFor('dispute', createdAt, now)),
     // During a chargeback, refunds wait for its end.

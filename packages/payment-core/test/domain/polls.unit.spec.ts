@@ -7,7 +7,7 @@ const dayMs = 86_400_000;
 
 /** The pauses between the polls of the first 30 days, in minutes. */
 const pausesOf = (open: object): readonly number[] => {
-  const payment = { refunds: [], disputes: [], ...open } as unknown as StoredPayment;
+  const payment = { refunds: [], refusals: {}, disputes: [], ...open } as unknown as StoredPayment;
   const pauses: number[] = [];
   let now = Date.parse(createdAt);
   while (now < Date.parse(createdAt) + 30 * dayMs) {
