@@ -2,21 +2,29 @@ import { catalog } from '@ordermill/contracts';
 import { Database, defineInternalEvents, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
 import { Clock, IdGenerator } from '@ordermill/kernel';
 import { defineService } from '@ordermill/service-kit';
-import { ProviderList } from './adapters/gateways/provider-list.js';
-import { ProviderRouter } from './adapters/gateways/provider-router.js';
+import { ProviderList, ProviderSettings } from './adapters/gateways/provider-list.js';
+import { PageRouter, ProviderRouter } from './adapters/gateways/provider-router.js';
 import { gatewayAdapters, wireGateway } from './adapters/gateways/wiring.js';
 import { paymentRoutes } from './adapters/http/routes.js';
 import { HashedRefundIds } from './adapters/ids/refund-ids.js';
+import { completeSettings } from './adapters/legacy/direct-wiring.js';
 import { paymentSubscriptions } from './adapters/messaging/subscriptions.js';
-import { paymentTimers } from './adapters/messaging/timers.js';
+import { paymentTimers, slowTimers } from './adapters/messaging/timers.js';
 import { PostgresBackOffice } from './adapters/postgres/back-office.js';
 import { GatewayPolls } from './adapters/postgres/gateway-polls.js';
 import { internalEventData } from './adapters/postgres/internal-events.js';
 import { migrations } from './adapters/postgres/migrations/index.js';
 import { PostgresPaymentQueries } from './adapters/postgres/payment-queries.js';
-import { paymentStreams, PostgresCreditRepository, PostgresPaymentRepository } from './adapters/postgres/repositories.js';
+import { PostgresRefundNotes } from './adapters/postgres/refund-notes.js';
+import {
+  paymentStreams,
+  PostgresCreditRepository,
+  PostgresPaymentRepository,
+  PostgresTransactions,
+} from './adapters/postgres/repositories.js';
 import { CloseCase } from './application/close-case.js';
 import { ChangeEmail } from './application/collecting/change-email.js';
+import { CheckPage } from './application/collecting/check-page.js';
 import { ConfirmPayment } from './application/collecting/confirm-payment.js';
 import { EndPayment } from './application/collecting/end-payment.js';
 import { PayByCard } from './application/collecting/pay-by-card.js';
@@ -26,10 +34,14 @@ import { RequestPayment } from './application/collecting/request-payment.js';
 import { ResolveAttempt } from './application/collecting/resolve-attempt.js';
 import { StartCheckout } from './application/collecting/start-checkout.js';
 import { WithdrawPayment } from './application/collecting/withdraw-payment.js';
-import { RefundIds } from './application/ports/refunds.js';
-import { CreditRepository, PaymentQueries, PaymentRepository } from './application/ports/repositories.js';
+import { BackOffice } from './application/ports/back-office.js';
+import { PaymentGateway } from './application/ports/payment-gateway.js';
+import { PaymentProviders, ProviderDirectory, RoutedGateway, RoutedPages } from './application/ports/providers.js';
+import { RefundIds, RefundNotes } from './application/ports/refunds.js';
+import { CreditRepository, PaymentQueries, PaymentRepository, UnitOfWork } from './application/ports/repositories.js';
 import { PaymentHttpSettings, PaymentSettings } from './application/ports/settings.js';
 import { ReadPayments } from './application/read-payments.js';
+import { RecordReports } from './application/record-reports.js';
 import { CarryOutRefunds } from './application/refunds/carry-out-refunds.js';
 import { FreeCredit } from './application/refunds/free-credit.js';
 import { RefundItems } from './application/refunds/refund-items.js';
@@ -45,35 +57,53 @@ export const paymentModule = defineService({
   projections: [projectionOf(paymentStreams)],
   migrations,
 
-  wire: (wiring, settings) => {
+  wire: (wiring, givenSettings) => {
     const { use, provide, value } = wiring;
-    const { payment, http, stripe } = settings;
-    value(PaymentSettings, payment);
-    value(PaymentHttpSettings, http ?? { cardEntry: 'direct', publicUrl: undefined, trustsHost: !stripe });
+    const settings = completeSettings(givenSettings);
+    value(PaymentSettings, settings.payment);
+    value(PaymentHttpSettings, settings.http);
+
+    // Payment providers
     wireGateway(wiring, settings);
+    value(PaymentProviders, { list: [] });
+    provide(ProviderDirectory, ProviderList, PaymentGateway, PaymentProviders, ProviderSettings);
+    provide(RoutedGateway, ProviderRouter, ProviderDirectory);
+    provide(RoutedPages, PageRouter, ProviderDirectory);
+
+    // Storage
+    provide(UnitOfWork, PostgresTransactions, PostgresUnitOfWork);
     provide(PaymentRepository, PostgresPaymentRepository, PostgresUnitOfWork);
     provide(CreditRepository, PostgresCreditRepository, PostgresUnitOfWork);
     provide(PaymentQueries, PostgresPaymentQueries, Database);
+    provide(BackOffice, PostgresBackOffice, PostgresUnitOfWork, ProviderDirectory);
+    provide(RefundNotes, PostgresRefundNotes, PostgresUnitOfWork);
     provide(RefundIds, HashedRefundIds, IdGenerator);
-    use(PostgresBackOffice, PostgresUnitOfWork, ProviderList);
-    use(RequestPayment, PaymentRepository, CreditRepository, Clock, PaymentSettings);
-    use(FreeCredit, CreditRepository, Clock);
-    use(PayByCard, PaymentRepository, ProviderRouter, Clock, PaymentSettings);
-    use(PayOnPage, PaymentRepository, ProviderRouter, ProviderList, IdGenerator, Clock, PaymentSettings);
-    use(StartCheckout, PayOnPage, PaymentHttpSettings);
-    use(ConfirmPayment, PaymentRepository, CreditRepository, PayOnPage, Clock);
-    use(WithdrawPayment, PaymentRepository, CreditRepository, Clock, PostgresUnitOfWork);
-    use(ChangeEmail, PaymentRepository, Clock);
-    use(ResolveAttempt, PaymentRepository, ProviderRouter, Clock, PaymentSettings);
-    use(RefundPayment, PaymentRepository, ProviderRouter, PostgresBackOffice, RefundIds, Clock, PostgresUnitOfWork);
-    use(RefundItems, PaymentRepository, ProviderRouter, IdGenerator, Clock);
-    use(RecordSurplus, PaymentRepository, RefundIds, Clock);
-    use(CloseCase, PaymentRepository, ProviderRouter, Clock);
-    use(CarryOutRefunds, PaymentRepository, ProviderRouter, Clock);
-    use(ResolveStoppedRefund, PaymentRepository, CarryOutRefunds, Clock);
-    use(SyncPayment, PaymentRepository, ResolveAttempt, PayOnPage, CarryOutRefunds, PostgresUnitOfWork);
     use(GatewayPolls, PostgresUnitOfWork, Clock);
+
+    // Collecting money
+    use(RequestPayment, PaymentRepository, CreditRepository, Clock, PaymentSettings);
+    use(PayByCard, PaymentRepository, RoutedGateway, Clock, PaymentSettings);
+    use(ResolveAttempt, PaymentRepository, RoutedGateway, RecordReports, Clock, PaymentSettings);
+    use(StartCheckout, PayOnPage, PaymentHttpSettings);
+    use(PayOnPage, PaymentRepository, ProviderDirectory, CheckPage, RecordReports, IdGenerator, Clock, PaymentSettings);
+    use(CheckPage, RoutedPages, ProviderDirectory, Clock);
+    use(ConfirmPayment, PaymentRepository, CreditRepository, PayOnPage, Clock);
+    use(WithdrawPayment, PaymentRepository, CreditRepository, Clock, UnitOfWork);
+    use(RecordSurplus, PaymentRepository, RefundIds, Clock);
+    use(ChangeEmail, PaymentRepository, Clock);
     use(EndPayment, PaymentRepository, CreditRepository, IdGenerator, Clock);
+
+    // Refunds
+    use(RefundPayment, PaymentRepository, RoutedGateway, RefundNotes, RefundIds, Clock, UnitOfWork);
+    use(RefundItems, PaymentRepository, RoutedGateway, IdGenerator, Clock);
+    use(CarryOutRefunds, PaymentRepository, RoutedGateway, RecordReports, Clock);
+    use(ResolveStoppedRefund, PaymentRepository, RecordReports, Clock);
+    use(FreeCredit, CreditRepository, Clock);
+
+    // Reports of providers, cases and reading
+    use(SyncPayment, PaymentRepository, ResolveAttempt, PayOnPage, CarryOutRefunds, UnitOfWork);
+    use(RecordReports, PaymentRepository, RoutedGateway, Clock);
+    use(CloseCase, PaymentRepository, RecordReports, Clock);
     use(ReadPayments, PaymentQueries);
   },
 
@@ -82,6 +112,6 @@ export const paymentModule = defineService({
     router: paymentRoutes(get),
     handlers: paymentSubscriptions(get),
     timers: paymentTimers(get),
-    slowTimers: ['payment.attempt-due', 'payment.checkout-due', 'payment.left-page-due', 'payment.refund-due'],
+    slowTimers,
   }),
 });

@@ -3,8 +3,7 @@ import { currencyDecimals } from '@ordermill/kernel';
 import { millisecondsSetting, shopSettings } from '@ordermill/service-kit';
 import { z } from 'zod';
 import { defaultTimeoutMs } from './adapters/gateways/checks/checked-gateway.js';
-import type { ProviderSettings } from './adapters/gateways/provider-list.js';
-import type { PaymentHttpSettings } from './application/ports/settings.js';
+import type { completeSettings, OptionalSettings } from './adapters/legacy/direct-wiring.js';
 import { policies } from './domain/collecting/policy.js';
 import type { WaiverLimits } from './domain/collecting/waiver.js';
 
@@ -110,12 +109,7 @@ export const paymentSettings = z
   })
   .transform(({ NODE_ENV, PAYMENT_POLICY = NODE_ENV === 'production' ? 'card' : 'description', ...env }) => {
     const credit = { amount: env.CREDIT_LIMIT, currency: env.CREDIT_CURRENCY };
-    // Programs that pass their own settings to `wire` may leave these out.
-    const optional: {
-      readonly http?: PaymentHttpSettings;
-      readonly gateway?: (typeof gateways)[number] | undefined;
-      readonly providers?: Omit<ProviderSettings, 'main'>;
-    } = {
+    const optional: OptionalSettings = {
       providers: { offered: env.PAYMENT_PROVIDERS, timeoutMs: env.PAYMENT_GATEWAY_TIMEOUT_MS },
       gateway: env.PAYMENT_GATEWAY,
       http: { cardEntry: env.CARD_ENTRY, publicUrl: env.PUBLIC_URL, trustsHost: NODE_ENV !== 'production' },
@@ -137,3 +131,5 @@ export const paymentSettings = z
   });
 
 const isForDevelopment = (policy: string | undefined): boolean => developmentPolicies.some((name) => name === policy);
+
+export type ServiceSettings = ReturnType<typeof completeSettings<z.output<typeof paymentSettings>>>;

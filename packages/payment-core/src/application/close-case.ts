@@ -1,11 +1,11 @@
 import type { Clock } from '@ordermill/kernel';
 import { closeCase, type DisputeEnd, endUnreportedDispute } from '../domain/disputes/cases.js';
-import type { PaymentState, StoredPayment } from '../domain/payment.js';
+import type { StoredPayment } from '../domain/payment.js';
 import type { ChargeReport } from '../domain/reports/report.js';
 import { type AdminRequest, changeAsAdmin } from './change-as-admin.js';
-import type { RoutedGateway } from './ports/providers.js';
+import { inOwnTransaction } from './legacy/released-ports.js';
 import type { PaymentRepository } from './ports/repositories.js';
-import { atProviderOf, recordReports } from './record-reports.js';
+import { atProviderOf, type RecordReports } from './record-reports.js';
 
 export interface CloseCaseInput extends AdminRequest {
   readonly disputeId: string;
@@ -17,7 +17,7 @@ export interface CloseCaseInput extends AdminRequest {
 export class CloseCase {
   constructor(
     private readonly payments: PaymentRepository,
-    private readonly gateway: RoutedGateway,
+    private readonly recordReports: RecordReports,
     private readonly clock: Clock,
   ) {}
 
@@ -33,13 +33,10 @@ export class CloseCase {
 
   /** Commits on its own, so that the news stay when the admin's request is refused. */
   private async askGateway(orderId: string, disputeId: string): Promise<readonly ChargeReport[]> {
-    let reports: readonly ChargeReport[] = [];
-    const read = async (payment: PaymentState): Promise<void> => {
+    const recorded = await inOwnTransaction(this.payments, orderId, async (payment) => {
       const dispute = payment?.disputes?.find(({ id }) => id === disputeId);
-      if (dispute)
-        reports = (await recordReports(this.payments, this.gateway, this.clock, orderId, atProviderOf(dispute))).reports;
-    };
-    await this.payments.commit(orderId, () => [], read);
-    return reports;
+      return dispute && this.recordReports.execute(orderId, atProviderOf(dispute));
+    });
+    return recorded?.reports ?? [];
   }
 }

@@ -1,6 +1,6 @@
 import type { Clock } from '@ordermill/kernel';
 import { type AtProvider, capturesOf, type PaymentState } from '../domain/payment.js';
-import { stopUnreportedRefunds } from '../domain/refunds/refunds.js';
+import { stopUnreportedRefunds } from '../domain/refunds/sending.js';
 import { reconcile } from '../domain/reports/reconcile.js';
 import type { ChargeReport } from '../domain/reports/report.js';
 import type { RoutedGateway } from './ports/providers.js';
@@ -24,23 +24,25 @@ export interface RecordedReports {
  * Records the refunds and disputes that the gateway has. Moves no money. A charge that is found later may have some already: call this in the
  * transaction that records the charge, so that its order is not sent.
  */
-export const recordReports = async (
-  payments: PaymentRepository,
-  gateway: RoutedGateway,
-  clock: Clock,
-  orderId: string,
-  isWanted: ProviderFilter = () => true,
-): Promise<RecordedReports> => {
-  let payment = await payments.read(orderId);
-  const reports: ChargeReport[] = [];
-  for (const capture of payment ? capturesOf(payment).filter(isWanted) : []) {
-    const report = await gateway.report?.(capture);
-    const metadata = { time: clock.now().toISOString(), actor: 'payment' };
-    if (report) reports.push({ capture, report });
-    payment = await payments.change(orderId, (state) => {
-      if (!state) return [];
-      return report ? reconcile(state, capture, report, metadata) : stopUnreportedRefunds(state, capture, metadata);
-    });
+export class RecordReports {
+  constructor(
+    private readonly payments: PaymentRepository,
+    private readonly gateway: Pick<RoutedGateway, 'report'>,
+    private readonly clock: Clock,
+  ) {}
+
+  async execute(orderId: string, isWanted: ProviderFilter = () => true): Promise<RecordedReports> {
+    let payment = await this.payments.read(orderId);
+    const reports: ChargeReport[] = [];
+    for (const capture of payment ? capturesOf(payment).filter(isWanted) : []) {
+      const report = await this.gateway.report(capture);
+      const metadata = { time: this.clock.now().toISOString(), actor: 'payment' };
+      if (report) reports.push({ capture, report });
+      payment = await this.payments.change(orderId, (state) => {
+        if (!state) return [];
+        return report ? reconcile(state, capture, report, metadata) : stopUnreportedRefunds(state, capture, metadata);
+      });
+    }
+    return { payment, reports };
   }
-  return { payment, reports };
-};
+}

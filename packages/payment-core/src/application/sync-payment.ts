@@ -44,14 +44,14 @@ export class SyncPayment {
     return this.unitOfWork.run(async () => {
       if (!(await this.payments.read(orderId))) return undefined;
       if (input.attemptId !== undefined) await this.resolveAttempt.execute({ orderId, attemptId: input.attemptId });
-      await this.payOnPage.follow(orderId, input.page && checkPage(input.page), input.provider);
+      await this.payOnPage.follow(orderId, input.page && parsePage(input.page), input.provider);
       return this.refunds.reconcile(orderId, this.payOnPage.chargesOf(input.provider));
     });
   }
 }
 
 /** The checkout's id may become the id of a refund, so it must be as unique as our own ids are. */
-const checkPage = ({ checkoutId, pageId }: NamedPage): NamedPage => {
+const parsePage = ({ checkoutId, pageId }: NamedPage): NamedPage => {
   const ourId = uuidParam.safeParse(checkoutId).data;
   if (ourId === undefined) throw invalidField('page.checkoutId', 'must be the checkoutId that pages.open() was given');
   if (typeof pageId !== 'string' || pageId === '')

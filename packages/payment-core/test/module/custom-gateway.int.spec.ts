@@ -3,11 +3,11 @@ import type { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sou
 import { DomainError } from '@ordermill/kernel';
 import { extendService, readEnvironment, type ServiceModule, wireService } from '@ordermill/service-kit';
 import { expect } from 'chai';
-import sinon from 'sinon';
-import { PostgresBackOffice } from '../../src/adapters/postgres/back-office.js';
+import { BackOffice } from '../../src/application/ports/back-office.js';
 import { PaymentGateway, paymentModule, SyncPayment, type SyncPaymentInput } from '../../src/index.js';
 import { MemoryGateway, MemoryProvider, PagesOnlyGateway } from '../support/memory-gateway.js';
 import { type PaymentService, startPaymentService } from '../support/payment-service.js';
+import sinon from 'sinon';
 
 const withGateway = (gateway: object): ServiceModule =>
   extendService(paymentModule, { wire: ({ value }) => value(PaymentGateway, gateway as PaymentGateway) });
@@ -153,7 +153,7 @@ describe('Payments through a gateway of your own', () => {
 
     provider.refunds.pop();
     await sync({ orderId });
-    const cases = await service.get(PostgresBackOffice).cases(100);
+    const cases = await service.get(BackOffice).cases(100);
     expect(cases.data.find((each) => each.orderId === orderId)).to.include({ kind: 'refund', reason: 'not_reported' });
     expect(refund.callCount).to.equal(0);
 

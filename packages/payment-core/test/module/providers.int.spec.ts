@@ -3,8 +3,7 @@ import type { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sou
 import { Clock } from '@ordermill/kernel';
 import { extendService, readEnvironment, type ServiceModule, wireService } from '@ordermill/service-kit';
 import { expect } from 'chai';
-import sinon from 'sinon';
-import { PostgresBackOffice } from '../../src/adapters/postgres/back-office.js';
+import { BackOffice } from '../../src/application/ports/back-office.js';
 import {
   gatewayUnavailable,
   PaymentGateway,
@@ -16,6 +15,7 @@ import {
 } from '../../src/index.js';
 import { MemoryGateway, MemoryProvider } from '../support/memory-gateway.js';
 import { newDatabaseName, type PaymentService, startPaymentService } from '../support/payment-service.js';
+import sinon from 'sinon';
 
 const hosted = { PAYMENT_GATEWAY: 'custom', CARD_ENTRY: 'hosted' };
 const newGateway = (): MemoryGateway => new MemoryGateway(new MemoryProvider());
@@ -92,7 +92,7 @@ const stepsIn = (service: () => PaymentService) => {
     },
     ledgerOf: async (orderId: string): Promise<readonly string[]> => {
       const query = { from: '2020-01-01', to: '2099-01-01', timeZone: 'UTC', limit: 500 };
-      const { data } = await service().get(PostgresBackOffice).ledger(query);
+      const { data } = await service().get(BackOffice).ledger(query);
       const describeEntry = ({ kind, amount, provider }: LedgerEntry) => `${kind} ${amount} ${provider}`;
       return data.filter((each) => each.orderId === orderId).map(describeEntry);
     },
@@ -356,7 +356,7 @@ describe('A shop that changes its payment provider', () => {
     const { refunds, status } = await service.settled(orders.withDispute);
     expect([status, ...refunds.map(({ amount }) => amount)]).to.deep.equal(['refunded', '4.00', '16.00']);
     expect((await ledgerOf(orders.withDispute)).at(-1)).to.equal('chargeback -20.00 custom');
-    const cases = (await service.get(PostgresBackOffice).cases(10)).data;
+    const cases = (await service.get(BackOffice).cases(10)).data;
     expect(cases.map(({ reason }) => reason)).to.have.members(['provider_gone', 'paid_twice']);
     expect(next.provider.refunds).to.deep.equal([]);
 

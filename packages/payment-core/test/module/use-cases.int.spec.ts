@@ -1,11 +1,11 @@
 import { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
-import sinon from 'sinon';
-import { PostgresBackOffice } from '../../src/adapters/postgres/back-office.js';
 import { HashedRefundIds } from '../../src/adapters/ids/refund-ids.js';
+import { RefundNotes } from '../../src/application/ports/refunds.js';
 import { ConfirmPayment, ReadPayments, RefundPayment, type RefundPaymentInput, StartCheckout } from '../../src/index.js';
 import { type PaymentService, startPaymentService } from '../support/payment-service.js';
+import sinon from 'sinon';
 
 /** The code of the DomainError, with the first invalid field if there is one. */
 const refusalOf = (call: Promise<unknown>): Promise<string> =>
@@ -61,7 +61,7 @@ describe('The exported use cases of payments', () => {
 
     it('refunds nothing if the note cannot be stored', async () => {
       const orderId = await payOrder();
-      sinon.stub(service.get(PostgresBackOffice), 'add').rejects(new Error('no database'));
+      sinon.stub(service.get(RefundNotes), 'add').rejects(new Error('no database'));
       expect(await refusalOf(refund(orderId, { note: 'late' }))).to.equal('Error: no database');
       expect(await refundsOf(orderId)).to.deep.equal([]);
     });

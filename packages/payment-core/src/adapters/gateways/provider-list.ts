@@ -1,7 +1,7 @@
 import { ConfigurationError } from '@ordermill/service-kit';
 import { z } from 'zod';
 import type { PaymentGateway } from '../../application/ports/payment-gateway.js';
-import type { PaymentProvider, PaymentProviders, ProviderNames } from '../../application/ports/providers.js';
+import type { PaymentProvider, PaymentProviders, ProviderDirectory } from '../../application/ports/providers.js';
 import type { AtProvider } from '../../domain/payment.js';
 import { CheckedGateway } from './checks/checked-gateway.js';
 import { findMissingMethod, MissingGateway } from './checks/startup-checks.js';
@@ -18,9 +18,9 @@ export abstract class ProviderSettings {
 type BoundProvider = PaymentProvider & { readonly gateway: PaymentGateway };
 
 /** The main provider and those of `PaymentProviders`, each behind a `CheckedGateway`. */
-export class ProviderList implements ProviderNames {
+export class ProviderList implements ProviderDirectory {
   readonly main: string;
-  readonly offered: ProviderNames['offered'];
+  readonly offered: ProviderDirectory['offered'];
   readonly hasFurtherProviders: boolean;
   private readonly ownerOfEarlier: string;
   private readonly gateways = new Map<string, PaymentGateway>();
@@ -43,10 +43,6 @@ export class ProviderList implements ProviderNames {
 
   findGateway(name: string): PaymentGateway | undefined {
     return this.gateways.get(name);
-  }
-
-  isBound(name: string): boolean {
-    return this.gateways.has(name);
   }
 
   ownerOf({ provider }: AtProvider): string {

@@ -1,22 +1,14 @@
 import { Database } from '@ordermill/eventing/event-sourcing';
 import { Clock } from '@ordermill/kernel';
-import {
-  type Background,
-  ConfigurationError,
-  ReplacedBindings,
-  type Resolve,
-  type ServiceModule,
-  type Wiring,
-} from '@ordermill/service-kit';
+import { type Background, ConfigurationError, type Resolve, type ServiceModule, type Wiring } from '@ordermill/service-kit';
 import { Stripe } from 'stripe';
-import type { z } from 'zod';
 import { PaymentGateway } from '../../application/ports/payment-gateway.js';
-import { PaymentProviders } from '../../application/ports/providers.js';
+import { ProviderDirectory } from '../../application/ports/providers.js';
 import { PaymentHttpSettings } from '../../application/ports/settings.js';
-import type { paymentSettings } from '../../settings.js';
+import type { ServiceSettings } from '../../settings.js';
+import { adaptersOfInterceptedGateway } from '../legacy/direct-wiring.js';
 import { findCardEntryProblem, findMissingMethod, MissingGateway } from './checks/startup-checks.js';
-import { ProviderList, ProviderSettings } from './provider-list.js';
-import { ProviderRouter } from './provider-router.js';
+import { ProviderSettings } from './provider-list.js';
 import { SimulatedGateway, SimulatedGatewaySettings } from './simulated/gateway.js';
 import { simulatedPageRoutes } from './simulated/page-routes.js';
 import { stripeClient, StripeGateway } from './stripe/gateway.js';
@@ -29,22 +21,15 @@ type GatewayAdapters = Pick<ReturnType<ServiceModule['adapters']>, 'openRouter' 
 /** What PAYMENT_GATEWAY has chosen. */
 abstract class GatewayChoice {
   /** A gateway that an extension binds replaces the simulated one, as any later binding does, so development needs no setting. */
-  abstract readonly setting: string | undefined;
+  abstract readonly setting: string;
   /** The class that `wireGateway` has bound. An extension may have replaced it. */
   abstract readonly type: abstract new (...parameters: never[]) => object;
   abstract adapters(get: Resolve): GatewayAdapters;
 }
 
 /** Binds the gateway that the settings choose. Like a team's own provider, each has a class, and may have routes and background work. */
-export const wireGateway = (
-  { use, provide, value }: Wiring,
-  { gateway, providers, simulation, stripe }: z.output<typeof paymentSettings>,
-): void => {
-  const main = stripe ? 'stripe' : (gateway ?? 'simulated');
-  value(ProviderSettings, { main, offered: providers?.offered, timeoutMs: providers?.timeoutMs });
-  value(PaymentProviders, { list: [] });
-  use(ProviderList, PaymentGateway, PaymentProviders, ProviderSettings);
-  use(ProviderRouter, ProviderList);
+export const wireGateway = ({ provide, value }: Wiring, { gateway, providers, simulation, stripe }: ServiceSettings): void => {
+  value(ProviderSettings, { ...providers, main: gateway });
   if (stripe) {
     value(Stripe, stripeClient(stripe));
     value(StripeWebhookSettings, { secret: stripe.webhookSecret });
@@ -63,12 +48,10 @@ export const wireGateway = (
 /** The routes and background work of the chosen gateway. Throws ConfigurationError if the bound gateway does not suit the settings. */
 export const gatewayAdapters = (get: Resolve): GatewayAdapters => {
   const choice = get(GatewayChoice);
-  const gateway = get(PaymentGateway);
-  // Before `custom` existed, a program could only swap the gateway by intercepting the calls of `wire`, under any setting.
-  const isIntercepted =
-    choice.setting !== 'custom' && !(gateway instanceof choice.type) && !get(ReplacedBindings).has(PaymentGateway);
-  if (isIntercepted) return choice.setting === 'stripe' ? { openRouter: stripeWebhook(get) } : {};
-  const problem = findProblem(get);
+  const isReplaced = !(get(PaymentGateway) instanceof choice.type);
+  const intercepted = adaptersOfInterceptedGateway(get, choice.setting, isReplaced);
+  if (intercepted) return intercepted;
+  const problem = findProblem(get, choice.setting, isReplaced);
   if (problem !== undefined) throw new ConfigurationError([problem]);
   return choice.adapters(get);
 };
@@ -90,13 +73,11 @@ const simulatedAdapters = (get: Resolve): GatewayAdapters => ({ openRouter: simu
 
 const customAdapters = (get: Resolve): GatewayAdapters => ({ background: forgetKeyRefusals(get(Database)) });
 
-const findProblem = (get: Resolve): string | undefined => {
-  const { setting, type } = get(GatewayChoice);
+const findProblem = (get: Resolve, setting: string, isReplaced: boolean): string | undefined => {
   const gateway = get(PaymentGateway);
   const { cardEntry } = get(PaymentHttpSettings);
   const { main, offered } = get(ProviderSettings);
-  const providers = get(ProviderList);
-  const isReplaced = !(gateway instanceof type);
+  const providers = get(ProviderDirectory);
   if (setting === 'custom' && !isReplaced && !providers.hasFurtherProviders)
     return 'PAYMENT_GATEWAY is custom, but no PaymentGateway is bound. Bind yours in the wire() of extendService(paymentModule, …), and run the module that it returns.';
   const offersMain = !(gateway instanceof MissingGateway) && (offered?.includes(main) ?? true);

@@ -1,13 +1,13 @@
 import type { Dispute, PaymentResponse, Refund } from '@ordermill/contracts';
 import { formatMoney } from '@ordermill/kernel';
-import type { ProviderNames } from '../../application/ports/providers.js';
-import { chargedBackBy } from '../../domain/disputes/disputes.js';
+import type { AdminDetails } from '../../application/ports/back-office.js';
+import type { ProviderDirectory } from '../../application/ports/providers.js';
+import { chargedBackBy } from '../../domain/disputes/stored-disputes.js';
 import { hasChargeback, onlyProvider, type Payment } from '../../domain/payment.js';
-import type { AdminDetails } from '../postgres/back-office.js';
 
 /** Turns stored payments into the bodies of responses. */
 export class PaymentResponses {
-  constructor(private readonly providers: Pick<ProviderNames, 'ownerOf'>) {}
+  constructor(private readonly providers: Pick<ProviderDirectory, 'ownerOf'>) {}
 
   /** Copies only these properties, because a stored payment has more. */
   payment(payment: Payment, forAdmin?: AdminDetails): PaymentResponse {

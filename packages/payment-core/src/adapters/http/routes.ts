@@ -16,14 +16,15 @@ import { PayByCard } from '../../application/collecting/pay-by-card.js';
 import { PayOnPage } from '../../application/collecting/pay-on-page.js';
 import { RecordSurplus } from '../../application/collecting/record-surplus.js';
 import { WithdrawPayment } from '../../application/collecting/withdraw-payment.js';
+import { BackOffice } from '../../application/ports/back-office.js';
+import { ProviderDirectory } from '../../application/ports/providers.js';
 import { PaymentHttpSettings } from '../../application/ports/settings.js';
 import { ReadPayments } from '../../application/read-payments.js';
-import { type ChangedRefund, RefundPayment } from '../../application/refunds/refund-payment.js';
+import { RefundPayment, type RefundPaymentResult } from '../../application/refunds/refund-payment.js';
 import { ResolveStoppedRefund } from '../../application/refunds/resolve-stopped-refund.js';
 import { Card } from '../../domain/collecting/card.js';
 import type { Payment } from '../../domain/payment.js';
-import { ProviderList } from '../gateways/provider-list.js';
-import { PostgresBackOffice } from '../postgres/back-office.js';
+import { ledgerTable } from './exports.js';
 import { PaymentResponses } from './responses.js';
 
 const operations = {
@@ -45,19 +46,19 @@ export const paymentRoutes = (get: Resolve) => {
   const resolveStoppedRefund = get(ResolveStoppedRefund);
   const recordSurplus = get(RecordSurplus);
   const closeCase = get(CloseCase);
-  const backOffice = get(PostgresBackOffice);
-  const providers = get(ProviderList);
+  const backOffice = get(BackOffice);
+  const providers = get(ProviderDirectory);
   const responses = new PaymentResponses(providers);
   const paymentForAdmin = async (payment: Payment): Promise<PaymentResponse> =>
     responses.payment(payment, (await backOffice.detailsOf([payment.orderId])).get(payment.orderId));
-  const refundForAdmin = async ({ payment, refund }: ChangedRefund): Promise<Refund> =>
+  const refundForAdmin = async ({ payment, refund }: RefundPaymentResult): Promise<Refund> =>
     responses.refund(refund, payment, (await backOffice.detailsOf([payment.orderId])).get(payment.orderId));
   return mount(operations, {
     getPaymentTotals: async ({ query }) => ({ data: await backOffice.totals(query) }),
 
     listLedger: ({ query }) => backOffice.ledger(query),
 
-    exportLedger: ({ query, ctx }) => sendTable(ctx, backOffice.ledgerTable(query), query.format),
+    exportLedger: ({ query, ctx }) => sendTable(ctx, ledgerTable(backOffice, query), query.format),
 
     listPaymentCases: ({ query }) => backOffice.cases(query.limit),
 
@@ -83,24 +84,10 @@ export const paymentRoutes = (get: Resolve) => {
     listPaymentProviders: () => Promise.resolve({ data: providers.offered }),
 
     startCheckout: async ({ params: { orderId }, body, user: { userId }, ctx }) => {
-      const { publicUrl, trustsHost } = settings;
-      const origin = publicUrl ?? (trustsHost ? ctx.URL.origin : undefined);
-      const isStorefront = hasRole(ctx, 'storefront');
-      if (origin === undefined && !(isStorefront && body.returnUrl))
-        throw invalidField('returnUrl', 'must come from the storefront, because the payment service has no PUBLIC_URL');
-      const { returnUrl = `${origin}/orders/${orderId}` } = body;
-      if (!isStorefront && new URL(returnUrl).origin !== origin)
-        throw new DomainError('forbidden', 'forbidden', `Only the storefront may name a returnUrl outside ${origin}.`);
-      const caller = { userId, isStorefront, isAdmin: hasRole(ctx, 'admin') };
-      // A customer who gets a link from an admin may have no account, so they could not open the order in the portal.
-      const returnUrlOfOthers = isStorefront || body.returnUrl ? undefined : `${origin}/payment-return`;
-      const { url, expiresAt } = await payOnPage.start({
-        orderId,
-        ...caller,
-        returnUrl,
-        returnUrlOfOthers,
-        provider: body.provider,
-      });
+      const origin = settings.publicUrl ?? (settings.trustsHost ? ctx.URL.origin : undefined);
+      const caller = { userId, isStorefront: hasRole(ctx, 'storefront'), isAdmin: hasRole(ctx, 'admin') };
+      const returnUrls = chooseReturnUrls(orderId, body.returnUrl, origin, caller.isStorefront);
+      const { url, expiresAt } = await payOnPage.start({ orderId, provider: body.provider, ...caller, ...returnUrls });
       // The simulated gateway names only a path.
       return { url: new URL(url, origin).href, expiresAt };
     },
@@ -142,4 +129,16 @@ export const paymentRoutes = (get: Resolve) => {
     confirmRefund: async ({ params, body, user }) =>
       refundForAdmin(await resolveStoppedRefund.confirm({ ...params, ...body, admin: user.userId })),
   });
+};
+
+/** Where the customer goes after the payment page. Only the storefront may send them away from the portal's `origin`. */
+const chooseReturnUrls = (orderId: string, requested: string | undefined, origin: string | undefined, isStorefront: boolean) => {
+  if (isStorefront && requested) return { returnUrl: requested };
+  if (origin === undefined)
+    throw invalidField('returnUrl', 'must come from the storefront, because the payment service has no PUBLIC_URL');
+  const returnUrl = requested ?? `${origin}/orders/${orderId}`;
+  if (!isStorefront && new URL(returnUrl).origin !== origin)
+    throw new DomainError('forbidden', 'forbidden', `Only the storefront may name a returnUrl outside ${origin}.`);
+  // A customer who gets a link from an admin may have no account, so they could not open the order in the portal.
+  return isStorefront || requested ? { returnUrl } : { returnUrl, returnUrlOfOthers: `${origin}/payment-return` };
 };

@@ -1,14 +1,12 @@
 import { createHash } from 'node:crypto';
 import type { IdGenerator } from '@ordermill/kernel';
-import { RefundIds } from '../../application/ports/refunds.js';
+import type { RefundIds } from '../../application/ports/refunds.js';
 
 /** A refund's id is its idempotency key at the gateway, so a caller who uses one key for several orders must not get one id for them. */
-export class HashedRefundIds extends RefundIds {
-  constructor(private readonly ids: IdGenerator) {
-    super();
-  }
+export class HashedRefundIds implements RefundIds {
+  constructor(private readonly ids: IdGenerator) {}
 
-  override create(orderId: string, idempotencyKey: string | undefined): string {
+  create(orderId: string, idempotencyKey: string | undefined): string {
     if (idempotencyKey === undefined) return this.ids.next();
     const hex = createHash('sha256').update(`${orderId} ${idempotencyKey}`).digest('hex');
     // A UUID of version 8 (RFC 9562). This must never change, or a call that is repeated after a deploy would refund again.

@@ -1,4 +1,4 @@
-// The operators' tools also read the database of an earlier release, which lacks some tables and columns.
+// The operators' tools also read the database of an earlier release, which lacks some tables and columns, and the ledger reads its events.
 import type { PaymentCase } from '@ordermill/contracts';
 import type { OperatedDatabase } from '@ordermill/service-kit';
 import { readOpenCases, readRefundAndDisputeCases, sortByUrgency } from '../postgres/open-cases.js';
@@ -12,3 +12,9 @@ export const listOpenCases = async (database: OperatedDatabase): Promise<readonl
   if (columns.includes('withdrawal')) return readOpenCases(database);
   return columns.includes('disputes') ? sortByUrgency(await readRefundAndDisputeCases(database)) : [];
 };
+
+/** SQL for the ledger. Earlier releases recorded a refund of an unpaid order on credit. It moved no money, and made the invoice smaller. */
+export const takenOffInvoice = (
+  earlierEvents: string,
+): string => `case when event.data #>> '{decision,policy}' = 'elsewhere' then (
+  select sum((data ->> 'amount')::numeric) from ${earlierEvents} where type = 'payment.refunded' and not data ? 'surplus') end`;

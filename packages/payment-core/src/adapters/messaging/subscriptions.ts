@@ -3,9 +3,9 @@ import { ChangeEmail } from '../../application/collecting/change-email.js';
 import { EndPayment } from '../../application/collecting/end-payment.js';
 import { RequestPayment } from '../../application/collecting/request-payment.js';
 import { WithdrawPayment } from '../../application/collecting/withdraw-payment.js';
+import { BackOffice } from '../../application/ports/back-office.js';
 import { FreeCredit } from '../../application/refunds/free-credit.js';
 import { RefundItems } from '../../application/refunds/refund-items.js';
-import { PostgresBackOffice } from '../postgres/back-office.js';
 
 export const paymentSubscriptions = (get: Resolve): Subscriptions<'payment'> => {
   const requestPayment = get(RequestPayment);
@@ -14,7 +14,7 @@ export const paymentSubscriptions = (get: Resolve): Subscriptions<'payment'> => 
   const refundItems = get(RefundItems);
   const freeCredit = get(FreeCredit);
   const withdrawPayment = get(WithdrawPayment);
-  const backOffice = get(PostgresBackOffice);
+  const backOffice = get(BackOffice);
   return {
     // An order with a voucher is charged when `order.discounted` states its discount.
     'order.created': async ({ subject, data }) => {

@@ -8,6 +8,7 @@ import { nextLeftPageRead, nextPageRead, nextReportRead } from '../../domain/pol
 import { attemptOf } from '../postgres/follow-up-timers.js';
 import { GatewayPolls } from '../postgres/gateway-polls.js';
 
+/** Carries out the follow-ups of `domain/follow-ups.ts` when they are due. */
 export const paymentTimers = (get: Resolve): Handlers => {
   const resolveAttempt = get(ResolveAttempt);
   const polls = get(GatewayPolls);
@@ -25,3 +26,6 @@ export const paymentTimers = (get: Resolve): Handlers => {
     'payment.expiry-due': ({ subject }) => endPayment.expire(subject),
   };
 };
+
+/** These timers call a provider, so they must not hold up other work. */
+export const slowTimers = ['payment.attempt-due', 'payment.checkout-due', 'payment.left-page-due', 'payment.refund-due'];

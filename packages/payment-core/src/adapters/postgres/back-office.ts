@@ -8,46 +8,25 @@ import type {
   PaymentTotalsQuery,
 } from '@ordermill/contracts';
 import type { PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
-import type { Table } from '@ordermill/service-kit';
-import type { ProviderNames } from '../../application/ports/providers.js';
-import { type RefundNote, RefundNotes } from '../../application/ports/refunds.js';
+import type { AdminDetails, BackOffice } from '../../application/ports/back-office.js';
+import type { ProviderDirectory } from '../../application/ports/providers.js';
 import type { Payment } from '../../domain/payment.js';
-import { ledgerTable, readLedger } from './books/ledger.js';
+import { readLedger } from './books/ledger.js';
 import { readTotals } from './books/totals.js';
 import { readOpenCases } from './open-cases.js';
 import { listPayments } from './payment-queries.js';
 import { gatewayIdSql } from './personal-data.js';
 
-/** What only admins see of a payment. */
-export interface AdminDetails {
-  readonly gatewayId: string | null;
-  readonly notes: readonly RefundNote[];
-  /** Who asked for each refund, by its id. It lacks the refunds that the service started by itself. */
-  readonly requestedBy: Readonly<Record<string, string>>;
-}
-
-/**
- * The queries of admins, and their notes. Notes have a table of their own: an instance of an earlier release would show customers any field of a
- * refund's event.
- */
-export class PostgresBackOffice extends RefundNotes {
+export class PostgresBackOffice implements BackOffice {
   constructor(
     private readonly unitOfWork: PostgresUnitOfWork,
-    private readonly providers: ProviderNames,
-  ) {
-    super();
-  }
+    private readonly providers: ProviderDirectory,
+  ) {}
 
-  override add(orderId: string, note: RefundNote): Promise<void> {
-    return this.unitOfWork.run(async (transaction) => transaction.write(insertNotes, [{ orderId, ...note }]));
-  }
-
-  /** Stores the shop's reference of an order for the ledger, in the current transaction. It may be personal, so no event of a payment repeats it. */
   addOrderReference(orderId: string, reference: string): Promise<void> {
     return this.unitOfWork.run(async (transaction) => transaction.write(insertOrderReferences, [{ orderId, reference }]));
   }
 
-  /** By order id. */
   async detailsOf(orderIds: readonly string[]): Promise<ReadonlyMap<string, AdminDetails>> {
     const rows = await this.unitOfWork.database.query<AdminDetails & { readonly orderId: string }>({
       text: `select order_id::text as "orderId", ${gatewayIdSql} as "gatewayId",
@@ -63,7 +42,6 @@ export class PostgresBackOffice extends RefundNotes {
     return new Map(rows.map(({ orderId, ...details }) => [orderId, details]));
   }
 
-  /** The payments of all customers. */
   payments(query: PaymentListQuery): Promise<Page<Payment>> {
     return listPayments(this.unitOfWork.database, query);
   }
@@ -76,19 +54,11 @@ export class PostgresBackOffice extends RefundNotes {
     return readLedger(this.unitOfWork.database, this.providers, query);
   }
 
-  ledgerTable(period: PaymentTotalsQuery): Table<LedgerEntry> {
-    return ledgerTable(this.unitOfWork.database, this.providers, period);
-  }
-
   async cases(limit: number): Promise<PaymentCaseList> {
     const cases = await readOpenCases(this.unitOfWork.database);
     return { data: cases.slice(0, limit), total: cases.length };
   }
 }
-
-const insertNotes = (rows: string): string => `
-  insert into refund_notes (order_id, refund_id, note, noted_by) select "orderId", "refundId", note, "notedBy"
-  from jsonb_to_recordset(${rows}) as row ("orderId" uuid, "refundId" text, note text, "notedBy" text)`;
 
 const insertOrderReferences = (rows: string): string => `
   insert into order_references (order_id, reference) select "orderId", reference

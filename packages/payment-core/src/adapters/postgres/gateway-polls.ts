@@ -5,7 +5,7 @@ import type { NextRead } from '../../domain/polls.js';
 
 export const pollKey = (type: string, orderId: string): string => `${type}-${orderId}`;
 
-/** Repeats the timers that read the gateway's state, because webhooks can be lost. A reading without news adds no event to the log. */
+/** Repeats the timers that read the gateway's state. A reading without news adds no event to the log. */
 export class GatewayPolls {
   constructor(
     private readonly unitOfWork: PostgresUnitOfWork,

@@ -18,8 +18,7 @@ export const sortByUrgency = (cases: readonly PaymentCase[]): readonly PaymentCa
 /**
  * SQL: the amount and reason of the case that the dispute `item` is, if any. The customer may have been paid twice in two ways:
  *
- * - `beyond_payment`: a lost dispute counts as a refund only up to the money that remained, so the customer got the rest of it twice. That is computed
- *   here, so that it also finds the disputes that earlier releases recorded.
+ * - `beyond_payment`: a lost dispute counts as a refund only up to the money that remained, so the customer got the rest of it twice.
  * - `overlap`: the charge had refunds when the dispute was lost, and the gateway did not return them. A refund that has failed since does not count.
  */
 const casesOfDispute = `

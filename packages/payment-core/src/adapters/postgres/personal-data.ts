@@ -2,7 +2,7 @@ import type { Refund } from '@ordermill/contracts';
 import type { OperatedDatabase, PersonalData } from '@ordermill/service-kit';
 import { hasTable } from '../legacy/older-databases.js';
 
-/** SQL: the gateway's id of the charge that paid a row of `payments`. The log has it, whichever release stored the payment. */
+/** SQL: the gateway's id of the charge that paid a row of `payments`. Only the log has it. */
 export const gatewayIdSql = `(
   select data ->> 'reference' from eventing.event_log
   where stream = 'payment-' || payments.order_id and type = 'payment.confirmed' and data ->> 'attemptId' is not null limit 1)`;

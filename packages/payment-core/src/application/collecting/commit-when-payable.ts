@@ -1,5 +1,6 @@
 import { type Clock, DomainError } from '@ordermill/kernel';
-import { type PaymentEvent, paymentNotFound, type PaymentState, type StoredPayment } from '../../domain/payment.js';
+import type { PaymentEvent } from '../../domain/events.js';
+import { paymentNotFound, type PaymentState, type StoredPayment } from '../../domain/payment.js';
 import type { PaymentRepository } from '../ports/repositories.js';
 
 interface CommitOptions {
@@ -8,7 +9,8 @@ interface CommitOptions {
   readonly untilKnownMs?: number;
 }
 
-const milliseconds = { longestAttempt: 10_000, untilKnown: 1_000, betweenTries: 50 };
+const maxAttemptMs = 10_000;
+const retryPauseMs = 50;
 
 /**
  * Commits the events that `decideOn` returns for a payment. Retries for up to 10 s while a card is being charged, because the
@@ -19,7 +21,7 @@ export const commitWhenPayable = async (
   clock: Clock,
   orderId: string,
   decideOn: (payment: StoredPayment, at: string) => readonly PaymentEvent[],
-  { also, untilKnownMs = milliseconds.untilKnown }: CommitOptions = {},
+  { also, untilKnownMs = 1_000 }: CommitOptions = {},
 ): Promise<StoredPayment> => {
   const since = clock.now().getTime();
   for (;;) {
@@ -35,14 +37,14 @@ export const commitWhenPayable = async (
       if (committed) return committed;
       throw paymentNotFound();
     } catch (error) {
-      if (now.getTime() - since >= longestWait(error, isKnown, untilKnownMs)) throw error;
-      await new Promise((resolve) => setTimeout(resolve, milliseconds.betweenTries));
+      if (now.getTime() - since >= maxWaitMs(error, isKnown, untilKnownMs)) throw error;
+      await new Promise((resolve) => setTimeout(resolve, retryPauseMs));
     }
   }
 };
 
-const longestWait = (error: unknown, isKnown: boolean, untilKnownMs: number): number => {
+const maxWaitMs = (error: unknown, isKnown: boolean, untilKnownMs: number): number => {
   if (!(error instanceof DomainError)) return 0;
-  if (error.code === 'payment_in_progress') return milliseconds.longestAttempt;
+  if (error.code === 'payment_in_progress') return maxAttemptMs;
   return error.code === 'payment_not_found' && !isKnown ? untilKnownMs : 0;
 };

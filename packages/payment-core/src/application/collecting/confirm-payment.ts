@@ -1,9 +1,10 @@
 import { confirmBody, orderIdParam, text } from '@ordermill/contracts';
 import { type Clock, formatMoney, parseInput } from '@ordermill/kernel';
-import type { Receipt } from '../../domain/collecting/attempts.js';
+import type { Receipt } from '../../domain/collecting/receipts.js';
 import { decideCredit } from '../../domain/credit.js';
 import { decide } from '../../domain/decide.js';
 import { leftOf, type Payment, type PaymentState, type StoredPayment } from '../../domain/payment.js';
+import { inOwnTransaction } from '../legacy/released-ports.js';
 import type { CreditRepository, PaymentRepository } from '../ports/repositories.js';
 import { commitWhenPayable } from './commit-when-payable.js';
 import type { PayOnPage } from './pay-on-page.js';
@@ -29,11 +30,8 @@ export class ConfirmPayment {
   async execute(input: ConfirmPaymentInput): Promise<Payment> {
     const { orderId, reference, amount, late, again, confirmedBy } = parseInput(confirmInput, input);
     // The page may be paid although its webhook has not come. That payment is committed even if this request is then refused.
-    await this.payments.commit(
-      orderId,
-      () => [],
-      () => this.payOnPage.follow(orderId),
-    );
+    await inOwnTransaction(this.payments, orderId, () => this.payOnPage.follow(orderId));
+
     const freeCredit = async (payment: PaymentState): Promise<void> => {
       if (!payment) return;
       const { userId, currency } = payment;

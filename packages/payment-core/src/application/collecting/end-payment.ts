@@ -17,12 +17,8 @@ export class EndPayment {
   async cancel(orderId: string, order: EventData<'order.cancelled'>): Promise<PaymentState> {
     const at = this.clock.now().toISOString();
     const refundId = this.ids.next();
-    const ended = await this.payments.change(orderId, (payment) =>
-      decide(
-        { type: 'cancel', charge: chargeFor(order), refundId, followsRefund: order.reason === 'payment_refunded', at },
-        payment,
-      ),
-    );
+    const cancellation = { charge: chargeFor(order), refundId, followsRefund: order.reason === 'payment_refunded', at };
+    const ended = await this.payments.change(orderId, (payment) => decide({ type: 'cancel', ...cancellation }, payment));
     if (ended?.status === 'voided' && ended.policy === 'credit-limit') {
       const { userId, currency } = ended;
       const amount = formatMoney(leftOf(ended));

@@ -24,9 +24,9 @@ export interface PayByCardInput {
 export class PayByCard {
   constructor(
     private readonly payments: PaymentRepository,
-    private readonly gateway: RoutedGateway,
+    private readonly gateway: Pick<RoutedGateway, 'forCards' | 'charge'>,
     private readonly clock: Clock,
-    private readonly settings: Pick<PaymentSettings, 'waiverLimits'> = {},
+    private readonly settings: Pick<PaymentSettings, 'waiverLimits'>,
   ) {}
 
   /** Rejects with DomainError `payment-required` if the card is declined. */
@@ -39,6 +39,7 @@ export class PayByCard {
     // Gateways forget idempotency keys, so a repeated request gets the recorded outcome.
     if (attempt?.status === 'succeeded') return started;
     if (attempt?.status === 'declined') throw declined(attempt.reason ?? 'card_declined', started);
+
     const outcome = await this.gateway.charge(describeCharge(started, attemptId, attempt?.createdAt ?? started.updatedAt), card);
     const at = this.clock.now().toISOString();
     const { waiverLimits } = this.settings;

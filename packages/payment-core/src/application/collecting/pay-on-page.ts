@@ -1,21 +1,22 @@
 import type { CheckoutResponse } from '@ordermill/contracts';
 import { type Clock, DomainError, type IdGenerator, invalidField } from '@ordermill/kernel';
-import { type PageChange, type PageState, payableForMs, recordPage, startCheckout } from '../../domain/collecting/checkout.js';
 import {
-  type AtProvider,
-  type Checkout,
-  conflict,
-  failures,
-  type PaymentEvent,
-  paymentNotFound,
-  type PaymentState,
-  type StoredPayment,
-} from '../../domain/payment.js';
+  expectPayableOnPage,
+  findPayablePage,
+  type PageChange,
+  pageClosesAt,
+  recordPage,
+  startCheckout,
+} from '../../domain/collecting/checkout.js';
+import type { PaymentEvent } from '../../domain/events.js';
+import { type AtProvider, conflict, paymentNotFound, type PaymentState, type StoredPayment } from '../../domain/payment.js';
+import { failures } from '../../domain/refunds/refund.js';
 import { amountTooSmall, gatewayUnavailable } from '../ports/payment-gateway.js';
-import type { ProviderNames, RoutedGateway, RoutedPages } from '../ports/providers.js';
+import type { ProviderDirectory } from '../ports/providers.js';
 import type { PaymentRepository } from '../ports/repositories.js';
 import type { PaymentSettings } from '../ports/settings.js';
-import { atProviderOf, type ProviderFilter, recordReports } from '../record-reports.js';
+import { atProviderOf, type ProviderFilter, type RecordReports } from '../record-reports.js';
+import type { CheckPage } from './check-page.js';
 import { commitWhenPayable } from './commit-when-payable.js';
 
 interface CheckoutRequest {
@@ -50,50 +51,34 @@ export const pageOfOtherProvider = 'page_of_other_provider';
 export class PayOnPage {
   constructor(
     private readonly payments: PaymentRepository,
-    private readonly gateway: RoutedGateway & { readonly pages: RoutedPages },
-    private readonly providers: ProviderNames,
+    private readonly providers: ProviderDirectory,
+    private readonly checkPage: CheckPage,
+    private readonly recordReports: RecordReports,
     private readonly ids: IdGenerator,
     private readonly clock: Clock,
-    private readonly settings: Pick<PaymentSettings, 'waiverLimits'> = {},
+    private readonly settings: Pick<PaymentSettings, 'waiverLimits'>,
   ) {}
 
   /** Returns the open page of an order, or opens at most one. Rejects with DomainError if the order cannot be paid. */
-  async start(input: CheckoutRequest): Promise<CheckoutResponse> {
-    const { orderId, userId, isStorefront, isAdmin = false, returnUrl, returnUrlOfOthers = returnUrl } = input;
-    const isForAnyCustomer = isStorefront || isAdmin;
-    const wanted = { checkoutId: this.ids.next(), ...this.providers.toStored(this.choose(input.provider)) };
-    const request = (payment: StoredPayment, time: string): readonly PaymentEvent[] => {
-      if (payment.userId !== userId && !isForAnyCustomer) throw paymentNotFound();
-      const page = { ...wanted, returnUrl: payment.userId === userId ? returnUrl : returnUrlOfOthers };
-      return startCheckout(payment, page, { time, actor: userId });
-    };
-    const wait = isForAnyCustomer ? { untilKnownMs: storefrontWaitsMs } : {};
-    const started = await commitWhenPayable(this.payments, this.clock, orderId, request, wait);
-    const { checkout } = started;
+  async start(request: CheckoutRequest): Promise<CheckoutResponse> {
+    const newCheckoutId = this.ids.next();
+    const before = await this.commitCheckout(request, newCheckoutId);
+    const { checkout } = before;
     if (!checkout) throw new TypeError('A payment has no checkout after it was requested');
 
-    const isOfOtherProvider = input.provider !== undefined && input.provider !== this.providers.ownerOf(checkout);
-    const state = await (isOfOtherProvider ? this.leave(checkout) : this.stateOf(started, checkout));
-    const payment = await this.payments.commit(orderId, this.record(checkout, state), async () => {
-      if (state.status === 'paid') await this.readReports(orderId, checkout);
-    });
-    if (!payment) throw paymentNotFound();
+    const switchesProvider = !this.belongsTo(checkout, request.provider);
+    const state = await (switchesProvider ? this.checkPage.beforeLeaving(checkout) : this.checkPage.current(before, checkout));
+    const payment = await this.commitState(request.orderId, checkout, state);
 
-    const expiresAt = endOf(started, checkout);
-    const page = payment.checkout?.checkoutId === checkout.checkoutId ? payment.checkout.page : null;
-    if (payment.waived) return { url: returnUrl, expiresAt };
-    if (state.status === 'open' && payment.status === 'pending' && page) return { url: page.url, expiresAt };
+    const expiresAt = pageClosesAt(before, checkout);
+    if (payment.waived) return { url: request.returnUrl, expiresAt };
+    const page = findPayablePage(payment, checkout);
+    if (state.status === 'open' && page) return { url: page.url, expiresAt };
     if (state.status === 'processing')
       throw conflict('payment_in_progress', 'The payment gateway is processing a payment of the order.');
-    // The page of an earlier request has ended. The next round opens another, or says why the order cannot be paid.
-    if (checkout.checkoutId !== wanted.checkoutId) return this.start(input);
-
-    if (state.status === 'refused') throw refusal(state.code, started, this.providers);
-    // This throws if the order was paid, cancelled or has expired meanwhile.
-    request(payment, this.clock.now().toISOString());
-    if (state.status === 'open')
-      throw conflict('payment_in_progress', 'Another request has replaced the payment page of the order.');
-    throw gatewayUnavailable('PaymentGateway.pages.open() says that a new page has expired already.');
+    // The page of an earlier request has ended, so there is room for a new one.
+    if (checkout.checkoutId !== newCheckoutId) return this.start(request);
+    return this.rejectNewPage(request, payment, state);
   }
 
   /** Records what has happened on the current page of an order, or on the `named` one. With `provider`, a page of another provider is left alone. */
@@ -101,10 +86,46 @@ export class PayOnPage {
     if (named) return this.followNamed(orderId, named, provider);
     if (provider !== undefined) this.expectBound(provider);
     const payment = await this.payments.read(orderId);
-    if (!payment?.checkout) return payment;
-    const { checkout } = payment;
-    if (provider !== undefined && provider !== this.providers.ownerOf(checkout)) return payment;
-    return this.apply(orderId, checkout, await this.stateOf(payment, checkout));
+    if (!payment?.checkout || !this.belongsTo(payment.checkout, provider)) return payment;
+    return this.recordState(orderId, payment.checkout, await this.checkPage.current(payment, payment.checkout));
+  }
+
+  /** Tries again to close the pages that the customer has left, and records money that has arrived on them. */
+  async followLeft(orderId: string): Promise<PaymentState> {
+    let payment = await this.payments.read(orderId);
+    for (const checkout of payment?.leftPages ?? []) {
+      payment = await this.recordState(orderId, checkout, await this.checkPage.afterLeaving(checkout));
+    }
+    return payment;
+  }
+
+  /** Chooses the charges of a provider, or all of them without a name. */
+  chargesOf(provider: string | undefined): ProviderFilter {
+    return (charge) => this.belongsTo(charge, provider);
+  }
+
+  /** Stores a new checkout before the provider is called, unless the payment has one. */
+  private commitCheckout(request: CheckoutRequest, checkoutId: string): Promise<StoredPayment> {
+    const { orderId, userId, returnUrl, returnUrlOfOthers = returnUrl } = request;
+    const provider = this.providers.toStored(this.chooseProvider(request.provider));
+    const decideOn = (payment: StoredPayment, time: string): readonly PaymentEvent[] => {
+      expectAccess(request, payment);
+      const checkout = { checkoutId, ...provider, returnUrl: payment.userId === userId ? returnUrl : returnUrlOfOthers };
+      return startCheckout(payment, checkout, { time, actor: userId });
+    };
+    const wait = actsForAnyCustomer(request) ? { untilKnownMs: storefrontWaitsMs } : {};
+    return commitWhenPayable(this.payments, this.clock, orderId, decideOn, wait);
+  }
+
+  /** Says why the page that this request has just asked for cannot be paid. */
+  private rejectNewPage(request: CheckoutRequest, payment: StoredPayment, state: PageChange): never {
+    if (state.status === 'refused') throw refusal(state.code, payment, this.providers);
+    // While the provider answered, the order may have been erased, paid or cancelled, or have expired.
+    expectAccess(request, payment);
+    expectPayableOnPage(payment, this.clock.now().getTime());
+    if (state.status === 'open')
+      throw conflict('payment_in_progress', 'Another request has replaced the payment page of the order.');
+    throw gatewayUnavailable('PaymentGateway.pages.open() says that a new page has expired already.');
   }
 
   /** Records what has happened on a page that a provider has named, even if the page was closed. */
@@ -125,79 +146,31 @@ export class PayOnPage {
     this.expectBound(provider);
     // A page that has paid its order never changes again.
     if (payment.attempts.some(({ id }) => id === checkoutId)) return payment;
-    return this.apply(orderId, { checkoutId, ...stored }, await this.gateway.pages.read(pageId, stored));
+    return this.recordState(orderId, { checkoutId, ...stored }, await this.checkPage.named(pageId, stored));
   }
 
-  /** Tries again to close the pages that the customer has left, and records money that has arrived on them. */
-  async followLeft(orderId: string): Promise<PaymentState> {
-    let payment = await this.payments.read(orderId);
-    for (const checkout of payment?.leftPages ?? []) {
-      const isOver = this.isGone(checkout) && Date.parse(checkout.expiresAt) <= this.clock.now().getTime();
-      payment = await this.apply(
-        orderId,
-        checkout,
-        isOver ? { status: 'expired' } : await this.closeIfOpen(checkout.page, checkout),
-      );
-    }
+  /** Money on a page is recorded together with its refunds and disputes, so that the order is not sent if it has some. */
+  private async recordState(orderId: string, page: PageOwner, state: PageChange): Promise<PaymentState> {
+    const payment = await this.payments.change(orderId, this.decideOnState(page, state));
+    if (state.status !== 'paid') return payment;
+    return (await this.recordReports.execute(orderId, atProviderOf(page))).payment;
+  }
+
+  /** As `recordState`, in a transaction of its own, so that the state stays if the request is then refused. */
+  private async commitState(orderId: string, page: PageOwner, state: PageChange): Promise<StoredPayment> {
+    const payment = await this.payments.commit(orderId, this.decideOnState(page, state), async () => {
+      if (state.status === 'paid') await this.recordReports.execute(orderId, atProviderOf(page));
+    });
+    if (!payment) throw paymentNotFound();
     return payment;
   }
 
-  /** Chooses the charges of a provider, or all of them without a name. */
-  chargesOf(provider: string | undefined): ProviderFilter {
-    return (charge) => provider === undefined || this.providers.ownerOf(charge) === provider;
-  }
-
-  private async apply(orderId: string, page: PageOwner, state: PageChange): Promise<PaymentState> {
-    const payment = await this.payments.change(orderId, this.record(page, state));
-    return state.status === 'paid' ? this.readReports(orderId, page) : payment;
-  }
-
-  private async readReports(orderId: string, page: AtProvider): Promise<PaymentState> {
-    return (await recordReports(this.payments, this.gateway, this.clock, orderId, atProviderOf(page))).payment;
-  }
-
-  /** Opens the page if that was not done, and closes it if the order no longer waits for money. */
-  private async stateOf(payment: StoredPayment, { page, ...checkout }: Checkout): Promise<PageChange> {
-    if (this.isGone(checkout)) return { status: 'left' };
-    const { orderId, amount, currency } = payment;
-    const { pages } = this.gateway;
-    const state = await (page ? pages.read(page.pageId, checkout) : pages.open({ ...checkout, orderId, amount, currency }));
-    const mustClose = state.status === 'open' && payableForMs(payment, this.clock.now().getTime()) === 0;
-    return mustClose ? this.close(page ?? state, checkout) : state;
-  }
-
-  /** Ends a page because the customer has chosen another provider, unless they have paid on it. */
-  private async leave({ page, ...checkout }: Checkout): Promise<PageChange> {
-    if (!page) return { status: 'left' };
-    try {
-      const state = await this.gateway.pages.read(page.pageId, checkout);
-      if (state.status !== 'open') return state;
-      const closed = await this.close(page, checkout);
-      return closed.status === 'processing' ? { status: 'left' } : closed;
-    } catch {
-      // An outage is the best reason to choose another provider. The timer of the page asks again, and reports the error.
-      return { status: 'left' };
-    }
-  }
-
-  private async closeIfOpen(page: Pick<NamedPage, 'pageId'>, at: AtProvider): Promise<PageState> {
-    const state = await this.gateway.pages.read(page.pageId, at);
-    return state.status === 'open' ? this.close(page, at) : state;
-  }
-
-  private async close({ pageId }: Pick<NamedPage, 'pageId'>, at: AtProvider): Promise<PageState> {
-    const state = await this.gateway.pages.close(pageId, at);
-    // Some providers cannot close a page. Its timer would then be due again at once, until the page expires by itself.
-    return state.status === 'open' ? { status: 'processing' } : state;
-  }
-
-  private record(page: PageOwner, state: PageChange): (payment: PaymentState) => readonly PaymentEvent[] {
+  private decideOnState(page: PageOwner, state: PageChange): (payment: PaymentState) => readonly PaymentEvent[] {
     const metadata = { time: this.clock.now().toISOString(), actor: 'payment' };
     return (payment) => (payment ? recordPage(payment, page, state, metadata, this.settings.waiverLimits) : []);
   }
 
-  /** The provider for a new page. */
-  private choose(name: string | undefined): string {
+  private chooseProvider(name: string | undefined): string {
     const names = this.providers.offered.map((provider) => provider.name);
     const [first] = names;
     if (first === undefined) throw conflict('payment_not_payable', 'The payment gateway has no payment pages.');
@@ -206,19 +179,22 @@ export class PayOnPage {
   }
 
   private expectBound(name: string): void {
-    if (!this.providers.isBound(name)) throw invalidField('provider', 'must be the name of a payment provider of this shop');
+    if (!this.providers.findGateway(name)) throw invalidField('provider', 'must be the name of a payment provider of this shop');
   }
 
-  private isGone(page: AtProvider): boolean {
-    return !this.providers.isBound(this.providers.ownerOf(page));
+  /** A request that names no provider accepts any. */
+  private belongsTo(stored: AtProvider, provider: string | undefined): boolean {
+    return provider === undefined || this.providers.ownerOf(stored) === provider;
   }
 }
 
-/** A page is closed early when its payment expires. */
-const endOf = ({ expiresAt }: StoredPayment, checkout: Checkout): string =>
-  expiresAt !== null && expiresAt < checkout.expiresAt ? expiresAt : checkout.expiresAt;
+const actsForAnyCustomer = ({ isStorefront, isAdmin = false }: CheckoutRequest): boolean => isStorefront || isAdmin;
 
-const refusal = (code: string, payment: StoredPayment, { offered }: ProviderNames): DomainError => {
+const expectAccess = (request: CheckoutRequest, payment: StoredPayment): void => {
+  if (payment.userId !== request.userId && !actsForAnyCustomer(request)) throw paymentNotFound();
+};
+
+const refusal = (code: string, payment: StoredPayment, { offered }: ProviderDirectory): DomainError => {
   if (code === 'amount_too_small') return amountTooSmall(payment, { hasOtherProviders: offered.length > 1 });
   if (code === failures.unknown) return gatewayUnavailable();
   return new DomainError('payment-required', 'checkout_refused', `The payment gateway did not open a payment page: ${code}.`);

@@ -4,7 +4,7 @@ import { openAttempt, type PaymentState } from '../../domain/payment.js';
 import type { RoutedGateway } from '../ports/providers.js';
 import type { PaymentRepository } from '../ports/repositories.js';
 import type { PaymentSettings } from '../ports/settings.js';
-import { recordReports } from '../record-reports.js';
+import type { RecordReports } from '../record-reports.js';
 import { describeCharge } from './pay-by-card.js';
 
 export interface ResolveAttemptInput {
@@ -16,9 +16,10 @@ export interface ResolveAttemptInput {
 export class ResolveAttempt {
   constructor(
     private readonly payments: PaymentRepository,
-    private readonly gateway: RoutedGateway,
+    private readonly gateway: Pick<RoutedGateway, 'resolve'>,
+    private readonly recordReports: RecordReports,
     private readonly clock: Clock,
-    private readonly settings: Pick<PaymentSettings, 'waiverLimits'> = {},
+    private readonly settings: Pick<PaymentSettings, 'waiverLimits'>,
   ) {}
 
   async execute({ orderId, attemptId }: ResolveAttemptInput): Promise<PaymentState> {
@@ -29,6 +30,6 @@ export class ResolveAttempt {
     const at = this.clock.now().toISOString();
     const { waiverLimits } = this.settings;
     await this.payments.change(orderId, (state) => decide({ type: 'settle', attemptId, outcome, waiverLimits, at }, state));
-    return (await recordReports(this.payments, this.gateway, this.clock, orderId)).payment;
+    return (await this.recordReports.execute(orderId)).payment;
   }
 }

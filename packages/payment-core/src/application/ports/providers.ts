@@ -1,6 +1,6 @@
+import type { ChargeOutcome } from '../../domain/collecting/attempts.js';
 import type { Card } from '../../domain/collecting/card.js';
 import type { PageState } from '../../domain/collecting/checkout.js';
-import type { ChargeOutcome } from '../../domain/decide.js';
 import type { AtProvider, StoredCapture } from '../../domain/payment.js';
 import type { GatewayReport } from '../../domain/reports/report.js';
 import type { GatewayCharge, GatewayCheckout, GatewayRefund, PaymentGateway, RefundOutcome } from './payment-gateway.js';
@@ -33,32 +33,34 @@ export interface PaymentProvider {
 }
 
 /** The one gateway that the use cases see. It is a `PaymentGateway` whose calls also say which provider they are for. */
-export interface RoutedGateway {
+export abstract class RoutedGateway {
   /** The provider to store with a card attempt. */
-  readonly forCards?: AtProvider;
-  charge(charge: GatewayCharge & AtProvider, card: Card): Promise<ChargeOutcome>;
-  resolve(charge: GatewayCharge & AtProvider): Promise<ChargeOutcome>;
-  refund(refund: GatewayRefund & AtProvider): Promise<RefundOutcome>;
+  abstract readonly forCards: AtProvider;
+  abstract charge(charge: GatewayCharge & AtProvider, card: Card): Promise<ChargeOutcome>;
+  abstract resolve(charge: GatewayCharge & AtProvider): Promise<ChargeOutcome>;
+  abstract refund(refund: GatewayRefund & AtProvider): Promise<RefundOutcome>;
   /** Resolves with undefined if the charge's provider gives no reports, or is gone. */
-  report?(capture: StoredCapture): Promise<GatewayReport | undefined>;
-  supportsAmount(charge: Pick<GatewayCharge, 'amount' | 'currency'> & AtProvider): boolean;
+  abstract report(capture: StoredCapture): Promise<GatewayReport | undefined>;
+  abstract supportsAmount(charge: Pick<GatewayCharge, 'amount' | 'currency'> & AtProvider): boolean;
 }
 
 /** As `PaymentPages`, for the pages of all providers. The methods reject for a provider that is gone. */
-export interface RoutedPages {
-  open(checkout: GatewayCheckout & AtProvider): Promise<PageState>;
-  read(pageId: string, at: AtProvider): Promise<PageState>;
-  close(pageId: string, at: AtProvider): Promise<PageState>;
+export abstract class RoutedPages {
+  abstract open(checkout: GatewayCheckout & AtProvider): Promise<PageState>;
+  abstract read(pageId: string, at: AtProvider): Promise<PageState>;
+  abstract close(pageId: string, at: AtProvider): Promise<PageState>;
 }
 
-/** The names of the shop's providers. */
-export interface ProviderNames {
-  readonly main: string;
+/** The shop's providers, by name. */
+export abstract class ProviderDirectory {
+  abstract readonly main: string;
   /** Those on whose pages customers can pay, the default first. */
-  readonly offered: readonly Pick<PaymentProvider, 'name' | 'label'>[];
-  isBound(name: string): boolean;
+  abstract readonly offered: readonly Pick<PaymentProvider, 'name' | 'label'>[];
+  abstract readonly hasFurtherProviders: boolean;
+  /** Undefined if the shop does not have this provider, or has removed it. */
+  abstract findGateway(name: string): PaymentGateway | undefined;
   /** The provider of a stored page or charge, even if it was stored without one. */
-  ownerOf(stored: AtProvider): string;
+  abstract ownerOf(stored: AtProvider): string;
   /** What to store for a provider. A shop without a list stores nothing. */
-  toStored(name: string): AtProvider;
+  abstract toStored(name: string): AtProvider;
 }

@@ -34,6 +34,6 @@ export abstract class PaymentQueries {
 }
 
 /** Commits all changes of `work` together, or joins the current transaction of this service. After a conflict, `work` runs again. */
-export interface UnitOfWork {
-  run<Result>(work: () => Promise<Result>): Promise<Result>;
+export abstract class UnitOfWork {
+  abstract run<Result>(work: () => Promise<Result>): Promise<Result>;
 }

@@ -1,6 +1,6 @@
 import { type Clock, formatMoney, type IdGenerator } from '@ordermill/kernel';
 import { onlyProvider, type PaymentState, type StoredPayment } from '../../domain/payment.js';
-import { type ItemRefund, refundItems } from '../../domain/refunds/refunds.js';
+import { type ItemRefund, refundItems } from '../../domain/refunds/item-refunds.js';
 import type { RoutedGateway } from '../ports/providers.js';
 import type { PaymentRepository } from '../ports/repositories.js';
 

@@ -1,10 +1,10 @@
 import { isPseudonym, orderIdParam, type Refund, refundBody, text } from '@ordermill/contracts';
 import { type Clock, DomainError, formatMoney, invalidField, parseInput, parseMoney } from '@ordermill/kernel';
 import { decide } from '../../domain/decide.js';
-import { conflict, onlyProvider, type Payment, paymentNotFound, type StoredPayment } from '../../domain/payment.js';
-import { refundOf } from '../../domain/refunds/refunds.js';
-import type { PaymentGateway } from '../ports/payment-gateway.js';
-import type { RoutedGateway } from '../ports/providers.js';
+import { conflict, onlyProvider, type Payment, type StoredPayment } from '../../domain/payment.js';
+import { findRefund, refundOf, wasRemoved } from '../../domain/refunds/stored-refunds.js';
+import { changeAsAdmin } from '../change-as-admin.js';
+import type { AnyGateway } from '../legacy/released-ports.js';
 import type { RefundIds, RefundNotes } from '../ports/refunds.js';
 import type { PaymentRepository, UnitOfWork } from '../ports/repositories.js';
 
@@ -26,12 +26,6 @@ export interface RefundPaymentResult {
   readonly refund: Refund;
 }
 
-/** A refund, and its payment after the change. */
-export interface ChangedRefund {
-  readonly payment: StoredPayment;
-  readonly refund: Refund;
-}
-
 const refundInput = refundBody.extend({
   orderId: orderIdParam,
   requestedBy: text(255).min(1),
@@ -47,7 +41,7 @@ const refundInput = refundBody.extend({
 export class RefundPayment {
   constructor(
     private readonly payments: PaymentRepository,
-    private readonly gateway: PaymentGateway | RoutedGateway,
+    private readonly gateway: AnyGateway,
     private readonly notes: RefundNotes,
     private readonly ids: RefundIds,
     private readonly clock: Clock,
@@ -58,59 +52,52 @@ export class RefundPayment {
     const { idempotencyKey, ...request } = parseInput(refundInput, input);
     const refundId = this.ids.create(request.orderId, idempotencyKey);
     return this.unitOfWork.run(async () => {
-      const payment = idempotencyKey === undefined ? undefined : await this.payments.read(request.orderId);
-      const earlier = payment && findEarlierRefund(payment, refundId, request.amount);
-      return earlier ?? this.record(refundId, request);
+      if (idempotencyKey !== undefined) {
+        const payment = await this.payments.read(request.orderId);
+        if (payment && wasRemoved(payment, refundId)) throw keyReused('a refund that was removed later');
+        if (payment && findRefund(payment, refundId)) return repeatResult(payment, refundId, request);
+      }
+      return this.record(refundId, request);
     });
   }
 
-  private async record(refundId: string, { orderId, requestedBy, amount, note }: RefundPaymentInput): Promise<ChangedRefund> {
-    const at = this.clock.now().toISOString();
-    const payment = await this.payments.change(orderId, (state) => {
-      if (!state) throw paymentNotFound();
-      if (note && isPseudonym(state.userId))
+  private async record(refundId: string, input: RefundPaymentInput): Promise<RefundPaymentResult> {
+    const { orderId, requestedBy, note } = input;
+    const payment = await changeAsAdmin(this.payments, this.clock, { orderId, admin: requestedBy }, (stored, { time, actor }) => {
+      if (note && isPseudonym(stored.userId))
         throw conflict('order_erased', 'The personal data of this order was erased. Refund it without a note.');
-      const { currency, reference } = state;
-      const request = { refundId, reason: 'requested', amount: amountOf(amount, currency) };
-      if (
-        request.amount !== undefined &&
-        reference !== null &&
-        !this.gateway.supportsAmount({ amount: request.amount, currency, ...onlyProvider(state) })
-      )
-        throw invalidField('amount', `must be an amount that the payment gateway can refund in ${currency}, with fewer decimals`);
-      return decide({ type: 'refund', request, actor: requestedBy, at }, state);
+      const amount = parseAmount(input.amount, stored.currency);
+      if (amount !== undefined) expectRefundable(this.gateway, stored, amount);
+      return decide({ type: 'refund', request: { refundId, reason: 'requested', amount }, actor, at: time }, stored);
     });
-    if (!payment) throw paymentNotFound();
     if (note) await this.notes.add(orderId, { refundId, note, notedBy: requestedBy });
-    return changed(payment, refundId);
+    return { payment, refund: refundOf(payment, refundId) };
   }
 }
 
-/** Throws DomainError if the refund of an earlier call is no longer the one that this call asks for. */
-const findEarlierRefund = (
-  payment: StoredPayment,
-  refundId: string,
-  amount: RefundPaymentInput['amount'],
-): ChangedRefund | undefined => {
-  const refund = payment.refunds.find(({ id }) => id === refundId);
-  if (!refund && !Object.hasOwn(payment.refusals, refundId)) return undefined;
-  if (refund && (amount === undefined || amountOf(amount, payment.currency) === refund.amount)) return { payment, refund };
-  const earlier = refund ? `a refund of ${refund.amount} ${payment.currency}` : 'a refund that was removed later';
-  throw new DomainError(
-    'unprocessable',
-    'idempotency_key_reused',
-    `The idempotencyKey was used for ${earlier}. Use a new key for a new refund.`,
-  );
+/** Answers a repeated call. Throws DomainError if it asks for another amount than the refund has. */
+const repeatResult = (payment: StoredPayment, refundId: string, { amount }: RefundPaymentInput): RefundPaymentResult => {
+  const refund = refundOf(payment, refundId);
+  if (amount !== undefined && parseAmount(amount, payment.currency) !== refund.amount)
+    throw keyReused(`a refund of ${refund.amount} ${payment.currency}`);
+  return { payment, refund };
 };
 
-export const changed = (payment: StoredPayment, refundId: string): ChangedRefund => ({
-  payment,
-  refund: refundOf(payment, refundId),
-});
+const keyReused = (earlierUse: string): DomainError => {
+  const message = `The idempotencyKey was used for ${earlierUse}. Use a new key for a new refund.`;
+  return new DomainError('unprocessable', 'idempotency_key_reused', message);
+};
 
-const amountOf = (amount: string | number | undefined, currency: string): string | undefined => {
+const parseAmount = (amount: string | number | undefined, currency: string): string | undefined => {
   if (amount === undefined) return undefined;
   const money = parseMoney(amount, currency);
   if (money.minor === 0) throw invalidField('amount', 'must be more than zero');
   return formatMoney(money);
+};
+
+const expectRefundable = (gateway: AnyGateway, payment: StoredPayment, amount: string): void => {
+  const { currency } = payment;
+  const wasPaidAtGateway = payment.reference !== null;
+  if (wasPaidAtGateway && !gateway.supportsAmount({ amount, currency, ...onlyProvider(payment) }))
+    throw invalidField('amount', `must be an amount that the payment gateway can refund in ${currency}, with fewer decimals`);
 };

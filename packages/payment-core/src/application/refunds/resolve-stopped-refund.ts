@@ -1,41 +1,40 @@
 import type { Clock } from '@ordermill/kernel';
-import { chargeOf, isOfManualSurplus, type StoredPayment } from '../../domain/payment.js';
-import { confirmRefund, discardRefund, refundOf, retryRefund } from '../../domain/refunds/refunds.js';
-import { changeAsAdmin } from '../change-as-admin.js';
+import type { StoredPayment } from '../../domain/payment.js';
+import { confirmRefund, discardRefund, retryRefund } from '../../domain/refunds/stopped-refunds.js';
+import { getRefund, isOfManualSurplus, refundOf } from '../../domain/refunds/stored-refunds.js';
+import { type AdminRequest, changeAsAdmin } from '../change-as-admin.js';
+import { inOwnTransaction } from '../legacy/released-ports.js';
 import type { PaymentRepository } from '../ports/repositories.js';
-import { atProviderOf } from '../record-reports.js';
-import type { CarryOutRefunds } from './carry-out-refunds.js';
-import { changed, type ChangedRefund } from './refund-payment.js';
+import { atProviderOf, type RecordReports } from '../record-reports.js';
+import type { RefundPaymentResult } from './refund-payment.js';
 
-export interface StoppedRefundInput {
-  readonly orderId: string;
+export interface StoppedRefundInput extends AdminRequest {
   readonly refundId: string;
-  readonly admin: string;
 }
 
 /** What an admin can do with a refund that has failed. */
 export class ResolveStoppedRefund {
   constructor(
     private readonly payments: PaymentRepository,
-    private readonly refunds: CarryOutRefunds,
+    private readonly recordReports: RecordReports,
     private readonly clock: Clock,
   ) {}
 
-  async retry(input: StoppedRefundInput): Promise<ChangedRefund> {
+  async retry(input: StoppedRefundInput): Promise<RefundPaymentResult> {
     const { refundId } = input;
     const stored = await changeAsAdmin(this.payments, this.clock, input, (payment, metadata) =>
       retryRefund(payment, refundId, metadata),
     );
-    return changed(stored, refundId);
+    return { payment: stored, refund: refundOf(stored, refundId) };
   }
 
   /** `reference` identifies the money that was returned outside the gateway. */
-  async confirm(input: StoppedRefundInput & { readonly reference: string }): Promise<ChangedRefund> {
+  async confirm(input: StoppedRefundInput & { readonly reference: string }): Promise<RefundPaymentResult> {
     await this.askGateway(input);
     const stored = await changeAsAdmin(this.payments, this.clock, input, (payment, metadata) =>
       confirmRefund(payment, input, metadata),
     );
-    return changed(stored, input.refundId);
+    return { payment: stored, refund: refundOf(stored, input.refundId) };
   }
 
   async discard(input: StoppedRefundInput): Promise<StoredPayment> {
@@ -49,11 +48,7 @@ export class ResolveStoppedRefund {
   private async askGateway({ orderId, refundId }: StoppedRefundInput): Promise<void> {
     const payment = await this.payments.read(orderId);
     if (payment && isOfManualSurplus(payment, refundId.toLowerCase())) return;
-    const charge = payment && chargeOf(payment, refundOf(payment, refundId));
-    await this.payments.commit(
-      orderId,
-      () => [],
-      () => this.refunds.reconcile(orderId, charge && atProviderOf(charge)),
-    );
+    const charge = payment && getRefund(payment, refundId).charge;
+    await inOwnTransaction(this.payments, orderId, () => this.recordReports.execute(orderId, charge && atProviderOf(charge)));
   }
 }

@@ -31,13 +31,8 @@ describe('Stored payments', () => {
     const credits = new PostgresCreditRepository(unitOfWork);
     const request = new RequestPayment(payments, credits, clock, { policy, seed, expiry: 60_000 });
     const charge = sandbox.stub().resolves({ status: 'captured', reference });
-    const gateway = {
-      charge,
-      resolve: sandbox.stub().rejects(),
-      refund: sandbox.stub().rejects(),
-      supportsAmount: sandbox.stub().returns(true),
-    };
-    const pay = new PayByCard(payments, gateway, clock);
+    const gateway = { charge };
+    const pay = new PayByCard(payments, { ...gateway, forCards: {} }, clock, {});
     return {
       gateway,
       requestAll: async () => {

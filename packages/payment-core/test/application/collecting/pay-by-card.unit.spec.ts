@@ -1,17 +1,16 @@
 import { InMemoryStreams } from '@ordermill/eventing/testing';
 import { DomainError, SystemClock } from '@ordermill/kernel';
 import { expect } from 'chai';
-import sinon from 'sinon';
-import { attemptOf, timersAfter } from '../../../src/adapters/postgres/follow-up-timers.js';
 import { ConfirmPayment } from '../../../src/application/collecting/confirm-payment.js';
 import { PayByCard } from '../../../src/application/collecting/pay-by-card.js';
-import { ResolveAttempt } from '../../../src/application/collecting/resolve-attempt.js';
 import type { GatewayCharge } from '../../../src/application/ports/payment-gateway.js';
+import type { ChargeOutcome } from '../../../src/domain/collecting/attempts.js';
 import { Card } from '../../../src/domain/collecting/card.js';
 import { type Credit, type CreditEvent, creditVerdict, decideCredit, evolveCredit } from '../../../src/domain/credit.js';
-import type { ChargeOutcome } from '../../../src/domain/decide.js';
+import type { PaymentEvent } from '../../../src/domain/events.js';
 import { evolve } from '../../../src/domain/evolve.js';
-import type { PaymentEvent, PaymentState } from '../../../src/domain/payment.js';
+import type { PaymentState } from '../../../src/domain/payment.js';
+import sinon from 'sinon';
 
 const orderId = '01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e';
 const stated = { time: '2026-01-02T03:04:05.678Z', actor: 'payment' };
@@ -23,9 +22,7 @@ const requested: PaymentEvent = {
 
 const createGateway = () => ({
   charge: sinon.stub<[GatewayCharge, Card], Promise<ChargeOutcome>>().resolves({ status: 'captured', reference: 'ch_1' }),
-  resolve: sinon.stub<[GatewayCharge], Promise<ChargeOutcome>>().resolves({ status: 'declined', code: 'not_processed' }),
-  refund: sinon.stub().rejects(),
-  supportsAmount: () => true,
+  forCards: {},
 });
 
 const codeOf = (error: unknown): string => (error instanceof DomainError ? error.code : String(error));
@@ -45,7 +42,7 @@ describe('Paying an order', () => {
   const request = () => payments.change(orderId, () => [requested]);
   const pay = (userId: string) => {
     const card = new Card({ number: '4242424242424242', cvt: '123', expiry: '12/34' });
-    return new PayByCard(payments, gateway, new SystemClock()).execute({ orderId, userId, card, attemptId: 'a1' });
+    return new PayByCard(payments, gateway, new SystemClock(), {}).execute({ orderId, userId, card, attemptId: 'a1' });
   };
   const confirm = () => {
     const input = { orderId, reference: 'transfer 7', confirmedBy: 'ann' };
@@ -101,34 +98,4 @@ describe('Paying an order', () => {
       await paid;
       expect(await received).to.equal(expected);
     });
-});
-
-describe('An attempt without an outcome', () => {
-  it('is resolved by its own timer only', async () => {
-    const keys: string[] = [];
-    const payments = new InMemoryStreams<PaymentState, PaymentEvent>(undefined, evolve, (id, events, payment) => {
-      for (const change of events.flatMap((event) => timersAfter(event, id, payment)))
-        if ('set' in change) keys.push(change.set.key);
-    });
-    const attempted = (attemptId: string): PaymentEvent => ({
-      type: 'payment.attempted',
-      ...stated,
-      data: { attemptId, card: { brand: 'visa', lastFour: '4242' } },
-    });
-    await payments.change(orderId, () => [
-      requested,
-      attempted('a1'),
-      { type: 'payment.attempt-failed', ...stated, data: { attemptId: 'a1', code: 'card_declined' } },
-      attempted('a2'),
-    ]);
-    const gateway = createGateway();
-    const resolve = new ResolveAttempt(payments, gateway, new SystemClock());
-    const [first = '', second = ''] = keys;
-    await resolve.execute({ orderId, attemptId: attemptOf(first) });
-    expect(gateway.resolve.callCount).to.equal(0);
-    const payment = await resolve.execute({ orderId, attemptId: attemptOf(second) });
-    expect(gateway.resolve.args.map(([{ attemptId }]) => attemptId)).to.deep.equal(['a2']);
-    expect(payment?.attempts.map(({ status }) => status)).to.deep.equal(['declined', 'declined']);
-    expect(gateway.charge.callCount).to.equal(0);
-  });
 });

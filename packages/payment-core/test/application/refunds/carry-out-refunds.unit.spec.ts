@@ -2,21 +2,23 @@ import type { EventData } from '@ordermill/contracts';
 import { InMemoryStreams } from '@ordermill/eventing/testing';
 import { SystemClock } from '@ordermill/kernel';
 import { expect } from 'chai';
-import fc from 'fast-check';
-import sinon from 'sinon';
 import {
   type GatewayRefund,
   gatewayUnavailable,
   type PaymentGateway,
   type RefundOutcome,
 } from '../../../src/application/ports/payment-gateway.js';
+import { RecordReports } from '../../../src/application/record-reports.js';
 import { CarryOutRefunds } from '../../../src/application/refunds/carry-out-refunds.js';
 import { ResolveStoppedRefund } from '../../../src/application/refunds/resolve-stopped-refund.js';
 import { decide } from '../../../src/domain/decide.js';
+import type { PaymentEvent } from '../../../src/domain/events.js';
 import { evolve } from '../../../src/domain/evolve.js';
-import { leftOf, type PaymentEvent, type PaymentState, type StoredPayment } from '../../../src/domain/payment.js';
-import { confirmRefund, retryRefund } from '../../../src/domain/refunds/refunds.js';
+import { leftOf, type PaymentState, type StoredPayment } from '../../../src/domain/payment.js';
+import { confirmRefund, retryRefund } from '../../../src/domain/refunds/stopped-refunds.js';
 import type { GatewayReport, ReportedDispute, ReportedRefund } from '../../../src/domain/reports/report.js';
+import fc from 'fast-check';
+import sinon from 'sinon';
 
 const at = '2026-01-02T03:04:05.678Z';
 const stated = { time: at, actor: 'payment' };
@@ -99,7 +101,8 @@ const paidOrder = async (by: 'card' | 'transfer' = 'card') => {
       data: { ...charge, decision, attemptId: by === 'card' ? 'a1' : null, reference: 'pi_1' },
     },
   ]);
-  const refunds = new CarryOutRefunds(payments, gateway, new SystemClock());
+  const recordReports = new RecordReports(payments, gateway, new SystemClock());
+  const refunds = new CarryOutRefunds(payments, gateway, recordReports, new SystemClock());
   const timer = (losesAnswers: boolean) => () => {
     gateway.losesAnswers = losesAnswers;
     return refunds.execute({ orderId: 'o1' }).catch((error: unknown) => void expect(error).to.equal(noAnswer));
@@ -148,7 +151,7 @@ const paidOrder = async (by: 'card' | 'transfer' = 'card') => {
     win: close('won'),
     lose: close('lost'),
   };
-  const stopped = new ResolveStoppedRefund(payments, refunds, new SystemClock());
+  const stopped = new ResolveStoppedRefund(payments, recordReports, new SystemClock());
   const repeat = (refundId: string) => stopped.retry({ orderId: 'o1', refundId, admin: 'ann' });
   return { gateway, steps, types, payments, announced, closings, repeat };
 };
@@ -257,7 +260,7 @@ describe('CarryOutRefunds', () => {
     });
 
     it('stops it if the gateway has no reports any more', async () => {
-      Object.assign(order.gateway, { report: undefined });
+      Object.assign(order.gateway, { report: () => Promise.resolve(undefined) });
       expect(await afterTimers()).to.deep.equal(['10 failed not_reported']);
       expect(sent.callCount).to.equal(0);
     });

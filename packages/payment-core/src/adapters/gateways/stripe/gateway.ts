@@ -7,7 +7,7 @@ import {
   PaymentGateway,
   type RefundOutcome,
 } from '../../../application/ports/payment-gateway.js';
-import type { ChargeOutcome } from '../../../domain/decide.js';
+import type { ChargeOutcome } from '../../../domain/collecting/attempts.js';
 import type { Card } from '../../../domain/collecting/card.js';
 import type { Capture } from '../../../domain/payment.js';
 import type { GatewayReport } from '../../../domain/reports/report.js';
@@ -109,7 +109,7 @@ export class StripeGateway extends PaymentGateway {
       );
       return id;
     } catch (error) {
-      // If the key was used with other parameters, for example by an earlier version, the intent exists and may be charged.
+      // If the key was used with other parameters, the intent exists and may be charged.
       if (isRefusal(error) && !isKeyTaken(error)) return declined(error.code ?? 'not_processed');
       throw error;
     }

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Stripe } from 'stripe';
 import type { GatewayCheckout, PaymentPages } from '../../../application/ports/payment-gateway.js';
 import type { PageState } from '../../../domain/collecting/checkout.js';
-import { failures } from '../../../domain/payment.js';
+import { failures } from '../../../domain/refunds/refund.js';
 import { fromStripeAmount, stripeAmount } from './amounts.js';
 import { isInvalid, isKeyBusy, isKeySpent, isMissing, isRejected, withSafeErrors } from './errors.js';
 import { labelled } from './labels.js';

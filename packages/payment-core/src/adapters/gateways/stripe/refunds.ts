@@ -1,6 +1,7 @@
 import type { Stripe } from 'stripe';
 import type { GatewayRefund, RefundOutcome } from '../../../application/ports/payment-gateway.js';
-import { type Capture, failures } from '../../../domain/payment.js';
+import type { Capture } from '../../../domain/payment.js';
+import { failures } from '../../../domain/refunds/refund.js';
 import { type GatewayReport, refusalsBefore, type ReportedDispute, type ReportedRefund } from '../../../domain/reports/report.js';
 import { fromStripeAmount, stripeAmount } from './amounts.js';
 import { isKeySpent, isMissing, isRejected } from './errors.js';

@@ -1,21 +1,13 @@
-import {
-  dayIn,
-  type LedgerEntry,
-  type LedgerQuery,
-  orderNumberOf,
-  type Page,
-  type PaymentTotalsQuery,
-} from '@ordermill/contracts';
+import { dayIn, type LedgerEntry, type LedgerQuery, type Page } from '@ordermill/contracts';
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import { invalidField } from '@ordermill/kernel';
-import type { Table } from '@ordermill/service-kit';
-import type { ProviderNames } from '../../../application/ports/providers.js';
+import type { ProviderDirectory } from '../../../application/ports/providers.js';
 import { onlyProvider } from '../../../domain/payment.js';
 import { startOfDayIn } from './days.js';
 import { chargeOfMovement, mayMoveMoney, movement, referenceOfMovement, withDecimals } from './movements.js';
 
 type Queries = Pick<Database, 'query'>;
-type Providers = Pick<ProviderNames, 'ownerOf'>;
+type Providers = Pick<ProviderDirectory, 'ownerOf'>;
 
 /** Where an event stands in the ledger. Both are digits: its time in microseconds since 1970, and its position in the log. */
 type Place = readonly [microseconds: string, position: string];
@@ -80,35 +72,3 @@ const readCursor = (cursor: string): Place => {
   if (microseconds === undefined || position === undefined) throw invalidField('cursor', 'is not a cursor that a list returned');
   return [microseconds, position];
 };
-
-export const ledgerTable = (database: Queries, providers: Providers, period: PaymentTotalsQuery): Table<LedgerEntry> => ({
-  name: period.from === period.to ? `ledger-${period.from}` : `ledger-${period.from}-to-${period.to}`,
-  columns: {
-    id: ({ id }) => id,
-    time: ({ time }) => time,
-    day: ({ day }) => day,
-    orderId: ({ orderId }) => orderId,
-    kind: ({ kind }) => kind,
-    amount: ({ amount }) => ({ amount }),
-    currency: ({ currency }) => currency,
-    gatewayId: ({ gatewayId }) => gatewayId,
-    // Without the #, a spreadsheet reads 1234E567 as a number.
-    number: ({ orderId }) => `#${orderNumberOf(orderId)}`,
-    reference: ({ reference }) => reference,
-    orderReference: ({ orderReference }) => orderReference,
-    provider: ({ provider }) => provider,
-  },
-  pages: pagesOf(database, providers, period),
-});
-
-async function* pagesOf(
-  database: Queries,
-  providers: Providers,
-  period: PaymentTotalsQuery,
-): AsyncGenerator<readonly LedgerEntry[]> {
-  for (let cursor: string | null | undefined; cursor !== null;) {
-    const page: Page<LedgerEntry> = await readLedger(database, providers, { ...period, limit: 1_000, cursor });
-    yield page.data;
-    cursor = page.nextCursor;
-  }
-}

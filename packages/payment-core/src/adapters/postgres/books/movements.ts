@@ -1,6 +1,7 @@
-// The ledger is a reading of the event log, and has no table. So it includes every payment, whichever release stored it. An event moves money at most
-// once, and its movement depends only on the events before it in its stream, so an entry never changes.
+// The ledger is a reading of the event log, and has no table. An event moves money at most once, and its movement depends only
+// on the events before it in its stream, so an entry never changes.
 import { decimalsOf } from '@ordermill/kernel';
+import { takenOffInvoice } from '../../legacy/older-databases.js';
 
 /**
  * SQL: whether a row of the log may move money. The condition on `type` matches the partial index `event_log_ledger`. Only the events of this service
@@ -32,13 +33,9 @@ const isReceipt = (event: string): string =>
 
 const isWithdrawal = `event.type in ('payment.confirmation-withdrawn', 'payment.surplus-withdrawn')`;
 
-/** Earlier releases recorded a refund of an unpaid order on credit. It moved no money, and made the invoice smaller. */
-const takenOffInvoice = `case when event.data #>> '{decision,policy}' = 'elsewhere' then (
-  select sum((data ->> 'amount')::numeric) from ${earlierEvents} where type = 'payment.refunded' and not data ? 'surplus') end`;
-
 /** SQL to follow `from eventing.event_log event,`: the `kind`, `amount` and `currency` of the event's movement. The amount may be zero. */
 export const movement = `lateral (
-  select 'payment', (event.data ->> 'amount')::numeric - coalesce((event.data ->> 'waived')::numeric, 0) - coalesce(${takenOffInvoice}, 0),
+  select 'payment', (event.data ->> 'amount')::numeric - coalesce((event.data ->> 'waived')::numeric, 0) - coalesce(${takenOffInvoice(earlierEvents)}, 0),
     event.data ->> 'currency'
   where ${isReceipt('event')} or event.type = 'payment.surplus-received'
   union all

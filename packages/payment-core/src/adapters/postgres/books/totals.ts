@@ -6,7 +6,7 @@ import { mayMoveMoney, movement, withDecimals } from './movements.js';
 type TotalRow = Omit<PaymentTotal, 'day' | 'ledger'> & NonNullable<PaymentTotal['ledger']> & { readonly index: number };
 
 /**
- * The money of each day and currency, oldest first. It comes from the log, which has the time of every payment and refund, whichever release stored it.
+ * The money of each day and currency, oldest first. It comes from the log, which has the time of every payment and refund.
  * Reads only the events of these days.
  */
 export const readTotals = async (
