@@ -22,11 +22,10 @@ import { OrderKeys } from './adapters/postgres/search/order-keys.js';
 import { PostgresTimeline } from './adapters/postgres/timeline.js';
 import { AdvanceOrder } from './application/advance-order.js';
 import { FulfilOrder } from './application/fulfil-order.js';
-import { RepositoryOrders } from './application/legacy/repository-orders.js';
 import { CancelOrder, ManageOrder, PlaceOrder } from './application/legacy/use-cases.js';
 import { Notes, PaymentSummaries, Timeline } from './application/ports/history.js';
 import { OrderPolicy } from './application/ports/order-policy.js';
-import { OrderQueries, OrderRepository, Orders } from './application/ports/orders.js';
+import { OrderQueries, OrderRepository } from './application/ports/orders.js';
 import { ReadOrders } from './application/read-orders.js';
 import { Approvers, FulfilmentDelays, ShopRules } from './domain/rules.js';
 import { type OrderSettings, orderSettings } from './settings.js';
@@ -47,14 +46,13 @@ export const orderModule = defineService<OrderSettings>({
 
     // Use cases. Each has a file of its own name in application/.
     use(PlaceOrder, OrderRepository, IdGenerator, Clock, Approvers, GuardedOrderPolicy);
-    use(AdvanceOrder, Orders, Clock, PaymentSummaries, ShopRules);
+    use(AdvanceOrder, OrderRepository, Clock, PaymentSummaries, ShopRules);
     use(FulfilOrder, AdvanceOrder);
     use(ManageOrder, OrderRepository, Notes, Clock, PaymentSummaries, GuardedOrderPolicy);
     use(CancelOrder, OrderRepository, Clock, ShopRules, PaymentSummaries, Warnings);
     use(ReadOrders, OrderQueries, Timeline, Notes, PaymentSummaries, Warnings);
 
     // Ports
-    provide(Orders, RepositoryOrders, OrderRepository);
     provide(OrderRepository, WithSafeguards, PostgresOrderRepository, ShopRules, Approvers, PaymentSummaries, GuardedOrderPolicy);
     provide(OrderQueries, PostgresOrderQueries, Database, OrderKeys);
     provide(PaymentSummaries, PostgresPaymentSummaries, Database);

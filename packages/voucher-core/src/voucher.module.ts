@@ -4,7 +4,6 @@ import { Clock, DomainError, IdGenerator, Warnings } from '@ordermill/kernel';
 import { defineService, ExplainedError, ReplacedBindings } from '@ordermill/service-kit';
 import { RandomVoucherCodes } from './adapters/codes/random-voucher-codes.js';
 import { voucherRoutes } from './adapters/http/routes.js';
-import { RepositoryVoucherStates } from './adapters/legacy/repository-voucher-states.js';
 import { voucherSubscriptions } from './adapters/messaging/subscriptions.js';
 import { voucherTimers } from './adapters/messaging/timers.js';
 import { DefaultVoucherPolicy } from './adapters/policy/default-voucher-policy.js';
@@ -30,7 +29,6 @@ import {
   TermsRepository,
   VoucherQueries,
   VoucherRepository,
-  VoucherStates,
   VoucherUses,
 } from './application/ports/repositories.js';
 import { VoucherCodes } from './application/ports/voucher-codes.js';
@@ -59,7 +57,6 @@ export const voucherModule = defineService({
     provide(PolicyCaller, TimedPolicyCaller, VoucherPolicy, VoucherPolicyTimeout);
     provide(VoucherCodes, RandomVoucherCodes);
     provide(VoucherRepository, PostgresVoucherRepository, PostgresUnitOfWork);
-    provide(VoucherStates, RepositoryVoucherStates, VoucherRepository);
     provide(RedemptionRepository, PostgresRedemptionRepository, PostgresUnitOfWork);
     provide(TermsRepository, PostgresTermsRepository, PostgresUnitOfWork);
     provide(KnownOrders, PostgresKnownOrders, PostgresUnitOfWork);
@@ -69,7 +66,7 @@ export const voucherModule = defineService({
     // Use cases
     use(AdvanceVoucher, VoucherRepository, VoucherCodes, Clock);
     use(ApplyVoucherPolicy, VoucherPolicy, ApplyRulePerOrder, AdvanceVoucher, TermsRepository);
-    use(ApplyRulePerOrder, PolicyCaller, AdvanceVoucher, VoucherStates, TermsRepository, Clock, VoucherRule);
+    use(ApplyRulePerOrder, PolicyCaller, AdvanceVoucher, VoucherRepository, TermsRepository, Clock, VoucherRule);
     use(RedeemVoucher, VoucherRepository, RedemptionRepository, VoucherQueries, Clock);
     use(ReleaseVoucher, VoucherRepository, RedemptionRepository, VoucherQueries, Clock);
     use(ReadVouchers, VoucherQueries, Warnings);

@@ -7,12 +7,12 @@ import { expectPossible, type NewParcel, type NewTracking } from '../domain/ship
 import { type Decision, expectVersion, type Order } from '../domain/state.js';
 import { changeAfterLostDisputes } from './legacy/lost-disputes.js';
 import type { PaymentSummaries } from './ports/history.js';
-import type { Orders } from './ports/orders.js';
+import type { OrderRepository } from './ports/orders.js';
 
 /** The steps of an order from payment to delivery. */
 export class AdvanceOrder {
   constructor(
-    private readonly orders: Orders,
+    private readonly orders: OrderRepository,
     private readonly clock: Clock,
     private readonly payments: PaymentSummaries,
     private readonly rules: ShopRules,

@@ -6,8 +6,9 @@ import { isPartlySent } from '../domain/pieces.js';
 import { moneyStateOf } from '../domain/refunds.js';
 import type { ShopRules } from '../domain/rules.js';
 import { expectVersion, type Order, orderNotFound } from '../domain/state.js';
+import { readOrder } from './legacy/released-ports.js';
 import type { PaymentSummaries } from './ports/history.js';
-import type { Orders } from './ports/orders.js';
+import type { OrderRepository } from './ports/orders.js';
 
 export interface CancelOrderInput {
   readonly orderId: string;
@@ -35,7 +36,7 @@ export class CancelOrder {
   private readonly undefinedUser: UndefinedUserWarning;
 
   constructor(
-    private readonly orders: Orders,
+    private readonly orders: OrderRepository,
     private readonly clock: Clock,
     private readonly rules: ShopRules,
     private readonly payments: PaymentSummaries,
@@ -84,7 +85,7 @@ export class CancelOrder {
   }
 
   private async cancelForShop(orderId: string, cause: Cause, ifVersions: readonly number[] | undefined): Promise<Order> {
-    const payments = await this.payments.of([await this.orders.read(orderId)]);
+    const payments = await this.payments.of([await readOrder(this.orders, orderId)]);
     const at = this.clock.now().toISOString();
     return this.orders.change(orderId, (order) => {
       if (!order) throw orderNotFound();

@@ -5,9 +5,10 @@ import { decide, type OrderChange } from '../domain/order.js';
 import { givenAddress } from '../domain/placement.js';
 import { type MoneyState, moneyStateOf } from '../domain/refunds.js';
 import { expectNotErased, expectVersion, type Lines, type Order } from '../domain/state.js';
+import { readOrder } from './legacy/released-ports.js';
 import type { Notes, PaymentSummaries } from './ports/history.js';
 import type { OrderPolicy } from './ports/order-policy.js';
-import type { Orders } from './ports/orders.js';
+import type { OrderRepository } from './ports/orders.js';
 import {
   type AddressInput,
   type NumberedRequest,
@@ -68,7 +69,7 @@ export interface AddNoteInput extends Omit<OrderRequest, 'ifVersions'> {
  */
 export class ManageOrder {
   constructor(
-    private readonly orders: Orders,
+    private readonly orders: OrderRepository,
     private readonly notes: Notes,
     private readonly clock: Clock,
     private readonly payments: PaymentSummaries,
@@ -131,12 +132,12 @@ export class ManageOrder {
     const { request, body } = parseRequest(backOfficeOperations.addOrderNote, input);
     const { orderId, requestedBy: author } = request;
     const note = { orderId, text: body.text, author, createdAt: this.clock.now().toISOString() };
-    await this.notes.add(note, async () => expectNotErased(await this.orders.read(orderId)));
+    await this.notes.add(note, async () => expectNotErased(await readOrder(this.orders, orderId)));
     return note;
   }
 
   private async moneyOf(orderId: string): Promise<MoneyState> {
-    const order = await this.orders.read(orderId);
+    const order = await readOrder(this.orders, orderId);
     return moneyStateOf(order, (await this.payments.of([order])).get(orderId));
   }
 

@@ -5,8 +5,9 @@ import { givenDetails, type Placement } from '../domain/placement.js';
 import { priceOrder } from '../domain/pricing.js';
 import type { Approvers } from '../domain/rules.js';
 import type { Order } from '../domain/state.js';
+import { orderExists } from './legacy/released-ports.js';
 import type { OrderPolicy, OrderToCheck } from './ports/order-policy.js';
-import type { Orders } from './ports/orders.js';
+import type { OrderRepository } from './ports/orders.js';
 import type { AddressInput, OptionalText } from './requests.js';
 
 /** The body of `POST /api/orders`, and who places the order. Give `amount`, `items` or both. */
@@ -58,7 +59,7 @@ interface ItemInput {
  */
 export class PlaceOrder {
   constructor(
-    private readonly orders: Orders,
+    private readonly orders: OrderRepository,
     private readonly ids: IdGenerator,
     private readonly clock: Clock,
     private readonly approvers: Approvers,
@@ -70,7 +71,7 @@ export class PlaceOrder {
     const placement = pricePlacement(request);
 
     const id = request.orderId ?? this.ids.next();
-    const isRepeat = request.orderId !== undefined && (await this.orders.exists(id));
+    const isRepeat = request.orderId !== undefined && (await orderExists(this.orders, id));
     if (!isRepeat)
       await askPolicy(this.boundPolicy, { ...placement, id, placedBy: request.userId, isTrusted: request.mayDiscount });
 

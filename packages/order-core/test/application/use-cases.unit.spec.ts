@@ -2,7 +2,6 @@ import { InMemoryStreams } from '@ordermill/eventing/testing';
 import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
 import { AdvanceOrder } from '../../src/application/advance-order.js';
-import { RepositoryOrders } from '../../src/application/legacy/repository-orders.js';
 import { CancelOrder, PlaceOrder } from '../../src/application/legacy/use-cases.js';
 import { OrderRepository } from '../../src/application/ports/orders.js';
 import { evolve } from '../../src/domain/order.js';
@@ -107,7 +106,7 @@ describe('order use cases', () => {
   });
 
   it('refuses to send an order while its payment is disputed', async () => {
-    const advance = new AdvanceOrder(new RepositoryOrders(orders), clock, payments, rules);
+    const advance = new AdvanceOrder(orders, clock, payments, rules);
     await advance.confirm('o1', { amount: '207.00', currency: 'EUR' });
     await advance.hold('o1', 'du_1', 3);
     expect(await failure(advance.send('o1', 'root'))).to.include({ code: 'order_not_sendable' });
@@ -116,7 +115,7 @@ describe('order use cases', () => {
   });
 
   it('lets an admin send confirmed orders only', async () => {
-    const advance = new AdvanceOrder(new RepositoryOrders(orders), clock, payments, rules);
+    const advance = new AdvanceOrder(orders, clock, payments, rules);
     expect(await failure(advance.send('o1', 'root'))).to.include({
       code: 'order_not_sendable',
       message: 'The order waits for its payment. Only a confirmed order can be sent.',

@@ -3,7 +3,8 @@ import type { EarningOrder, VoucherRule } from '../domain/rule.js';
 import { chooseRule, noteReduction, type Reduction, ruleOf, type Terms } from '../domain/terms.js';
 import { canStillBeIssued } from '../domain/voucher.js';
 import type { AdvanceVoucher } from './advance-voucher.js';
-import type { TermsRepository, VoucherStates } from './ports/repositories.js';
+import { readVoucher } from './legacy/released-ports.js';
+import type { TermsRepository, VoucherRepository } from './ports/repositories.js';
 import type { PolicyCaller } from './ports/voucher-policy.js';
 
 /** Asks the policy when an order is sent, and stores the answer in the order's terms. Earlier reductions wait there for that answer. */
@@ -11,7 +12,7 @@ export class ApplyRulePerOrder {
   constructor(
     private readonly policy: PolicyCaller,
     private readonly advanceVoucher: AdvanceVoucher,
-    private readonly vouchers: VoucherStates,
+    private readonly vouchers: VoucherRepository,
     private readonly terms: TermsRepository,
     private readonly clock: Clock,
     private readonly standardRule: VoucherRule,
@@ -19,7 +20,7 @@ export class ApplyRulePerOrder {
 
   async sent(orderId: string, order: EarningOrder): Promise<void> {
     // A replayed event must not put a voucher from before the policy under a new rule.
-    if (!canStillBeIssued(await this.vouchers.read(orderId))) return;
+    if (!canStillBeIssued(await readVoucher(this.vouchers, orderId))) return;
     const { rule, reductions } = await this.askPolicyOnce(orderId, order);
     if (!rule) return;
     for (const reduction of reductions) await this.advanceVoucher.reduce(orderId, reduction, rule);
@@ -31,7 +32,7 @@ export class ApplyRulePerOrder {
   }
 
   async reduced(orderId: string, reduction: Reduction): Promise<void> {
-    if (canStillBeIssued(await this.vouchers.read(orderId))) {
+    if (canStillBeIssued(await readVoucher(this.vouchers, orderId))) {
       const at = this.clock.now().toISOString();
       const { rule } = await this.terms.change(orderId, (terms) => noteReduction(terms, reduction, at));
       if (rule) await this.advanceVoucher.reduce(orderId, reduction, rule);

@@ -4,14 +4,14 @@ import { decide } from '../../domain/order.js';
 import { awaitsSending } from '../../domain/pieces.js';
 import type { Decision, Order } from '../../domain/state.js';
 import type { PaymentSummaries } from '../ports/history.js';
-import type { Orders } from '../ports/orders.js';
+import type { OrderRepository } from '../ports/orders.js';
 
 /**
  * As `orders.change`, for a decision that sends goods. Earlier releases ended the hold of a lost dispute, and only the history of the
  * payment tells. So an order that was disputed first gets those holds back. Any other order needs no extra read.
  */
 export const changeAfterLostDisputes = async (
-  orders: Orders,
+  orders: OrderRepository,
   payments: PaymentSummaries,
   clock: Clock,
   orderId: string,

@@ -8,7 +8,6 @@ import { PlaceOrder as PlainPlaceOrder } from '../place-order.js';
 import type { Notes, PaymentSummaries } from '../ports/history.js';
 import { OrderPolicy } from '../ports/order-policy.js';
 import type { OrderRepository } from '../ports/orders.js';
-import { RepositoryOrders } from './repository-orders.js';
 import type { Safeguards } from './safeguards.js';
 
 // Each of these takes the place of a dependency that neither the constructor nor the repository has.
@@ -26,7 +25,7 @@ const safeguardsOf = (orders: OrderRepository | undefined): Safeguards => orders
 export class PlaceOrder extends PlainPlaceOrder {
   constructor(orders: OrderRepository, ids: IdGenerator, clock: Clock, approvers?: Approvers, policy?: OrderPolicy) {
     const fallback = safeguardsOf(orders).approvers ? addedByRepository : noApprovers;
-    super(new RepositoryOrders(orders), ids, clock, approvers ?? fallback, safeguardsOf(orders).policy ?? policy ?? noPolicy);
+    super(orders, ids, clock, approvers ?? fallback, safeguardsOf(orders).policy ?? policy ?? noPolicy);
   }
 
   /** Whether the orders that this instance places wait for `ORDER_APPROVALS`. */
@@ -49,7 +48,7 @@ export class CancelOrder extends PlainCancelOrder {
     payments: PaymentSummaries | undefined = safeguardsOf(orders).payments,
     warnings: Warnings = console,
   ) {
-    super(new RepositoryOrders(orders), clock, rules ?? noRules, payments ?? noPayments, warnings);
+    super(orders, clock, rules ?? noRules, payments ?? noPayments, warnings);
   }
 
   /** Whether this instance knows who may cancel a sent order, and how much of a partly sent order is left to refund. */
@@ -61,7 +60,7 @@ export class CancelOrder extends PlainCancelOrder {
 /** What a merchant does with an order: correct it, hold and release it, cancel items, take returns, and write notes. */
 export class ManageOrder extends PlainManageOrder {
   constructor(orders: OrderRepository, notes: Notes, clock: Clock, payments: PaymentSummaries, policy?: OrderPolicy) {
-    super(new RepositoryOrders(orders), notes, clock, payments, safeguardsOf(orders).policy ?? policy ?? noPolicy);
+    super(orders, notes, clock, payments, safeguardsOf(orders).policy ?? policy ?? noPolicy);
   }
 
   /** The policy that this instance asks. */

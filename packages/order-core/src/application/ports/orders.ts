@@ -12,13 +12,6 @@ export abstract class OrderRepository {
   }
 }
 
-/** The repository as use cases get it. Its reads see the changes of the current transaction, which `OrderQueries` does not. */
-export abstract class Orders extends OrderRepository {
-  /** Rejects if there is no such order. */
-  abstract read(orderId: string): Promise<Order>;
-  abstract exists(orderId: string): Promise<boolean>;
-}
-
 export abstract class OrderQueries {
   abstract find(orderId: string): Promise<Order | undefined>;
   /** The orders of all customers if `userId` is undefined. */

@@ -11,11 +11,6 @@ export abstract class VoucherRepository {
   abstract start(orderId: string, decide: (voucher: VoucherState) => readonly VoucherEvent[]): Promise<VoucherState>;
 }
 
-/** Reads a voucher from its events, so it also knows the states of an order that has no voucher. */
-export abstract class VoucherStates {
-  abstract read(orderId: string): Promise<VoucherState>;
-}
-
 /** Stores the redemption of each order that uses a voucher. */
 export abstract class RedemptionRepository {
   abstract read(orderId: string): Promise<RedemptionState>;
