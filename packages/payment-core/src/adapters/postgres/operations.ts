@@ -4,7 +4,8 @@ import { hasTable } from '../legacy/older-databases.js';
 
 export { listOpenCases } from '../legacy/older-databases.js';
 export { internalEventData } from './internal-events.js';
-export { paymentData, withRefundNotes } from './personal-data.js';
+export { readOpenCases } from './open-cases.js';
+export { gatewayIdSql, paymentData, withRefundNotes } from './personal-data.js';
 
 /** @deprecated Use `PaymentCase` of `@ordermill/contracts`, which has more properties. */
 export type OpenCase = Readonly<Pick<PaymentCase, 'kind' | 'orderId' | 'amount' | 'currency' | 'reason'>>;
