@@ -31,7 +31,7 @@ const limits = {
     ['Items of an order', 'contracts/api/order-details mostItems', '', 'Status 400'],
     ['`Idempotency-Key`', 'http-kit/idempotency longestKey', 'characters', 'Status 400'],
     ['`returnUrl` of a checkout', 'contracts/api/checkout longestUrl', 'characters', 'Status 400'],
-    ['Cards, and payment pages, for one order', 'payment-core/domain/attempts maxAttempts', 'each', 'Status 409'],
+    ['Cards, and payment pages, for one order', 'payment-core/domain/collecting/attempts maxAttempts', 'each', 'Status 409'],
     ['Events in the history of an order', 'contracts/library/history longestHistory', '', 'Not shown'],
     ['Open streams of a user, in one instance', 'order-core/adapters/http/live/live-updates maxStreams', '', 'Status 429'],
     ['Dead letters in one request', 'contracts/library/console/dead-letters maxLettersAtOnce', '', 'Status 400'],
