@@ -12,7 +12,7 @@ if (!newCheckout) throw new Error('Usage: node compare.mjs OLD_CHECKOUT NEW_CHEC
 const entryPoints =
   `decide evolve reconcile recordPage startCheckout refundItems retryRefund confirmRefund discardRefund closeCase
   endUnreportedDispute recordSurplus withdrawSurplus withdrawReceipt openUnpaidCase notePendingReason stopUnreportedRefunds
-  refundsToSend chargedBackBy`.split(/\s+/);
+  chargedBackBy`.split(/\s+/);
 
 /** Lists the sources, because `dist` keeps the files that have moved. */
 const load = async (checkout) => {
@@ -23,6 +23,7 @@ const load = async (checkout) => {
   const modules = [];
   for (const file of readdirSync(resolve(checkout, 'packages/payment-core/src/domain'), { recursive: true }))
     if (file.endsWith('.ts')) modules.push(await importFirst('payment-core', `domain/${file}`));
+  const all = Object.assign({}, ...modules);
   const side = {};
   for (const name of entryPoints) {
     const found = new Set(modules.map((module) => module[name]).filter(Boolean));
@@ -36,7 +37,10 @@ const load = async (checkout) => {
     ...side,
     ...summary,
     timersAfter: timers?.timersAfter,
-    refundsToSend: (payment) => side.refundsToSend(payment).map(({ id, amount }) => ({ id, amount })),
+    refundsToSend: (payment) =>
+      (all.refundsToSend?.(payment) ?? all.refundsOf(payment).filter(({ state }) => state === 'requested')).map(
+        ({ id, amount }) => ({ id, amount }),
+      ),
   };
 };
 

@@ -1,4 +1,4 @@
-// Which refunds go to the gateway, and what its answer to a request changes. What it reports later is recorded by `reconcile`.
+// What the gateway's answer to a refund request changes. What the gateway reports later is recorded by `reconcile`.
 import type { EventMetadata, PaymentEvent } from '../events.js';
 import type { StoredCapture, StoredPayment } from '../payment.js';
 import { refundPaid, refundStopped } from './refund-events.js';

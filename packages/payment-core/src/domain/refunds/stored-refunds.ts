@@ -92,12 +92,12 @@ const stateOf = (payment: StoredPayment, stored: StoredRefund): RefundState => {
   }
 };
 
-export const chargeOf = (payment: StoredPayment, stored: StoredRefund): Refund['charge'] =>
+const chargeOf = (payment: StoredPayment, stored: StoredRefund): Refund['charge'] =>
   stored.surplus
     ? { ...stored.surplus, ...onlyProvider(stored) }
     : { reference: payment.reference, currency: payment.currency, ...onlyProvider(payment) };
 
-export const requestIdOf = ({ requestIds = {} }: StoredPayment, stored: StoredRefund): string | undefined => {
+const requestIdOf = ({ requestIds = {} }: StoredPayment, stored: StoredRefund): string | undefined => {
   if (!beginsAtGateway(kindOf(stored))) return stored.id;
   return Object.hasOwn(requestIds, stored.id) ? requestIds[stored.id] : undefined;
 };
