@@ -19,10 +19,11 @@ export type {
 export type { PlaceOrderInput } from './application/place-order.js';
 export { PaymentSummaries, Timeline } from './application/ports/history.js';
 export { OrderPolicy, type OrderToCheck } from './application/ports/order-policy.js';
-export { OrderQueries, OrderRepository } from './application/ports/orders.js';
+export { OrderQueries, OrderRepository } from './application/ports/repositories.js';
 export { type ListOrdersInput, type ReadOrderInput, ReadOrders } from './application/read-orders.js';
 export type { NumberedRequest, OrderRequest } from './application/requests.js';
-export { decide, evolve, type OrderCommand } from './domain/order.js';
+export { decide, type OrderCommand } from './domain/decide.js';
+export { evolve } from './domain/evolve.js';
+export type { Order, OrderEvent, OrderState } from './domain/order.js';
 export { Approvers, ShopRules } from './domain/rules.js';
-export type { Order, OrderEvent, OrderState } from './domain/state.js';
 export { orderModule } from './order.module.js';

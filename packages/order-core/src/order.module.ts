@@ -25,7 +25,7 @@ import { FulfilOrder } from './application/fulfil-order.js';
 import { CancelOrder, ManageOrder, PlaceOrder } from './application/legacy/use-cases.js';
 import { Notes, PaymentSummaries, Timeline } from './application/ports/history.js';
 import { OrderPolicy } from './application/ports/order-policy.js';
-import { OrderQueries, OrderRepository } from './application/ports/orders.js';
+import { OrderQueries, OrderRepository } from './application/ports/repositories.js';
 import { ReadOrders } from './application/read-orders.js';
 import { Approvers, FulfilmentDelays, ShopRules } from './domain/rules.js';
 import { type OrderSettings, orderSettings } from './settings.js';

@@ -1,13 +1,13 @@
 import type { EventData, Shipment } from '@ordermill/contracts';
 import { type Clock, DomainError } from '@ordermill/kernel';
-import { decide, type OrderStep } from '../domain/order.js';
+import { decide, type OrderStep } from '../domain/decide.js';
+import { type Decision, expectVersion, type Order } from '../domain/order.js';
 import type { Paid } from '../domain/placement.js';
 import type { ShopRules } from '../domain/rules.js';
 import { expectPossible, type NewParcel, type NewTracking } from '../domain/shipping.js';
-import { type Decision, expectVersion, type Order } from '../domain/state.js';
 import { changeAfterLostDisputes } from './legacy/lost-disputes.js';
 import type { PaymentSummaries } from './ports/history.js';
-import type { OrderRepository } from './ports/orders.js';
+import type { OrderRepository } from './ports/repositories.js';
 
 /** The steps of an order from payment to delivery. */
 export class AdvanceOrder {

@@ -1,14 +1,14 @@
 import { orderCalls } from '@ordermill/contracts';
 import { type Clock, parseInput, UndefinedUserWarning, type Warnings } from '@ordermill/kernel';
 import { cancelByShop, type Cause, expectCustomerMayCancel } from '../domain/cancellation.js';
-import { decide } from '../domain/order.js';
+import { decide } from '../domain/decide.js';
+import { expectVersion, type Order, orderNotFound } from '../domain/order.js';
 import { isPartlySent } from '../domain/pieces.js';
 import { moneyStateOf } from '../domain/refunds.js';
 import type { ShopRules } from '../domain/rules.js';
-import { expectVersion, type Order, orderNotFound } from '../domain/state.js';
 import { readOrder } from './legacy/released-ports.js';
 import type { PaymentSummaries } from './ports/history.js';
-import type { OrderRepository } from './ports/orders.js';
+import type { OrderRepository } from './ports/repositories.js';
 
 export interface CancelOrderInput {
   readonly orderId: string;

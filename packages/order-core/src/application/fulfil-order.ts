@@ -1,6 +1,6 @@
 import { orderCalls, orderOperations, parcelOperations, type Shipment } from '@ordermill/contracts';
 import { parseInput } from '@ordermill/kernel';
-import type { Lines, Order } from '../domain/state.js';
+import type { Lines, Order } from '../domain/order.js';
 import type { AdvanceOrder } from './advance-order.js';
 import { type NumberedRequest, type OptionalText, type OrderRequest, parseNumberedRequest, parseRequest } from './requests.js';
 

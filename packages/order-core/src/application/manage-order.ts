@@ -1,14 +1,14 @@
 import { backOfficeOperations, type OrderNote, parcelOperations } from '@ordermill/contracts';
 import type { Clock } from '@ordermill/kernel';
 import type { CustomerCorrection } from '../domain/customer.js';
-import { decide, type OrderChange } from '../domain/order.js';
+import { decide, type OrderChange } from '../domain/decide.js';
+import { expectNotErased, expectVersion, type Lines, type Order } from '../domain/order.js';
 import { givenAddress } from '../domain/placement.js';
 import { type MoneyState, moneyStateOf } from '../domain/refunds.js';
-import { expectNotErased, expectVersion, type Lines, type Order } from '../domain/state.js';
 import { readOrder } from './legacy/released-ports.js';
 import type { Notes, PaymentSummaries } from './ports/history.js';
 import type { OrderPolicy } from './ports/order-policy.js';
-import type { OrderRepository } from './ports/orders.js';
+import type { OrderRepository } from './ports/repositories.js';
 import {
   type AddressInput,
   type NumberedRequest,

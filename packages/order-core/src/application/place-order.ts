@@ -1,13 +1,13 @@
 import { isPseudonym, orderCalls, type OrderDetails, type PaymentMode } from '@ordermill/contracts';
 import { type Clock, formatMoney, type IdGenerator, invalidField, parseInput } from '@ordermill/kernel';
-import { decide } from '../domain/order.js';
+import { decide } from '../domain/decide.js';
+import type { Order } from '../domain/order.js';
 import { givenDetails, type Placement } from '../domain/placement.js';
 import { priceOrder } from '../domain/pricing.js';
 import type { Approvers } from '../domain/rules.js';
-import type { Order } from '../domain/state.js';
 import { orderExists } from './legacy/released-ports.js';
 import type { OrderPolicy, OrderToCheck } from './ports/order-policy.js';
-import type { OrderRepository } from './ports/orders.js';
+import type { OrderRepository } from './ports/repositories.js';
 import type { AddressInput, OptionalText } from './requests.js';
 
 /** The body of `POST /api/orders`, and who places the order. Give `amount`, `items` or both. */

@@ -8,9 +8,9 @@ import {
   withNotes,
 } from '@ordermill/contracts';
 import { causalOrder, parseInput, UndefinedUserWarning, type Warnings } from '@ordermill/kernel';
-import { type Order, orderNotFound } from '../domain/state.js';
+import { type Order, orderNotFound } from '../domain/order.js';
 import type { Notes, PaymentSummaries, Timeline } from './ports/history.js';
-import type { OrderQueries } from './ports/orders.js';
+import type { OrderQueries } from './ports/repositories.js';
 import { toResponse } from './response.js';
 
 export interface ReadOrderInput {

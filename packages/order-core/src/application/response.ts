@@ -1,11 +1,11 @@
 import type { OrderProgress, OrderResponse } from '@ordermill/contracts';
 import { formatMoney } from '@ordermill/kernel';
 import { holdReasonOf, isHeldUntilPaid, isOnHold, pendingApprovalsOf } from '../domain/holds.js';
+import type { Order } from '../domain/order.js';
 import type { PaymentSummary } from '../domain/payment-summary.js';
 import { fulfilmentOf, parcelsOf } from '../domain/pieces.js';
 import { signedPriceOf } from '../domain/pricing.js';
 import { pricedLinesOf, withRealRefunds } from '../domain/refunds.js';
-import type { Order } from '../domain/state.js';
 
 /** `hasNote` is null for callers who may not know. */
 export const toResponse = (

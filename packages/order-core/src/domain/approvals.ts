@@ -1,7 +1,7 @@
 import { cancel } from './cancellation.js';
 import { endHolds, held, pendingApprovalsOf } from './holds.js';
 import { readHold } from './legacy/holds.js';
-import type { Hold, Order, OrderEvent, Origin } from './state.js';
+import type { Hold, Order, OrderEvent, Origin } from './order.js';
 
 // A new order gets one hold for each service that must approve it. An answer counts only while the hold of its service is open. So a
 // second answer changes nothing, and neither does one that arrives after the order was cancelled or an admin skipped the approval.

@@ -1,5 +1,6 @@
 import type { EventOf, LineQuantity } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
+import { basicsOf, type Lines, type Order, type OrderEvent, type Origin } from './order.js';
 import {
   awaitsSending,
   expectChangeable,
@@ -16,7 +17,6 @@ import { expectRefundable, leavesNoGoods, type MoneyState, outcomeOf, type Refun
 import { cancelReturn } from './returns.js';
 import type { ShopRules } from './rules.js';
 import { delivered } from './shipping.js';
-import { basicsOf, type Lines, type Order, type OrderEvent, type Origin } from './state.js';
 
 // An order is cancelled as a whole, or loses pieces that have not left.
 

@@ -1,4 +1,4 @@
-import { basicsOf, expectNotErased, type Order, type OrderEvent, type Origin } from './state.js';
+import { basicsOf, expectNotErased, type Order, type OrderEvent, type Origin } from './order.js';
 
 /** A field that is undefined keeps its value, and null removes the value. */
 export interface CustomerCorrection {

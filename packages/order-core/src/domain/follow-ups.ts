@@ -1,5 +1,5 @@
+import type { OrderEvent } from './order.js';
 import type { FulfilmentDelays, ShopRules } from './rules.js';
-import type { OrderEvent } from './state.js';
 
 /** A step that the shop takes by itself at a later time, or no longer takes. */
 export type FollowUp =

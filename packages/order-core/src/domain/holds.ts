@@ -1,8 +1,8 @@
 import type { HoldReason } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
 import { readHolds, type StoredHolds, toHeldFields, toReleasedFields } from './legacy/holds.js';
+import { type Basics, basicsOf, type Hold, type HoldState, type Order, type OrderEvent, type Origin } from './order.js';
 import { awaitsSending, type Counted, expectChangeable, hasUnsentGoods, wasSent } from './pieces.js';
-import { type Basics, basicsOf, type Hold, type HoldState, type Order, type OrderEvent, type Origin } from './state.js';
 
 // Disputes, withdrawn payments, admins and pending approvals keep the pieces that have not left from being sent.
 

@@ -1,6 +1,6 @@
 import type { FulfilmentState, ItemProgress, LineQuantity, OrderItem } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
-import type { Lines, Order, Parcel } from './state.js';
+import type { Lines, Order, Parcel } from './order.js';
 
 // Where the pieces of an order are. Everything here is derived from its parcels, cancellations and returns, so no flag can go stale.
 

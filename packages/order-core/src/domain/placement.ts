@@ -2,8 +2,8 @@ import type { EventOf, OrderDetails, ShippingAddress } from '@ordermill/contract
 import { DomainError, formatMoney, parseMoney, subtractMoney } from '@ordermill/kernel';
 import { withApprovals } from './approvals.js';
 import { isOnHold } from './holds.js';
+import { basicsOf, type Order, type OrderEvent, type OrderState, type Origin } from './order.js';
 import { hasUnsentGoods } from './pieces.js';
-import { basicsOf, type Order, type OrderEvent, type OrderState, type Origin } from './state.js';
 
 // An order from its placement until it is paid.
 

@@ -1,10 +1,10 @@
 import { type EventData, maximumAmount, orderIdParam, orderNumberOf, type OrderProgress } from '@ordermill/contracts';
 import { defaultRefundOf, DomainError, formatMoney, invalidField, parseMoney } from '@ordermill/kernel';
 import { sumUnassignedRefunds } from './legacy/refunds.js';
+import type { Lines, Order } from './order.js';
 import type { PaymentSummary } from './payment-summary.js';
 import { type Line, linesOf, tally } from './pieces.js';
 import { type GrossLine, netAmountsOf, sumOf } from './shares.js';
-import type { Lines, Order } from './state.js';
 
 // The money for pieces that are cancelled or returned.
 

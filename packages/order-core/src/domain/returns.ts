@@ -1,8 +1,8 @@
 import type { EventOf } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
+import { basicsOf, expectNotErased, type Lines, type Order, type OrderEvent, type Origin, type Return } from './order.js';
 import { expectItems, type Supply, take, tally, wasSent } from './pieces.js';
 import { outcomeOf, type Refund } from './refunds.js';
-import { basicsOf, expectNotErased, type Lines, type Order, type OrderEvent, type Origin, type Return } from './state.js';
 
 // A return is opened for sent pieces, and closed when they arrive or do not come. It never changes the status of the order.
 

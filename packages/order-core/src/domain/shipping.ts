@@ -1,6 +1,7 @@
 import { compactCode, type EventOf, type HoldReason, type Shipment, type ShippingAddress } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
 import { holdReasonOf, isHeldUntilPaid, isOnHold, pendingApprovalsOf } from './holds.js';
+import { basicsOf, type Lines, type Order, type OrderEvent, type Origin, type Parcel } from './order.js';
 import {
   expectChangeable,
   expectItems,
@@ -12,7 +13,6 @@ import {
   unsentGoodsOf,
   unsentPieces,
 } from './pieces.js';
-import { basicsOf, type Lines, type Order, type OrderEvent, type Origin, type Parcel } from './state.js';
 
 // Goods leave and arrive, as a whole or in parcels.
 

@@ -3,9 +3,9 @@ import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
 import { AdvanceOrder } from '../../src/application/advance-order.js';
 import { CancelOrder, PlaceOrder } from '../../src/application/legacy/use-cases.js';
-import { OrderRepository } from '../../src/application/ports/orders.js';
-import { evolve } from '../../src/domain/order.js';
-import { type Order, type OrderEvent, orderNotFound, type OrderState } from '../../src/domain/state.js';
+import { OrderRepository } from '../../src/application/ports/repositories.js';
+import { evolve } from '../../src/domain/evolve.js';
+import { type Order, type OrderEvent, orderNotFound, type OrderState } from '../../src/domain/order.js';
 
 class InMemoryOrders extends OrderRepository {
   readonly streams = new InMemoryStreams<OrderState, OrderEvent>(undefined, evolve);

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { followUpsOf } from '../../src/domain/follow-ups.js';
+import type { OrderEvent } from '../../src/domain/order.js';
 import type { ShopRules } from '../../src/domain/rules.js';
-import type { OrderEvent } from '../../src/domain/state.js';
 
 const after = (type: OrderEvent['type'], fulfilment: ShopRules['fulfilment'] = 'timer', actor = 'order') =>
   followUpsOf({ type, time: new Date(100).toISOString(), actor } as OrderEvent, fulfilment, { dispatch: 1, delivery: 2 });

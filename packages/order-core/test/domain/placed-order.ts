@@ -1,8 +1,9 @@
 import { toResponse } from '../../src/application/response.js';
-import { decide, evolve, type OrderCommand } from '../../src/domain/order.js';
+import { decide, type OrderCommand } from '../../src/domain/decide.js';
+import { evolve } from '../../src/domain/evolve.js';
+import type { Order, OrderEvent, OrderState } from '../../src/domain/order.js';
 import type { PaymentSummary } from '../../src/domain/payment-summary.js';
 import { type PriceInput, priceOrder } from '../../src/domain/pricing.js';
-import type { Order, OrderEvent, OrderState } from '../../src/domain/state.js';
 
 type WithoutOrigin<Command> = Command extends unknown ? Omit<Command, 'at' | 'actor'> : never;
 

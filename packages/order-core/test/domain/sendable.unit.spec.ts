@@ -1,7 +1,8 @@
 import type { OrderItem } from '@ordermill/contracts';
 import { expect } from 'chai';
-import { decide, evolve, type OrderChange, type OrderStep } from '../../src/domain/order.js';
-import type { OrderState } from '../../src/domain/state.js';
+import { decide, type OrderChange, type OrderStep } from '../../src/domain/decide.js';
+import { evolve } from '../../src/domain/evolve.js';
+import type { OrderState } from '../../src/domain/order.js';
 
 const by = { at: '2026-01-02T03:04:05.678Z', actor: 'order' };
 const paid = { amount: '20.00', currency: 'EUR' };

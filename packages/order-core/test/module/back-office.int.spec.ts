@@ -4,7 +4,7 @@ import { type CloudEvent, dataSchemaOf, InProcessEventBus, newId } from '@orderm
 import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/eventing/testing';
 import { type Resolve, wireService } from '@ordermill/service-kit';
 import { expect } from 'chai';
-import { orderTable } from '../../src/adapters/http/export.js';
+import { orderTable } from '../../src/adapters/http/exports.js';
 import { orderData } from '../../src/adapters/postgres/operations.js';
 import { OrderKeys } from '../../src/adapters/postgres/search/order-keys.js';
 import { AdvanceOrder } from '../../src/application/advance-order.js';
@@ -12,11 +12,11 @@ import { FulfilOrder } from '../../src/application/fulfil-order.js';
 import { CancelOrder, ManageOrder, PlaceOrder } from '../../src/application/legacy/use-cases.js';
 import type { PlaceOrderInput } from '../../src/application/place-order.js';
 import { PaymentSummaries } from '../../src/application/ports/history.js';
-import { OrderQueries, OrderRepository } from '../../src/application/ports/orders.js';
+import { OrderQueries, OrderRepository } from '../../src/application/ports/repositories.js';
 import { ReadOrders } from '../../src/application/read-orders.js';
 import { toResponse } from '../../src/application/response.js';
 import { holdReasonOf } from '../../src/domain/holds.js';
-import type { Order } from '../../src/domain/state.js';
+import type { Order } from '../../src/domain/order.js';
 import { orderModule } from '../../src/order.module.js';
 
 const money = { userId: 'ada', amount: '100.00', currency: 'EUR' };

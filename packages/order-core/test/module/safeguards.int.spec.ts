@@ -4,7 +4,7 @@ import { Clock, IdGenerator, invalidField } from '@ordermill/kernel';
 import { extendService, type Resolve, wireService, type Wiring } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import sinon from 'sinon';
-import { allPagesOf } from '../../src/adapters/http/export.js';
+import { allPagesOf } from '../../src/adapters/http/exports.js';
 import { AdvanceOrder } from '../../src/application/advance-order.js';
 import { pendingApprovalsOf } from '../../src/domain/holds.js';
 import {

@@ -3,8 +3,8 @@ import { invalidField } from '@ordermill/kernel';
 import { hasRole, isAdmin, type OperationRequest } from '@ordermill/service-kit';
 import type { Notes, PaymentSummaries } from '../../application/ports/history.js';
 import { toResponse } from '../../application/response.js';
+import type { Order } from '../../domain/order.js';
 import type { PaymentSummary } from '../../domain/payment-summary.js';
-import type { Order } from '../../domain/state.js';
 
 type Context = OperationRequest['ctx'];
 

@@ -4,11 +4,11 @@ import { hasRole, isAdmin, mount, type OperationRequest, requireAnyRole, type Re
 import { FulfilOrder } from '../../application/fulfil-order.js';
 import { CancelOrder, ManageOrder, PlaceOrder } from '../../application/legacy/use-cases.js';
 import { Notes, PaymentSummaries } from '../../application/ports/history.js';
-import { OrderQueries } from '../../application/ports/orders.js';
+import { OrderQueries } from '../../application/ports/repositories.js';
 import { type ReadOrderInput, ReadOrders } from '../../application/read-orders.js';
 import type { OrderRequest } from '../../application/requests.js';
 import { ShopRules } from '../../domain/rules.js';
-import { allPagesOf, orderTable } from './export.js';
+import { allPagesOf, orderTable } from './exports.js';
 import { LargeOrderPace } from './large-orders.js';
 import { LiveUpdates } from './live/live-updates.js';
 import { orderResponses, versionsIn } from './responses.js';

@@ -2,10 +2,10 @@ import type { HistoryEntry } from '@ordermill/contracts';
 import type { Safeguards } from '../../application/legacy/safeguards.js';
 import { type PaymentSummaries, Timeline } from '../../application/ports/history.js';
 import type { OrderPolicy } from '../../application/ports/order-policy.js';
-import { OrderRepository } from '../../application/ports/orders.js';
+import { OrderRepository } from '../../application/ports/repositories.js';
 import { withApprovals } from '../../domain/approvals.js';
+import type { Decision, Order } from '../../domain/order.js';
 import type { Approvers, ShopRules } from '../../domain/rules.js';
-import type { Decision, Order } from '../../domain/state.js';
 
 /** Programs for releases up to 0.4.0 replace the history by binding `PostgresTimeline`, so the port follows that binding by default. */
 export class ForwardedTimeline extends Timeline {

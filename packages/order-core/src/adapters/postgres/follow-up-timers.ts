@@ -1,7 +1,7 @@
 import type { TimerChange } from '@ordermill/eventing/event-sourcing';
 import { type FollowUp, followUpsOf } from '../../domain/follow-ups.js';
+import type { OrderEvent } from '../../domain/order.js';
 import type { FulfilmentDelays } from '../../domain/rules.js';
-import type { OrderEvent } from '../../domain/state.js';
 
 /** An order has one timer for each step, so a new plan replaces the last. messaging/timers.ts handles the timers that are due. */
 export const toTimerChange = (followUp: FollowUp, orderId: string): TimerChange => {

@@ -1,6 +1,6 @@
 import type { OperatedDatabase } from '@ordermill/service-kit';
-import { milestoneAfter, milestoneTypes } from '../../domain/order.js';
-import type { Order } from '../../domain/state.js';
+import { milestoneAfter, milestoneTypes } from '../../domain/evolve.js';
+import type { Order } from '../../domain/order.js';
 
 /** Adds the milestones to orders from the view. The view has no columns for them, so they are read from the log. */
 export const withMilestones = async (

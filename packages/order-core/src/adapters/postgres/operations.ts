@@ -3,7 +3,7 @@ import type { ErasureSql, OperatedDatabase, PersonalData } from '@ordermill/serv
 import { toResponse } from '../../application/response.js';
 import { pendingApprovalsOf } from '../../domain/holds.js';
 import { approvalHoldPrefix } from '../../domain/legacy/holds.js';
-import type { Order } from '../../domain/state.js';
+import type { Order } from '../../domain/order.js';
 import { formerPersonalColumns, recordedCategories } from '../legacy/stored-shapes.js';
 import { approvalsCategory } from './approval-answers.js';
 import { withMilestones } from './milestones.js';

@@ -1,7 +1,7 @@
 import type { OrderListQuery, Page } from '@ordermill/contracts';
 import { type Database, readPage } from '@ordermill/eventing/event-sourcing';
-import { OrderQueries } from '../../application/ports/orders.js';
-import type { Order } from '../../domain/state.js';
+import { OrderQueries } from '../../application/ports/repositories.js';
+import type { Order } from '../../domain/order.js';
 import { withMilestones } from './milestones.js';
 import { fromRow, hasFulfilment, type OrderRow, orderView, selectOrder } from './order-view.js';
 import { candidatesOf, needsKeys } from './search/candidates.js';

@@ -1,9 +1,9 @@
 import { orderIdParam } from '@ordermill/contracts';
 import { EventSourcedRepository, type PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
-import { OrderRepository } from '../../application/ports/orders.js';
+import { OrderRepository } from '../../application/ports/repositories.js';
 import { followUpsOf } from '../../domain/follow-ups.js';
+import { type Decision, type Order, type OrderEvent, orderNotFound, type OrderState } from '../../domain/order.js';
 import type { FulfilmentDelays, ShopRules } from '../../domain/rules.js';
-import { type Decision, type Order, type OrderEvent, orderNotFound, type OrderState } from '../../domain/state.js';
 import { toTimerChange } from './follow-up-timers.js';
 import { type OrderRow, orderStreams } from './order-view.js';
 

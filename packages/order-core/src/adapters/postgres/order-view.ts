@@ -1,10 +1,10 @@
 import type { FulfilmentState } from '@ordermill/contracts';
 import { type Projected, toViewRow, type ViewRow, viewTimes } from '@ordermill/eventing/event-sourcing';
 import { EntitySchema } from 'typeorm';
-import { evolve } from '../../domain/order.js';
+import { evolve } from '../../domain/evolve.js';
+import type { Order, OrderEvent, OrderState } from '../../domain/order.js';
 import { isPartlySent } from '../../domain/pieces.js';
 import { givenDetails } from '../../domain/placement.js';
-import type { Order, OrderEvent, OrderState } from '../../domain/state.js';
 
 /** `partlySent` is true or null, and never false. */
 export type OrderRow = ViewRow<Order> & { readonly partlySent?: true | null };

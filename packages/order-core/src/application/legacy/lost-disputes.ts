@@ -1,10 +1,10 @@
 import type { Clock } from '@ordermill/kernel';
+import { decide } from '../../domain/decide.js';
 import { readHolds } from '../../domain/legacy/holds.js';
-import { decide } from '../../domain/order.js';
+import type { Decision, Order } from '../../domain/order.js';
 import { awaitsSending } from '../../domain/pieces.js';
-import type { Decision, Order } from '../../domain/state.js';
 import type { PaymentSummaries } from '../ports/history.js';
-import type { OrderRepository } from '../ports/orders.js';
+import type { OrderRepository } from '../ports/repositories.js';
 
 /**
  * As `orders.change`, for a decision that sends goods. Earlier releases ended the hold of a lost dispute, and only the history of the

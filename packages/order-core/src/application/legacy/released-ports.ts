@@ -1,8 +1,8 @@
 // These functions would be methods of `OrderRepository`, but teams implement that port, so it cannot gain any. They read through a change
 // that decides nothing. Unlike `OrderQueries`, they see the changes of the current transaction.
 import { DomainError } from '@ordermill/kernel';
-import type { Order } from '../../domain/state.js';
-import type { OrderRepository } from '../ports/orders.js';
+import type { Order } from '../../domain/order.js';
+import type { OrderRepository } from '../ports/repositories.js';
 
 /** Rejects if there is no such order. */
 export const readOrder = (orders: OrderRepository, orderId: string): Promise<Order> => orders.change(orderId, () => []);

@@ -7,7 +7,7 @@ import { ManageOrder as PlainManageOrder } from '../manage-order.js';
 import { PlaceOrder as PlainPlaceOrder } from '../place-order.js';
 import type { Notes, PaymentSummaries } from '../ports/history.js';
 import { OrderPolicy } from '../ports/order-policy.js';
-import type { OrderRepository } from '../ports/orders.js';
+import type { OrderRepository } from '../ports/repositories.js';
 import type { Safeguards } from './safeguards.js';
 
 // Each of these takes the place of a dependency that neither the constructor nor the repository has.

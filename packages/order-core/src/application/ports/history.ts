@@ -1,6 +1,6 @@
 import type { HistoryEntry, OrderNote } from '@ordermill/contracts';
+import type { Order } from '../../domain/order.js';
 import type { PaymentSummary } from '../../domain/payment-summary.js';
-import type { Order } from '../../domain/state.js';
 
 /**
  * Reads the events of all services about an order, for its history. The service records those events whichever adapter is bound.

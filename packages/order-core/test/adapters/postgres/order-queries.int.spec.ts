@@ -5,9 +5,9 @@ import { PostgresOrderQueries } from '../../../src/adapters/postgres/order-queri
 import { PostgresOrderRepository } from '../../../src/adapters/postgres/order-repository.js';
 import { PostgresPaymentSummaries } from '../../../src/adapters/postgres/payment-summaries.js';
 import { OrderKeys } from '../../../src/adapters/postgres/search/order-keys.js';
-import { decide } from '../../../src/domain/order.js';
+import { decide } from '../../../src/domain/decide.js';
+import type { OrderState } from '../../../src/domain/order.js';
 import type { Paid } from '../../../src/domain/placement.js';
-import type { OrderState } from '../../../src/domain/state.js';
 import { orderModule } from '../../../src/order.module.js';
 
 const idOf = (index: number): string => `00000000-0000-4000-8000-${String(index).padStart(12, '0')}`;

@@ -2,10 +2,10 @@ import { type CloudEvent, dataSchemaOf, InProcessEventBus } from '@ordermill/eve
 import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/eventing/testing';
 import { wireService } from '@ordermill/service-kit';
 import { expect } from 'chai';
-import { OrderRepository } from '../../../src/application/ports/orders.js';
+import { OrderRepository } from '../../../src/application/ports/repositories.js';
 import { ReadOrders } from '../../../src/application/read-orders.js';
+import { decide } from '../../../src/domain/decide.js';
 import { isOnHold } from '../../../src/domain/holds.js';
-import { decide } from '../../../src/domain/order.js';
 import { orderModule } from '../../../src/order.module.js';
 
 const orderId = '00000000-0000-4000-8000-000000000001';

@@ -5,8 +5,8 @@ import { DomainError } from '@ordermill/kernel';
 import type { Background } from '@ordermill/service-kit';
 import type { PaymentSummaries } from '../../../application/ports/history.js';
 import { isOnHold } from '../../../domain/holds.js';
+import type { Order } from '../../../domain/order.js';
 import type { Counted } from '../../../domain/pieces.js';
-import type { Order } from '../../../domain/state.js';
 import { keyOfAll, stateOf } from './candidates.js';
 import { type Searchable, searchKeysOf } from './search-keys.js';
 

@@ -1,5 +1,5 @@
 import { compactCode, orderNumberIn, uuidParam, withoutOrderLabel } from '@ordermill/contracts';
-import type { Order } from '../../../domain/state.js';
+import type { Order } from '../../../domain/order.js';
 
 export interface Searchable extends Pick<
   Order,

@@ -2,12 +2,12 @@ import { dayIn, type OrderExportQuery, orderNumberOf, type Page } from '@ordermi
 import { formatMoney, parseMoney } from '@ordermill/kernel';
 import type { Cell, Table } from '@ordermill/service-kit';
 import type { PaymentSummaries } from '../../application/ports/history.js';
-import type { OrderQueries } from '../../application/ports/orders.js';
+import type { OrderQueries } from '../../application/ports/repositories.js';
 import { holdReasonOf } from '../../domain/holds.js';
+import type { Order } from '../../domain/order.js';
 import type { PaymentSummary } from '../../domain/payment-summary.js';
 import { parcelsOf } from '../../domain/pieces.js';
 import { signedPriceOf } from '../../domain/pricing.js';
-import type { Order } from '../../domain/state.js';
 
 type Column = (order: Order, payment: PaymentSummary | undefined) => Cell;
 

@@ -1,8 +1,9 @@
 import { given } from '@ordermill/eventing/testing';
 import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
-import { decide, evolve, type OrderCommand } from '../../src/domain/order.js';
-import type { OrderEvent, OrderState } from '../../src/domain/state.js';
+import { decide, type OrderCommand } from '../../src/domain/decide.js';
+import { evolve } from '../../src/domain/evolve.js';
+import type { OrderEvent, OrderState } from '../../src/domain/order.js';
 
 const at = '2026-01-02T03:04:05.678Z';
 const by = { at, actor: 'order' };

@@ -1,5 +1,5 @@
 import type { OrderListQuery, Page } from '@ordermill/contracts';
-import type { Decision, Order } from '../../domain/state.js';
+import type { Decision, Order } from '../../domain/order.js';
 import type { Safeguards } from '../legacy/safeguards.js';
 
 /** Stores the events of a decision together with the view and the timers, atomically. */
