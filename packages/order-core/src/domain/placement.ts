@@ -30,6 +30,7 @@ export const place = (
 
 export interface Discount {
   readonly voucherCode: string;
+  /** The value of the voucher, but at most the amount of the order. */
   readonly discount: string;
 }
 

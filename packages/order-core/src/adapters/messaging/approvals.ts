@@ -20,14 +20,15 @@ export const approvalSubscriptions = (get: Resolve): Handlers => {
     const { approved, rejected } = approvalEventsOf(approver);
     handlers[approved.type] = async (event: CloudEvent) => {
       await answers.record(event);
-      await advanceOrder.approve(event.subject, approver);
+      await advanceOrder.execute(event.subject, { type: 'approve', approver });
     };
     handlers[rejected.type] = async (event: CloudEvent<{ readonly reason: string | null }>) => {
       await answers.record(event);
-      const { status } = await advanceOrder.reject(event.subject, approver, event.data.reason);
+      const rejection = { type: 'reject', approver, detail: event.data.reason ?? undefined } as const;
+      const { status } = await advanceOrder.execute(event.subject, rejection);
       // Two replicas can handle a service's answers in the wrong order. An approval commits with its record, so the record is there now.
       if (status !== 'cancelled' && (await answers.wasOvertaken(event)))
-        await advanceOrder.reject(event.subject, approver, event.data.reason, { wasOvertaken: true });
+        await advanceOrder.execute(event.subject, { ...rejection, wasOvertaken: true });
     };
   }
   return handlers;

@@ -1,0 +1,35 @@
+import { expect } from 'chai';
+import { AdvanceOrder } from '../../src/application/advance-order.js';
+import { clock, failure, InMemoryOrders, placeFirstOrder } from '../support/orders.js';
+
+describe('AdvanceOrder', () => {
+  const payments = { of: () => Promise.resolve(new Map()) };
+  const rules = { placement: 'customer', fulfilment: 'timer' } as const;
+  let orders: InMemoryOrders;
+  beforeEach(async () => {
+    orders = new InMemoryOrders();
+    await placeFirstOrder(orders);
+  });
+
+  it('refuses to send an order while its payment is disputed', async () => {
+    const advance = new AdvanceOrder(orders, clock, payments, rules);
+    await advance.execute('o1', { type: 'confirm', paid: { amount: '207.00', currency: 'EUR' } });
+    await advance.execute('o1', { type: 'hold', disputeId: 'du_1', paymentVersion: 3 });
+    expect(await failure(advance.execute('o1', { type: 'send' }, { requestedBy: 'root' }))).to.include({
+      code: 'order_not_sendable',
+    });
+    await advance.execute('o1', { type: 'release', disputeId: 'du_1', paymentVersion: 4 });
+    expect(await advance.execute('o1', { type: 'send' }, { requestedBy: 'root' })).to.include({ status: 'sent' });
+  });
+
+  it('lets an admin send confirmed orders only', async () => {
+    const advance = new AdvanceOrder(orders, clock, payments, rules);
+    expect(await failure(advance.execute('o1', { type: 'send' }, { requestedBy: 'root' }))).to.include({
+      code: 'order_not_sendable',
+      message: 'The order waits for its payment. Only a confirmed order can be sent.',
+    });
+    await advance.execute('o1', { type: 'confirm', paid: { amount: '207.00', currency: 'EUR' } });
+    expect(await advance.execute('o1', { type: 'send' }, { requestedBy: 'root' })).to.include({ status: 'sent' });
+    expect(await advance.execute('o1', { type: 'send' }, { requestedBy: 'root' })).to.include({ status: 'sent', version: 3 });
+  });
+});
