@@ -51,8 +51,7 @@ const lastCharacter = '\u{10FFFF}';
 class CandidateQuery {
   /** SQL for the array of states that pass the filters. */
   private readonly states: string;
-  /** The filters that are not part of a state, as conditions on a row of `orders`. */
-  private readonly orderFilters: string[] = [];
+  private readonly orderFilters: readonly string[];
 
   /** `page` ends a `where` clause with the period, the cursor, the order and the limit. */
   constructor(
@@ -60,11 +59,8 @@ class CandidateQuery {
     private readonly parameter: (value: unknown) => string,
     private readonly page: string,
   ) {
-    const { userId, number, fulfilment } = query;
     this.states = `${parameter(statesOf(query))}::text[]`;
-    if (userId !== undefined) this.orderFilters.push(`user_id = ${parameter(userId)}`);
-    if (number !== undefined) this.orderFilters.push(`right(id::text, 8) = ${parameter(number)}`);
-    if (fulfilment !== undefined) this.orderFilters.push(hasFulfilment[fulfilment]);
+    this.orderFilters = orderFiltersOf(query, parameter);
   }
 
   toSql(): string {
@@ -81,17 +77,7 @@ class CandidateQuery {
 
   /** Few orders are partly sent, while a common name can be in any number of other orders. So this checks each partly sent order. */
   private searchPartlySentOrders(search: string): string {
-    const { exact, prefix } = keysFor(search);
-    const keyMatches = [`key = any(${this.parameter(exact)}::text[])`];
-    if (prefix !== undefined) keyMatches.push(`starts_with(key, ${this.parameter(prefix)})`);
-
-    const hasMatchingKey = `
-      exists (
-        select from (select key from order_keys where id = orders.id offset 0) own
-        where ${keyMatches.join(' or ')})`;
-    const matches = [hasMatchingKey];
-    for (const { column, value } of parseIds(search)) matches.push(`${column} = ${this.parameter(value)}`);
-    return this.readOrders([...this.orderFilters, `(${matches.join(' or ')})`]);
+    return this.readOrders([...this.orderFilters, matchesSearch(search, this.parameter)]);
   }
 
   /** Merges the orders that have an exact key, those that have the text as an id, and those with a key that begins with the text. */
@@ -163,6 +149,33 @@ class CandidateQuery {
     return `(select ${this.orderFilters.join(' and ')} from orders where id = entry.id)`;
   }
 }
+
+/** The filters that are not part of a state, as conditions on a row of `orders`. */
+export const orderFiltersOf = (
+  { userId, number, fulfilment }: OrderListQuery,
+  parameter: (value: unknown) => string,
+): string[] => {
+  const filters: string[] = [];
+  if (userId !== undefined) filters.push(`user_id = ${parameter(userId)}`);
+  if (number !== undefined) filters.push(`right(id::text, 8) = ${parameter(number)}`);
+  if (fulfilment !== undefined) filters.push(hasFulfilment[fulfilment]);
+  return filters;
+};
+
+/** Returns a condition on a row of `orders`. It looks up the keys of each order, so it suits only lists of few orders. */
+export const matchesSearch = (search: string, parameter: (value: unknown) => string): string => {
+  const { exact, prefix } = keysFor(search);
+  const keyMatches = [`key = any(${parameter(exact)}::text[])`];
+  if (prefix !== undefined) keyMatches.push(`starts_with(key, ${parameter(prefix)})`);
+
+  const hasMatchingKey = `
+    exists (
+      select from (select key from order_keys where id = orders.id offset 0) own
+      where ${keyMatches.join(' or ')})`;
+  const matches = [hasMatchingKey];
+  for (const { column, value } of parseIds(search)) matches.push(`${column} = ${parameter(value)}`);
+  return `(${matches.join(' or ')})`;
+};
 
 interface SearchedId {
   /** SQL for an indexed column or expression of `orders`. */
