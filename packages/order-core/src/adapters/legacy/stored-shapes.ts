@@ -17,8 +17,5 @@ export const recordedStreamOf = ({ type, subject }: { readonly type: string; rea
 export const recordedStreams = (orderId: string): string =>
   recordedCategories.map((category) => `'${category}-' || ${orderId}`).join(', ');
 
-/** Nothing reads these columns of `orders`, but releases up to 0.4.0 have written personal data to them. */
-export const formerPersonalColumns: readonly string[] = ['search_reference', 'search_email', 'search_name'];
-
 /** Earlier releases accept no origin in the id of a live update, and they may still run on the server on which the schema was migrated. */
 export const originSuffixOf = (origin: string, isFirstServer = false): string => (isFirstServer ? '' : `@${origin}`);

@@ -4,7 +4,8 @@ import { toResponse } from '../../application/response.js';
 import { pendingApprovalsOf } from '../../domain/holds.js';
 import { approvalHoldPrefix } from '../../domain/legacy/holds.js';
 import type { Order } from '../../domain/order.js';
-import { formerPersonalColumns, recordedCategories } from '../legacy/stored-shapes.js';
+import { formerPersonalColumns, hasKeys, hasOpenReturn, takeTurnOfKeys } from '../legacy/older-databases.js';
+import { recordedCategories } from '../legacy/stored-shapes.js';
 import { approvalsCategory } from './approval-answers.js';
 import { withMilestones } from './milestones.js';
 import { notesCategory } from './notes.js';
@@ -19,8 +20,7 @@ export const otherStreams: readonly string[] = [...recordedCategories, notesCate
 
 export const orderData: PersonalData = {
   rows: 'select * from orders where user_id = $1 order by created_at',
-  // `to_jsonb` also works before the migration that adds `returns`.
-  orders: `select id::text as id, status not in ('delivered', 'cancelled') or to_jsonb(orders) @> '{"returns": [{"status": "open"}]}' as open
+  orders: `select id::text as id, status not in ('delivered', 'cancelled') or ${hasOpenReturn} as open
            from orders where user_id = $1`,
   erase: async ({ userId, pseudonym, orderIds, erased }, database) => {
     const columns = await database.columnsOf('orders');
@@ -41,12 +41,7 @@ export const orderData: PersonalData = {
     ];
   },
   // A replica may have read an order for its search keys already. It discards those keys when it finds that the turn was taken.
-  beforeErase: async (database) => {
-    const columns = await database.columnsOf('order_keys_turn');
-    if (columns.includes('complete_turn'))
-      return ['update order_keys_turn set turn = turn + 1, complete_turn = complete_turn + 1'];
-    return columns.length > 0 ? ['update order_keys_turn set turn = turn + 1'] : [];
-  },
+  beforeErase: takeTurnOfKeys,
 };
 
 /** SQL: the new values of the columns with personal data. The view has a column for each such field of the response, with the same name. */
@@ -61,8 +56,6 @@ const erasedColumns = (erased: ErasureSql['erased']): Readonly<Record<string, st
   }
   return values;
 };
-
-const hasKeys = async (database: OperatedDatabase): Promise<boolean> => (await database.columnsOf('order_keys')).length > 0;
 
 /** The orders of a user as the API returns them, and the notes about them. Both are oldest first. */
 export const exportOrders = async (
