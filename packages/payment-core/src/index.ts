@@ -15,13 +15,14 @@ export { CreditRepository, PaymentQueries, PaymentRepository } from './applicati
 export { type PaymentFilter, ReadPayments, type RequestedPayment } from './application/read-payments.js';
 export { RefundPayment, type RefundPaymentInput, type RefundPaymentResult } from './application/refunds/refund-payment.js';
 export { SyncPayment, type SyncPaymentInput } from './application/sync-payment.js';
+export type { ChargeOutcome } from './domain/collecting/attempts.js';
 export { Card, type CardDetails, type CardInput, type CardSummary } from './domain/collecting/card.js';
 export type { PageState } from './domain/collecting/checkout.js';
 export { type PaymentPolicy, policies, type Verdict } from './domain/collecting/policy.js';
 export { type Credit, type CreditEvent, evolveCredit } from './domain/credit.js';
-export { type ChargeOutcome, decide, type PaymentCommand } from './domain/decide.js';
-export type { OrderLabel } from './domain/events.js';
+export { decide, type PaymentCommand } from './domain/decide.js';
+export type { OrderLabel, PaymentEvent } from './domain/events.js';
 export { evolve } from './domain/evolve.js';
-export type { Capture, Payment, PaymentEvent, PaymentState } from './domain/payment.js';
+export type { Capture, Payment, PaymentState } from './domain/payment.js';
 export type { GatewayReport, ReportedDispute, ReportedRefund } from './domain/reports/report.js';
 export { paymentModule } from './payment.module.js';

@@ -3,7 +3,7 @@ import { Database, defineInternalEvents, PostgresUnitOfWork, projectionOf } from
 import { Clock, IdGenerator } from '@ordermill/kernel';
 import { defineService } from '@ordermill/service-kit';
 import { ProviderList, ProviderSettings } from './adapters/gateways/provider-list.js';
-import { PageRouter, ProviderRouter } from './adapters/gateways/provider-router.js';
+import { ProviderRouter } from './adapters/gateways/provider-router.js';
 import { gatewayAdapters, wireGateway } from './adapters/gateways/wiring.js';
 import { paymentRoutes } from './adapters/http/routes.js';
 import { HashedRefundIds } from './adapters/ids/refund-ids.js';
@@ -36,7 +36,7 @@ import { StartCheckout } from './application/collecting/start-checkout.js';
 import { WithdrawPayment } from './application/collecting/withdraw-payment.js';
 import { BackOffice } from './application/ports/back-office.js';
 import { PaymentGateway } from './application/ports/payment-gateway.js';
-import { PaymentProviders, ProviderDirectory, RoutedGateway, RoutedPages } from './application/ports/providers.js';
+import { PaymentProviders, ProviderDirectory, RoutedGateway } from './application/ports/providers.js';
 import { RefundIds, RefundNotes } from './application/ports/refunds.js';
 import { CreditRepository, PaymentQueries, PaymentRepository, UnitOfWork } from './application/ports/repositories.js';
 import { PaymentHttpSettings, PaymentSettings } from './application/ports/settings.js';
@@ -59,18 +59,19 @@ export const paymentModule = defineService({
 
   wire: (wiring, givenSettings) => {
     const { use, provide, value } = wiring;
+
+    // Settings
     const settings = completeSettings(givenSettings);
     value(PaymentSettings, settings.payment);
     value(PaymentHttpSettings, settings.http);
 
-    // Payment providers
+    // Ports and their adapters: payment providers
     wireGateway(wiring, settings);
     value(PaymentProviders, { list: [] });
     provide(ProviderDirectory, ProviderList, PaymentGateway, PaymentProviders, ProviderSettings);
     provide(RoutedGateway, ProviderRouter, ProviderDirectory);
-    provide(RoutedPages, PageRouter, ProviderDirectory);
 
-    // Storage
+    // Ports and their adapters: storage
     provide(UnitOfWork, PostgresTransactions, PostgresUnitOfWork);
     provide(PaymentRepository, PostgresPaymentRepository, PostgresUnitOfWork);
     provide(CreditRepository, PostgresCreditRepository, PostgresUnitOfWork);
@@ -80,27 +81,27 @@ export const paymentModule = defineService({
     provide(RefundIds, HashedRefundIds, IdGenerator);
     use(GatewayPolls, PostgresUnitOfWork, Clock);
 
-    // Collecting money
+    // Use cases: collecting money
     use(RequestPayment, PaymentRepository, CreditRepository, Clock, PaymentSettings);
     use(PayByCard, PaymentRepository, RoutedGateway, Clock, PaymentSettings);
     use(ResolveAttempt, PaymentRepository, RoutedGateway, RecordReports, Clock, PaymentSettings);
     use(StartCheckout, PayOnPage, PaymentHttpSettings);
     use(PayOnPage, PaymentRepository, ProviderDirectory, CheckPage, RecordReports, IdGenerator, Clock, PaymentSettings);
-    use(CheckPage, RoutedPages, ProviderDirectory, Clock);
+    use(CheckPage, ProviderDirectory, Clock);
     use(ConfirmPayment, PaymentRepository, CreditRepository, PayOnPage, Clock);
     use(WithdrawPayment, PaymentRepository, CreditRepository, Clock, UnitOfWork);
     use(RecordSurplus, PaymentRepository, RefundIds, Clock);
     use(ChangeEmail, PaymentRepository, Clock);
     use(EndPayment, PaymentRepository, CreditRepository, IdGenerator, Clock);
 
-    // Refunds
+    // Use cases: refunds
     use(RefundPayment, PaymentRepository, RoutedGateway, RefundNotes, RefundIds, Clock, UnitOfWork);
     use(RefundItems, PaymentRepository, RoutedGateway, IdGenerator, Clock);
     use(CarryOutRefunds, PaymentRepository, RoutedGateway, RecordReports, Clock);
     use(ResolveStoppedRefund, PaymentRepository, RecordReports, Clock);
     use(FreeCredit, CreditRepository, Clock);
 
-    // Reports of providers, cases and reading
+    // Use cases: reports of providers, cases and reading
     use(SyncPayment, PaymentRepository, ResolveAttempt, PayOnPage, CarryOutRefunds, UnitOfWork);
     use(RecordReports, PaymentRepository, RoutedGateway, Clock);
     use(CloseCase, PaymentRepository, RecordReports, Clock);

@@ -49,22 +49,14 @@ export const decideCredit = (command: CreditCommand, credit: Credit): readonly C
   const events = eventsOf(credit);
   const debts = debtsByOrder(events);
   const debt = debts.get(orderId);
-  if (command.type === 'use') {
-    const { amount, currency } = command.charge;
-    return debt || !isWithin(command.limit, command.charge, debts)
-      ? []
-      : [{ type: 'credit.used', ...metadata, data: { orderId, amount, currency, ...carryOver(events, debts) } }];
-  }
-  if (command.type === 'restore') {
-    const { amount, currency } = command;
-    return debt?.owed.minor
-      ? []
-      : [{ type: 'credit.used', ...metadata, data: { orderId, amount, currency, ...carryOver(events, debts) } }];
-  }
+  const used = ({ amount, currency }: Pick<Charge, 'amount' | 'currency'>): readonly CreditEvent[] => [
+    { type: 'credit.used', ...metadata, data: { orderId, amount, currency, ...carryOver(events, debts) } },
+  ];
+  if (command.type === 'use') return !debt && isWithin(command.limit, command.charge, debts) ? used(command.charge) : [];
+  if (command.type === 'restore') return debt?.owed.minor ? [] : used(command);
   const { refundId, amount, currency } = command;
-  return !debt?.owed.minor || debt.refundIds.includes(refundId)
-    ? []
-    : [{ type: 'credit.freed', ...metadata, data: { orderId, amount, currency, refundId, ...carryOver(events, debts) } }];
+  if (!debt?.owed.minor || debt.refundIds.includes(refundId)) return [];
+  return [{ type: 'credit.freed', ...metadata, data: { orderId, amount, currency, refundId, ...carryOver(events, debts) } }];
 };
 
 /** Approves the order if credit was used for it. Otherwise declines it, with the reason. */

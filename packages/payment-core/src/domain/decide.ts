@@ -1,5 +1,5 @@
 import type { PaymentMode } from '@ordermill/contracts';
-import { type ChargeOutcome, settleAttempt, type Settlement, startAttempt } from './collecting/attempts.js';
+import { settleAttempt, type Settlement, startAttempt } from './collecting/attempts.js';
 import type { CardSummary } from './collecting/card.js';
 import type { Verdict } from './collecting/policy.js';
 import { type Receipt, receiveMoney } from './collecting/receipts.js';
@@ -16,8 +16,6 @@ import {
 } from './payment.js';
 import { type Cancellation, refundCancelled, refundPart, type RefundRequest } from './refunds/new-refunds.js';
 import { recordAnswer, type RefundAnswer } from './refunds/sending.js';
-
-export type { ChargeOutcome };
 
 export type PaymentCommand = { readonly at: string } & (
   | { readonly type: 'request'; readonly charge: Charge; readonly terms: PaymentTerms }

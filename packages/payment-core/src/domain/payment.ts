@@ -8,9 +8,7 @@ import {
   orderNumberOf,
 } from '@ordermill/contracts';
 import { addMoney, DomainError, formatMoney, type Money, parseMoney, subtractMoney } from '@ordermill/kernel';
-import type { OrderLabel, PaymentEvent } from './events.js';
-
-export type { PaymentEvent };
+import type { OrderLabel } from './events.js';
 
 /** What a customer pays for an order: its amount less the discount. */
 export interface Charge {

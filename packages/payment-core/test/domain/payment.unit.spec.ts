@@ -1,9 +1,10 @@
 import { given } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
-import { decide, type PaymentCommand } from '../../src/domain/decide.js';
-import { evolve } from '../../src/domain/evolve.js';
-import type { PaymentEvent, PaymentState } from '../../src/domain/payment.js';
 import type { Verdict } from '../../src/domain/collecting/policy.js';
+import { decide, type PaymentCommand } from '../../src/domain/decide.js';
+import type { PaymentEvent } from '../../src/domain/events.js';
+import { evolve } from '../../src/domain/evolve.js';
+import type { PaymentState } from '../../src/domain/payment.js';
 
 const at = '2026-01-02T03:04:05.678Z';
 const stated = { time: at, actor: 'payment' };

@@ -1,3 +1,4 @@
+import { DomainError } from '@ordermill/kernel';
 import { ConfigurationError } from '@ordermill/service-kit';
 import { z } from 'zod';
 import type { PaymentGateway } from '../../application/ports/payment-gateway.js';
@@ -43,6 +44,14 @@ export class ProviderList implements ProviderDirectory {
 
   findGateway(name: string): PaymentGateway | undefined {
     return this.gateways.get(name);
+  }
+
+  getGateway(stored: AtProvider): PaymentGateway {
+    const name = this.ownerOf(stored);
+    const gateway = this.findGateway(name);
+    if (gateway) return gateway;
+    const message = `The shop no longer has the payment provider ${name}, which may still take money for this order.`;
+    throw new DomainError('unavailable', 'gateway_unavailable', message);
   }
 
   ownerOf({ provider }: AtProvider): string {

@@ -1,12 +1,12 @@
 import type { Clock } from '@ordermill/kernel';
 import { type PageChange, type PageState, payableForMs } from '../../domain/collecting/checkout.js';
-import type { AtProvider, Checkout, OpenedCheckout, StoredPayment } from '../../domain/payment.js';
-import type { ProviderDirectory, RoutedPages } from '../ports/providers.js';
+import { type AtProvider, type Checkout, conflict, type OpenedCheckout, type StoredPayment } from '../../domain/payment.js';
+import type { PaymentPages } from '../ports/payment-gateway.js';
+import type { ProviderDirectory } from '../ports/providers.js';
 
 /** Asks a provider for the state of a payment page, and opens or closes the page where that is due. PayOnPage records the answer. */
 export class CheckPage {
   constructor(
-    private readonly pages: RoutedPages,
     private readonly providers: ProviderDirectory,
     private readonly clock: Clock,
   ) {}
@@ -15,23 +15,23 @@ export class CheckPage {
   async current(payment: StoredPayment, { page, ...checkout }: Checkout): Promise<PageChange> {
     if (this.isProviderGone(checkout)) return { status: 'left' };
     const { orderId, amount, currency } = payment;
-    const state = page
-      ? await this.pages.read(page.pageId, checkout)
-      : await this.pages.open({ ...checkout, orderId, amount, currency });
+    const { provider: _provider, ...request } = checkout;
+    const pages = this.pagesOf(checkout);
+    const state = page ? await pages.read(page.pageId) : await pages.open({ ...request, orderId, amount, currency });
     const mustClose = state.status === 'open' && payableForMs(payment, this.clock.now().getTime()) === 0;
     return mustClose ? this.close(page?.pageId ?? state.pageId, checkout) : state;
   }
 
   /** Only reads a page that a webhook has named. */
-  named(pageId: string, at: AtProvider): Promise<PageState> {
-    return this.pages.read(pageId, at);
+  async named(pageId: string, at: AtProvider): Promise<PageState> {
+    return this.pagesOf(at).read(pageId);
   }
 
   /** Ends a page because the customer has chosen another provider, unless they have paid on it. */
   async beforeLeaving({ page, ...checkout }: Checkout): Promise<PageChange> {
     if (!page) return { status: 'left' };
     try {
-      const state = await this.pages.read(page.pageId, checkout);
+      const state = await this.pagesOf(checkout).read(page.pageId);
       if (state.status !== 'open') return state;
       const closed = await this.close(page.pageId, checkout);
       return closed.status === 'processing' ? { status: 'left' } : closed;
@@ -45,14 +45,20 @@ export class CheckPage {
   async afterLeaving({ page, ...checkout }: OpenedCheckout): Promise<PageState> {
     const hasExpired = Date.parse(checkout.expiresAt) <= this.clock.now().getTime();
     if (hasExpired && this.isProviderGone(checkout)) return { status: 'expired' };
-    const state = await this.pages.read(page.pageId, checkout);
+    const state = await this.pagesOf(checkout).read(page.pageId);
     return state.status === 'open' ? this.close(page.pageId, checkout) : state;
   }
 
   private async close(pageId: string, at: AtProvider): Promise<PageState> {
-    const state = await this.pages.close(pageId, at);
+    const state = await this.pagesOf(at).close(pageId);
     // Some providers cannot close a page. Its timer would then be due again at once, until the page expires by itself.
     return state.status === 'open' ? { status: 'processing' } : state;
+  }
+
+  private pagesOf(at: AtProvider): PaymentPages {
+    const { pages } = this.providers.getGateway(at);
+    if (!pages) throw conflict('payment_not_payable', 'The payment gateway has no payment pages.');
+    return pages;
   }
 
   private isProviderGone(page: AtProvider): boolean {

@@ -1,9 +1,8 @@
 import type { ChargeOutcome } from '../../domain/collecting/attempts.js';
 import type { Card } from '../../domain/collecting/card.js';
-import type { PageState } from '../../domain/collecting/checkout.js';
 import type { AtProvider, StoredCapture } from '../../domain/payment.js';
 import type { GatewayReport } from '../../domain/reports/report.js';
-import type { GatewayCharge, GatewayCheckout, GatewayRefund, PaymentGateway, RefundOutcome } from './payment-gateway.js';
+import type { GatewayCharge, GatewayRefund, PaymentGateway, RefundOutcome } from './payment-gateway.js';
 
 /**
  * The payment providers beside the main one, which `PAYMENT_GATEWAY` chooses. `PAYMENT_PROVIDERS` says which of them customers are offered.
@@ -32,7 +31,7 @@ export interface PaymentProvider {
   readonly ownsEarlierPayments?: boolean | undefined;
 }
 
-/** The one gateway that the use cases see. It is a `PaymentGateway` whose calls also say which provider they are for. */
+/** Charges and refunds at any provider. It is a `PaymentGateway` whose calls also say which provider they are for. */
 export abstract class RoutedGateway {
   /** The provider to store with a card attempt. */
   abstract readonly forCards: AtProvider;
@@ -44,13 +43,6 @@ export abstract class RoutedGateway {
   abstract supportsAmount(charge: Pick<GatewayCharge, 'amount' | 'currency'> & AtProvider): boolean;
 }
 
-/** As `PaymentPages`, for the pages of all providers. The methods reject for a provider that is gone. */
-export abstract class RoutedPages {
-  abstract open(checkout: GatewayCheckout & AtProvider): Promise<PageState>;
-  abstract read(pageId: string, at: AtProvider): Promise<PageState>;
-  abstract close(pageId: string, at: AtProvider): Promise<PageState>;
-}
-
 /** The shop's providers, by name. */
 export abstract class ProviderDirectory {
   abstract readonly main: string;
@@ -59,6 +51,8 @@ export abstract class ProviderDirectory {
   abstract readonly hasFurtherProviders: boolean;
   /** Undefined if the shop does not have this provider, or has removed it. */
   abstract findGateway(name: string): PaymentGateway | undefined;
+  /** The gateway of a stored page or charge. Throws DomainError if its provider is gone. */
+  abstract getGateway(stored: AtProvider): PaymentGateway;
   /** The provider of a stored page or charge, even if it was stored without one. */
   abstract ownerOf(stored: AtProvider): string;
   /** What to store for a provider. A shop without a list stores nothing. */

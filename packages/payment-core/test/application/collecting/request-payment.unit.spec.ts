@@ -5,8 +5,9 @@ import { RequestPayment } from '../../../src/application/collecting/request-paym
 import type { PaymentSettings } from '../../../src/application/ports/settings.js';
 import { FreeCredit } from '../../../src/application/refunds/free-credit.js';
 import { type Credit, type CreditEvent, evolveCredit } from '../../../src/domain/credit.js';
+import type { PaymentEvent } from '../../../src/domain/events.js';
 import { evolve } from '../../../src/domain/evolve.js';
-import type { PaymentEvent, PaymentState } from '../../../src/domain/payment.js';
+import type { PaymentState } from '../../../src/domain/payment.js';
 
 const clock = { now: () => new Date('2026-01-02T03:04:05.678Z') };
 const orderOf = (userId: string, amount: string, discount = '0.00') =>

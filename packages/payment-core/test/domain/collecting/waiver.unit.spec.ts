@@ -1,10 +1,11 @@
 import { InMemoryStreams } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
 import { recordPage, startCheckout } from '../../../src/domain/collecting/checkout.js';
-import { decide } from '../../../src/domain/decide.js';
-import { evolve } from '../../../src/domain/evolve.js';
-import type { PaymentEvent, PaymentState, StoredPayment } from '../../../src/domain/payment.js';
 import type { WaiverLimits } from '../../../src/domain/collecting/waiver.js';
+import { decide } from '../../../src/domain/decide.js';
+import type { PaymentEvent } from '../../../src/domain/events.js';
+import { evolve } from '../../../src/domain/evolve.js';
+import type { PaymentState, StoredPayment } from '../../../src/domain/payment.js';
 
 const at = '2026-01-02T03:04:05.678Z';
 const metadata = { time: at, actor: 'payment' };

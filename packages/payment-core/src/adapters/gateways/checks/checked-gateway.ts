@@ -8,8 +8,8 @@ import {
   type PaymentPages,
   type RefundOutcome,
 } from '../../../application/ports/payment-gateway.js';
+import type { ChargeOutcome } from '../../../domain/collecting/attempts.js';
 import type { Card } from '../../../domain/collecting/card.js';
-import type { ChargeOutcome } from '../../../domain/decide.js';
 import type { Capture } from '../../../domain/payment.js';
 import type { GatewayReport } from '../../../domain/reports/report.js';
 import { chargeOutcome, flag, knownPage, openedPage, refundOutcome, reportIn } from './answer-schemas.js';

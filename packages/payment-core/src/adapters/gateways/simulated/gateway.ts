@@ -8,7 +8,7 @@ import {
   PaymentGateway,
   type RefundOutcome,
 } from '../../../application/ports/payment-gateway.js';
-import type { ChargeOutcome } from '../../../domain/decide.js';
+import type { ChargeOutcome } from '../../../domain/collecting/attempts.js';
 import type { Card } from '../../../domain/collecting/card.js';
 import { declineCode, prefixFor, refusingPrefix, usualPrefix } from './cards.js';
 import { SimulatedPages } from './pages.js';
