@@ -1,5 +1,5 @@
 import { catalog } from '@ordermill/contracts';
-import { Database, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
+import { Database, defineInternalEvents, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
 import { Clock, IdGenerator, Warnings } from '@ordermill/kernel';
 import { defineService, together } from '@ordermill/service-kit';
 import { LiveUpdates } from './adapters/http/live/live-updates.js';
@@ -12,7 +12,7 @@ import { orderTimers } from './adapters/messaging/timers.js';
 import { GuardedOrderPolicy } from './adapters/policy/guarded-order-policy.js';
 import { PostgresApprovalAnswers } from './adapters/postgres/approval-answers.js';
 import { migrations } from './adapters/postgres/migrations/index.js';
-import { noteEvents, PostgresNotes } from './adapters/postgres/notes.js';
+import { internalEventData, PostgresNotes } from './adapters/postgres/notes.js';
 import { otherStreams } from './adapters/postgres/operations.js';
 import { PostgresOrderQueries } from './adapters/postgres/order-queries.js';
 import { PostgresOrderRepository } from './adapters/postgres/order-repository.js';
@@ -32,7 +32,7 @@ import { type OrderSettings, orderSettings } from './settings.js';
 
 export const orderModule = defineService<OrderSettings>({
   name: 'order',
-  catalog: { ...catalog, ...noteEvents },
+  catalog: { ...catalog, ...defineInternalEvents('/order', internalEventData) },
   settings: orderSettings,
   configuredEvents: ({ ORDER_APPROVALS = [] }) => approvalCatalog(ORDER_APPROVALS),
   projections: [projectionOf(orderStreams)],
@@ -40,19 +40,12 @@ export const orderModule = defineService<OrderSettings>({
   otherStreams,
 
   wire: ({ use, provide, value }, settings) => {
+    // Settings
     value(FulfilmentDelays, { dispatch: settings.DISPATCH_DELAY_MS, delivery: settings.DELIVERY_DELAY_MS });
     value(ShopRules, { placement: settings.ORDER_PLACEMENT ?? 'customer', fulfilment: settings.FULFILMENT ?? 'timer' });
     value(Approvers, { names: settings.ORDER_APPROVALS ?? [] });
 
-    // Use cases. Each has a file of its own name in application/.
-    use(PlaceOrder, OrderRepository, IdGenerator, Clock, Approvers, GuardedOrderPolicy);
-    use(AdvanceOrder, OrderRepository, Clock, PaymentSummaries, ShopRules);
-    use(FulfilOrder, AdvanceOrder);
-    use(ManageOrder, OrderRepository, Notes, Clock, PaymentSummaries, GuardedOrderPolicy);
-    use(CancelOrder, OrderRepository, Clock, ShopRules, PaymentSummaries, Warnings);
-    use(ReadOrders, OrderQueries, Timeline, Notes, PaymentSummaries, Warnings);
-
-    // Ports
+    // Ports and their adapters
     provide(OrderRepository, WithSafeguards, PostgresOrderRepository, ShopRules, Approvers, PaymentSummaries, GuardedOrderPolicy);
     provide(OrderQueries, PostgresOrderQueries, Database, OrderKeys);
     provide(PaymentSummaries, PostgresPaymentSummaries, Database);
@@ -60,6 +53,14 @@ export const orderModule = defineService<OrderSettings>({
     provide(Timeline, ForwardedTimeline, PostgresTimeline);
     use(OrderPolicy);
     use(GuardedOrderPolicy, OrderPolicy, Warnings);
+
+    // Use cases
+    use(PlaceOrder, OrderRepository, IdGenerator, Clock, Approvers, GuardedOrderPolicy);
+    use(AdvanceOrder, OrderRepository, Clock, PaymentSummaries, ShopRules);
+    use(FulfilOrder, AdvanceOrder);
+    use(ManageOrder, OrderRepository, Notes, Clock, PaymentSummaries, GuardedOrderPolicy);
+    use(CancelOrder, OrderRepository, Clock, ShopRules, PaymentSummaries, Warnings);
+    use(ReadOrders, OrderQueries, Timeline, Notes, PaymentSummaries, Warnings);
 
     // Parts of the adapters
     use(PostgresOrderRepository, PostgresUnitOfWork, FulfilmentDelays, ShopRules);

@@ -1,12 +1,13 @@
 import { catalog } from '@ordermill/contracts';
 import { Database, defineInternalEvents, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
-import { Clock, DomainError, IdGenerator, Warnings } from '@ordermill/kernel';
-import { defineService, ExplainedError, ReplacedBindings } from '@ordermill/service-kit';
+import { Clock, IdGenerator, Warnings } from '@ordermill/kernel';
+import { defineService } from '@ordermill/service-kit';
 import { RandomVoucherCodes } from './adapters/codes/random-voucher-codes.js';
 import { voucherRoutes } from './adapters/http/routes.js';
 import { voucherSubscriptions } from './adapters/messaging/subscriptions.js';
 import { voucherTimers } from './adapters/messaging/timers.js';
 import { DefaultVoucherPolicy } from './adapters/policy/default-voucher-policy.js';
+import { checkBoundRules } from './adapters/policy/startup-checks.js';
 import { TimedPolicyCaller } from './adapters/policy/timed-policy-caller.js';
 import { internalEventData } from './adapters/postgres/internal-events.js';
 import { migrations } from './adapters/postgres/migrations/index.js';
@@ -36,7 +37,7 @@ import { PolicyCaller, VoucherPolicy, VoucherPolicyTimeout } from './application
 import { ReadVouchers } from './application/read-vouchers.js';
 import { RedeemVoucher } from './application/redeem-voucher.js';
 import { ReleaseVoucher } from './application/release-voucher.js';
-import { parseRule, VoucherRule } from './domain/rule.js';
+import { VoucherRule } from './domain/rule.js';
 import { voucherSettings } from './settings.js';
 
 export const voucherModule = defineService({
@@ -75,28 +76,15 @@ export const voucherModule = defineService({
   },
 
   adapters: (get) => {
-    const { ruleForEveryOrder } = get(VoucherPolicy);
-    if (get(ReplacedBindings).has(VoucherRule)) checkRule('The VoucherRule that wire() binds', get(VoucherRule));
-    if (ruleForEveryOrder !== undefined && get(ReplacedBindings).has(VoucherPolicy))
-      checkRule('VoucherPolicy.ruleForEveryOrder', ruleForEveryOrder);
+    checkBoundRules(get);
     return {
       router: voucherRoutes(get),
       handlers: voucherSubscriptions(get),
       timers: voucherTimers(get),
       // While a team's policy fails for every sent order, new orders still need their voucher codes judged.
-      slowsDownAfterFailures: ruleForEveryOrder !== undefined,
+      slowsDownAfterFailures: get(VoucherPolicy).ruleForEveryOrder !== undefined,
       // An order with a voucher code waits for this service, so the pause is short.
       pauseWhenBusyMs: 100,
     };
   },
 });
-
-/** The amounts of a rule are copied into events, so a team's own rule is checked before the first voucher. */
-const checkRule = (name: string, rule: VoucherRule): void => {
-  try {
-    parseRule(rule);
-  } catch (error) {
-    if (!(error instanceof DomainError)) throw error;
-    throw new ExplainedError(`${name} is invalid (${error.message})`);
-  }
-};

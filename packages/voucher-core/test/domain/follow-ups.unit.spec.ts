@@ -7,7 +7,7 @@ const expiresAt = '2026-01-03T00:00:00.000Z';
 
 describe('The expiry of a voucher', () => {
   it('is planned when the voucher is issued or returned', () => {
-    const planned = [{ type: 'expire', at: expiresAt }];
+    const planned = [{ type: 'expire', at: new Date(expiresAt) }];
     expect(followUpsOf({ type: 'voucher.issued', ...stated, data: { ...voucher, expiresAt, locked: true } })).to.deep.equal(
       planned,
     );

@@ -1,10 +1,5 @@
 import { type DomainEvent, type HistoryEntry, longestHistory, type OrderNote, personal } from '@ordermill/contracts';
-import {
-  type Catalog,
-  defineInternalEvents,
-  EventSourcedRepository,
-  type PostgresUnitOfWork,
-} from '@ordermill/eventing/event-sourcing';
+import { EventSourcedRepository, type PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
 import { z } from 'zod';
 import { Notes } from '../../application/ports/history.js';
 
@@ -13,8 +8,6 @@ export const notesCategory = 'notes';
 
 /** The data of the events that stay in the log of this service, by type. */
 export const internalEventData: Readonly<Record<string, z.ZodType>> = { 'order.noted': z.object({ note: personal(z.string()) }) };
-
-export const noteEvents: Catalog = defineInternalEvents('/order', internalEventData);
 
 type Noted = DomainEvent<'order.noted', { readonly note: string }>;
 

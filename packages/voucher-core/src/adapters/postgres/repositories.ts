@@ -8,7 +8,7 @@ import type {
 import { evolveRedemption, type RedemptionEvent, type RedemptionState } from '../../domain/redemption.js';
 import { evolveTerms, noTerms, type Terms, type TermsEvent } from '../../domain/terms.js';
 import { evolve, type VoucherEvent, type VoucherState } from '../../domain/voucher.js';
-import { followUpTimers } from './follow-up-timers.js';
+import { timersAfter } from './follow-up-timers.js';
 import { toRow, type VoucherRow, voucherView } from './voucher-queries.js';
 
 export const voucherStreams: Projected<VoucherState, VoucherEvent, VoucherRow> = {
@@ -17,7 +17,7 @@ export const voucherStreams: Projected<VoucherState, VoucherEvent, VoucherRow> =
   evolve,
   view: voucherView,
   toRow,
-  timers: followUpTimers,
+  timers: timersAfter,
 };
 
 export class PostgresVoucherRepository
