@@ -3,7 +3,7 @@ import type { EventMetadata, PaymentEvent } from '../events.js';
 import type { StoredCapture, StoredPayment } from '../payment.js';
 import { refundPaid, refundStopped } from './refund-events.js';
 import { allows, failures, isPending } from './refund.js';
-import { getRefund, refundsOf, refundsOfCharge } from './stored-refunds.js';
+import { findRefund, getRefund, refundsOfCharge } from './stored-refunds.js';
 
 export type RefundAnswer =
   | { readonly type: 'refund-succeeded'; readonly refundId: string }
@@ -13,7 +13,7 @@ export type RefundAnswer =
 const stepByAnswer = { 'refund-succeeded': 'pay', 'refund-pending': 'resume', 'refund-failed': 'fail' } as const;
 
 export const recordAnswer = (payment: StoredPayment, answer: RefundAnswer, metadata: EventMetadata): readonly PaymentEvent[] => {
-  const refund = refundsOf(payment).find((each) => each.id === answer.refundId && allows(each, stepByAnswer[answer.type]));
+  const refund = findRefund(payment, answer.refundId, (each) => allows(each, stepByAnswer[answer.type]));
   if (!refund) return [];
   switch (answer.type) {
     case 'refund-succeeded':
@@ -33,7 +33,7 @@ export const notePendingReason = (
   pendingReason: string | null | undefined,
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
-  const refund = refundsOf(payment).find((each) => each.id === refundId && isPending(each));
+  const refund = findRefund(payment, refundId, isPending);
   if (!refund || pendingReason === undefined || pendingReason === refund.pendingReason) return [];
   return [{ type: 'payment.refund-pending', ...metadata, data: { refundId, pendingReason } }];
 };

@@ -17,10 +17,15 @@ export const refundsOfOrder = (payment: StoredPayment): readonly Refund[] =>
 export const refundsOfCharge = (payment: StoredPayment, capture: StoredCapture): readonly Refund[] =>
   refundsOf(payment).filter(({ kind, charge }) => kind !== 'manual-surplus' && isSameCharge(charge, capture));
 
-export const findRefund = (payment: StoredPayment, refundId: string): Refund | undefined => {
-  const stored = payment.refunds.find(({ id }) => id === refundId);
-  return stored && readRefund(payment, stored);
-};
+export const findRefund = (
+  payment: StoredPayment,
+  refundId: string,
+  isWanted: (refund: Refund) => boolean = () => true,
+): Refund | undefined =>
+  payment.refunds
+    .filter(({ id }) => id === refundId)
+    .map((stored) => readRefund(payment, stored))
+    .find(isWanted);
 
 /** Throws DomainError if there is none. */
 export const getRefund = (payment: StoredPayment, refundId: string): Refund => readRefund(payment, refundOf(payment, refundId));
