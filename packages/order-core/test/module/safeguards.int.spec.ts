@@ -64,9 +64,12 @@ describe('The order service with classes of a team', () => {
     }
   });
 
-  it('asks the bound policy through a subclass that has a field named policy', async () => {
+  it('asks the bound policy through a JavaScript subclass that has a field named policy', async () => {
     class WithOwnPolicy extends PlaceOrder {
-      readonly policy = new OrderPolicy();
+      constructor(orders: OrderRepository, ids: IdGenerator, time: Clock) {
+        super(orders, ids, time);
+        Object.assign(this, { policy: new OrderPolicy() });
+      }
     }
     const refusal = invalidField('amount', 'is too low');
     const get = start(({ provide, value }) => {

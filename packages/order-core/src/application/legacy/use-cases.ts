@@ -1,18 +1,17 @@
 // The use cases as they are exported and bound. Subclasses call the shorter constructors of earlier releases, so these classes supply
-// the dependencies that were added since. They have no instance members, which could clash with those of a subclass.
+// the dependencies that were added since.
 import type { Clock, IdGenerator, Warnings } from '@ordermill/kernel';
 import type { Approvers, ShopRules } from '../../domain/rules.js';
 import { CancelOrder as PlainCancelOrder } from '../cancel-order.js';
 import { ManageOrder as PlainManageOrder } from '../manage-order.js';
 import { PlaceOrder as PlainPlaceOrder } from '../place-order.js';
 import type { Notes, PaymentSummaries } from '../ports/history.js';
-import { OrderPolicy } from '../ports/order-policy.js';
+import type { OrderPolicy } from '../ports/order-policy.js';
 import type { OrderRepository } from '../ports/repositories.js';
 import type { Safeguards } from './safeguards.js';
 
 // Each of these takes the place of a dependency that neither the constructor nor the repository has.
 const noApprovers: Approvers = { names: [] };
-const noPolicy = new OrderPolicy();
 const noRules: ShopRules = { placement: 'customer', fulfilment: 'timer' };
 const noPayments: PaymentSummaries = { of: () => Promise.resolve(new Map()) };
 
@@ -21,11 +20,29 @@ const addedByRepository: Approvers = { names: [] };
 /** A subclass that overrides every method may pass no repository at all. */
 const safeguardsOf = (orders: OrderRepository | undefined): Safeguards => orders?.safeguards ?? {};
 
+/** A subclass or a repository may set its policy after the constructor has run. */
+const lookUpOnEachCall = (findPolicy: () => OrderPolicy | undefined): OrderPolicy => ({
+  checkOrder: (...input) => findPolicy()?.checkOrder(...input),
+  checkAddress: (...input) => findPolicy()?.checkAddress(...input),
+});
+
 /** Places an order, with the defaults and the validation of `POST /api/orders`. Rejects with a DomainError. */
 export class PlaceOrder extends PlainPlaceOrder {
-  constructor(orders: OrderRepository, ids: IdGenerator, clock: Clock, approvers?: Approvers, policy?: OrderPolicy) {
+  constructor(
+    orders: OrderRepository,
+    ids: IdGenerator,
+    clock: Clock,
+    approvers?: Approvers,
+    private readonly policy?: OrderPolicy,
+  ) {
     const fallback = safeguardsOf(orders).approvers ? addedByRepository : noApprovers;
-    super(orders, ids, clock, approvers ?? fallback, safeguardsOf(orders).policy ?? policy ?? noPolicy);
+    super(
+      orders,
+      ids,
+      clock,
+      approvers ?? fallback,
+      lookUpOnEachCall(() => PlaceOrder.policyOf(this)),
+    );
   }
 
   /** Whether the orders that this instance places wait for `ORDER_APPROVALS`. */
@@ -35,7 +52,7 @@ export class PlaceOrder extends PlainPlaceOrder {
 
   /** The policy that this instance asks. */
   static policyOf(useCase: PlaceOrder): OrderPolicy | undefined {
-    return useCase['boundPolicy'] === noPolicy ? undefined : useCase['boundPolicy'];
+    return safeguardsOf(useCase['orders']).policy ?? useCase.policy;
   }
 }
 
@@ -59,12 +76,24 @@ export class CancelOrder extends PlainCancelOrder {
 
 /** What a merchant does with an order: correct it, hold and release it, cancel items, take returns, and write notes. */
 export class ManageOrder extends PlainManageOrder {
-  constructor(orders: OrderRepository, notes: Notes, clock: Clock, payments: PaymentSummaries, policy?: OrderPolicy) {
-    super(orders, notes, clock, payments, safeguardsOf(orders).policy ?? policy ?? noPolicy);
+  constructor(
+    orders: OrderRepository,
+    notes: Notes,
+    clock: Clock,
+    payments: PaymentSummaries,
+    private readonly policy?: OrderPolicy,
+  ) {
+    super(
+      orders,
+      notes,
+      clock,
+      payments,
+      lookUpOnEachCall(() => ManageOrder.policyOf(this)),
+    );
   }
 
   /** The policy that this instance asks. */
   static policyOf(useCase: ManageOrder): OrderPolicy | undefined {
-    return useCase['boundPolicy'] === noPolicy ? undefined : useCase['boundPolicy'];
+    return safeguardsOf(useCase['orders']).policy ?? useCase.policy;
   }
 }

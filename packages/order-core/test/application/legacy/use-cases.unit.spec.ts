@@ -1,0 +1,24 @@
+import { invalidField } from '@ordermill/kernel';
+import { expect } from 'chai';
+import { ManageOrder, PlaceOrder } from '../../../src/application/legacy/use-cases.js';
+import type { Notes, PaymentSummaries } from '../../../src/application/ports/history.js';
+import { clock, failure, InMemoryOrders } from '../../support/orders.js';
+
+describe('A policy that is set after the constructor of a use case has run', () => {
+  const refusal = invalidField('country', 'is too far away');
+  const policy = { checkOrder: () => Promise.reject(refusal), checkAddress: () => Promise.reject(refusal) };
+  const orderId = '01a1fcaa-8b52-7417-a60b-52b7150fb667';
+  const address = { name: 'Ada', line1: '1 Mill Lane', postalCode: '10115', city: 'Berlin', country: 'DE' };
+
+  for (const holder of ['subclass', 'repository'])
+    it(`is asked if it is a field of the ${holder}`, async () => {
+      const orders = new InMemoryOrders();
+      const place = new PlaceOrder(orders, { next: () => 'o2' }, clock);
+      const manage = new ManageOrder(orders, {} as Notes, clock, {} as PaymentSummaries);
+      if (holder === 'repository') Object.assign(orders, { safeguards: { policy } });
+      else for (const useCase of [place, manage]) Object.assign(useCase, { policy });
+
+      expect(await failure(place.execute({ userId: 'ada', amount: '20.00' }))).to.equal(refusal);
+      expect(await failure(manage.changeAddress({ orderId, requestedBy: 'root', ...address }))).to.equal(refusal);
+    });
+});
