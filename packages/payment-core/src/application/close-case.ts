@@ -31,7 +31,7 @@ export class CloseCase {
     );
   }
 
-  /** Commits on its own, so that the news stay when the admin's request is refused. */
+  /** Commits on its own, so that the report stays recorded if the admin's request is refused. */
   private async askGateway(orderId: string, disputeId: string): Promise<readonly ChargeReport[]> {
     const recorded = await inOwnTransaction(this.payments, orderId, async (payment) => {
       const dispute = payment?.disputes?.find(({ id }) => id === disputeId);

@@ -23,7 +23,7 @@ interface CreditChange extends OrderDebt {
   readonly carriedOver?: readonly (OrderDebt & { readonly refundIds: readonly string[] })[];
 }
 
-/** Internal: an order uses credit, and a refund frees it. */
+/** Internal: an order uses credit, and its payment, cancellation or refund frees it. `refundId` identifies any of the three. */
 export type CreditEvent =
   | DomainEvent<'credit.used', CreditChange>
   | DomainEvent<'credit.freed', CreditChange & { readonly refundId?: string }>;
@@ -77,7 +77,7 @@ const eventsOf = (credit: Credit): readonly CreditEvent[] => {
 
 interface Debt {
   readonly owed: Money;
-  /** The refunds that reduced it. */
+  /** The `refundId` of each event that reduced it. */
   readonly refundIds: readonly string[];
 }
 

@@ -14,7 +14,7 @@ import {
   paymentNotFound,
   type PaymentState,
 } from './payment.js';
-import { type Cancellation, refundCancelled, refundPart, type RefundRequest } from './refunds/new-refunds.js';
+import { type Cancellation, refundCancelled, refundOnRequest, type RefundRequest } from './refunds/new-refunds.js';
 import { recordAnswer, type RefundAnswer } from './refunds/sending.js';
 
 export type PaymentCommand = { readonly at: string } & (
@@ -38,6 +38,7 @@ export type PaymentTerms =
       readonly email?: string;
     };
 
+/** The commands that the package exports. Use cases call other decisions, such as `reconcile` or `retryRefund`, directly. */
 export const decide = (command: PaymentCommand, payment: PaymentState): readonly PaymentEvent[] => {
   const metadata = { time: command.at, actor: 'actor' in command ? command.actor : 'payment' };
   if (command.type === 'request') return payment ? [] : requestPayment(command.charge, command.terms, metadata);
@@ -52,7 +53,7 @@ export const decide = (command: PaymentCommand, payment: PaymentState): readonly
     case 'settle':
       return settleAttempt(payment, command, metadata);
     case 'refund':
-      return refundPart(payment, command.request, metadata);
+      return refundOnRequest(payment, command.request, metadata);
     case 'refund-succeeded':
     case 'refund-pending':
     case 'refund-failed':

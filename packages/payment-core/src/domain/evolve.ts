@@ -1,4 +1,4 @@
-// Builds a payment from its events. Each event is one named step, which lies in the folder of its topic.
+// Builds a payment from its events. A step of more than a few lines lies in the folder of its topic.
 import { sentUnpaidCase } from '@ordermill/contracts';
 import {
   addAttempt,

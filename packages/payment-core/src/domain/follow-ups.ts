@@ -13,6 +13,7 @@ export type FollowUp =
   | { readonly type: 'cancel-resolution'; readonly attemptId: string }
   | { readonly type: 'poll-page'; readonly checkoutId: string; readonly at: Date }
   | { readonly type: 'close-page' | 'poll-left-pages'; readonly at: Date }
+  /** These three all run `CarryOutRefunds`, which reads the reports and then sends the refunds in the state `requested`. */
   | { readonly type: 'carry-out-refund'; readonly refundId: string; readonly at: Date }
   | { readonly type: 'resume-refunds' | 'poll-reports'; readonly at: Date };
 
@@ -97,7 +98,7 @@ const pollReports = (payment: PaymentState, now: Date): readonly FollowUp[] => {
   return at ? [{ type: 'poll-reports', at }] : [];
 };
 
-/** Refunds that can be sent go out at once. But sending reads the report, so one that keeps changing would be read without a pause. */
+/** Refunds that can be sent go out at once. But sending reads the report, so a report that keeps changing is only polled. */
 const resumeRefunds = (payment: PaymentState, actor: string, now: Date): readonly FollowUp[] => {
   if (!payment || !refundsOf(payment).some(({ state }) => state === 'requested')) return pollReports(payment, now);
   const keepsChanging = actor === 'payment' && payment.version > maxEventsForPromptReads;

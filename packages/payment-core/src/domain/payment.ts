@@ -10,7 +10,7 @@ import {
 import { addMoney, DomainError, formatMoney, type Money, parseMoney, subtractMoney } from '@ordermill/kernel';
 import type { OrderLabel } from './events.js';
 
-/** What a customer pays for an order: its amount less the discount. */
+/** What a customer pays for an order: its amount less the discount. A charge that a gateway has made is a `Capture`. */
 export interface Charge {
   readonly userId: string;
   readonly amount: string;
@@ -39,6 +39,7 @@ export interface Payment extends Charge, AtProvider {
   readonly orderId: string;
   readonly status: PaymentStatus;
   readonly reason: string | null;
+  /** What decided the payment: a policy's name, `card` (any provider), `elsewhere` (a receipt), `waived`, or `none` if free. */
   readonly policy: string | null;
   /** Only the attempt that paid the order has a provider. */
   readonly attempts: readonly (PaymentAttempt & AtProvider)[];
@@ -78,7 +79,7 @@ interface Terms {
   readonly email?: string | undefined;
   /** The version of the order at the newest correction of `email`. */
   readonly emailVersion?: number;
-  /** Whether the order is known to be cancelled after it was paid. */
+  /** Whether a refund was requested because the order was cancelled. */
   readonly isCancelled?: boolean;
   /** The cancellations and returns that have asked for their refund. */
   readonly claims?: readonly Claim[];
@@ -128,7 +129,7 @@ interface DisputeHistory {
   readonly surplusDisputes?: readonly string[];
   /** Whether the status was `refunded` when a late win brought money back. */
   readonly staysRefunded?: boolean;
-  // Only `disputes/stored-disputes.ts` reads and writes these two.
+  // Only `disputes/stored-disputes.ts` reads and writes these two. The rules call `displaced` covered, and `unclaimed` kept.
   readonly displaced?: number;
   readonly lateWin?: { readonly disputeId: string; readonly unclaimed: number };
   // Only `legacy` reads and writes it.
@@ -214,13 +215,13 @@ export const isSameCharge = (one: ChargeId, other: ChargeId): boolean =>
 /** Whether an order was confirmed before it was paid. */
 export const isOnCredit = ({ status, policy }: StoredPayment): boolean => status === 'confirmed' && policy === 'credit-limit';
 
-/** The received money that no refund has taken. Stopped refunds count, because their money stays set aside. */
+/** What no refund has taken of `receivedOf`. Stopped refunds count, because their money stays set aside. */
 export const leftOf = (payment: StoredPayment): Money => {
   const own = payment.refunds.filter(({ surplus }) => !surplus);
   return subtractMoney(receivedOf(payment), sumOf(own, payment.currency));
 };
 
-/** What the customer paid for the order. */
+/** What the customer paid for the order, or is to pay if it is still unpaid. */
 export const receivedOf = ({ amount, waived, currency }: StoredPayment): Money =>
   subtractMoney(parseMoney(amount, currency), parseMoney(waived ?? 0, currency));
 

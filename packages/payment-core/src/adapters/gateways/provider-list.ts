@@ -33,8 +33,7 @@ export class ProviderList implements ProviderDirectory {
     const mainProvider = { name: main, label: 'Card', gateway: hasMain ? mainGateway : null };
     const all = [mainProvider, ...list].filter((provider): provider is BoundProvider => provider.gateway !== null);
     for (const { name, gateway } of all) {
-      const place = name === main ? 'PaymentGateway' : name;
-      this.gateways.set(name, new CheckedGateway(gateway, { place, timeoutMs }));
+      this.gateways.set(name, new CheckedGateway(gateway, { name: name === main ? 'PaymentGateway' : name, timeoutMs }));
     }
     this.main = main;
     this.offered = chooseOffered(all, offered).map(({ name, label }) => ({ name, label }));

@@ -4,7 +4,7 @@ import { type FollowUp, followUpsOf } from '../../domain/follow-ups.js';
 import type { PaymentState } from '../../domain/payment.js';
 import { pollKey } from './gateway-polls.js';
 
-/** Stores follow-ups as timers, which `messaging/timers.ts` handles. A timer replaces an earlier one with the same key. */
+/** Translates follow-ups into timers, which `messaging/timers.ts` handles. A timer replaces an earlier one with the same key. */
 export const timersAfter = (event: PaymentEvent, orderId: string, payment: PaymentState): readonly TimerChange[] =>
   followUpsOf(event, payment).map((followUp) => toTimer(followUp, orderId, event.time));
 

@@ -12,12 +12,7 @@ const provider = code.exactOptional();
 
 /** The data of the events that stay in the log of this service, by type. */
 export const internalEventData: Readonly<Record<string, z.ZodType>> = {
-  'payment.attempted': z.object({
-    attemptId: code,
-    card: paymentAttempt.shape.card.unwrap(),
-    label,
-    provider,
-  }),
+  'payment.attempted': z.object({ attemptId: code, card: paymentAttempt.shape.card.unwrap(), label, provider }),
   'payment.attempt-failed': z.object({ attemptId: code, code }),
   'payment.checkout-requested': z.object({
     checkoutId: code,
@@ -36,12 +31,7 @@ export const internalEventData: Readonly<Record<string, z.ZodType>> = {
     manual: z.literal(true).exactOptional(),
     provider,
   }),
-  'payment.surplus-withdrawn': z.object({
-    refundId: code,
-    reference: code,
-    amount: code,
-    currency: code,
-  }),
+  'payment.surplus-withdrawn': z.object({ refundId: code, reference: code, amount: code, currency: code }),
   'payment.refund-requested': z.object({
     refundId: code,
     amount: code,
@@ -59,12 +49,7 @@ export const internalEventData: Readonly<Record<string, z.ZodType>> = {
   }),
   'payment.refund-resized': z.object({ refundId: code, amount: code }),
   'payment.refund-paid-elsewhere': z.object({ refundId: code, reference: personal(z.string(), { onlyHere: true }) }),
-  'payment.refund-claimed': z.object({
-    reason: code,
-    number: z.int(),
-    amount: code,
-    covered: code.exactOptional(),
-  }),
+  'payment.refund-claimed': z.object({ reason: code, number: z.int(), amount: code, covered: code.exactOptional() }),
   'payment.email-changed': z.object({ email: personal(z.string()).nullable(), orderVersion: z.int() }),
   'payment.case-opened': z.object({ caseId: code }),
   'payment.case-closed': z.object({ disputeId: code }),

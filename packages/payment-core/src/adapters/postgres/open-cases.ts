@@ -1,7 +1,7 @@
 import { endedDisputeCases, type PaymentCase, sentUnpaidCase } from '@ordermill/contracts';
 import type { OperatedDatabase } from '@ordermill/service-kit';
 
-/** What waits for an admin: the nearest deadline first, then the oldest. */
+/** What waits for an admin: the nearest deadline first, then the oldest. Answered disputes come last. */
 export const readOpenCases = async (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
   sortByUrgency([...(await readRefundAndDisputeCases(database)), ...(await readUnpaidCases(database))]);
 

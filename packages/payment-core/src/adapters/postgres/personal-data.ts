@@ -10,6 +10,7 @@ export const gatewayIdSql = `(
 export const paymentData: PersonalData = {
   rows: `select *, ${gatewayIdSql} as gateway_id from payments where user_id = $1 order by created_at`,
   // An order on credit is confirmed before it is paid. A withdrawn payment never expires, so it ends when an admin closes its case.
+  // `to_jsonb(payments)` reads a column that may be missing: see `legacy/older-databases.ts`.
   orders: `select order_id::text as id, (status = 'pending' and not to_jsonb(payments) @> '{"withdrawal":{"case":"closed"}}')
              or (status = 'confirmed' and policy = 'credit-limit')
              or jsonb_path_exists(refunds, '$[*] ? (@.status == "pending" || @.status == "failed")')

@@ -7,7 +7,7 @@ import type { Capture, Charge, Checkout } from '../../domain/payment.js';
 import type { GatewayReport } from '../../domain/reports/report.js';
 
 /**
- * Moves money. All methods are idempotent, across processes too. They reject with `gatewayUnavailable()` if the outcome is unknown, which
+ * Moves money at one payment provider. All methods are idempotent, across processes too. They reject with `gatewayUnavailable()` if the outcome is unknown, which
  * is also assumed after `PAYMENT_GATEWAY_TIMEOUT_MS` without an answer.
  * A provider with payment pages implements only `pages` and `refund`. Bind your class with `extendService`, and set `PAYMENT_GATEWAY=custom`.
  *

@@ -1,7 +1,7 @@
 export interface RefundNote {
   readonly refundId: string;
   readonly note: string;
-  /** The admin who wrote it. */
+  /** The admin or service that wrote it. */
   readonly notedBy: string;
 }
 

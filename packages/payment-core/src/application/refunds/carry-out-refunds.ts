@@ -36,7 +36,7 @@ export class CarryOutRefunds {
     return known.payment;
   }
 
-  /** Only reads the gateway's state, and sends nothing. */
+  /** Records the gateway's state, and sends nothing. */
   async reconcile(orderId: string, isWanted?: ProviderFilter): Promise<PaymentState> {
     return (await this.recordReports.execute(orderId, isWanted)).payment;
   }

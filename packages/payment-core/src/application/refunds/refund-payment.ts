@@ -2,7 +2,7 @@ import { isPseudonym, orderIdParam, type Refund, refundBody, text } from '@order
 import { type Clock, DomainError, formatMoney, invalidField, parseInput, parseMoney } from '@ordermill/kernel';
 import { decide } from '../../domain/decide.js';
 import { conflict, onlyProvider, type Payment, type StoredPayment } from '../../domain/payment.js';
-import { findRefund, refundOf, wasRemoved } from '../../domain/refunds/stored-refunds.js';
+import { findRefund, getStoredRefund, wasRemoved } from '../../domain/refunds/stored-refunds.js';
 import { changeAsAdmin } from '../change-as-admin.js';
 import type { AnyGateway } from '../legacy/released-ports.js';
 import type { RefundIds, RefundNotes } from '../ports/refunds.js';
@@ -71,13 +71,13 @@ export class RefundPayment {
       return decide({ type: 'refund', request: { refundId, reason: 'requested', amount }, actor, at: time }, stored);
     });
     if (note) await this.notes.add(orderId, { refundId, note, notedBy: requestedBy });
-    return { payment, refund: refundOf(payment, refundId) };
+    return { payment, refund: getStoredRefund(payment, refundId) };
   }
 }
 
 /** Answers a repeated call. Throws DomainError if it asks for another amount than the refund has. */
 const repeatResult = (payment: StoredPayment, refundId: string, { amount }: RefundPaymentInput): RefundPaymentResult => {
-  const refund = refundOf(payment, refundId);
+  const refund = getStoredRefund(payment, refundId);
   if (amount !== undefined && parseAmount(amount, payment.currency) !== refund.amount)
     throw keyReused(`a refund of ${refund.amount} ${payment.currency}`);
   return { payment, refund };

@@ -1,7 +1,7 @@
 import type { Clock } from '@ordermill/kernel';
 import type { StoredPayment } from '../../domain/payment.js';
 import { confirmRefund, discardRefund, retryRefund } from '../../domain/refunds/stopped-refunds.js';
-import { getRefund, isOfManualSurplus, refundOf } from '../../domain/refunds/stored-refunds.js';
+import { getRefund, getStoredRefund, isOfManualSurplus } from '../../domain/refunds/stored-refunds.js';
 import { type AdminRequest, changeAsAdmin } from '../change-as-admin.js';
 import { inOwnTransaction } from '../legacy/released-ports.js';
 import type { PaymentRepository } from '../ports/repositories.js';
@@ -12,7 +12,7 @@ export interface StoppedRefundInput extends AdminRequest {
   readonly refundId: string;
 }
 
-/** What an admin can do with a refund that has failed. */
+/** What an admin can do with a refund that has stopped. */
 export class ResolveStoppedRefund {
   constructor(
     private readonly payments: PaymentRepository,
@@ -21,11 +21,10 @@ export class ResolveStoppedRefund {
   ) {}
 
   async retry(input: StoppedRefundInput): Promise<RefundPaymentResult> {
-    const { refundId } = input;
     const stored = await changeAsAdmin(this.payments, this.clock, input, (payment, metadata) =>
-      retryRefund(payment, refundId, metadata),
+      retryRefund(payment, input.refundId, metadata),
     );
-    return { payment: stored, refund: refundOf(stored, refundId) };
+    return { payment: stored, refund: getStoredRefund(stored, input.refundId) };
   }
 
   /** `reference` identifies the money that was returned outside the gateway. */
@@ -34,7 +33,7 @@ export class ResolveStoppedRefund {
     const stored = await changeAsAdmin(this.payments, this.clock, input, (payment, metadata) =>
       confirmRefund(payment, input, metadata),
     );
-    return { payment: stored, refund: refundOf(stored, input.refundId) };
+    return { payment: stored, refund: getStoredRefund(stored, input.refundId) };
   }
 
   async discard(input: StoppedRefundInput): Promise<StoredPayment> {
@@ -44,7 +43,7 @@ export class ResolveStoppedRefund {
     );
   }
 
-  /** Commits on its own, so that the news stay when the admin's request is refused. */
+  /** Commits on its own, so that the report stays recorded if the admin's request is refused. */
   private async askGateway({ orderId, refundId }: StoppedRefundInput): Promise<void> {
     const payment = await this.payments.read(orderId);
     if (payment && isOfManualSurplus(payment, refundId.toLowerCase())) return;

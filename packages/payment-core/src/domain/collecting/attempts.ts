@@ -60,12 +60,12 @@ export const expectPayable = (payment: StoredPayment): void => {
 };
 
 /** Whether items were cancelled or returned while the payment was withdrawn. The customer then owes less than the amount of the payment. */
-export const hasLostItemsUnpaid = ({ claims = [] }: StoredPayment): boolean => claims.some(({ awaitsMoney }) => awaitsMoney);
+export const hasShrunkUnpaid = ({ claims = [] }: StoredPayment): boolean => claims.some(({ awaitsMoney }) => awaitsMoney);
 
 /** As `expectPayable`, for a payment provider, which always takes the whole amount. */
 export const expectChargeable = (payment: StoredPayment): void => {
   expectPayable(payment);
-  if (hasLostItemsUnpaid(payment))
+  if (hasShrunkUnpaid(payment))
     throw conflict(
       'payment_not_payable',
       'Items were taken off this order, so a payment provider would charge too much. The rest can be paid by transfer or in cash.',
@@ -128,6 +128,7 @@ export const recordCapture = (
   const data = { userId: payment.userId, amount, currency, decision, attemptId, reference, ...provider };
   const confirmed = { type: 'payment.confirmed', ...metadata, data } as const;
   if (payment.status === 'pending') return withWithdrawalEnded(payment, confirmed);
+  // The payment was voided before the money arrived.
   return [confirmed, ...refundRest({ ...payment, reference }, { refundId: attemptId, reason: 'order_cancelled' }, metadata)];
 };
 

@@ -1,6 +1,6 @@
 import type { EventMetadata, PaymentEvent } from '../events.js';
 import { type AtProvider, type Capture, type Checkout, conflict, labelOf, onlyProvider, type StoredPayment } from '../payment.js';
-import { expectChargeable, hasLostItemsUnpaid, maxAttempts, recordCapture } from './attempts.js';
+import { expectChargeable, hasShrunkUnpaid, maxAttempts, recordCapture } from './attempts.js';
 import { isWaivable, waive, type WaiverLimits } from './waiver.js';
 
 /** What the gateway says about a payment page. */
@@ -50,7 +50,7 @@ export const pageClosesAt = ({ expiresAt }: StoredPayment, checkout: Checkout): 
 /** How much longer the order waits for its money. At zero, its payment page must be closed. */
 export const payableForMs = (payment: StoredPayment, now: number): number => {
   const { status, expiresAt } = payment;
-  if (status !== 'pending' || hasLostItemsUnpaid(payment)) return 0;
+  if (status !== 'pending' || hasShrunkUnpaid(payment)) return 0;
   return expiresAt === null ? Infinity : Math.max(0, Date.parse(expiresAt) - now);
 };
 

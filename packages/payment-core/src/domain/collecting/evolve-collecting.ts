@@ -38,7 +38,7 @@ export const declineAttempt = (payment: StoredPayment, { data }: PaymentEventOf<
   reason: payment.status === 'pending' ? data.code : payment.reason,
 });
 
-/** The order is paid: through the gateway if the event has an attempt, and otherwise outside it or by a policy. */
+/** The order is paid: through the gateway or by a waiver if the event has an attempt, and otherwise by a receipt or a policy. */
 export const receivePayment = (payment: StoredPayment, event: PaymentEventOf<'payment.confirmed'>): StoredPayment => {
   const { decision, attemptId, reference, waived } = event.data;
   const { policy, reason } = decision;

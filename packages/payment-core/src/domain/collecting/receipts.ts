@@ -89,8 +89,8 @@ const waivedRest = (payment: StoredPayment, arrived: Receipt['amount']): { reado
       'amount',
       `must be at most the ${formatMoney(due)} ${currency} that are due. Record a wrong transfer as a surplus`,
     );
-  const mayLoseItemsUnpaid = isOnCredit(payment) || (payment.status === 'pending' && Boolean(payment.withdrawal));
-  if (!mayLoseItemsUnpaid || !claims)
+  const mayShrinkUnpaid = isOnCredit(payment) || (payment.status === 'pending' && Boolean(payment.withdrawal));
+  if (!mayShrinkUnpaid || !claims)
     throw invalidField(
       'amount',
       `must be ${formatMoney(due)} ${currency}: only an open invoice or a withdrawn payment with cancelled or returned items can be settled with less. Record a wrong transfer as a surplus`,

@@ -10,16 +10,16 @@ import { type ChargeReport, type GatewayReport, type ReportedRefund, withUniqueI
 import { findDispute } from './stored-disputes.js';
 
 /** Closes the case of unpaid goods, or the one that a dispute has left after its end. Throws DomainError if there is no such dispute, or if it is still open. */
-export const closeCase = (payment: StoredPayment, disputeId: string, metadata: EventMetadata): readonly PaymentEvent[] => {
-  if (disputeId === sentUnpaidCase) return closeUnpaidCase(payment, metadata);
-  const dispute = getDispute(payment, disputeId);
+export const closeCase = (payment: StoredPayment, caseId: string, metadata: EventMetadata): readonly PaymentEvent[] => {
+  if (caseId === sentUnpaidCase) return closeUnpaidCase(payment, metadata);
+  const dispute = getDispute(payment, caseId);
   if (dispute.status === 'open')
     throw conflict(
       'payment_disputed',
       'The dispute is still open. Answer it at the payment gateway, and wait for its end. If the gateway no longer reports it, send its outcome.',
     );
   const mayBeCase = dispute.owed !== undefined || (dispute.status === 'lost' && dispute.caseClosedAs !== 'lost');
-  return mayBeCase ? [{ type: 'payment.case-closed', ...metadata, data: { disputeId } }] : [];
+  return mayBeCase ? [{ type: 'payment.case-closed', ...metadata, data: { disputeId: caseId } }] : [];
 };
 
 export interface DisputeEnd {

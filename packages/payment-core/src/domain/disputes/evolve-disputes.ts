@@ -60,10 +60,10 @@ export const winDispute = (payment: StoredPayment, { data }: PaymentEventOf<'pay
     // The order and its vouchers have followed this status and do not change back, so the payment does not either.
     if (payment.status === 'refunded') won = { ...won, staysRefunded: true };
   }
-  won = removeRefund(won, disputeId);
+  won = removeRefund(won, disputeId); // The loss has the id of its dispute.
   return changeDispute(won, disputeId, ({ returned: _part, ...dispute }) => ({ ...dispute, status: 'won' }));
 };
 
-/** An admin has settled what the dispute left, without a refund. */
+/** An admin has dealt with what the dispute left, without a refund. */
 export const endCase = (payment: StoredPayment, { data }: PaymentEventOf<'payment.case-closed'>): StoredPayment =>
   changeDispute(payment, data.disputeId, ({ owed: _owed, ...dispute }) => ({ ...dispute, caseClosedAs: dispute.status }));

@@ -14,7 +14,8 @@
 //   The dispute is won on appeal    regainAll                        30.00   70.00
 //   An admin refunds 30.00          reduceOwed                               70.00
 //
-// If the order had been cancelled, all 100.00 would be owed after the win.
+// If the order had been cancelled, all 100.00 would be owed after the win. The win neither restores a refund that the
+// loss removed nor resumes one that it stopped: an admin decides.
 import { mayBeCancelledByEarlierLoss } from '../legacy/unrecorded-cancellations.js';
 import { inMinorUnits, leftOf, type StoredPayment } from '../payment.js';
 import type { Refund } from '../refunds/refund.js';

@@ -5,7 +5,7 @@ import { refundsOfOrder } from '../refunds/stored-refunds.js';
 import { type GatewayReport, refusalsBefore, type ReportedRefund } from '../reports/report.js';
 
 /**
- * The second 0.1.0 recorded a refund as succeeded when the gateway answered that the charge was refunded already. This moves its amount from the
+ * A build of 0.1.0 recorded a refund as succeeded when the gateway answered that the charge was refunded already. This moves its amount from the
  * refunds that were made at the gateway to an answer of its own, so that the money counts once.
  */
 export const withAssumedRefunds = (payment: StoredPayment, capture: StoredCapture, report: GatewayReport): GatewayReport => {

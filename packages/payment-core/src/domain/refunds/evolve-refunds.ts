@@ -16,7 +16,7 @@ import {
   storeStopped,
 } from './stored-refunds.js';
 
-/** The order asks for the refund of some pieces. A lost dispute may have covered the part for which no money is left. */
+/** The order asks for the refund of some items. A lost dispute may have covered the part for which no money is left. */
 export const claimRefund = (payment: StoredPayment, { data }: PaymentEventOf<'payment.refund-claimed'>): StoredPayment => {
   const { covered, ...claim } = data;
   const beyondPayment = Math.max(0, inMinorUnits(payment, claim.amount) - leftOf(payment).minor);
@@ -68,7 +68,7 @@ const staysDue = (payment: StoredPayment, refund: Refund, actor: string): boolea
   return refund.state === 'stopped-by-loss' && lossOf(payment) !== undefined;
 };
 
-/** A payment is `refunded` while all received money has been paid back. */
+/** A payment is `refunded` while all received money has been paid back, and stays so after a late win. */
 const updateStatus = (payment: StoredPayment, reason = payment.reason): StoredPayment => {
   if (payment.staysRefunded) return payment;
   if (isAllPaidBack(payment)) return payment.status === 'refunded' ? payment : { ...payment, status: 'refunded', reason };

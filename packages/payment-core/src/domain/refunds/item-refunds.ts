@@ -10,7 +10,7 @@ export interface ItemRefund {
   /** Which cancellation or return of the order it is. */
   readonly number: number;
   readonly amount: string;
-  /** What the pieces are worth beyond `amount`, if other money has gone back for them. */
+  /** What the items are worth beyond `amount`, if other money has gone back for them. */
   readonly covered?: string | undefined;
   /** The gateway refunds only multiples of this many minor units. */
   readonly gatewayStep: number;

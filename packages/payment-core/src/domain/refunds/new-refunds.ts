@@ -16,7 +16,11 @@ export interface RefundRequest {
 }
 
 /** Throws DomainError if nothing was captured, or less than `amount` is left. */
-export const refundPart = (payment: StoredPayment, request: RefundRequest, metadata: EventMetadata): readonly PaymentEvent[] => {
+export const refundOnRequest = (
+  payment: StoredPayment,
+  request: RefundRequest,
+  metadata: EventMetadata,
+): readonly PaymentEvent[] => {
   const { status, currency } = payment;
   if (isOnCredit(payment))
     throw conflict('payment_not_captured', 'The order is on credit and not paid yet. Only received money can be refunded.');
@@ -54,7 +58,7 @@ export const refundCancelled = (
 
   const left = leftOf(payment);
   if (left.minor === 0) {
-    const reversal = payment.status === 'confirmed' ? refundRest(payment, request, metadata) : [];
+    const reversal = payment.status === 'confirmed' && !isReversed(payment) ? [reversed(payment, request.reason, metadata)] : [];
     const loss = lossOf(payment);
     return loss && !payment.isCancelled ? [...reversal, ...coveredRefund(loss.amount)] : reversal;
   }

@@ -40,7 +40,7 @@ export type RefundKind =
 
 const pending = [
   'requested', // We send it to the gateway, and follow it there.
-  'waiting-for-dispute', // We would send it, but a chargeback is open.
+  'waiting-for-dispute', // As `requested`, but nothing is sent while a chargeback is open. The gateway may have it already.
   'reported', // We have not requested it, so we only follow it.
 ] as const;
 

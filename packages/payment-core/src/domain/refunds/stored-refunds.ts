@@ -28,10 +28,11 @@ export const findRefund = (
     .find(isWanted);
 
 /** Throws DomainError if there is none. */
-export const getRefund = (payment: StoredPayment, refundId: string): Refund => readRefund(payment, refundOf(payment, refundId));
+export const getRefund = (payment: StoredPayment, refundId: string): Refund =>
+  readRefund(payment, getStoredRefund(payment, refundId));
 
 /** As `getRefund`, in the exported shape. Our own ids are UUIDs, which may be typed in any letter case. */
-export const refundOf = ({ refunds }: StoredPayment, refundId: string): StoredRefund => {
+export const getStoredRefund = ({ refunds }: StoredPayment, refundId: string): StoredRefund => {
   const stored = refunds.find(({ id }) => id === refundId || id === refundId.toLowerCase());
   if (!stored) throw new DomainError('not-found', 'refund_not_found', 'The payment has no refund with this id.');
   return stored;
@@ -93,6 +94,7 @@ const stateOf = (payment: StoredPayment, stored: StoredRefund): RefundState => {
     case 'failed':
       return stateByFailure.get(stored.failureReason) ?? 'stopped';
     case 'succeeded':
+      // A refund has a key in `refusals` from its request on, and loses that key only when it is paid elsewhere.
       return Object.hasOwn(payment.refusals, stored.id) ? 'paid' : 'paid-elsewhere';
   }
 };

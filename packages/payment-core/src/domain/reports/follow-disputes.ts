@@ -8,7 +8,7 @@ import type { Reconciliation } from './reconciliation.js';
 import type { ReportedDispute } from './report.js';
 
 /** The end of a dispute that the payment does not know yet. A loss is repeated after an appeal, or if the bank returns a part of it. */
-export interface Outcome {
+export interface DisputeOutcome {
   readonly type: 'win' | 'first-loss' | 'repeated-loss';
   readonly dispute: ReportedDispute;
 }
@@ -18,20 +18,20 @@ export const undoLossesOfWonDisputes = (run: Reconciliation): void => {
     const loss = findLoss(run, dispute);
     if (dispute.status !== 'won' || !loss) continue;
     closeDispute(run, { type: 'win', dispute });
-    // Closing has removed the loss already. The log records the removal too, as it does for every other refund.
+    // `winDispute` has removed the loss already. The log records the removal too, as it does for every other refund.
     run.resize(loss, 0);
     // All of a surplus belongs to the customer, so what the merchant regains of it is refunded.
     if (loss.isOfSurplus) run.addRefund(`${dispute.id}-won`, loss.amount, 'dispute_won');
   }
 };
 
-export const findNewOutcomes = (run: Reconciliation): readonly Outcome[] =>
+export const findNewOutcomes = (run: Reconciliation): readonly DisputeOutcome[] =>
   run.report.disputes.flatMap((dispute) => {
     const type = newOutcomeOf(run, dispute);
     return type ? [{ type, dispute }] : [];
   });
 
-const newOutcomeOf = (run: Reconciliation, dispute: ReportedDispute): Outcome['type'] | undefined => {
+const newOutcomeOf = (run: Reconciliation, dispute: ReportedDispute): DisputeOutcome['type'] | undefined => {
   const known = findDispute(run.payment, dispute.id);
   if (dispute.status === 'open') return undefined;
   if (dispute.status === 'won') return known?.status === 'won' ? undefined : 'win';
@@ -40,7 +40,7 @@ const newOutcomeOf = (run: Reconciliation, dispute: ReportedDispute): Outcome['t
 };
 
 /** An open dispute is announced again when its terms change, as when it is answered or an inquiry becomes a chargeback. */
-export const openDisputes = (run: Reconciliation, outcomes: readonly Outcome[]): void => {
+export const announceDisputes = (run: Reconciliation, outcomes: readonly DisputeOutcome[]): void => {
   for (const dispute of run.report.disputes) {
     const known = findDispute(run.payment, dispute.id);
     const opening = describeOpening(run, dispute);
@@ -106,7 +106,7 @@ const resizeLoss = (run: Reconciliation, loss: Refund, size: number): void => {
   if (hasRegainedSurplus) run.addRefund(`${loss.id}-won-${run.payment.version}`, run.format(run.left()), 'dispute_won');
 };
 
-export const closeDispute = (run: Reconciliation, { type, dispute }: Outcome): void => {
+export const closeDispute = (run: Reconciliation, { type, dispute }: DisputeOutcome): void => {
   const returned = type === 'win' ? 0 : returnedOf(run, dispute);
   const refundedBefore = type === 'first-loss' ? refundedBeside(run, dispute) : 0;
   const data: EventData<'payment.dispute-closed'> = {

@@ -2,10 +2,10 @@ import type { EventMetadata, PaymentEvent } from '../events.js';
 import { withAssumedRefunds } from '../legacy/assumed-refunds.js';
 import type { StoredCapture, StoredPayment } from '../payment.js';
 import { isReversed, reversed } from '../refunds/reversal.js';
-import { bookLosses, closeDispute, findNewOutcomes, openDisputes, undoLossesOfWonDisputes } from './follow-disputes.js';
+import { announceDisputes, bookLosses, closeDispute, findNewOutcomes, undoLossesOfWonDisputes } from './follow-disputes.js';
 import { followRefunds } from './follow-refunds.js';
 import { Reconciliation } from './reconciliation.js';
-import { type GatewayReport, withOwnNames, withUniqueIds } from './report.js';
+import { type GatewayReport, withOwnIds, withUniqueIds } from './report.js';
 import { reviewUnsentRefunds } from './review-unsent-refunds.js';
 
 /** The events that make a payment agree with the gateway's report on one charge. The same report again yields none. */
@@ -15,14 +15,14 @@ export const reconcile = (
   report: GatewayReport,
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
-  const named = withOwnNames(payment, withUniqueIds(payment, capture, report));
-  const run = new Reconciliation(payment, capture, withAssumedRefunds(payment, capture, named), metadata);
+  const renamed = withOwnIds(payment, withUniqueIds(payment, capture, report));
+  const run = new Reconciliation(payment, capture, withAssumedRefunds(payment, capture, renamed), metadata);
 
-  // 1. Disputes come first. A win frees money that a refund in the same report may have used, and a dispute that we first see at its
+  // 1. Disputes come first. A late win frees money that a refund in the same report may have used, and a dispute that we first see at its
   // end must be opened before it can be lost.
   undoLossesOfWonDisputes(run);
   const outcomes = findNewOutcomes(run);
-  openDisputes(run, outcomes);
+  announceDisputes(run, outcomes);
 
   // 2. The refunds that the gateway has are facts, so everything after them must fit around them.
   followRefunds(run);

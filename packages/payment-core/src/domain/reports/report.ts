@@ -48,8 +48,8 @@ export const withUniqueIds = (payment: StoredPayment, { provider }: StoredCaptur
   return { refunds: report.refunds.map(rename), disputes: report.disputes.map(rename) };
 };
 
-/** Names the reported refunds as the payment does, where that differs for a refund that was made at the gateway. */
-export const withOwnNames = (payment: StoredPayment, report: GatewayReport): GatewayReport => {
+/** Gives the reported refunds the ids that the payment uses, which can differ for a refund that was made at the gateway. */
+export const withOwnIds = (payment: StoredPayment, report: GatewayReport): GatewayReport => {
   const madeAtGateway = refundsOf(payment).filter(({ kind }) => beginsAtGateway(kind));
   const rename = (reported: ReportedRefund): ReportedRefund => {
     const { id, request } = reported;

@@ -2,15 +2,16 @@
 //
 // - It shrinks to what the gateway still has, and disappears if that is nothing.
 // - The rest of a mandatory refund is sent, because the customer is due all of that charge.
-// - Any other refund stops, and an admin decides, because the customer may have got that money for the very same thing.
+// - Any other refund stops if it has shrunk or a dispute was lost. An admin decides, because the customer may have got that
+//   money for the very same thing. `disputes/late-wins.ts` says what follows if the dispute is won later.
 import { hasChargeback } from '../payment.js';
 import { allows, failures, hasRequest, isPending, isStopped, type Refund } from '../refunds/refund.js';
 import { isMandatory } from '../refunds/reversal.js';
-import { type Outcome, refundedBeside, returnedOf } from './follow-disputes.js';
+import { type DisputeOutcome, refundedBeside, returnedOf } from './follow-disputes.js';
 import type { Reconciliation } from './reconciliation.js';
 import type { ReportedDispute } from './report.js';
 
-export const reviewUnsentRefunds = (run: Reconciliation, outcomes: readonly Outcome[]): void => {
+export const reviewUnsentRefunds = (run: Reconciliation, outcomes: readonly DisputeOutcome[]): void => {
   const newlyLost = outcomes.filter(({ type }) => type === 'first-loss').map(({ dispute }) => dispute);
   shrinkToFit(run, newlyLost.length > 0);
 

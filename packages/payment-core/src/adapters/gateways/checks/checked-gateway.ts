@@ -22,7 +22,7 @@ const maxCallsAfterTimeout = 10;
 
 interface CheckOptions {
   /** Names the gateway in messages. */
-  readonly place?: string;
+  readonly name?: string;
   readonly timeoutMs?: number | undefined;
   /** Turns the description of an invalid or missing answer into the error that the call rejects with. */
   readonly toError?: (problem: string) => Error;
@@ -98,7 +98,7 @@ export class CheckedGateway extends PaymentGateway {
   }
 
   private fail(method: string, problem: string): never {
-    const { place = 'PaymentGateway', toError = gatewayUnavailable } = this.options;
-    throw toError(`${place}.${method}() ${problem}.`);
+    const { name = 'PaymentGateway', toError = gatewayUnavailable } = this.options;
+    throw toError(`${name}.${method}() ${problem}.`);
   }
 }

@@ -10,13 +10,13 @@ type Queries = Pick<Database, 'query'>;
 type Providers = Pick<ProviderDirectory, 'ownerOf'>;
 
 /** Where an event stands in the ledger. Both are digits: its time in microseconds since 1970, and its position in the log. */
-type Place = readonly [microseconds: string, position: string];
+type Cursor = readonly [microseconds: string, position: string];
 
 interface EventRow extends Omit<Required<LedgerEntry>, 'time' | 'day' | 'amount'> {
   readonly time: Date;
   /** Null if the event moved no money. */
   readonly amount: string | null;
-  readonly place: Place;
+  readonly cursor: Cursor;
 }
 
 /**
@@ -27,7 +27,7 @@ export const ledgerEventsSql = `
   select event.id, time, subject as "orderId", kind, nullif(amount, 0)::text as amount, currency, ${chargeOfMovement} as "gatewayId",
     ${referenceOfMovement} as reference, data ->> 'provider' as provider,
     (select reference from order_references where order_id = subject::uuid) as "orderReference",
-    array[(extract(epoch from time) * 1000000)::bigint::text, position::text] as place
+    array[(extract(epoch from time) * 1000000)::bigint::text, position::text] as cursor
   from (
     select * from eventing.event_log
     where ${mayMoveMoney} and time < to_timestamp($2)
@@ -51,7 +51,7 @@ export const readLedger = async (
     moved.push(...rows.filter(({ amount }) => amount !== null));
     const last = rows.at(batch - 1);
     if (!last) break;
-    after = last.place;
+    after = last.cursor;
   }
   const dayOf = dayIn(timeZone);
   const data = moved.slice(0, limit).map((row): LedgerEntry => {
@@ -62,12 +62,12 @@ export const readLedger = async (
     return { id, time, day: dayOf(time), orderId, kind, amount, currency, gatewayId, reference, orderReference, provider };
   });
   const last = moved.length > limit ? moved[limit - 1] : undefined;
-  return { data, nextCursor: last ? Buffer.from(last.place.join('_')).toString('base64url') : null };
+  return { data, nextCursor: last ? Buffer.from(last.cursor.join('_')).toString('base64url') : null };
 };
 
-const start: Place = ['0', '0'];
+const start: Cursor = ['0', '0'];
 
-const readCursor = (cursor: string): Place => {
+const readCursor = (cursor: string): Cursor => {
   const [, microseconds, position] = /^(\d{1,16})_(\d{1,18})$/.exec(Buffer.from(cursor, 'base64url').toString()) ?? [];
   if (microseconds === undefined || position === undefined) throw invalidField('cursor', 'is not a cursor that a list returned');
   return [microseconds, position];

@@ -28,7 +28,7 @@ const outAfter = (event: string): string => `case
 const earlierEvents = `(
   select version, type, data from eventing.event_log where stream = event.stream and version < event.version offset 0) earlier`;
 
-const isReceipt = (event: string): string =>
+const paysOrder = (event: string): string =>
   `${event}.type = 'payment.confirmed' and ${event}.data #>> '{decision,policy}' <> 'credit-limit'`;
 
 const isWithdrawal = `event.type in ('payment.confirmation-withdrawn', 'payment.surplus-withdrawn')`;
@@ -37,7 +37,7 @@ const isWithdrawal = `event.type in ('payment.confirmation-withdrawn', 'payment.
 export const movement = `lateral (
   select 'payment', (event.data ->> 'amount')::numeric - coalesce((event.data ->> 'waived')::numeric, 0) - coalesce(${takenOffInvoice(earlierEvents)}, 0),
     event.data ->> 'currency'
-  where ${isReceipt('event')} or event.type = 'payment.surplus-received'
+  where ${paysOrder('event')} or event.type = 'payment.surplus-received'
   union all
   select 'payment_reversal', -(event.data ->> 'amount')::numeric, event.data ->> 'currency' where ${isWithdrawal}
   union all
@@ -50,7 +50,7 @@ export const movement = `lateral (
       where ${itemOf('earlier')} = ${itemOf('event')} and ${outAfter('earlier')} is not null order by version desc limit 1
     ) before on true
     where ${outAfter('event')} is not null
-      and exists (select from ${earlierEvents} where ${isReceipt('earlier')} or type = 'payment.surplus-received')
+      and exists (select from ${earlierEvents} where ${paysOrder('earlier')} or type = 'payment.surplus-received')
     offset 0
   ) changed
 ) as movement (kind, amount, currency)`;
