@@ -24,7 +24,7 @@ export class RedriveJobs {
 
   constructor(private readonly actions: DeadLetterActions) {}
 
-  /** Sends all letters that match now. Letters that fail later are left out, or a job could resend the same message forever. */
+  /** Sends all letters that match now. By default later failures are left out, or a job could resend one message forever. */
   async start(body: RedriveJobBody, actor: string): Promise<RedriveJob> {
     const startedAt = new Date().toISOString();
     const selection = { ...body, failedBefore: body.failedBefore ?? startedAt, limit: maxLettersAtOnce };

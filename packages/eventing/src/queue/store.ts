@@ -106,7 +106,7 @@ export class JobStore {
     this.cursor.report(due);
   }
 
-  /** A job was written that is due at this time, in milliseconds since 1970. */
+  /** As `rewindTo`, for a job that was just written. It is a method of its own because `LaneStore` overrides it. */
   noteWritten(due: number): void {
     this.rewindTo(due);
   }
@@ -148,7 +148,7 @@ export class JobStore {
     const { functions, claimMs } = this.options.table;
     const text = `select eventing.renew_${functions}($1::text,
       array(select job from json_populate_recordset(null::eventing.held_job, $2::text::json) job), $3::integer)::text as renewed`;
-    await this.query('renew', text, [this.owner, toHeldJobs(jobs), claimMs]);
+    await this.query('renew', text, [this.owner, toClaimsJson(jobs), claimMs]);
   }
 
   /** Removes a job whose handler has succeeded, unless its claim was lost. */
@@ -156,7 +156,7 @@ export class JobStore {
     const text = `select count(*)::integer as finished, ${unflushed} as setting
       from eventing.finish_${this.options.table.functions}($1::text,
         array(select job from json_populate_recordset(null::eventing.held_job, $2::text::json) job))`;
-    await this.query('complete', text, [this.owner, toHeldJobs(jobs)]);
+    await this.query('complete', text, [this.owner, toClaimsJson(jobs)]);
     return [];
   });
 
@@ -207,7 +207,7 @@ export class JobStore {
       'release',
       `select ${millisecondsOf('due')}::text as due from eventing.release_${this.options.table.functions}($1::text,
          array(select job from json_populate_recordset(null::eventing.held_job, $2::text::json) job)) due`,
-      [this.owner, toHeldJobs(jobs)],
+      [this.owner, toClaimsJson(jobs)],
     );
     return rows.map(({ due }) => ({ isLocked: due === null, dueAt: Number(due ?? Infinity) }));
   });
@@ -220,7 +220,7 @@ export class JobStore {
   handled?(job: Job): void;
   /** Called when the outcome of a job was stored. Returns whether that may have freed other jobs. */
   settled?(job: Job, outcome: Outcome): boolean;
-  /** Whether writes about settled jobs are still pending. `advance` must not move the time meanwhile. */
+  /** Whether writes about settled jobs are still pending. Tests must not advance their clock meanwhile. */
   isSettling?(): boolean;
   /** Called after the last job was settled. */
   drain?(): Promise<void>;
@@ -255,7 +255,7 @@ export class JobStore {
 const msBetween = (fromMicroseconds: number, toMicroseconds: number): number => (toMicroseconds - fromMicroseconds) / 1_000;
 
 /** The JSON for an array of eventing.held_job, which identifies a job and this worker's claim on it. */
-const toHeldJobs = (jobs: readonly Job[]): string => JSON.stringify(jobs.map(({ key, id, claim }) => ({ key, id, claim })));
+const toClaimsJson = (jobs: readonly Job[]): string => JSON.stringify(jobs.map(({ key, id, claim }) => ({ key, id, claim })));
 
 /** The fields of eventing.job_change. */
 const toJobChange = ({ job, next, error, state, isFailure, endsAnyClaim, letterId }: Deferral): object => {

@@ -6,7 +6,7 @@ const maxTimersPerRange = 5_000;
 export interface TimersStatus {
   /** Seconds since the oldest timer that still waits was due. A failing timer is not late, because each failure postpones it. */
   readonly lateSeconds: number;
-  /** Timers whose last attempt failed. It covers the first 5,000 timers each of those that are due, due soon and stopped. */
+  /** Timers whose last attempt failed. At most 5,000 timers are checked in each of three ranges: due, due soon and stopped. */
   readonly failing: number;
 }
 

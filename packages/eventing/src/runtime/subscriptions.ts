@@ -45,7 +45,7 @@ interface Removal {
   readonly removeFeatureRows?: (database: Queryable) => Promise<boolean>;
 }
 
-/** Ends a subscription, and resolves with the number of deleted events. A refusal rejects, which rolls back every change. */
+/** Ends a subscription, and resolves with the number of deleted events and timers. A refusal rolls back every change. */
 export const removeSubscription = <Tx>(client: DatabaseClient<Tx>, consumer: string, removal: Removal): Promise<number> =>
   client.transaction(async (tx) => {
     const database: Queryable = { query: (statement) => client.queryIn(tx, statement) };

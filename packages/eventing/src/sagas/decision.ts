@@ -179,7 +179,7 @@ const appendUndo = (stored: readonly SagaEvent[], added: readonly SagaEvent[]): 
 /** A field that is undefined in `change` is removed. The JSON copy omits such a field, so all changed fields are cleared first. */
 const mergeState = (state: object, change: object): object => {
   const copy = jsonObjectOf('state', change);
-  JSON.stringify(change, refuseLosses);
+  JSON.stringify(change, refuseLossyValues);
   const cleared = Object.fromEntries(Object.keys(change).map((name) => [name, undefined]));
   return { ...state, ...cleared, ...copy };
 };
@@ -202,7 +202,7 @@ const transformOr = (schema: Schema, state: object, fallback: object): object =>
 };
 
 /** A replacer that rejects values that JSON would silently store as `{}` or `null`. */
-const refuseLosses = (key: string, value: unknown): unknown => {
+const refuseLossyValues = (key: string, value: unknown): unknown => {
   if (types.isMap(value) || types.isSet(value))
     throw new InvalidValue(`state: "${key}" is a Map or a Set, which JSON cannot store; pass an array or a plain object`);
   if (typeof value === 'number' && !Number.isFinite(value))

@@ -8,7 +8,7 @@ import type { PaymentSummaries } from './ports/history.js';
 import type { OrderRepository } from './ports/repositories.js';
 
 interface Caller {
-  /** The warehouse or an admin. It is absent for a timer, which does nothing when the step is not possible. */
+  /** The warehouse or an admin. It is absent for events and timers, for which an impossible `send` or `deliver` does nothing. */
   readonly requestedBy?: string | undefined;
   readonly ifVersions?: readonly number[] | undefined;
 }

@@ -15,7 +15,7 @@ import { toResponse } from './response.js';
 
 export interface ReadOrderInput {
   readonly orderId: string;
-  /** With it, the order of another customer is not found. Without it, any order is, and `undefined` also logs a warning. */
+  /** Finds only this customer's order. Leave it out to find any order; an explicit `undefined` does so too, but logs a warning. */
   readonly userId?: string | undefined;
 }
 

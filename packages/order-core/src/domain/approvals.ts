@@ -4,7 +4,7 @@ import { readHold } from './legacy/holds.js';
 import type { Hold, Order, OrderEvent, Origin } from './order.js';
 
 // A new order gets one hold for each service that must approve it. An answer counts only while the hold of its service is open. So a
-// second answer changes nothing, and neither does one that arrives after the order was cancelled or an admin skipped the approval.
+// second answer changes nothing, and neither does one that arrives after a cancellation or an admin's skip. `reject` has the one exception.
 
 /** Adds the holds that the events of a new order lack. Other events stay as they are. */
 export const withApprovals = (events: readonly OrderEvent[], approvers: readonly string[]): readonly OrderEvent[] => {
@@ -32,7 +32,7 @@ export interface Rejection extends Approval {
   readonly wasOvertaken?: boolean;
 }
 
-/** Nothing has been sent while an approval is pending. A rejection that was overtaken counts for as long as that is still true. */
+/** Cancels the order if the approval is pending. A rejection that was overtaken cancels it too, unless goods have left since. */
 export const reject = ({ approver, wasOvertaken, ...command }: Origin & Rejection, order: Order): readonly OrderEvent[] => {
   const isUnsent = order.status === 'created' || order.status === 'confirmed';
   const counts = pendingApprovalsOf(order).includes(approver) || (wasOvertaken && isUnsent);

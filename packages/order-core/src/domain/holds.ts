@@ -34,7 +34,7 @@ export const pendingApprovalsOf = (order: Holdable): string[] =>
 
 export const isHeldUntilPaid = (order: Holdable): boolean => openHoldsOf(order).some(({ kind }) => kind === 'payment');
 
-/** Of several holds, the one that is hardest to end. Approvals and a withdrawn payment have no reason; see `pendingApprovalsOf` and `isHeldUntilPaid`. */
+/** The dispute or admin hold that is hardest to end. For other holds, see `pendingApprovalsOf` and `isHeldUntilPaid`. */
 export const holdReasonOf = (order: Order): HoldReason | null => {
   const holds = openHoldsOf(order);
   const disputes = holds.filter((hold) => hold.kind === 'dispute');
@@ -55,7 +55,7 @@ export const followDispute = (
   const dispute: Hold = { kind: 'dispute', disputeId, paymentVersion };
   if (type === 'lose') return [held(origin, { ...dispute, isLost: true }, order)];
   const knownVersion = known?.paymentVersion ?? -1;
-  // Events without a sequence all have version 0.
+  // Events without a sequence all have version 0, so the end of an open dispute counts even at the same version.
   const closes = type === 'release' && known?.isOpen;
   if (paymentVersion < knownVersion || (paymentVersion === knownVersion && !closes)) return [];
   if (type === 'hold') return [held(origin, dispute, order)];

@@ -156,7 +156,7 @@ const openDispute = (payment: Payment, dispute: EventData<'payment.disputed'>): 
 
 type Dispute = EventData<'payment.disputed' | 'payment.dispute-closed'>;
 
-/** A smaller loss is announced by `payment.refunded`, but the end of a loss is not. */
+/** If the bank returns a part of a loss, `payment.refunded` states the rest. If it returns everything, only this event says so. */
 const closeDispute = (payment: Payment, { disputeId, amount, returned }: Dispute): Payment => ({
   ...payment,
   openDisputes: payment.openDisputes.filter((id) => id !== disputeId),

@@ -1,5 +1,6 @@
 import { maximumAmount, type OrderItem } from '@ordermill/contracts';
 import { compareMoney, decimalsOf, DomainError, formatMoney, invalidField, type Money, parseMoney } from '@ordermill/kernel';
+import { sumOf } from './shares.js';
 
 type ItemInput = Omit<OrderItem, 'price' | 'kind'> & {
   readonly price: string | number;
@@ -41,13 +42,10 @@ export const priceOrder = ({ currency, amount, items, mayDiscount = false }: Pri
       throw invalidField(path, 'must not be negative: only the storefront and admins give discounts');
     return { name, price, quantity, sku, kind, isDiscount, metadata };
   });
+  const gross = sumOf(lines.map(({ price, quantity, isDiscount }) => (isDiscount ? 0 : price.minor * quantity)));
+  const discounts = sumOf(lines.map(({ price, quantity, isDiscount }) => (isDiscount ? price.minor * quantity : 0)));
   // With the limit on the sum before discounts, every sum that passes is exact.
-  const sumOf = (ofDiscounts: boolean): number =>
-    lines.reduce(
-      (total, { price, quantity, isDiscount }) => total + (isDiscount === ofDiscounts ? price.minor * quantity : 0),
-      0,
-    );
-  const minor = limited({ minor: sumOf(false), currency }, 'items').minor - sumOf(true);
+  const minor = limited({ minor: gross, currency }, 'items').minor - discounts;
   if (minor < 0) throw invalidField('items', 'must not add up to less than zero');
   const sum = { minor, currency };
   if (stated && items && compareMoney(stated, sum) !== 0) throw totalMismatch(stated, sum);

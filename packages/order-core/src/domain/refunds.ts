@@ -53,18 +53,18 @@ export const outcomeOf = (pieces: Lines, { refund = null, isPaid, isCovered = fa
   const piecesOf = tally(pieces);
   const worth = sumOf(pricedLinesOf(order).map((line, index) => defaultRefundOf(line, piecesOf(index))));
   // The payment service would reduce a larger refund too, but storefronts tell their customers what the event says.
-  const minor = refund === null ? worth : Math.min(namedRefund(refund, currency), chargeOf(order));
+  const minor = refund === null ? worth : Math.min(parseRefund(refund, currency), chargeOf(order));
   if (minor > 0 && !isPaid)
     throw new DomainError(
       'conflict',
       'payment_not_captured',
       'The order is not paid, so nothing can be refunded. Give a refund of 0, and correct your invoice. When it is paid, record the transfer with the smaller amount.',
     );
-  const earlier = sumOf([...cancellations, ...returns].map((each) => parseMoney(each.refund ?? 0, currency).minor));
+  const earlierRefunds = sumOf([...cancellations, ...returns].map((each) => parseMoney(each.refund ?? 0, currency).minor));
   return {
     refund: formatMoney({ minor, currency }),
     ...(isCovered && worth > minor && { covered: formatMoney({ minor: worth - minor, currency }) }),
-    kept: formatMoney({ minor: Math.max(0, chargeOf(order) - earlier - minor), currency }),
+    kept: formatMoney({ minor: Math.max(0, chargeOf(order) - earlierRefunds - minor), currency }),
     noGoodsLeft: leavesNoGoods(pieces, order),
   };
 };
@@ -105,7 +105,7 @@ export const withRealRefunds = (
 
 /** Refuses a refund for an order that cost nothing. It would be reduced to zero, while the admin believes that the customer gets money. */
 export const expectRefundable = (refund: Refund['refund'], order: Order): void => {
-  if (chargeOf(order) > 0 || namedRefund(refund ?? 0, order.currency) === 0) return;
+  if (chargeOf(order) > 0 || parseRefund(refund ?? 0, order.currency) === 0) return;
   // The portal links a replacement to its original in this way. Customers can send metadata too, so only an id is accepted.
   const originalId = orderIdParam.safeParse(order.metadata?.['replaces']).data;
   const advice = originalId
@@ -119,7 +119,7 @@ export const expectRefundable = (refund: Refund['refund'], order: Order): void =
   );
 };
 
-const namedRefund = (refund: string | number, currency: string): number => {
+const parseRefund = (refund: string | number, currency: string): number => {
   if (Number(refund) > Number(maximumAmount)) throw invalidField('refund', `must be at most ${maximumAmount}`);
   return parseMoney(refund, currency, 'refund').minor;
 };

@@ -31,7 +31,7 @@ interface WithShipment {
   readonly shipment?: Shipment | undefined;
 }
 
-/** Sends the whole order. It does nothing where that is not possible, because timers use it too; `expectPossible` tells a person why. */
+/** Sends the whole order, or updates the tracking data of a sent one. Timers use it too, so only `expectPossible` refuses. */
 export const send = (command: Origin & WithShipment, order: Order): readonly OrderEvent[] => {
   if (order.status === 'confirmed') return isOnHold(order) ? [] : [sent(command, order)];
   return isPartlySent(order) ? [] : replaceShipment(command, order);
@@ -47,7 +47,7 @@ const sent = ({ at: time, actor, shipment }: Origin & WithShipment, order: Order
   };
 };
 
-/** Delivers the whole order, and like `send` does nothing where that is not possible. */
+/** Delivers the whole order, and updates its tracking data. Like `send`, it never refuses. */
 export const deliver = (command: Origin & WithShipment, order: Order): readonly OrderEvent[] => {
   if (isPartlySent(order)) return [];
   const replaced = mayBeOfLaterParcel(command.shipment, order) ? [] : replaceShipment(command, order);

@@ -6,7 +6,7 @@ import type { VoucherState } from '../domain/voucher.js';
 import type { VoucherRepository } from './ports/repositories.js';
 import { nextCode, type VoucherCodes } from './ports/voucher-codes.js';
 
-/** The steps of a voucher, except its redemption. */
+/** The steps that follow the earning order, and the expiry. Grants and redemptions have use cases of their own. */
 export class AdvanceVoucher {
   constructor(
     private readonly vouchers: VoucherRepository,

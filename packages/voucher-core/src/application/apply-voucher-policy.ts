@@ -5,7 +5,7 @@ import type { ApplyRulePerOrder } from './apply-rule-per-order.js';
 import type { TermsRepository } from './ports/repositories.js';
 import type { VoucherPolicy } from './ports/voucher-policy.js';
 
-/** Judges the events of an order by that order's rule, in whichever order they arrive. */
+/** Judges the events of an order by that order's rule, even if they arrive out of sequence. */
 interface Strategy {
   sent(orderId: string, order: EarningOrder): Promise<unknown>;
   delivered(orderId: string, order: Omit<EarningOrder, 'discount'>): Promise<unknown>;

@@ -6,7 +6,7 @@ import type { VoucherQueries } from './ports/repositories.js';
 export interface ReadVoucherInput {
   /** In any letter case, with or without dashes. */
   readonly code: string;
-  /** With it, the voucher of another customer is not found. Without it, any voucher is, and `undefined` also logs a warning. */
+  /** Finds only this customer's voucher. Leave it out to find any voucher; an explicit `undefined` does so too, but logs a warning. */
   readonly userId?: string | undefined;
 }
 

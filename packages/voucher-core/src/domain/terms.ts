@@ -16,7 +16,7 @@ export interface Terms {
   readonly reductions: readonly Reduction[];
 }
 
-/** The rule that judges a reduction: the stored one, even if its policy has been removed since. Null if the order earns no voucher. */
+/** The rule that judges a reduction: the stored one, even if its policy was removed since, or else `fallback`. Null means no voucher. */
 export const ruleOf = ({ rule }: Terms, fallback: VoucherRule): VoucherRule | null => (rule === undefined ? fallback : rule);
 
 export const noTerms: Terms = { rule: undefined, reductions: [] };

@@ -21,7 +21,7 @@ export interface Voucher {
 interface StoredVoucher extends Voucher {
   /** The order that redeemed the voucher. */
   readonly redeemedBy: string | null;
-  /** The earning order was cancelled while the voucher was redeemed. If it is returned, it is revoked. */
+  /** The earning order was cancelled, refunded or reduced while the voucher was in use. If the voucher comes back, it is revoked. */
   readonly forfeited: boolean;
   readonly forfeitReason?: string;
 }
@@ -41,7 +41,7 @@ export const canStillBeIssued = (voucher: VoucherState): voucher is undefined | 
 /** The first three events are published. The others stay in the log of this service. */
 export type VoucherEvent =
   | EventOf<'voucher.issued' | 'voucher.revoked' | 'voucher.expired'>
-  // The earning order was cancelled or refunded before its voucher was issued, so it never gets one.
+  // The earning order was cancelled, refunded or reduced before its voucher was issued, so it never gets one.
   | DomainEvent<'voucher.withheld', { readonly reason: string }>
   // The earning order was delivered. This event may come before the voucher is issued.
   | DomainEvent<'voucher.unlocked', { readonly reason: string }>
@@ -49,7 +49,7 @@ export type VoucherEvent =
   | DomainEvent<'voucher.reserved', { readonly redeemedBy: string }>
   // The redeeming order was cancelled or refunded, so the voucher can be used again.
   | DomainEvent<'voucher.returned', { readonly expiresAt: string }>
-  // The earning order was cancelled or refunded while another order used the voucher.
+  // The earning order was cancelled, refunded or reduced while another order used the voucher.
   | DomainEvent<'voucher.forfeited', { readonly reason: string }>;
 
 /** `id` is the id of the earning order, or of a granted voucher. */

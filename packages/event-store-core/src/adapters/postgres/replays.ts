@@ -15,7 +15,7 @@ interface Row extends Pick<Replay, 'id' | 'service' | 'types' | 'subject' | 'sta
 const columns = `id, service, types, subject, from_position as "from", to_position as "to", status, sent, total, error, actor,
   created_at, finished_at`;
 
-// After this time without progress, another process can claim the replay.
+// After this time without a call of `advance`, another process can claim the replay.
 const lease = `interval '5 seconds'`;
 const pauseAfterError = `interval '1 second'`;
 const isClaimed = `id = $1 and claim = $2 and status = 'running'`;

@@ -1,13 +1,13 @@
 import type { ArchivedEvent, Page, ReplayListQuery } from '@ordermill/contracts';
 import type { Replay } from '../../domain/replay.js';
 
-/** A replay that one process runs until it releases it or makes no progress for 5 seconds. */
+/** A replay that one process runs until it releases the claim, or does not renew it with `advance` for 5 seconds. */
 export interface ClaimedReplay {
   readonly replay: Replay;
   readonly claim: string;
   /** All events up to this position were sent. */
   readonly position: number;
-  /** Whether another process ran it before. That process may have sent events after `position` too. */
+  /** Whether it was claimed before, by any process. That run may have sent events after `position` too. */
   readonly isResumed: boolean;
 }
 
@@ -20,10 +20,10 @@ export abstract class Replays {
   abstract cancel(id: string, at: Date): Promise<Replay | undefined>;
   /** Claims all replays that no process runs, apart from the ids in `except`, which this process is still running. */
   abstract claim(except: readonly string[]): Promise<readonly ClaimedReplay[]>;
-  /** Stores the progress. Resolves with false when the replay is no longer claimed by this process. */
+  /** Stores the progress and renews the claim. Resolves with false when the replay is no longer claimed by this process. */
   abstract advance(claimed: ClaimedReplay, position: number, sent: number): Promise<boolean>;
   abstract finish(claimed: ClaimedReplay, at: Date): Promise<void>;
-  /** Lets another process continue the replay: at once, or one second after an error. */
+  /** Lets any process continue the replay: at once, or one second after an error. */
   abstract release(claimed: ClaimedReplay, error?: string): Promise<void>;
 }
 

@@ -7,6 +7,7 @@ export const withMilestones = async (
   database: Pick<OperatedDatabase, 'query'>,
   orders: readonly Order[],
 ): Promise<readonly Order[]> => {
+  // An order that was only created, or created and confirmed, has no milestones yet.
   const wanted = orders.filter(({ status, version }) => version > (status === 'confirmed' ? 2 : 1));
   if (wanted.length === 0) return orders;
   const rows = await database.query<{ id: string; type: string; time: Date; version: number }>({

@@ -24,7 +24,7 @@ export interface OrderToCheck extends Omit<Placement, 'discount'> {
  * const orders = extendService(orderModule, { wire: ({ provide }) => provide(OrderPolicy, OnlyGermany) });
  */
 export class OrderPolicy {
-  /** A binding in another service stops its start. */
+  /** Any other service that binds this class refuses to start. */
   static readonly usedBy: string = 'order';
 
   /** Gets every new order, however it is placed, but not the repeat of an accepted one. It may be called again after a conflict. */

@@ -1,7 +1,7 @@
 import { cleanVoucherCode } from '@ordermill/contracts';
 
 /**
- * Creates codes that are hard to guess and easy to read. A code has the form `XXXX-XXXX-XXXX`, with digits and capital letters.
+ * Creates codes that are hard to guess and easy to read. By default a code has the form `XXXX-XXXX-XXXX`, with digits and capital letters.
  *
  * @example
  * const fourDigits = () => String(randomInt(10_000)).padStart(4, '0');

@@ -22,7 +22,7 @@ export interface SentOrder extends EarningOrder {
  * });
  */
 export abstract class VoucherPolicy {
-  /** A binding in another service stops its start. */
+  /** Any other service that binds this class refuses to start. */
   static readonly usedBy: string = 'voucher';
 
   /**
@@ -44,7 +44,7 @@ export abstract class VoucherPolicy {
  * });
  */
 export abstract class VoucherPolicyTimeout {
-  /** A binding in another service stops its start. */
+  /** Any other service that binds this class refuses to start. */
   static readonly usedBy: string = 'voucher';
 
   abstract readonly ms: number;

@@ -23,7 +23,7 @@ export interface ChangeSource {
 const pageSize = 200;
 
 /**
- * Sends a listener every change of a user's orders after a place in the log, in order and once. If the listener is slow, reads the missed changes
+ * Sends a listener every change of a user's orders after a cursor in the log, in order and once. If the listener is slow, reads the missed changes
  * from the log later, so that none are buffered in memory.
  */
 export class ChangeFeed {
@@ -53,12 +53,12 @@ export class ChangeFeed {
   async run(): Promise<void> {
     const { gone } = this.listener;
     const stop = await this.source.listen((changes, reached) => this.take(changes, reached));
-    const left = new Promise<void>((resolve) => gone.addEventListener('abort', () => resolve(), { once: true }));
+    const disconnected = new Promise<void>((resolve) => gone.addEventListener('abort', () => resolve(), { once: true }));
     try {
       while (!this.isOver) {
         await this.catchUp();
-        if (this.live) await Promise.race([left, new Promise<void>((resolve) => (this.resume = resolve))]);
-        await Promise.race([left, this.listener.writable()]);
+        if (this.live) await Promise.race([disconnected, new Promise<void>((resolve) => (this.resume = resolve))]);
+        await Promise.race([disconnected, this.listener.writable()]);
       }
     } finally {
       stop();
@@ -67,14 +67,14 @@ export class ChangeFeed {
 
   /** Sends the changes in the log, then goes live. Returns early when the listener's buffer is full. */
   private async catchUp(): Promise<void> {
-    let before: number;
-    let isRest: boolean;
+    let missedBefore: number;
+    let usedOldSnapshot: boolean;
     do {
-      before = this.missed;
-      isRest = !isComplete(this.sent);
+      missedBefore = this.missed;
+      usedOldSnapshot = !isComplete(this.sent);
       const { changes, reached } = await this.source.read(this.userId, this.sent, pageSize);
       if (!this.send(changes, reached)) return;
-    } while (!this.isOver && (isRest || !isComplete(this.sent) || this.missed > before));
+    } while (!this.isOver && (usedOldSnapshot || !isComplete(this.sent) || this.missed > missedBefore));
     this.live = true;
   }
 

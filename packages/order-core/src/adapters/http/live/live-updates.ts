@@ -7,8 +7,9 @@ import { ChangeFeed, type ChangeSource, type Listener } from './change-feed.js';
 import { changesOf, type OrderChange, readChangesOf } from './order-changes.js';
 import { resume, type Resumption } from './resumption.js';
 
-// `longest` is the maximum delay of setTimeout.
-const milliseconds = { heartbeat: 10_000, reconnect: 1_000, longest: 2 ** 31 - 1 };
+const heartbeatMs = 10_000;
+const reconnectMs = 1_000;
+const maxSetTimeoutMs = 2 ** 31 - 1;
 const maxStreams = 20;
 
 /** Streams changes of a user's orders as server-sent events. */
@@ -64,8 +65,8 @@ export class LiveUpdates implements Background {
     this.streams.set(userId, others + 1);
     const close = (): void => {
       stop();
-      const left = (this.streams.get(userId) ?? 0) - 1;
-      if (left > 0) this.streams.set(userId, left);
+      const stillOpen = (this.streams.get(userId) ?? 0) - 1;
+      if (stillOpen > 0) this.streams.set(userId, stillOpen);
       else this.streams.delete(userId);
     };
     const { signal } = this.server;
@@ -99,16 +100,14 @@ class LiveStream {
     private readonly close: () => void,
   ) {}
 
-  /**
-   * Resolves when the client or the server closes the stream, or the credential expires; rejects when the log cannot be read.
-   */
+  /** Resolves when either side closes the stream or the credential expires. Rejects when the log cannot be read. */
   async sendTo(response: ServerResponse): Promise<void> {
-    // `close` was already emitted.
+    // The client has disconnected already, so the response will not emit `close` again.
     if (response.destroyed) return this.close();
     const gone = new AbortController();
     const { userId, expiresAt } = this.principal;
-    const left = Math.min((expiresAt?.getTime() ?? Infinity) - Date.now(), milliseconds.longest);
-    const expiry = setTimeout(() => gone.abort(), left);
+    const expiresInMs = Math.min((expiresAt?.getTime() ?? Infinity) - Date.now(), maxSetTimeoutMs);
+    const expiry = setTimeout(() => gone.abort(), expiresInMs);
     response.once('close', () => gone.abort());
     const { after, idOf, signal } = this.start;
     signal.addEventListener('abort', () => gone.abort(), { signal: gone.signal });
@@ -120,9 +119,9 @@ class LiveStream {
         response.write(createEventBuffer().id(idOf(feed.cursor)).dispatch().read());
     };
     response.writeHead(200, headers);
-    response.write(createEventBuffer().retry(milliseconds.reconnect).dispatch().read());
+    response.write(createEventBuffer().retry(reconnectMs).dispatch().read());
     beat();
-    const heartbeat = setInterval(beat, milliseconds.heartbeat);
+    const heartbeat = setInterval(beat, heartbeatMs);
     try {
       await feed.run();
     } finally {

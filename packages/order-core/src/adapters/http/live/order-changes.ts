@@ -25,7 +25,7 @@ interface Row extends Omit<OrderChange, 'status'> {
   readonly newest: string | null;
 }
 
-const ownStreams = `log.stream in ('order-' || log.subject, ${recordedStreams('log.subject')})`;
+const isAboutOrder = `log.stream in ('order-' || log.subject, ${recordedStreams('log.subject')})`;
 
 /** SQL: converts rows of the log to changes. `entries` selects these rows, each with the `user_id` of its order. */
 const changesIn = (entries: string): string => `
@@ -48,7 +48,7 @@ export const changesOf = async (database: Queried, entries: readonly LogPlace[])
     name: 'read-changes',
     text: changesIn(`
       select log.*, orders.user_id from eventing.event_log log join orders on orders.id = log.subject::uuid
-      where log.position = any($1::bigint[]) and ${ownStreams}`),
+      where log.position = any($1::bigint[]) and ${isAboutOrder}`),
     values: [entries.map(({ position }) => position)],
   });
   return rows.map(toChange);
@@ -69,13 +69,13 @@ const betweenSnapshots =
 
 /**
  * SQL: reads the unread part of the log. Fast if this part is small, or if the user has many orders. The first page uses the index of transaction
- * ids; `+ 0` prevents that PostgreSQL scans the index of positions from its start.
+ * ids; `+ 0` keeps PostgreSQL from scanning the index of positions from its start.
  */
-const changesFromLog = (isFirst: boolean): string =>
+const changesFromLog = (isFirstPage: boolean): string =>
   changesIn(`
     select log.*, orders.user_id from eventing.event_log log join orders on orders.id = log.subject::uuid
-    where ${isFirst ? `${betweenSnapshots} and` : ''} ${unread} and ${ownStreams} and orders.user_id = $4
-    order by log.position ${isFirst ? '+ 0' : ''} limit $5`);
+    where ${isFirstPage ? `${betweenSnapshots} and` : ''} ${unread} and ${isAboutOrder} and orders.user_id = $4
+    order by log.position ${isFirstPage ? '+ 0' : ''} limit $5`);
 
 /** SQL: reads the streams of each order. Fast if the user has few orders, even if much of the log is unread. */
 const changesFromStreams = changesIn(`
@@ -87,7 +87,7 @@ const changesFromStreams = changesIn(`
 
 const limits = { unread: 2_000, orders: 1_000 };
 
-/** The next changes of one user's orders after a place in the log. Rejects with the errors of translateError. */
+/** The next changes of one user's orders after a cursor in the log. Rejects with the errors of translateError. */
 export const readChangesOf = async (
   database: Queried,
   userId: string,

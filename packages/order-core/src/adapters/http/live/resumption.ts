@@ -9,7 +9,7 @@ import { originSuffixOf } from '../../legacy/stored-shapes.js';
 export interface Resumption {
   /** Undefined: at the end of the log. */
   readonly after: LogCursor | undefined;
-  /** Positions after it that the client has received. */
+  /** The positions beyond `after` that the client has received already. */
   readonly received: ReadonlySet<string>;
   readonly idOf: (cursor: LogCursor) => string;
 }
@@ -31,7 +31,7 @@ export const resume = async (
     values: [origin, last?.origin ?? null, (last?.cursor ?? beginning).next],
   });
   const idOf = (cursor: LogCursor): string => formatCursor(cursor) + originSuffixOf(origin, server?.isFirst);
-  if (last && server && !server.isSame) return { ...(await translate(database, userId, last, server.from)), idOf };
+  if (last && server && !server.isSame) return { ...(await translateCursor(database, userId, last, server.from)), idOf };
   return { after: server?.isReached ? last?.cursor : undefined, received: new Set(), idOf };
 };
 
@@ -52,13 +52,13 @@ const parseId = (id: string): EventId => {
  * Turns a cursor of the server `from` into one of this server, before the first change that the user has not received. The snapshots decide about
  * rows of their server. Of other rows, only those from before its start count as received.
  */
-const translate = async (database: Database, userId: string, { cursor, origin }: EventId, from: string) => {
-  const shows = (snapshot: string): string => `
+const translateCursor = async (database: Database, userId: string, { cursor, origin }: EventId, from: string) => {
+  const isVisibleIn = (snapshot: string): string => `
     case when coalesce(log.origin = $2::timestamptz, ${origin === undefined}) then pg_visible_in_snapshot(log.transaction_id, ${snapshot}::text::pg_snapshot)
       else ${snapshot}::text <> '${beginning.last}' and (log.origin is null or log.appended_at < $2::timestamptz) end`;
   const [row] = await database.query<{ next: string; position: string | null; received: string[] }>({
     text: `with change as (
-             select log.position, ${shows('$3')} or (log.position <= $5::bigint and ${shows('$4')}) as is_received
+             select log.position, ${isVisibleIn('$3')} or (log.position <= $5::bigint and ${isVisibleIn('$4')}) as is_received
              from orders cross join lateral (
                select * from eventing.event_log where stream in ('order-' || orders.id, 'timeline-' || orders.id) offset 0) log
              where orders.user_id = $1)

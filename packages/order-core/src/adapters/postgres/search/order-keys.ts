@@ -10,16 +10,16 @@ import type { Counted } from '../../../domain/pieces.js';
 import { keyOfAll, stateOf } from './candidates.js';
 import { type Searchable, searchKeysOf } from './search-keys.js';
 
-const changesAtOnce = 1_000;
+const changesPerStep = 1_000;
 /** An order changes several times within seconds. With a pause, its keys are written fewer times. */
 const pauseMs = 2_000;
-const rewritesAtOnce = 500;
+const rewritesPerStep = 500;
 /** Leaves the database, and the turn, to others while all orders are rewritten. */
 const rewritePauseMs = 100;
 /** Ids begin with the time, so a rewrite that counts down from here reaches the newest orders first. */
 const lastId = 'ffffffff-ffff-ffff-ffff-ffffffffffff';
 /** Well below the timeout of the gateway. */
-const longestWaitMs = 10_000;
+const maxWaitMs = 10_000;
 
 const isId = new RegExp(`^${uuidPattern}$`);
 
@@ -27,6 +27,7 @@ const isId = new RegExp(`^${uuidPattern}$`);
  * Keeps the table `order_keys`, by which lists search and filter. A trigger on the log adds each changed order to `order_changes`, so the keys also
  * follow erasures. Any replica works off the changes: in the background, and before a list reads the keys.
  *
+ * `turn` is an optimistic lock: a replica writes its keys only if `turn` has not changed since it read the orders.
  * A write of all kinds of keys advances both `turn` and `complete_turn`. If the two differ, any order may lack keys, so the keys of all
  * orders are rewritten in the background. Lists do not wait for that rewrite.
  */
@@ -51,13 +52,13 @@ export class OrderKeys implements Background {
 
   /** Resolves when the keys show every change that was committed before the call. Rejects with `starting` if that takes too long. */
   async catchUp(): Promise<void> {
-    const late = performance.now() + longestWaitMs;
+    const deadline = performance.now() + maxWaitMs;
     const { first, last, isOutdated } = await this.waiting();
     // The first step of a rewrite covers the newest orders, which are the most likely to lack keys.
     if (isOutdated) await this.takeStep();
     if (last === null) return;
     for (let next = first; next !== null && BigInt(next) <= BigInt(last); next = (await this.waiting()).first) {
-      if (performance.now() > late)
+      if (performance.now() > deadline)
         throw new DomainError(
           'unavailable',
           'starting',
@@ -99,7 +100,7 @@ export class OrderKeys implements Background {
     if (!work || (work.changes.length === 0 && work.rewriteFrom === null)) return pauseMs;
     const { turn, changes } = work;
     // Lists wait for the changes, so a backlog of changes comes before the rewrite.
-    const hasBacklog = changes.length === changesAtOnce;
+    const hasBacklog = changes.length === changesPerStep;
     const rewrite = hasBacklog ? { ids: [], next: work.rewriteFrom } : await this.readRewrite(work.rewriteFrom);
     const ids = [...new Set([...changes.map(({ id }) => id), ...rewrite.ids])].filter((id) => isId.test(id));
     const orders = await this.database.query<KeyedOrder>({ name: 'read-orders-for-keys', text: readOrders, values: [ids] });
@@ -119,11 +120,11 @@ export class OrderKeys implements Background {
   private async readRewrite(from: string | null): Promise<{ readonly ids: readonly string[]; readonly next: string | null }> {
     if (from === null) return { ids: [], next: null };
     const rows = await this.database.query<{ id: string }>({
-      text: `select id from orders where id <= $1 order by id desc limit ${rewritesAtOnce + 1}`,
+      text: `select id from orders where id <= $1 order by id desc limit ${rewritesPerStep + 1}`,
       values: [from],
     });
     const ids = rows.map(({ id }) => id);
-    return { ids: ids.slice(0, rewritesAtOnce), next: ids[rewritesAtOnce] ?? null };
+    return { ids: ids.slice(0, rewritesPerStep), next: ids[rewritesPerStep] ?? null };
   }
 }
 
@@ -145,7 +146,7 @@ type KeyedOrder = Counted & Searchable & Pick<Order, 'id' | 'currency' | 'disput
 const readWork = `
   select turn, case when turn = complete_turn then rewrite_from else '${lastId}' end as "rewriteFrom",
     (select coalesce(json_agg(json_build_object('position', position::text, 'id', id)), '[]')
-     from (select position, id from order_changes order by position limit ${changesAtOnce}) oldest) as changes
+     from (select position, id from order_changes order by position limit ${changesPerStep}) oldest) as changes
   from order_keys_turn`;
 
 // In both statements, `offset 0` makes PostgreSQL look up each order, whatever its statistics say. Items can be large, and apart from

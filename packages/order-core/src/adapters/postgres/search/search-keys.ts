@@ -107,20 +107,21 @@ const typedPhoneKeys = (typed: string): readonly string[] => {
   return /\p{L}/u.test(text) ? [] : phoneKeys(text);
 };
 
-const mostWords = 16;
+const maxWords = 16;
 
 /** Single words are kept apart, so that a first name does not reach the key of every full name that begins with it. */
-const wordsKey = (words: readonly string[]): string => `${words.length === 1 ? 'w' : 'n'}${words.slice(0, mostWords).join(' ')}`;
+const wordsKey = (words: readonly string[]): string => `${words.length === 1 ? 'w' : 'n'}${words.slice(0, maxWords).join(' ')}`;
 
 /** People type O'Brien and Anne-Marie as two words, or as one. */
 const nameKeys = (name: string): readonly string[] =>
   [name, fold(name).replaceAll(/['-]/g, '')].flatMap((spelling) => phrasesOf(wordsOf(spelling))).map(wordsKey);
 
-/** Each word alone. Then the name from each later word on: after the first word, and before the words that it has skipped. */
+/** Lets a search skip middle names or begin with the surname. `A B C` gives each word, `A B C`, `B C A`, `A C` and `C A B`. */
 const phrasesOf = (words: readonly string[]): readonly (readonly string[])[] => [
   ...words.map((word) => [word]),
-  ...words.slice(1, mostWords).flatMap((_, index) => {
-    const [skipped, rest] = [words.slice(0, index + 1), words.slice(index + 1)];
+  ...words.slice(1, maxWords).flatMap((_, index) => {
+    const skipped = words.slice(0, index + 1);
+    const rest = words.slice(index + 1);
     return [skipped.slice(0, 1).concat(rest), rest.concat(skipped)];
   }),
 ];
@@ -135,7 +136,7 @@ const wordsOf = (text: string): readonly string[] =>
   fold(text).normalize('NFD').replaceAll(optionalMarks, '').normalize('NFC').match(oneWord) ?? [];
 
 /** A row of an index holds about 2,700 bytes. */
-const longestKey = 600;
+const maxKeyLength = 600;
 
 /** Letters that Unicode does not split into a letter and an accent. */
 const plainLetters: Readonly<Record<string, string>> = { Æ: 'AE', Ð: 'D', Đ: 'D', Ħ: 'H', Ł: 'L', Ø: 'O', Œ: 'OE', Þ: 'TH' };
@@ -157,5 +158,5 @@ const fold = (text: string): string => {
     .replaceAll(/\p{Dash}/gu, '-')
     .replaceAll(/\s+/g, ' ')
     .replace(/^ ?# ?(?=\S)/, '');
-  return Array.from(folded.trim()).slice(0, longestKey).join('');
+  return Array.from(folded.trim()).slice(0, maxKeyLength).join('');
 };
