@@ -1,6 +1,6 @@
 import { beginning, type Database, formatCursor, type LogCursor, parseCursor } from '@ordermill/eventing/event-sourcing';
 import { invalidField } from '@ordermill/kernel';
-import { originSuffixOf } from '../../legacy/stored-shapes.js';
+import { originSuffixOf, recordedStreams } from '../../legacy/stored-shapes.js';
 
 // The id of an event is `CURSOR@ORIGIN`, because a cursor is valid only on the PostgreSQL server that made it. An id without an origin
 // belongs to the server on which the schema was migrated.
@@ -60,7 +60,7 @@ const translateCursor = async (database: Database, userId: string, { cursor, ori
     text: `with change as (
              select log.position, ${isVisibleIn('$3')} or (log.position <= $5::bigint and ${isVisibleIn('$4')}) as is_received
              from orders cross join lateral (
-               select * from eventing.event_log where stream in ('order-' || orders.id, 'timeline-' || orders.id) offset 0) log
+               select * from eventing.event_log where stream in ('order-' || orders.id, ${recordedStreams('orders.id')}) offset 0) log
              where orders.user_id = $1)
            select pg_current_snapshot()::text as next, (first - 1)::text as position,
              array(select position::text from change where is_received and position > first) as received

@@ -7,6 +7,7 @@ import { openTestDatabase } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { LiveUpdates } from '../../../../src/adapters/http/live/live-updates.js';
+import { recordedStreamOf } from '../../../../src/adapters/legacy/stored-shapes.js';
 import { orderModule } from '../../../../src/order.module.js';
 
 const ada = { userId: 'ada', roles: [] };
@@ -162,6 +163,21 @@ describe('Live updates', () => {
       expect(resumed.orders).to.deep.equal([late, unsent, fresh]);
       const next = await place();
       expect((await resumeUntil(resumed.ids.at(-2) ?? '', next)).orders).to.deep.equal([fresh, next]);
+    });
+
+  for (const type of ['payment.confirmed', 'payment.refund-failed'])
+    it(`send a missed ${type} after a restart of the database server`, async () => {
+      const orderId = await place();
+      const { ids } = await resumeUntil('0-0', orderId);
+      await database.query({
+        text: `insert into eventing.event_log (stream, version, id, type, schema_version, subject, time, data, metadata, internal)
+               values ($1, 1, gen_random_uuid(), $2, 1, $3, now(), '{}', '{}', true)`,
+        values: [recordedStreamOf({ type, subject: orderId }), type, orderId],
+      });
+      await database.query({ text: `update eventing.event_log set origin = '2020-01-01Z'` });
+      await database.query({ text: `update eventing.schema_versions set origin = '2020-01-01Z'` });
+      const fresh = await place();
+      expect((await resumeUntil(ids.at(-1) ?? '', fresh)).orders).to.deep.equal([orderId, fresh]);
     });
 
   it('end when another database server answers', async () => {
