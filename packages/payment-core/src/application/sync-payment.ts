@@ -45,7 +45,7 @@ export class SyncPayment {
       if (!(await this.payments.read(orderId))) return undefined;
       if (input.attemptId !== undefined) await this.resolveAttempt.execute({ orderId, attemptId: input.attemptId });
       await this.payOnPage.follow(orderId, input.page && parsePage(input.page), input.provider);
-      return this.refunds.reconcile(orderId, this.payOnPage.providerFilter(input.provider));
+      return this.refunds.reconcile(orderId, this.payOnPage.chargesOf(input.provider));
     });
   }
 }

@@ -100,7 +100,7 @@ export class PayOnPage {
   }
 
   /** Chooses the charges of a provider, or all of them without a name. */
-  providerFilter(provider: string | undefined): ProviderFilter {
+  chargesOf(provider: string | undefined): ProviderFilter {
     return (charge) => this.belongsTo(charge, provider);
   }
 

@@ -25,7 +25,7 @@ import type { GatewayReport } from '../../domain/reports/report.js';
  * }
  */
 export abstract class PaymentGateway {
-  /** A binding in another service stops its start. */
+  /** Any other service that binds this class refuses to start. */
   static readonly usedBy: string = 'payment';
 
   /** Absent if the gateway has no payment pages. */

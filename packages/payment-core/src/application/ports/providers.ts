@@ -14,7 +14,7 @@ import type { GatewayCharge, GatewayRefund, PaymentGateway, RefundOutcome } from
  * });
  */
 export abstract class PaymentProviders {
-  /** A binding in another service stops its start. */
+  /** Any other service that binds this class refuses to start. */
   static readonly usedBy: string = 'payment';
 
   abstract readonly list: readonly PaymentProvider[];
