@@ -1,9 +1,9 @@
 import { beginning, type Database, formatCursor, type LogCursor, parseCursor } from '@ordermill/eventing/event-sourcing';
 import { invalidField } from '@ordermill/kernel';
-import { originSuffixOf, recordedStreams } from '../../legacy/stored-shapes.js';
+import { firstServer, originSuffixOf, recordedStreams } from '../../legacy/stored-shapes.js';
 
 // The id of an event is `CURSOR@ORIGIN`, because a cursor is valid only on the PostgreSQL server that made it. An id without an origin
-// belongs to the server on which the schema was migrated.
+// belongs to the first server.
 
 /** Where a stream begins, and how it writes ids. */
 export interface Resumption {
@@ -27,7 +27,7 @@ export const resume = async (
     name: 'resume-changes',
     text: `select origin = $1 as "isFirst", coalesce($2, origin) = pg_postmaster_start_time() as "isSame", coalesce($2, origin)::text as "from",
              pg_snapshot_xmax($3::pg_snapshot) <= pg_snapshot_xmax(pg_current_snapshot()) as "isReached"
-           from eventing.schema_versions where version = 3`,
+           from ${firstServer}`,
     values: [origin, last?.origin ?? null, (last?.cursor ?? beginning).next],
   });
   const idOf = (cursor: LogCursor): string => formatCursor(cursor) + originSuffixOf(origin, server?.isFirst);
