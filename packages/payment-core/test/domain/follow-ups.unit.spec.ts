@@ -3,19 +3,7 @@ import type { PaymentEvent } from '../../src/domain/events.js';
 import { evolve } from '../../src/domain/evolve.js';
 import { followUpsOf } from '../../src/domain/follow-ups.js';
 import type { PaymentState } from '../../src/domain/payment.js';
-
-const stated = { time: '2026-01-02T03:04:05.678Z', actor: 'payment' };
-const charge = { userId: 'ada', amount: '20.00', currency: 'EUR' };
-const requested = (expiresAt: string | null): PaymentEvent => ({
-  type: 'payment.requested',
-  ...stated,
-  data: { ...charge, paymentMode: 'manual', expiresAt },
-});
-const confirmed = (policy: string, attemptId: string | null, reference: string | null): PaymentEvent => ({
-  type: 'payment.confirmed',
-  ...stated,
-  data: { ...charge, decision: { policy, reason: 'it is right', seed: null }, attemptId, reference },
-});
+import { charge, confirmed, requested, stated } from '../support/events.js';
 
 describe('The follow-ups of a payment', () => {
   it('are not needed when a policy decides', () => {

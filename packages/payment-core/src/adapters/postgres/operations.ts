@@ -20,7 +20,7 @@ export interface UnknownPayment {
   readonly currency: string;
 }
 
-/** Those that were found in the last 30 days, oldest first. They end by themselves, because they may belong to another shop with the same account. */
+/** The payments that were found in the last 30 days, oldest first. They end by themselves, because they may belong to another shop with the same account. */
 export const listUnknownPayments = async (database: OperatedDatabase): Promise<readonly UnknownPayment[]> =>
   (await hasTable(database, 'unknown_payments'))
     ? database.query<UnknownPayment>({
@@ -37,7 +37,7 @@ export interface KeyRefusal {
   readonly status: number;
 }
 
-/** Those of the last day that no accepted request has followed. */
+/** The refusals of the last day that no accepted request has followed. */
 export const listKeyRefusals = async (database: OperatedDatabase): Promise<readonly KeyRefusal[]> =>
   (await hasTable(database, 'gateway_refusals'))
     ? database.query<KeyRefusal>({

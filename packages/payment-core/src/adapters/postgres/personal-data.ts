@@ -19,7 +19,7 @@ export const paymentData: PersonalData = {
   erase: async ({ userId, pseudonym, orderIds, erased }, database) => {
     const hasNotes = await hasTable(database, 'refund_notes');
     const notes = `refund_notes where order_id = any(${orderIds}::text[]::uuid[])`;
-    // The answer about one refund has its id, and not that of the order.
+    // The answer about one refund has the refund's id instead of the order's.
     const ids = hasNotes ? `${orderIds}::text[] || array(select refund_id from ${notes})` : orderIds;
     // A payment contains its refunds, so its rules also cover the response about one refund.
     const body = erased('body', `'payment response'`);

@@ -2,19 +2,7 @@ import { expect } from 'chai';
 import { timersAfter } from '../../../src/adapters/postgres/follow-up-timers.js';
 import type { PaymentEvent } from '../../../src/domain/events.js';
 import { evolve } from '../../../src/domain/evolve.js';
-
-const stated = { time: '2026-01-02T03:04:05.678Z', actor: 'payment' };
-const charge = { userId: 'ada', amount: '20.00', currency: 'EUR' };
-const requested = (expiresAt: string | null): PaymentEvent => ({
-  type: 'payment.requested',
-  ...stated,
-  data: { ...charge, paymentMode: 'manual', expiresAt },
-});
-const confirmed = (policy: string, attemptId: string | null, reference: string | null): PaymentEvent => ({
-  type: 'payment.confirmed',
-  ...stated,
-  data: { ...charge, decision: { policy, reason: 'it is right', seed: null }, attemptId, reference },
-});
+import { confirmed, requested, stated } from '../../support/events.js';
 
 describe('Timers of a payment', () => {
   it('are cancelled when the order is paid', () => {

@@ -1,6 +1,7 @@
 import { InMemoryStreams } from '@ordermill/eventing/testing';
 import { DomainError, SystemClock } from '@ordermill/kernel';
 import { expect } from 'chai';
+import sinon from 'sinon';
 import { ConfirmPayment } from '../../../src/application/collecting/confirm-payment.js';
 import { PayByCard } from '../../../src/application/collecting/pay-by-card.js';
 import type { GatewayCharge } from '../../../src/application/ports/payment-gateway.js';
@@ -10,15 +11,9 @@ import { type Credit, type CreditEvent, creditVerdict, decideCredit, evolveCredi
 import type { PaymentEvent } from '../../../src/domain/events.js';
 import { evolve } from '../../../src/domain/evolve.js';
 import type { PaymentState } from '../../../src/domain/payment.js';
-import sinon from 'sinon';
+import { requested, stated } from '../../support/events.js';
 
 const orderId = '01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e';
-const stated = { time: '2026-01-02T03:04:05.678Z', actor: 'payment' };
-const requested: PaymentEvent = {
-  type: 'payment.requested',
-  ...stated,
-  data: { userId: 'ada', amount: '20.00', currency: 'EUR', paymentMode: 'manual', expiresAt: null },
-};
 
 const createGateway = () => ({
   charge: sinon.stub<[GatewayCharge, Card], Promise<ChargeOutcome>>().resolves({ status: 'captured', reference: 'ch_1' }),
@@ -39,7 +34,7 @@ describe('Paying an order', () => {
     gateway = createGateway();
   });
 
-  const request = () => payments.change(orderId, () => [requested]);
+  const request = () => payments.change(orderId, () => [requested(null)]);
   const pay = (userId: string) => {
     const card = new Card({ number: '4242424242424242', cvt: '123', expiry: '12/34' });
     return new PayByCard(payments, gateway, new SystemClock(), {}).execute({ orderId, userId, card, attemptId: 'a1' });

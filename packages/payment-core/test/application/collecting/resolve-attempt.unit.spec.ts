@@ -1,6 +1,7 @@
 import { InMemoryStreams } from '@ordermill/eventing/testing';
 import { SystemClock } from '@ordermill/kernel';
 import { expect } from 'chai';
+import sinon from 'sinon';
 import { attemptOf, timersAfter } from '../../../src/adapters/postgres/follow-up-timers.js';
 import { ResolveAttempt } from '../../../src/application/collecting/resolve-attempt.js';
 import type { GatewayCharge } from '../../../src/application/ports/payment-gateway.js';
@@ -10,15 +11,9 @@ import type { Card } from '../../../src/domain/collecting/card.js';
 import type { PaymentEvent } from '../../../src/domain/events.js';
 import { evolve } from '../../../src/domain/evolve.js';
 import type { PaymentState } from '../../../src/domain/payment.js';
-import sinon from 'sinon';
+import { requested, stated } from '../../support/events.js';
 
 const orderId = '01a1fcab-9c3d-7b20-8e15-4f6a7b8c9d0e';
-const stated = { time: '2026-01-02T03:04:05.678Z', actor: 'payment' };
-const requested: PaymentEvent = {
-  type: 'payment.requested',
-  ...stated,
-  data: { userId: 'ada', amount: '20.00', currency: 'EUR', paymentMode: 'manual', expiresAt: null },
-};
 
 const createGateway = () => ({
   charge: sinon.stub<[GatewayCharge, Card], Promise<ChargeOutcome>>().resolves({ status: 'captured', reference: 'ch_1' }),
@@ -39,7 +34,7 @@ describe('An attempt without an outcome', () => {
       data: { attemptId, card: { brand: 'visa', lastFour: '4242' } },
     });
     await payments.change(orderId, () => [
-      requested,
+      requested(null),
       attempted('a1'),
       { type: 'payment.attempt-failed', ...stated, data: { attemptId: 'a1', code: 'card_declined' } },
       attempted('a2'),
