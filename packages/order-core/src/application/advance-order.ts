@@ -1,19 +1,15 @@
+import type { EventData, Shipment } from '@ordermill/contracts';
 import { type Clock, DomainError } from '@ordermill/kernel';
 import { decide, type OrderStep } from '../domain/decide.js';
 import { type Decision, expectVersion, type Order } from '../domain/order.js';
+import type { Paid } from '../domain/placement.js';
 import type { ShopRules } from '../domain/rules.js';
-import { expectPossible } from '../domain/shipping.js';
+import { expectPossible, type NewParcel, type NewTracking } from '../domain/shipping.js';
 import { changeAfterLostDisputes } from './legacy/lost-disputes.js';
 import type { PaymentSummaries } from './ports/history.js';
 import type { OrderRepository } from './ports/repositories.js';
 
-interface Caller {
-  /** The warehouse or an admin. It is absent for events and timers, for which an impossible `send` or `deliver` does nothing. */
-  readonly requestedBy?: string | undefined;
-  readonly ifVersions?: readonly number[] | undefined;
-}
-
-/** Takes an order one step from payment to delivery. */
+/** The steps of an order from payment to delivery. */
 export class AdvanceOrder {
   constructor(
     private readonly orders: OrderRepository,
@@ -22,19 +18,78 @@ export class AdvanceOrder {
     private readonly rules: ShopRules,
   ) {}
 
-  async execute(orderId: string, step: OrderStep, caller: Caller = {}): Promise<Order> {
-    if (step.type === 'send-parcel' && this.rules.fulfilment !== 'manual')
+  discount(orderId: string, { code: voucherCode, amount: discount }: EventData<'voucher.redeemed'>): Promise<Order> {
+    return this.advance(orderId, { type: 'discount', voucherCode, discount });
+  }
+
+  confirm(orderId: string, paid: Paid): Promise<Order> {
+    return this.advance(orderId, { type: 'confirm', paid });
+  }
+
+  hold(orderId: string, disputeId: string, paymentVersion: number): Promise<Order> {
+    return this.advance(orderId, { type: 'hold', disputeId, paymentVersion });
+  }
+
+  release(orderId: string, disputeId: string, paymentVersion: number): Promise<Order> {
+    return this.advance(orderId, { type: 'release', disputeId, paymentVersion });
+  }
+
+  lose(orderId: string, disputeId: string, paymentVersion: number): Promise<Order> {
+    return this.advance(orderId, { type: 'lose', disputeId, paymentVersion });
+  }
+
+  holdUntilPaid(orderId: string, paymentVersion: number): Promise<Order> {
+    return this.advance(orderId, { type: 'hold-until-paid', paymentVersion });
+  }
+
+  releaseAsPaid(orderId: string, paymentVersion: number): Promise<Order> {
+    return this.advance(orderId, { type: 'release-as-paid', paymentVersion });
+  }
+
+  approve(orderId: string, approver: string): Promise<Order> {
+    return this.advance(orderId, { type: 'approve', approver });
+  }
+
+  reject(orderId: string, approver: string, reason: string | null, { wasOvertaken = false } = {}): Promise<Order> {
+    return this.advance(orderId, { type: 'reject', approver, detail: reason ?? undefined, wasOvertaken });
+  }
+
+  /** `requestedBy` is the warehouse or an admin; absent for a timer, which does nothing when the step is not possible. */
+  send(orderId: string, requestedBy?: string, shipment?: Shipment, ifVersions?: readonly number[]): Promise<Order> {
+    return this.dispatch(orderId, { type: 'send', shipment }, { requestedBy, ifVersions });
+  }
+
+  async sendParcel(orderId: string, requestedBy: string, parcel: NewParcel, ifVersions?: readonly number[]): Promise<Order> {
+    if (this.rules.fulfilment !== 'manual')
       throw new DomainError(
         'conflict',
         'fulfilment_not_manual',
         'Timers send the orders of this shop. Parcels need FULFILMENT=manual.',
       );
-    if (step.type === 'send' || step.type === 'send-parcel')
-      return changeAfterLostDisputes(this.orders, this.payments, this.clock, orderId, () => this.decisionOf(step, caller));
-    return this.orders.change(orderId, this.decisionOf(step, caller));
+    return this.dispatch(orderId, { type: 'send-parcel', ...parcel }, { requestedBy, ifVersions });
   }
 
-  private decisionOf(step: OrderStep, { requestedBy, ifVersions }: Caller): Decision {
+  deliver(orderId: string, requestedBy?: string, shipment?: Shipment, ifVersions?: readonly number[]): Promise<Order> {
+    return this.advance(orderId, { type: 'deliver', shipment }, { requestedBy, ifVersions });
+  }
+
+  changeTracking(orderId: string, requestedBy: string, tracking: NewTracking, ifVersions?: readonly number[]): Promise<Order> {
+    return this.advance(orderId, { type: 'change-tracking', ...tracking }, { requestedBy, ifVersions });
+  }
+
+  deliverParcel(orderId: string, requestedBy: string, number: number, ifVersions?: readonly number[]): Promise<Order> {
+    return this.advance(orderId, { type: 'deliver-parcel', number }, { requestedBy, ifVersions });
+  }
+
+  private dispatch(orderId: string, step: OrderStep, request: Request): Promise<Order> {
+    return changeAfterLostDisputes(this.orders, this.payments, this.clock, orderId, () => this.decisionOf(step, request));
+  }
+
+  private advance(orderId: string, step: OrderStep, request: Request = {}): Promise<Order> {
+    return this.orders.change(orderId, this.decisionOf(step, request));
+  }
+
+  private decisionOf(step: OrderStep, { requestedBy, ifVersions }: Request): Decision {
     const at = this.clock.now().toISOString();
     return (order) => {
       if (order && requestedBy !== undefined && (step.type === 'send' || step.type === 'deliver'))
@@ -45,4 +100,9 @@ export class AdvanceOrder {
       return events;
     };
   }
+}
+
+interface Request {
+  readonly requestedBy?: string | undefined;
+  readonly ifVersions?: readonly number[] | undefined;
 }

@@ -30,31 +30,32 @@ export class FulfilOrder {
 
   async send(input: ShipmentInput): Promise<Order> {
     const { request, body } = parseRequest(orderOperations.sendOrder, input);
-    return this.steps.execute(request.orderId, { type: 'send', shipment: ifGiven(body) }, request);
+    return this.steps.send(request.orderId, request.requestedBy, ifGiven(body), request.ifVersions);
   }
 
   async deliver(input: ShipmentInput): Promise<Order> {
     const { request, body } = parseRequest(orderOperations.deliverOrder, input);
-    return this.steps.execute(request.orderId, { type: 'deliver', shipment: ifGiven(body) }, request);
+    return this.steps.deliver(request.orderId, request.requestedBy, ifGiven(body), request.ifVersions);
   }
 
   /** Needs `FULFILMENT=manual`. The new parcel is the last in `parcels`. A repeat sends another parcel, unless you give `ifVersions`. */
   async sendParcel(input: SendParcelInput): Promise<Order> {
     const { request, body } = parseRequest(parcelOperations.sendParcel, input);
     const { lines, ...shipment } = body;
-    return this.steps.execute(request.orderId, { type: 'send-parcel', lines, shipment: ifGiven(shipment) }, request);
+    const parcel = { lines, shipment: ifGiven(shipment) };
+    return this.steps.sendParcel(request.orderId, request.requestedBy, parcel, request.ifVersions);
   }
 
   /** Replaces the tracking data of one parcel. Fields that you leave out are cleared. */
   async changeTracking(input: ChangeTrackingInput): Promise<Order> {
     const { request, number, body } = parseNumberedRequest(parcelOperations.changeParcelTracking, input);
-    return this.steps.execute(request.orderId, { type: 'change-tracking', number, shipment: body }, request);
+    return this.steps.changeTracking(request.orderId, request.requestedBy, { number, shipment: body }, request.ifVersions);
   }
 
   async deliverParcel(input: NumberedRequest): Promise<Order> {
-    const request = parseInput(orderCalls.change, input);
+    const { orderId, requestedBy, ifVersions } = parseInput(orderCalls.change, input);
     const { number } = parseInput(orderCalls.numbered, input);
-    return this.steps.execute(request.orderId, { type: 'deliver-parcel', number }, request);
+    return this.steps.deliverParcel(orderId, requestedBy, number, ifVersions);
   }
 }
 

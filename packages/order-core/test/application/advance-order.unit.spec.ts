@@ -13,23 +13,23 @@ describe('AdvanceOrder', () => {
 
   it('refuses to send an order while its payment is disputed', async () => {
     const advance = new AdvanceOrder(orders, clock, payments, rules);
-    await advance.execute('o1', { type: 'confirm', paid: { amount: '207.00', currency: 'EUR' } });
-    await advance.execute('o1', { type: 'hold', disputeId: 'du_1', paymentVersion: 3 });
-    expect(await failure(advance.execute('o1', { type: 'send' }, { requestedBy: 'root' }))).to.include({
+    await advance.confirm('o1', { amount: '207.00', currency: 'EUR' });
+    await advance.hold('o1', 'du_1', 3);
+    expect(await failure(advance.send('o1', 'root'))).to.include({
       code: 'order_not_sendable',
     });
-    await advance.execute('o1', { type: 'release', disputeId: 'du_1', paymentVersion: 4 });
-    expect(await advance.execute('o1', { type: 'send' }, { requestedBy: 'root' })).to.include({ status: 'sent' });
+    await advance.release('o1', 'du_1', 4);
+    expect(await advance.send('o1', 'root')).to.include({ status: 'sent' });
   });
 
   it('lets an admin send confirmed orders only', async () => {
     const advance = new AdvanceOrder(orders, clock, payments, rules);
-    expect(await failure(advance.execute('o1', { type: 'send' }, { requestedBy: 'root' }))).to.include({
+    expect(await failure(advance.send('o1', 'root'))).to.include({
       code: 'order_not_sendable',
       message: 'The order waits for its payment. Only a confirmed order can be sent.',
     });
-    await advance.execute('o1', { type: 'confirm', paid: { amount: '207.00', currency: 'EUR' } });
-    expect(await advance.execute('o1', { type: 'send' }, { requestedBy: 'root' })).to.include({ status: 'sent' });
-    expect(await advance.execute('o1', { type: 'send' }, { requestedBy: 'root' })).to.include({ status: 'sent', version: 3 });
+    await advance.confirm('o1', { amount: '207.00', currency: 'EUR' });
+    expect(await advance.send('o1', 'root')).to.include({ status: 'sent' });
+    expect(await advance.send('o1', 'root')).to.include({ status: 'sent', version: 3 });
   });
 });

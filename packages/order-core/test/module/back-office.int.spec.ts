@@ -38,7 +38,6 @@ describe('The back office of orders', () => {
   let server: Awaited<ReturnType<typeof openTestDatabase>>;
   let get: Resolve;
   let warehouse: AdvanceOrder;
-  const byDepot = { requestedBy: 'depot' };
   before(async () => {
     server = await openTestDatabase(orderModule);
     const settings = { DISPATCH_DELAY_MS: 1_000, DELIVERY_DELAY_MS: 2_000 };
@@ -82,8 +81,8 @@ describe('The back office of orders', () => {
   it('holds an order after a lost dispute that leaves money, however the events arrive', async () => {
     const check = async (steps: readonly Step[]): Promise<void> => {
       const id = await place(steps);
-      expect(await get(AdvanceOrder).execute(id, { type: 'send' })).to.include({ status: 'confirmed' });
-      expect(await failure(get(AdvanceOrder).execute(id, { type: 'send' }, byDepot))).to.include({ code: 'order_not_sendable' });
+      expect(await get(AdvanceOrder).send(id)).to.include({ status: 'confirmed' });
+      expect(await failure(get(AdvanceOrder).send(id, 'depot'))).to.include({ code: 'order_not_sendable' });
       expect(holdReasonOf(await stored(id))).to.equal('dispute_lost');
     };
     await Promise.all(ordersOf([paid, disputed, taken, closed({})]).map(check));
@@ -99,7 +98,7 @@ describe('The back office of orders', () => {
     await get(ManageOrder).release({ ...byAdmin(id), note: 'Send it anyway.' });
     expect(await query('select type from eventing.timers')).to.deep.equal([{ type: 'order.dispatch-due' }]);
     await deliver(id, disputed, closed({}));
-    expect(await get(AdvanceOrder).execute(id, { type: 'send' })).to.include({ status: 'sent' });
+    expect(await get(AdvanceOrder).send(id)).to.include({ status: 'sent' });
     const { data } = await get(ReadOrders).history({ orderId: id, userId: 'ada' }, true);
     expect(data.filter(({ type }) => type === 'order.noted').map((note) => note.data)).to.deep.equal([
       { text: 'Send it anyway.' },
@@ -109,13 +108,13 @@ describe('The back office of orders', () => {
   it('cancels an order whose dispute took all, and releases one whose dispute took only a surplus payment', async () => {
     expect(await stored(await place([paid, disputed, closed({ reversed: true })]))).to.include({ status: 'cancelled' });
     const id = await place([paid, disputed, closed({ surplus: true })]);
-    expect(await get(AdvanceOrder).execute(id, { type: 'send' })).to.include({ status: 'sent' });
+    expect(await get(AdvanceOrder).send(id)).to.include({ status: 'sent' });
   });
 
   it('does not send an order that an earlier release has released after a lost dispute', async () => {
     const id = await place([paid, disputed, closed({ outcome: 'won' })]);
     await query(`update eventing.event_log set data = data || '{"outcome": "lost"}' where subject = $1 and data ? 'outcome'`, id);
-    expect(await get(AdvanceOrder).execute(id, { type: 'send' })).to.include({ status: 'confirmed' });
+    expect(await get(AdvanceOrder).send(id)).to.include({ status: 'confirmed' });
     expect(holdReasonOf(await stored(id))).to.equal('dispute_lost');
   });
 
@@ -124,18 +123,15 @@ describe('The back office of orders', () => {
     const { version } = await get(ManageOrder).hold(byAdmin(id));
     expect(await get(ManageOrder).hold(byAdmin(id))).to.include({ version });
     await deliver(id, paid, disputed, closed({ outcome: 'won' }));
-    expect(holdReasonOf(await get(AdvanceOrder).execute(id, { type: 'send' }))).to.equal('admin');
+    expect(holdReasonOf(await get(AdvanceOrder).send(id))).to.equal('admin');
     await get(ManageOrder).release(byAdmin(id));
-    expect(await get(AdvanceOrder).execute(id, { type: 'send' })).to.include({ status: 'sent' });
+    expect(await get(AdvanceOrder).send(id)).to.include({ status: 'sent' });
     expect(await failure(get(ManageOrder).hold(byAdmin(id)))).to.include({ code: 'order_not_changeable' });
   });
 
   it('either holds or sends an order when both happen at once', async () => {
     const id = await place([paid]);
-    const results = await Promise.allSettled([
-      get(AdvanceOrder).execute(id, { type: 'send' }, byDepot),
-      get(ManageOrder).hold(byAdmin(id)),
-    ]);
+    const results = await Promise.allSettled([get(AdvanceOrder).send(id, 'depot'), get(ManageOrder).hold(byAdmin(id))]);
     expect(results.map(({ status }) => status)).to.have.members(['fulfilled', 'rejected']);
   });
 
@@ -235,11 +231,7 @@ describe('The back office of orders', () => {
     });
     expect(await found({ search: 'wrong' })).to.deep.equal([id]);
     await get(ManageOrder).changeAddress({ ...byAdmin(id), ...address, name: 'Karl Groß', company: 'Acme Ltd' });
-    await get(AdvanceOrder).execute(
-      id,
-      { type: 'send', shipment: { carrier: null, trackingNumber: '1Z 999', trackingUrl: null } },
-      byDepot,
-    );
+    await get(AdvanceOrder).send(id, 'depot', { carrier: null, trackingNumber: '1Z 999', trackingUrl: null });
     for (const search of [
       'zo',
       'MARIA',
@@ -317,7 +309,7 @@ describe('The back office of orders', () => {
     const original = await place([]);
     const items = [{ name: 'Mug', price: 0, quantity: 2 }];
     const id = await place([], { amount: 0, items, mayDiscount: true, metadata: { replaces: original } });
-    await get(AdvanceOrder).execute(id, { type: 'confirm', paid: { amount: '0.00', currency: 'EUR' } });
+    await get(AdvanceOrder).confirm(id, { amount: '0.00', currency: 'EUR' });
     const error = await failure(
       get(ManageOrder).cancelItems({ ...byAdmin(id), lines: [{ line: 0, quantity: 1 }], refund: '30.00' }),
     );
@@ -384,7 +376,7 @@ describe('The back office of orders', () => {
     const shipment = { carrier: null, trackingNumber: 'PX1', trackingUrl: null };
     const [advance, manage] = [get(AdvanceOrder), get(ManageOrder)];
     const refused = [
-      advance.execute(id, { type: 'send', shipment }, byDepot),
+      advance.send(id, 'depot', shipment),
       manage.changeAddress({ ...byAdmin(id), ...address }),
       manage.changeCustomer({ ...byAdmin(id), name: 'Zoe' }),
       manage.hold({ ...byAdmin(id), note: 'Zoe called.' }),
@@ -392,8 +384,8 @@ describe('The back office of orders', () => {
       manage.addNote({ ...byAdmin(id), text: 'Zoe called.' }),
     ];
     for (const error of await Promise.all(refused.map(failure))) expect(error).to.include({ code: 'order_erased' });
-    await advance.execute(id, { type: 'send' }, byDepot);
-    expect(await failure(advance.execute(id, { type: 'deliver', shipment }, byDepot))).to.include({ code: 'order_erased' });
+    await advance.send(id, 'depot');
+    expect(await failure(advance.deliver(id, 'depot', shipment))).to.include({ code: 'order_erased' });
     expect(await get(OrderRepository).change(id, () => [])).to.include({ status: 'sent', version: 3 });
     const again = place([], { customer: { id: userId, name: 'Zoe', email: null } });
     expect(await failure(again)).to.have.nested.property('errors[0].path', 'customer.id');
@@ -436,11 +428,7 @@ describe('The back office of orders', () => {
     const items = [{ name: 'mug', price: '25.00', quantity: 4 }];
     const lines = [{ line: 0, quantity: 1 }];
     const sendOne = (id: string, trackingNumber: string | null = null) =>
-      warehouse.execute(
-        id,
-        { type: 'send-parcel', lines, shipment: { carrier: null, trackingNumber, trackingUrl: null } },
-        byDepot,
-      );
+      warehouse.sendParcel(id, 'depot', { lines, shipment: { carrier: null, trackingNumber, trackingUrl: null } });
 
     it('reads from the view what the stream says', async () => {
       const orderId = await place([paid], { items });
@@ -450,8 +438,8 @@ describe('The back office of orders', () => {
       await sendOne(orderId);
       await get(ManageOrder).openReturn({ ...request, lines, reason: 'Chipped' });
       await get(ManageOrder).receiveReturn({ ...request, number: 1 });
-      await warehouse.execute(orderId, { type: 'send-parcel' }, byDepot);
-      const order = await warehouse.execute(orderId, { type: 'deliver' }, byDepot);
+      await warehouse.sendParcel(orderId, 'depot', {});
+      const order = await warehouse.deliver(orderId, 'depot');
       expect(order).to.include({ addressVersion: 3, itemsVersion: 9 });
       expect(await stored(orderId)).to.deep.equal(order);
     });
@@ -471,7 +459,7 @@ describe('The back office of orders', () => {
       await get(ManageOrder).changeAddress({ ...byAdmin(partly), ...address, name: 'Una Partridge' });
       await sendOne(partly, 'SECOND-2');
       await deliver(held, disputed);
-      for (const id of [whole, recalled]) await warehouse.execute(id, { type: 'send' }, byDepot);
+      for (const id of [whole, recalled]) await warehouse.send(id, 'depot');
       for (const orderId of [dropped, recalled]) await get(CancelOrder).execute({ orderId });
       const own = (filters: Partial<OrderListQuery>) => found({ sort: 'oldest', ...filters }, userId);
       expect(await own({ fulfilment: 'none' })).to.deep.equal([unsent, dropped]);
@@ -511,8 +499,8 @@ describe('The back office of orders', () => {
       await get(ManageOrder).cancelReturn({ ...byAdmin(reopened), number: 1 });
       await get(ManageOrder).openReturn({ ...byAdmin(reopened), lines });
       await get(ManageOrder).hold(byAdmin(reopened));
-      await warehouse.execute(first, { type: 'send-parcel' }, byDepot);
-      await warehouse.execute(first, { type: 'deliver' }, byDepot);
+      await warehouse.sendParcel(first, 'depot', {});
+      await warehouse.deliver(first, 'depot');
 
       const cases: readonly (readonly [Partial<OrderListQuery>, readonly string[]])[] = [
         [{}, [reopened, first]],
@@ -594,11 +582,9 @@ describe('The back office of orders', () => {
 
     it('refuses parcels while timers send the orders, and a reason for an erased order', async () => {
       const orderId = await place([paid], { items, userId: `erased-${newId()}` });
-      expect(await failure(get(AdvanceOrder).execute(orderId, { type: 'send-parcel' }, byDepot))).to.include({
-        code: 'fulfilment_not_manual',
-      });
+      expect(await failure(get(AdvanceOrder).sendParcel(orderId, 'depot', {}))).to.include({ code: 'fulfilment_not_manual' });
       expect(await failure(sendOne(orderId, 'PX1'))).to.include({ code: 'order_erased' });
-      await warehouse.execute(orderId, { type: 'send' }, byDepot);
+      await warehouse.send(orderId, 'depot');
       const open = (reason: string) => get(ManageOrder).openReturn({ ...byAdmin(orderId), lines, reason });
       expect(await failure(open('Zoe has two.'))).to.include({ code: 'order_erased' });
       expect(await open('')).to.have.nested.property('returns[0].reason', null);
@@ -606,7 +592,7 @@ describe('The back office of orders', () => {
 
     it('gives the last piece to only one of a parcel and a cancellation', async () => {
       const orderId = await place([paid], { items });
-      await warehouse.execute(orderId, { type: 'send-parcel', lines: [{ line: 0, quantity: 3 }] }, byDepot);
+      await warehouse.sendParcel(orderId, 'depot', { lines: [{ line: 0, quantity: 3 }] });
       const results = await Promise.allSettled([sendOne(orderId), get(ManageOrder).cancelItems({ ...byAdmin(orderId), lines })]);
       expect(results.map(({ status }) => status)).to.have.members(['fulfilled', 'rejected']);
     });

@@ -84,8 +84,8 @@ describe('The order service with classes of a team', () => {
       ORDER_APPROVALS: undefined,
     });
     const { id: orderId } = await get(PlaceOrder).execute(money);
-    await get(AdvanceOrder).execute(orderId, { type: 'confirm', paid: money });
-    await get(AdvanceOrder).execute(orderId, { type: 'send' }, { requestedBy: 'depot' });
+    await get(AdvanceOrder).confirm(orderId, money);
+    await get(AdvanceOrder).send(orderId, 'depot');
     expect(await failure(get(CancelOrder).execute({ orderId, requestedBy: 'ada' }))).to.include({
       code: 'order_not_cancellable',
     });

@@ -20,15 +20,14 @@ export const approvalSubscriptions = (get: Resolve): Handlers => {
     const { approved, rejected } = approvalEventsOf(approver);
     handlers[approved.type] = async (event: CloudEvent) => {
       await answers.record(event);
-      await advanceOrder.execute(event.subject, { type: 'approve', approver });
+      await advanceOrder.approve(event.subject, approver);
     };
     handlers[rejected.type] = async (event: CloudEvent<{ readonly reason: string | null }>) => {
       await answers.record(event);
-      const rejection = { type: 'reject', approver, detail: event.data.reason ?? undefined } as const;
-      const { status } = await advanceOrder.execute(event.subject, rejection);
+      const { status } = await advanceOrder.reject(event.subject, approver, event.data.reason);
       // Two replicas can handle a service's answers in the wrong order. An approval commits with its record, so the record is there now.
       if (status !== 'cancelled' && (await answers.wasOvertaken(event)))
-        await advanceOrder.execute(event.subject, { ...rejection, wasOvertaken: true });
+        await advanceOrder.reject(event.subject, approver, event.data.reason, { wasOvertaken: true });
     };
   }
   return handlers;

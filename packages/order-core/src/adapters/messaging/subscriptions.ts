@@ -11,30 +11,25 @@ export const orderSubscriptions = (get: Resolve): Handlers => {
   const timeline = get(PostgresTimeline);
   const handlers: Subscriptions<'order'> = {
     'payment.requested': onlyRecorded,
-    'payment.confirmed': ({ subject, data }) => advanceOrder.execute(subject, { type: 'confirm', paid: data }),
+    'payment.confirmed': ({ subject, data }) => advanceOrder.confirm(subject, data),
     // An order on credit is sent before it is paid.
     'payment.confirmation-withdrawn': ({ subject, sequence, data }) =>
-      data.onCredit
-        ? onlyRecorded()
-        : advanceOrder.execute(subject, { type: 'hold-until-paid', paymentVersion: versionIn(sequence) }),
-    'payment.reconfirmed': ({ subject, sequence }) =>
-      advanceOrder.execute(subject, { type: 'release-as-paid', paymentVersion: versionIn(sequence) }),
+      data.onCredit ? onlyRecorded() : advanceOrder.holdUntilPaid(subject, versionIn(sequence)),
+    'payment.reconfirmed': ({ subject, sequence }) => advanceOrder.releaseAsPaid(subject, versionIn(sequence)),
     'payment.declined': ({ subject }) => cancelOrder.afterFailure(subject, { reason: 'payment_declined' }),
     'payment.refunded': onlyRecorded,
     'payment.refund-failed': onlyRecorded,
     'payment.reversed': ({ subject }) => cancelOrder.afterRefund(subject),
-    'payment.disputed': ({ subject, sequence, data }) =>
-      advanceOrder.execute(subject, { type: 'hold', disputeId: data.disputeId, paymentVersion: versionIn(sequence) }),
+    'payment.disputed': ({ subject, sequence, data }) => advanceOrder.hold(subject, data.disputeId, versionIn(sequence)),
     'payment.dispute-closed': ({ subject, sequence, data }) => {
       if (data.reversed) return cancelOrder.afterRefund(subject);
       const tookMoney = data.outcome === 'lost' && !data.surplus;
-      const type = tookMoney ? 'lose' : 'release';
-      return advanceOrder.execute(subject, { type, disputeId: data.disputeId, paymentVersion: versionIn(sequence) });
+      if (tookMoney) return advanceOrder.lose(subject, data.disputeId, versionIn(sequence));
+      return advanceOrder.release(subject, data.disputeId, versionIn(sequence));
     },
     'payment.voided': ({ subject, data }) => cancelOrder.afterFailure(subject, { reason: data.reason }),
     'voucher.issued': onlyRecorded,
-    'voucher.redeemed': ({ subject, data }) =>
-      advanceOrder.execute(subject, { type: 'discount', voucherCode: data.code, discount: data.amount }),
+    'voucher.redeemed': ({ subject, data }) => advanceOrder.discount(subject, data),
     'voucher.rejected': ({ subject, data }) =>
       cancelOrder.afterFailure(subject, { reason: 'voucher_rejected', detail: data.reason }),
     'voucher.released': onlyRecorded,

@@ -9,7 +9,7 @@ export const orderTimers = (get: Resolve): Handlers => {
   // A shop that has switched to manual fulfilment may still have timers. They end without an effect.
   const isManual = get(ShopRules).fulfilment === 'manual';
   return {
-    'order.dispatch-due': ({ subject }) => (isManual ? Promise.resolve() : advanceOrder.execute(subject, { type: 'send' })),
-    'order.delivery-due': ({ subject }) => (isManual ? Promise.resolve() : advanceOrder.execute(subject, { type: 'deliver' })),
+    'order.dispatch-due': ({ subject }) => (isManual ? Promise.resolve() : advanceOrder.send(subject)),
+    'order.delivery-due': ({ subject }) => (isManual ? Promise.resolve() : advanceOrder.deliver(subject)),
   };
 };
