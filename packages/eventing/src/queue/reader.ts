@@ -291,21 +291,13 @@ export class QueueReader implements Source {
     if (outcome.type === 'release' || !message) {
       const postponement = outcome.type === 'release' ? outcome.postponement : undefined;
       const state = stateOf({ attempts: message?.attempts, postponed: (postponement ?? message)?.postponed });
-      const ms = postponement?.ms;
-      if (!ms) return this.repeat(() => store.defer({ job, state, next: { type: 'released' } }));
       // A postponed job no longer waits for a retry.
-      return this.repeat(() => store.defer({ job, state, next: { type: 'delayed', ms }, error: null }));
+      return this.repeat(() => store.defer({ job, state, ...(postponement?.ms && { ms: postponement.ms, error: null }) }));
     }
     if (outcome.type === 'park') return this.giveUp(job, message, outcome);
     const { delay, failure, uncounted } = outcome;
     const state = stateOf({ attempts: attemptsAfter(message, outcome), postponed: uncounted ? message.postponed : undefined });
-    const deferral: Deferral = {
-      job,
-      state,
-      next: { type: 'delayed', ms: delay.ms },
-      error: failure.error,
-      isFailure: !uncounted,
-    };
+    const deferral: Deferral = { job, state, ms: delay.ms, error: failure.error, isFailure: !uncounted };
     return this.storeFailure('the database', () => store.defer(deferral));
   }
 
@@ -322,11 +314,11 @@ export class QueueReader implements Source {
     const write = <Result>(work: () => Promise<Result>): Promise<Result> => this.storeFailure('the dead letters', work);
     const kept = { job, state: stateOf({ attempts: attemptsAfter(message, outcome) }), error: failure.error };
     const failed = { ...kept, isFailure: true, endsAnyClaim };
-    if (afterLastFailure === 'hold') return write(() => store.defer({ ...failed, next: { type: 'held' } }));
+    if (afterLastFailure === 'hold') return write(() => store.defer({ ...failed, ms: Infinity }));
     const { beforeDeadLetter } = options;
     // The row names its dead letter first, so that a redrive finds it. It keeps its claim, so that a crash leaves no held row without a letter.
     const letterId = afterLastFailure === 'dead-letter' ? undefined : randomUUID();
-    const isOurs = await write(() => store.defer({ ...failed, next: { type: 'claimed', ms: claimMs }, letterId }));
+    const isOurs = await write(() => store.defer({ ...failed, ms: claimMs, keepsClaim: true, letterId }));
     if (!isOurs) return undefined;
     if (beforeDeadLetter && !(await write(() => beforeDeadLetter(message, failure))))
       return this.repeat(() => store.complete(job));
@@ -339,8 +331,7 @@ export class QueueReader implements Source {
           storeDeadLetter(options.database, options.consumer, message, letter),
       ),
     );
-    if (letterId) return write(() => store.defer({ ...kept, next: { type: 'held' }, letterId }));
-    return this.repeat(() => store.complete(job));
+    return letterId ? write(() => store.defer({ ...kept, ms: Infinity, letterId })) : this.repeat(() => store.complete(job));
   }
 
   /** Like `repeat`, and `problems` shows it while the failure cannot be stored. */

@@ -37,19 +37,13 @@ export interface ClaimResult {
   readonly overdueMs: number;
 }
 
-type NextJobState =
-  /** Any worker can claim the job at once, and it keeps its position in the queue. */
-  | { readonly type: 'released' }
-  | { readonly type: 'delayed'; readonly ms: number }
-  /** This worker keeps the job for `ms`, to write its dead letter. */
-  | { readonly type: 'claimed'; readonly ms: number }
-  /** The job waits until an operator acts. */
-  | { readonly type: 'held' };
-
 /** A change to a job that stays in its row. */
 export interface Deferral {
   readonly job: Job;
-  readonly next: NextJobState;
+  /** Until the next attempt. Infinity holds the job until an operator acts. Default: the job is released at once. */
+  readonly ms?: number | undefined;
+  /** Whether the claim continues for `ms`. */
+  readonly keepsClaim?: true;
   /** Null removes the stored error. Default: it stays. */
   readonly error?: string | null | undefined;
   /** The JSON of `stateOf`. */
@@ -257,8 +251,25 @@ const msBetween = (fromMicroseconds: number, toMicroseconds: number): number => 
 /** The JSON for an array of eventing.held_job, which identifies a job and this worker's claim on it. */
 const toClaimsJson = (jobs: readonly Job[]): string => JSON.stringify(jobs.map(({ key, id, claim }) => ({ key, id, claim })));
 
+type NextJobState =
+  /** Any worker can claim the job at once, and it keeps its position in the queue. */
+  | { readonly type: 'released' }
+  | { readonly type: 'delayed'; readonly ms: number }
+  /** This worker keeps the job for `ms`, to write its dead letter. */
+  | { readonly type: 'claimed'; readonly ms: number }
+  /** The job waits until an operator acts. */
+  | { readonly type: 'held' };
+
+const nextStateOf = ({ ms, keepsClaim }: Deferral): NextJobState => {
+  if (ms === undefined) return { type: 'released' };
+  if (ms === Infinity) return { type: 'held' };
+  return { type: keepsClaim ? 'claimed' : 'delayed', ms };
+};
+
 /** The fields of eventing.job_change. */
-const toJobChange = ({ job, next, error, state, isFailure, endsAnyClaim, letterId }: Deferral): object => {
+const toJobChange = (deferral: Deferral): object => {
+  const { job, error, state, isFailure, endsAnyClaim, letterId } = deferral;
+  const next = nextStateOf(deferral);
   const change = {
     key: job.key,
     id: job.id,

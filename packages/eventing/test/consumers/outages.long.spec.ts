@@ -281,7 +281,7 @@ describe('Timers of createEventing', () => {
     const store = new JobStore({ database: services.database, table: defaultTimersTable, consumer: 'shop' });
     const { jobs } = await store.claim(18, 8 * 1024 * 1024);
     expect(jobs).to.have.length(9);
-    await Promise.all(jobs.map((job) => store.defer({ job, state: null, next: { type: 'released' } })));
+    await Promise.all(jobs.map((job) => store.defer({ job, state: null })));
     end.open();
     await eventing.idle();
   });

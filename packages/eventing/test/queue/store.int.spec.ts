@@ -14,7 +14,7 @@ describe('A released job', () => {
         ('shop', now() - interval '1 s', null, 'new', 'thing.made', 'b', '', '{}')`);
     const store = new JobStore({ database: services.database, table: eventsTable, consumer: 'shop' });
     const first = await store.claim(10, 1_000);
-    await Promise.all(first.jobs.map((job) => store.defer({ job, state: null, next: { type: 'released' } })));
+    await Promise.all(first.jobs.map((job) => store.defer({ job, state: null })));
     store.rewindTo(0);
     const second = await store.claim(10, 1_000);
     expect(second.jobs.map(({ message }) => message?.redelivered)).to.deep.equal([true, false]);
