@@ -101,7 +101,7 @@ const slowJobs = new Map([
   ['long eventing/clients', 260],
   ['long eventing/consumers', 230],
   ['long eventing/transports', 160],
-  ['long payment-core', 130],
+  ['long payment-core/module', 190],
   ['long standalone', 130],
   ['int eventing/transports @long', 130],
   ['int testbed @long', 100],
