@@ -3,7 +3,8 @@
 /**
  * Runs jobs in their order, each worker one at a time. A heavy job starts many processes, and several such jobs would starve the CPU until
  * the product's real deadlines expire. So only the first `maxHeavy` workers take heavy jobs, and they take them before any others.
- * @template {{ isHeavy?: boolean }} Job
+ * Jobs that would disturb any other job come last, one by one.
+ * @template {{ isHeavy?: boolean, runsAlone?: boolean }} Job
  * @template Result
  * @param {readonly Job[]} jobs
  * @param {{ workers: number, maxHeavy: number }} limits
@@ -11,8 +12,9 @@
  * @returns {Promise<Result[]>}
  */
 export const performAll = async (jobs, { workers, maxHeavy }, perform) => {
-  const heavy = jobs.filter(({ isHeavy }) => isHeavy);
-  const light = jobs.filter(({ isHeavy }) => !isHeavy);
+  const concurrent = jobs.filter(({ runsAlone }) => !runsAlone);
+  const heavy = concurrent.filter(({ isHeavy }) => isHeavy);
+  const light = concurrent.filter(({ isHeavy }) => !isHeavy);
   /** @type {Result[]} */
   const results = [];
   /** @type {(worker: number) => Job | undefined} */
@@ -22,5 +24,6 @@ export const performAll = async (jobs, { workers, maxHeavy }, perform) => {
     for (let job = takeJob(worker); job; job = takeJob(worker)) results.push(await perform(job, worker));
   };
   await Promise.all(Array.from({ length: workers }, (_, worker) => work(worker)));
+  for (const job of jobs.filter(({ runsAlone }) => runsAlone)) results.push(await perform(job, 0));
   return results;
 };

@@ -117,9 +117,14 @@ const heavyJobs = new Set([
   'long chaos',
   'long chaos/library',
   'long standalone/services',
-  'long testbed/containers',
   'long testbed/deployments',
 ]);
+
+/**
+ * This job runs alone. Each container that starts or stops changes the machine's network addresses, and Chromium then aborts the requests
+ * that wait for a connection, even to localhost, with ERR_NETWORK_CHANGED.
+ */
+const containersJob = 'long testbed/containers';
 
 /**
  * Mocha's options that choose the tests of a job. Tags do not apply to specs that were named, to `--grep`, or on other versions.
@@ -158,6 +163,7 @@ export const specJobs = (level, selection, { isTagged = false } = {}) => {
       name,
       weight: slowJobs.get(name) ?? (countBytes(files) * msPerByte[level]) / 1_000,
       isHeavy: heavyJobs.has(untagged),
+      runsAlone: untagged === containersJob,
       run: async (worker, stdio) => {
         const setup = await setupFor({ level, group, needsBroker }, worker);
         return runSpecs({ files, filter: filterFor(level, files, selection, isTagged) }, setup, stdio);

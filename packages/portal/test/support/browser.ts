@@ -60,6 +60,13 @@ const watch = (page: Page, complaints: string[]): void => {
   });
 };
 
+/** The portal reloads when it cannot load a script, so the test that then times out does not show the cause. */
+const logFailedScripts = (page: Page): void => {
+  page.on('requestfailed', (request) => {
+    if (request.resourceType() === 'script') process.stderr.write(`${request.url()} failed: ${request.failure()?.errorText}\n`);
+  });
+};
+
 /** Opens a page in a new browser context, which is closed after the test. */
 export const visit = async (url: string, { viewport, colorScheme }: Look = desktop, timezoneId = 'Europe/Berlin') => {
   browser ??= chromium.launch({ executablePath: requireProgram('chromium'), args });
@@ -77,6 +84,7 @@ export const visit = async (url: string, { viewport, colorScheme }: Look = deskt
   const page = await context.newPage();
   const complaints: string[] = [];
   watch(page, complaints);
+  logFailedScripts(page);
   return { page, complaints };
 };
 
