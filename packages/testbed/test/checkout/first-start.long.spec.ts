@@ -3,6 +3,7 @@ import { appendFile, readFile, rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import {
+  eventually,
   freePort,
   freePortRange,
   isTaken,
@@ -33,6 +34,16 @@ describe('A new clone', function () {
     system = new ShellCommand('exec npm start', { cwd: clone, env: { ...env, PORT: String(port) } });
     return system.printed('ordermill ready');
   };
+  const earnVoucherAsInReadme = async () => {
+    const readme = (await readFile(join(clone, 'README.md'), 'utf8')).replaceAll('localhost:8000', `localhost:${port}`);
+    const [placeOrder = '', listVouchers = ''] = readme.match(/^curl [^`]+/gm) ?? [];
+    const { id } = JSON.parse(await run(placeOrder)) as { id: string };
+    const shownParts = listVouchers.split('\n# ')[1]?.trim().split('…') ?? expect.fail('the README shows no voucher');
+    await eventually(async () => {
+      const vouchers = await run(listVouchers);
+      for (const part of [id, ...shownParts]) expect(vouchers).to.contain(part);
+    });
+  };
 
   before(async () => {
     directory = await temporaryDirectory('ordermill-clone-');
@@ -49,6 +60,7 @@ describe('A new clone', function () {
   it('delivers an order with its voucher after npm start, without the development tools and beside another command', async () => {
     const [, printed] = await Promise.all([start(), version()]);
     expect(printed).to.match(/^\d+\.\d+\.\d+/);
+    await earnVoucherAsInReadme();
     const id = await deliverOrder(`http://localhost:${port}`);
     expect(await yarn(`ordermill --url http://localhost:${port} journey ${id}`)).to.contain('order.delivered');
     expect(toolsAndTests.filter(has)).to.deep.equal([]);
