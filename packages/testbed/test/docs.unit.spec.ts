@@ -64,6 +64,20 @@ const releasedAddresses = [
   'docs/guides/run-on-kubernetes.md',
   'docs/guides/sign-in.md',
   'docs/guides/webhooks.md',
+  'docs/guides/extending/add-your-own-service.md#rename-a-service',
+  'docs/guides/operating/change-a-queue.md',
+  'docs/guides/operating/dead-letters.md#held-subjects',
+  'docs/guides/operating/monitor-a-system.md#pause-a-consumer',
+  'docs/guides/operating/monitor-a-system.md#schedules-and-timers',
+  'docs/guides/operating/monitor-a-system.md#start-a-timer-again',
+  'docs/guides/shop/card-payments.md#a-transfer-on-the-wrong-order',
+  'docs/guides/shop/card-payments.md#disputes',
+  'docs/guides/shop/refunds.md#stopped-refunds',
+  'docs/guides/shop/run-on-kubernetes.md',
+  'docs/guides/shop/sign-in.md',
+  'docs/guides/shop/webhooks.md',
+  'docs/reference/tables-and-headers.md',
+  'docs/scale.md#replicas',
 ];
 
 /** Guides live in folders, so a page directly in `docs/guides` only points to the new address. */
