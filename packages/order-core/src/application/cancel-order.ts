@@ -12,11 +12,17 @@ import type { OrderRepository } from './ports/repositories.js';
 
 export interface CancelOrderInput {
   readonly orderId: string;
-  /** A code, which becomes `cancelReason`. Default `cancelled_by_user` for the owner, and otherwise `cancelled_by_admin`. */
+  /**
+   * A code, which becomes `cancelReason`. Default `cancelled_by_user` for the owner, and otherwise `cancelled_by_admin`. Erasure
+   * keeps this code, so put words into `detail`.
+   */
   readonly reason?: string;
   /** More about the reason, in words. It is published, and the customer can read it. */
   readonly detail?: string;
-  /** The user who cancels the order: its owner or an admin. Leave the field out when the shop itself cancels it. */
+  /**
+   * The user who cancels the order: its owner or an admin. Leave the field out when the shop itself cancels it. An explicit
+   * `undefined` counts as left out, but logs a warning the first time.
+   */
   readonly requestedBy?: string;
   readonly isAdmin?: boolean;
   /** The storefront acts as the owner of any order. */
@@ -28,6 +34,8 @@ export interface CancelOrderInput {
 /**
  * Cancels an order for its owner, for an admin, or for the shop itself. The payment and voucher services handle `order.cancelled`: they return
  * the money and the vouchers.
+ *
+ * The service's own handlers call this class too, so a subclass must finish within their deadline.
  *
  * @example
  * await shop.get(orderModule, CancelOrder).execute({ orderId, requestedBy: 'support', isAdmin: true });
@@ -46,8 +54,13 @@ export class CancelOrder {
   }
 
   /**
-   * With `requestedBy`, it behaves as the route does, and refuses a partly sent order. Without it, it cancels and refunds the pieces of such an
-   * order that have not left.
+   * With `requestedBy`, the call behaves as `DELETE /api/orders/{id}` does. It finds only that user's orders, unless you add
+   * `isAdmin` or `isStorefront`, and rejects a partly sent order with `partly_sent`.
+   *
+   * Without `requestedBy`, the shop cancels with the rights of an admin. Of a partly sent order, it cancels and refunds the goods
+   * that have not left. The order stays `sent`, and a later call leaves its parcels alone. If such an order is on credit and its
+   * invoice is open, the call rejects with `payment_not_captured`; use `ManageOrder.cancelItems` with `refund: 0`, and correct
+   * your invoice.
    */
   async execute(input: CancelOrderInput): Promise<Order> {
     const { orderId, reason, detail, requestedBy, isAdmin, isStorefront, ifVersions } = parseInput(orderCalls.cancel, input);

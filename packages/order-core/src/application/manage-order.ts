@@ -89,6 +89,7 @@ export class ManageOrder {
     return this.change(request, { type: 'change-customer', ...body });
   }
 
+  /** Your code and the admins share one hold, so either can release it. */
   async hold(input: HoldOrderInput): Promise<Order> {
     const { request, body } = parseRequest(backOfficeOperations.holdOrder, input);
     return this.change(request, { type: 'hold-by-admin' }, body.note);

@@ -6,7 +6,11 @@ import type { Hold, Order, OrderEvent, Origin } from './order.js';
 // A new order gets one hold for each service that must approve it. An answer counts only while the hold of its service is open. So a
 // second answer changes nothing, and neither does one that arrives after a cancellation or an admin's skip. `reject` has the one exception.
 
-/** Adds the holds that the events of a new order lack. Other events stay as they are. */
+/**
+ * Adds the holds that the events of a new order lack. Other events stay as they are. Each `order.held` names its service in
+ * `approver` and has the reason `admin`, but the order's `holdReason` stays null unless a dispute or an admin also holds the
+ * order.
+ */
 export const withApprovals = (events: readonly OrderEvent[], approvers: readonly string[]): readonly OrderEvent[] => {
   const [created, ...rest] = events;
   if (created?.type !== 'order.created') return events;

@@ -12,20 +12,37 @@ import type { Resolve, Wiring } from './wiring.js';
 // oxlint-disable-next-line typescript/no-generated-empty-object-type -- Most extensions define no events.
 export type NoEvents = Record<never, never>;
 
-/** What a team changes in one of the shop's services. */
+/**
+ * What a team changes in one of the shop's services. A mistake, such as a missing binding, a misspelt key or an unknown event
+ * type, stops the start with a message.
+ */
 export interface ServiceExtension<Settings = unknown, Events extends Catalog = NoEvents> {
   /** An object schema over the names of environment variables. The service's own settings still apply. */
   readonly settings?: z.ZodType<Settings>;
-  /** Definitions of events that the shop does not know, by type. */
+  /**
+   * Definitions of events that the shop does not know, by type. An event's subject must be a UUID, and only the service that its
+   * type begins with may publish it. That service declares the same schema, as in `events: { 'warehouse.packed': packed.data }`.
+   */
   readonly catalog?: Events;
-  /** Migrations of the service's database. */
+  /** TypeORM migrations of the service's database. Their class names must end in a timestamp, as in `Notes1770000000000`. */
   readonly migrations?: readonly Migration[];
   /**
    * The milliseconds after which a handler or timer of this extension fails, and is retried later. Default 60,000, at most 480,000. With `wire`,
    * the service's own handlers get this limit too, but at least the default.
+   *
+   * After a timeout, `ordermill status` names the service, and use cases and repositories refuse the handler's later changes. An
+   * event finally becomes a dead letter, whereas a timer is retried until it succeeds. Timers that call the payment provider hold
+   * up no other work, and always get at least 5 minutes.
    */
   readonly timeoutMs?: number;
-  /** Adds bindings, or replaces the service's bindings. */
+  /**
+   * Adds bindings, or replaces the service's bindings. An adapter cannot depend on the port that it replaces, so to wrap an
+   * adapter, create it yourself.
+   *
+   * Every service binds `Clock` and `IdGenerator` from `@ordermill/kernel`. A replaced `Clock` changes the recorded times and the
+   * due times of timers, but timers still fire by the real time. Times and ids are stored for good, so an invalid one fails the
+   * call.
+   */
   wire?(wiring: Wiring, settings: Settings): void;
   /** Call `get` here and not inside a handler, so that a missing binding stops the start. */
   adapters?(get: Resolve, base: BaseAdapters<NoInfer<Events>>): ExtensionAdapters<NoInfer<Events>>;
@@ -37,11 +54,26 @@ export interface BaseAdapters<Events extends Catalog = NoEvents> {
   readonly timers: Readonly<Record<string, (event: CloudEvent) => Promise<unknown>>>;
 }
 
+/**
+ * An extension's routes are matched before the service's routes. The service does not start if one has the method and path of a
+ * route in `reservedRoutes` or of another extension. If a later release adds a route that you already have, yours still answers,
+ * and the service logs a warning at its start. Move your route when you can, because the portal may call the new one.
+ *
+ * With an `Idempotency-Key`, a POST route of `router` runs in one transaction, which stores its status, headers and body, and
+ * includes any route that it reaches with `next()`. The body can be JSON, text or a `Buffer`. With a stream, the request fails
+ * with 500 and is rolled back; if the route writes to `ctx.res` itself, the connection is closed too. An error status other than
+ * 402, 409 and 422 is stored only if the route sets it after changing something, so that a repetition cannot make the change
+ * twice.
+ */
 export interface ExtensionAdapters<Events extends Catalog = NoEvents> extends Routers {
   /** By event type. Each replaces the service's handler of its type, and the service subscribes to new types. */
   readonly handlers?: HandlersOf<typeof shopCatalog & Events> & Handlers;
   /** By timer type. Each replaces the service's handler of its type. */
   readonly timers?: BaseAdapters['timers'];
+  /**
+   * Runs in every instance. `start` is called when the service starts, and `drain` has two seconds when it stops. For work that
+   * should run once across all instances, use a schedule in a service of your own.
+   */
   readonly background?: Background;
 }
 

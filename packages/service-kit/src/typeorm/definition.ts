@@ -22,16 +22,34 @@ export type ShopEventing<Events extends EventSchemas = NoEvents> = Eventing<
 
 /** A service of your own, with ordinary TypeORM entities. */
 export interface TypeOrmServiceDefinition<Settings = unknown, Events extends EventSchemas = NoEvents> {
-  /** Names the database `ordermill_NAME`, the path `/api/NAME`, the queues `ordermill.NAME…` and the event source `/NAME`. */
+  /**
+   * Names the database `ordermill_NAME`, the path `/api/NAME`, the queues `ordermill.NAME…` and the event source `/NAME`. It has
+   * up to 30 lower-case letters, digits and hyphens.
+   */
   readonly name: string;
+  /** A missing table or column stops the start. */
   readonly entities?: readonly Entity[];
-  /** TypeORM migrations. They run at the start, and with `--migrate`. */
+  /**
+   * TypeORM migrations. They run at the start, and with `--migrate`. One replica at a time runs them, while the others wait for
+   * the migration lock. To index a large table without blocking its writers, use `CREATE INDEX CONCURRENTLY` in a migration with
+   * `transaction = false`.
+   */
   readonly migrations?: readonly Migration[];
   /** An object schema over the names of environment variables. */
   readonly settings?: z.ZodType<Settings>;
-  /** Schemas of the events that the service publishes or handles, by type. The shop's events are known already. */
+  /**
+   * Schemas of the events that the service publishes or handles, by type. The shop's events are known already. The schemas
+   * validate the data, and type it in handlers. A type that is not listed is published with a warning in the log, unless it is
+   * the service's approval or rejection.
+   */
   readonly events?: Events;
-  /** Options of `createEventing`. By default, `timeoutMs` is 60,000 and `maxTransactions` is 8, and the pool has four more connections. */
+  /**
+   * Options of `createEventing`. By default, `timeoutMs` is 60,000 and `maxTransactions` is 8, and the pool has four more
+   * connections. At most `maxTransactions` handlers hold a transaction at once, whatever their `concurrency` is.
+   *
+   * After a timeout, `ordermill status` names the service for 150 seconds, or until the same instance has handled the retry. When
+   * the service stops, handlers have two seconds to finish before they are aborted and their events are delivered again.
+   */
   readonly eventingOptions?: HandlingOptions & Pick<EventingOptions<EntityManager, Events>, 'maxTransactions' | 'extensions'>;
   /** Binds the classes of the service. Clock, IdGenerator and TypeOrmUnitOfWork are bound already. */
   wire?(wiring: Wiring, settings: Settings): void;

@@ -19,13 +19,22 @@ import type { DataSource, EntityManager } from 'typeorm';
  * }
  */
 export abstract class TypeOrmUnitOfWork {
-  /** The entity manager of the current transaction, or the plain one outside a transaction. Read it for each use, and do not keep it. */
+  /**
+   * The entity manager of the current transaction, or the plain one outside a transaction. Read it for each use, and do not keep
+   * it. To set or cancel a timer, pass it inside a transaction: `eventing.schedule(unitOfWork.manager, timer)`.
+   */
   abstract readonly manager: EntityManager;
 
-  /** Runs `work` in the current transaction. If there is none, it begins one, which commits when `work` resolves. */
+  /**
+   * Runs `work` in the current transaction. If there is none, it begins one, which commits when `work` resolves. PostgreSQL ends
+   * that transaction if it sends nothing for a minute.
+   */
   abstract run<Result>(work: () => Promise<Result>): Promise<Result>;
 
-  /** Publishes events in the current transaction. Rejects outside a transaction. */
+  /**
+   * Publishes events in the current transaction. Rejects outside a transaction. The data is checked only at run time, whereas
+   * `eventing.publish(unitOfWork.manager, event)` is also checked by the compiler.
+   */
   abstract publish(events: NewEvent | readonly NewEvent[]): Promise<void>;
 }
 

@@ -27,6 +27,11 @@ import { installedOwnShop } from './new-project.js';
 import { clientOf } from './shop-client.js';
 
 const readGuide = (name: string) => readFile(join(repository, 'docs/guides/extending', `${name}.md`), 'utf8');
+/** The text from a second-level heading up to the next one. */
+const readSection = async (name: string, heading: string): Promise<string> => {
+  const sections = (await readGuide(name)).split(/^## /m);
+  return sections.find((section) => section.startsWith(`${heading}\n`)) ?? expect.fail(`${name} has no section "${heading}"`);
+};
 const blocksOf = (guide: string, language: string) =>
   [...guide.matchAll(/^```(\w+)\n([^]*?)^```$/gm)].filter((block) => block[1] === language).map(([, , code = '']) => code);
 
@@ -72,10 +77,13 @@ describe('A shop of your own', function () {
     const files = (await readdir(join(cwd, 'src'), { recursive: true })).filter((file) => file.endsWith('.ts'));
     const sources = await Promise.all(files.map((file) => readFile(join(cwd, 'src', file), 'utf8')));
     const compact = (code: string) => code.replaceAll(/[\s;]/g, '');
-    const guides = (
-      await Promise.all(['build-your-own-shop', 'add-your-own-service', 'refuse-orders', 'reward-customers'].map(readGuide))
-    ).join('');
-    const quotes = blocksOf(guides, 'ts').filter((code) => !code.includes('subscribers'));
+    const guides = await Promise.all([
+      readSection('build-your-own-shop', 'Create the project'),
+      readGuide('add-your-own-service'),
+      readSection('change-the-rules', 'Refuse orders'),
+      readSection('change-the-rules', 'Grant a voucher'),
+    ]);
+    const quotes = blocksOf(guides.join(''), 'ts').filter((code) => !code.includes('subscribers'));
     expect(quotes).to.have.length.above(3);
     for (const code of quotes) expect(compact(sources.join(''))).to.include(compact(code));
   });
@@ -83,7 +91,10 @@ describe('A shop of your own', function () {
   it('runs the extension of the guide to extending a service', async () => {
     const port = await freePort();
     const settings = { PORT: String(port), DATA_DIR: join(directory, 'printer'), PRINTER: 'Hall', PAYMENT_POLICY: 'always' };
-    await writeFile(join(cwd, 'printer.ts'), blocksOf(await readGuide('extend-a-service'), 'ts').join(''));
+    await writeFile(
+      join(cwd, 'printer.ts'),
+      blocksOf(await readSection('build-your-own-shop', 'Extend a service'), 'ts').join(''),
+    );
     let running: ShellCommand | undefined;
     try {
       const options = '--ignoreConfig --strict --skipLibCheck --module nodenext --target es2023 --types node';

@@ -14,7 +14,8 @@ export interface ReadVoucherInput {
 export type ListVouchersInput = Readonly<Partial<VoucherListQuery>> & { readonly userId: string };
 
 /**
- * Reads vouchers. Each method validates its input as its route does, and rejects with a DomainError.
+ * Reads vouchers. Each method validates its input as its route does, and rejects with a DomainError. A customer can use a voucher
+ * whose `status` is `issued` and that is not `locked`.
  *
  * @example
  * const { data } = await shop.get(voucherModule, ReadVouchers).list({ userId: 'ada', status: 'issued' });

@@ -11,7 +11,14 @@ export const approvalCatalog = (approvers: readonly string[]): Catalog => {
   return Object.fromEntries(definitions.map((definition) => [definition.type, definition]));
 };
 
-/** Handles the answers of the approving services, and records each for the history of the order. */
+/**
+ * Handles the answers of the approving services, and records each for the history of the order. An answer changes nothing if it
+ * is not the service's first, or if the order is cancelled or does not wait for that service. Several instances can handle two
+ * answers in the wrong order; a rejection then wins, unless the order has been sent meanwhile.
+ *
+ * An answer becomes a dead letter if its subject is not the id of an order, if its `reason` is not text, or if its source is not
+ * `/NAME`. The `reason` becomes the `detail` of `order.cancelled`, and erasure replaces it in every stored event.
+ */
 export const approvalSubscriptions = (get: Resolve): Handlers => {
   const advanceOrder = get(AdvanceOrder);
   const answers = get(PostgresApprovalAnswers);

@@ -1,7 +1,10 @@
 import type { ShippingAddress } from '@ordermill/contracts';
 import type { Placement } from '../../domain/placement.js';
 
-/** A new order, validated and priced, before it is stored. The details that the request did not have are absent. */
+/**
+ * A new order, validated and priced, before it is stored. The details that the request did not have are absent. It has the fields
+ * of `order.created` except `discount`. Amounts are strings with the decimals of their currency, such as `'30.00'`.
+ */
 export interface OrderToCheck extends Omit<Placement, 'discount'> {
   /** The id that the order gets if it is accepted. */
   readonly id: string;
@@ -14,6 +17,10 @@ export interface OrderToCheck extends Omit<Placement, 'discount'> {
 /**
  * A shop's own rules for new orders and for shipping addresses. Both methods accept everything, so override only the one that you need. To
  * refuse, throw a DomainError. Any other error, or ten seconds without an answer, is reported as `service_unavailable`.
+ *
+ * Returning `false` or changing the order is a mistake that is reported in the same way: nothing is stored, and the cause is
+ * logged. A slow policy delays only its own request. A refusal with the status 402, 409 or 422 is stored for its
+ * `Idempotency-Key` like any other response.
  *
  * @example
  * class OnlyGermany extends OrderPolicy {
@@ -32,7 +39,7 @@ export class OrderPolicy {
     return undefined;
   }
 
-  /** Gets the shipping address of a new order, and each address that replaces it. */
+  /** Gets the shipping address of a new order, and each address that replaces it. It does not get the billing address. */
   checkAddress(_address: ShippingAddress): void | Promise<void> {
     return undefined;
   }

@@ -26,7 +26,10 @@ export class ConfirmPayment {
     private readonly clock: Clock,
   ) {}
 
-  /** Safe to repeat with the same `reference`. */
+  /**
+   * Safe to repeat with the same `reference`. Pass the `amount` that arrived, so that a transfer which does not match is
+   * rejected. The call commits by itself, so it does not see the uncommitted changes of a calling handler.
+   */
   async execute(input: ConfirmPaymentInput): Promise<Payment> {
     const { orderId, reference, amount, late, again, confirmedBy } = parseInput(confirmInput, input);
     // The page may be paid although its webhook has not come. That payment is committed even if this request is then refused.

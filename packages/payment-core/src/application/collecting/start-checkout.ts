@@ -8,13 +8,19 @@ export interface StartCheckoutInput {
   readonly requestedBy: string;
   /** Where the customer goes afterwards, paid or not. Any address is accepted, so never take it from a customer's request unchecked. */
   readonly returnUrl: string;
-  /** The name of an offered provider. By default, an open page is kept, and a new page uses the first provider. */
+  /**
+   * The name of an offered provider. By default, an open page is kept, and a new page uses the first provider. A name that is not
+   * offered is refused with 400.
+   */
   readonly provider?: string | undefined;
 }
 
 const checkoutInput = checkoutBody.required({ returnUrl: true }).extend({ orderId: orderIdParam, requestedBy: text(255).min(1) });
 
-/** Returns the payment page of any customer's order, as the route does for the storefront. Safe to repeat. */
+/**
+ * Returns the payment page of any customer's order, as the route does for the storefront. It is safe to repeat, and rejects with
+ * `already_paid` once the order is paid. It commits by itself, so it does not see the uncommitted changes of a calling handler.
+ */
 export class StartCheckout {
   constructor(
     private readonly payOnPage: PayOnPage,

@@ -7,9 +7,18 @@ import type { Capture, Charge, Checkout } from '../../domain/payment.js';
 import type { GatewayReport } from '../../domain/reports/report.js';
 
 /**
- * Moves money at one payment provider. All methods are idempotent, across processes too. They reject with `gatewayUnavailable()` if the outcome is unknown, which
- * is also assumed after `PAYMENT_GATEWAY_TIMEOUT_MS` without an answer.
- * A provider with payment pages implements only `pages` and `refund`. Bind your class with `extendService`, and set `PAYMENT_GATEWAY=custom`.
+ * Moves money at one payment provider. A provider with payment pages implements only `pages` and `refund`. All methods are
+ * idempotent, across processes too, and reject with `gatewayUnavailable()` if the outcome is unknown.
+ *
+ * List your gateway in `PaymentProviders`. Or bind it as this class and set `PAYMENT_GATEWAY=custom`, which makes it the main
+ * provider, with the name `custom` and the label "Card". Outside production, that binding replaces the simulated gateway without
+ * the setting.
+ *
+ * Amounts are decimal strings, and ids are strings of 1 to 255 characters. You receive currencies in upper case, and may answer
+ * in any letter case. An invalid answer counts as an unknown outcome: the request fails with 503, the log names the method and
+ * the field, and the gateway is asked again later. So does a call that takes longer than `PAYMENT_GATEWAY_TIMEOUT_MS`. After a
+ * timeout, each replica lets only ten calls wait until the provider answers again, and fails the others at once, so that other
+ * providers are not held up.
  *
  * @example
  * class PaywellGateway extends PaymentGateway {
@@ -30,19 +39,42 @@ export abstract class PaymentGateway {
 
   /** Absent if the gateway has no payment pages. */
   declare readonly pages?: PaymentPages;
-  /** Charges the card once for each attempt. Only `CARD_ENTRY=direct` needs it, together with `resolve`. The default declines every card. */
+  /**
+   * Charges the card once for each attempt. Only `CARD_ENTRY=direct` needs it, together with `resolve`. The default declines
+   * every card. Card numbers always go to the main provider. Never put `card.details()` into a log or an error.
+   */
   charge(_charge: GatewayCharge, _card: Card): Promise<ChargeOutcome> {
     return Promise.resolve({ status: 'declined', code: 'not_processed' });
   }
-  /** Finds out the outcome of an attempt. An attempt that has not reached the gateway is declined, and can never be charged later. */
+  /**
+   * Finds out the outcome of an attempt, 15 seconds after a `charge` without an answer, or sooner if a webhook passes `attemptId`
+   * to `SyncPayment`. If the provider has not seen the attempt, decline it, and make sure that a delayed request can no longer
+   * charge it.
+   */
   resolve(_charge: GatewayCharge): Promise<ChargeOutcome> {
     return Promise.resolve({ status: 'declined', code: 'not_processed' });
   }
-  /** Returns money once for each `refundId` and `refusals`, however much later the request is repeated. */
+  /**
+   * Returns money once for each `refundId` and `refusals`, however much later the request is repeated. It is called only for
+   * refunds that Ordermill has created, and never with one of the provider's refund ids.
+   *
+   * Store `refundId` and `refusals` in the refund's metadata. A refund that `report` lists with them is not requested again. Any
+   * other pending refund is requested again after ten minutes and then ever less often, and an unanswered one until the provider
+   * is back.
+   */
   abstract refund(refund: GatewayRefund): Promise<RefundOutcome>;
-  /** All refunds and disputes of a charge. Without it, chargebacks and refunds in the provider's dashboard are invisible. */
+  /**
+   * All refunds and disputes of a charge. Without it, chargebacks and refunds in the provider's dashboard are invisible. It is
+   * called in `SyncPayment`, before a refund is sent, and while a refund or dispute is open.
+   *
+   * List pending refunds too. A dashboard refund is followed through this report alone, and Ordermill's own refunds stop if they
+   * stay pending without being listed.
+   */
   report?(capture: Capture): Promise<GatewayReport>;
-  /** Whether the gateway can charge and refund exactly this amount. */
+  /**
+   * Whether the gateway can charge and refund exactly this amount. Override it if the provider uses fewer decimals than ISO 4217
+   * for a currency. An admin's refund of an unsupported amount is then refused, and refunds for items are rounded.
+   */
   supportsAmount(_charge: Pick<GatewayCharge, 'amount' | 'currency'>): boolean {
     return true;
   }
@@ -53,7 +85,10 @@ export interface PaymentPages {
   /** Opens one page for each checkout. */
   open(checkout: GatewayCheckout): Promise<PageState>;
   read(pageId: string): Promise<PageState>;
-  /** Resolves with `expired` if the page can no longer be paid, `paid` if it was paid first, and `processing` if money may still arrive. */
+  /**
+   * Resolves with `expired` if the page can no longer be paid, `paid` if it was paid first, and `processing` if money may still
+   * arrive. It is called after `read`, when the order is cancelled, expires or is paid another way.
+   */
   close(pageId: string): Promise<PageState>;
 }
 

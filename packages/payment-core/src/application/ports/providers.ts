@@ -5,7 +5,11 @@ import type { GatewayReport } from '../../domain/reports/report.js';
 import type { GatewayCharge, GatewayRefund, PaymentGateway, RefundOutcome } from './payment-gateway.js';
 
 /**
- * The payment providers beside the main one, which `PAYMENT_GATEWAY` chooses. `PAYMENT_PROVIDERS` says which of them customers are offered.
+ * The payment providers beside the main one, which `PAYMENT_GATEWAY` chooses. `PAYMENT_PROVIDERS` says which of them customers
+ * are offered. Bind the whole list in one place, because a later binding replaces an earlier one.
+ *
+ * The main provider is labelled "Card". To give your own main provider another label, move it into the list under the name
+ * `custom`, and bind no `PaymentGateway`.
  *
  * @example
  * const gateway = new PaywellGateway(paywell.url, paywell.key);
@@ -21,7 +25,7 @@ export abstract class PaymentProviders {
 }
 
 export interface PaymentProvider {
-  /** Lower-case letters, digits, `-` and `_`. It is stored with each page and charge, so never change it. */
+  /** Up to 40 lower-case letters, digits, `-` and `_`. It is stored with each page and charge, so never change it. */
   readonly name: string;
   /** What customers see. */
   readonly label: string;

@@ -16,7 +16,11 @@ export interface RefundPaymentInput {
   readonly amount?: string | number | undefined;
   /** For admins only. */
   readonly note?: string | undefined;
-  /** Makes the call safe to repeat: another call with this key and order returns the first refund. In a handler, pass the event's id. */
+  /**
+   * Makes the call safe to repeat: another call with this key and order returns the first refund. In a handler, pass the event's
+   * id. The key never expires. If the first refund has another amount or was discarded, the call rejects with
+   * `idempotency_key_reused`.
+   */
   readonly idempotencyKey?: string | undefined;
 }
 
@@ -33,7 +37,8 @@ const refundInput = refundBody.extend({
 });
 
 /**
- * Records a refund together with its note. A timer sends the refund to the gateway afterwards.
+ * Records a refund together with its note. A timer sends the refund to the gateway afterwards. The event `payment.refunded` or
+ * `payment.refund-failed` tells you the outcome.
  *
  * @example
  * await get(paymentModule, RefundPayment).execute({ orderId, amount: '5.00', requestedBy: 'support', idempotencyKey: ticket.id });

@@ -5,12 +5,18 @@ import { isWaivable, waive, type WaiverLimits } from './waiver.js';
 
 /** What the gateway says about a payment page. */
 export type PageState =
+  /** The customer can pay at `url`. */
   | { readonly status: 'open'; readonly pageId: string; readonly url: string }
-  /** The customer has finished, but the money has not arrived. */
+  /** Money may still arrive, so no other page is opened for the order meanwhile. */
   | { readonly status: 'processing' }
+  /** `capture` has the `amount` and `currency` that the provider took, and the `reference` that refunds need. */
   | { readonly status: 'paid'; readonly capture: Capture }
+  /**
+   * The page can never be paid, and the customer may open another. The provider's own error for an unknown id means this too, but
+   * a bare status 404 does not.
+   */
   | { readonly status: 'expired' }
-  /** The gateway did not open the page. */
+  /** Only from `open`: the provider will not open this page. Below its minimum amount, use the code `amount_too_small`. */
   | { readonly status: 'refused'; readonly code: string };
 
 // Stripe takes 30 minutes to 24 hours. The margins are for repeated calls, and for clocks that differ.

@@ -3,10 +3,14 @@ import type { StoredCapture, StoredPayment } from '../payment.js';
 import { beginsAtGateway } from '../refunds/refund.js';
 import { refundsOf } from '../refunds/stored-refunds.js';
 
-/** What the gateway knows about one charge. Amounts are in the currency of the charge. */
+/**
+ * What the gateway knows about one charge. Amounts are in the currency of the charge. No two refunds or disputes may have the
+ * same `id`, so add a prefix if the provider numbers them separately.
+ */
 export interface GatewayReport {
   /** Oldest first. */
   readonly refunds: readonly ReportedRefund[];
+  /** Oldest first. */
   readonly disputes: readonly ReportedDispute[];
 }
 
@@ -24,6 +28,10 @@ export interface ReportedRefund extends Pick<Refund, 'id' | 'amount' | 'status'>
   readonly pendingReason?: string | null | undefined;
 }
 
+/**
+ * A dispute has an `id`, an `amount`, a `reason`, and the `status` `open`, `won` or `lost`. It may have `dueBy`, and `refundable`
+ * for an inquiry that allows refunds. Report a partly won dispute as `lost`, with its whole `amount` and with `returned`.
+ */
 export interface ReportedDispute extends Omit<Dispute, 'createdAt' | 'answered' | 'returned' | 'provider'> {
   /** True while the bank reviews the merchant's answer. */
   readonly answered?: boolean | undefined;

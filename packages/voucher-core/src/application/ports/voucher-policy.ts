@@ -31,12 +31,17 @@ export abstract class VoucherPolicy {
    */
   declare readonly ruleForEveryOrder?: VoucherRule | undefined;
 
-  /** Resolves with undefined for no voucher. It may be called more than once for an order, so it must have no side effects. */
+  /**
+   * Resolves with undefined for no voucher. It may be called more than once for an order, so it must have no side effects. The
+   * rule's `value` must be above zero, and its `timeToLive` counts from the sending of the order. An invalid rule makes
+   * `order.sent` a dead letter at once, with an error that names the field.
+   */
   abstract ruleFor(order: SentOrder): Promise<VoucherRule | undefined>;
 }
 
 /**
- * How long the service waits for `VoucherPolicy.ruleFor`, 10 seconds by default. Other events wait meanwhile.
+ * How long the service waits for `VoucherPolicy.ruleFor`, 10 seconds by default. Other events wait meanwhile. After a timeout,
+ * `ordermill status` names the order. For more than 60 seconds, also raise the extension's `timeoutMs`.
  *
  * @example
  * const vouchers = extendService(voucherModule, {
