@@ -244,6 +244,11 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * Reads the state and the result of a job of a consumer with `trackJobs`. Resolves with undefined until the job has reached the consumer's
    * queue, and after its record has expired. With `waitMs`, it waits up to that long for the job to end. It works without `start`.
    *
+   * @remarks
+   * Waiting calls share their polls, hold no connection, and outlast an outage of the database. An erased job is undefined. If
+   * this service publishes the id of a failed job again, the failure is forgotten at the commit, so `getJob` waits for the new
+   * run.
+   *
    * @example
    * const job = await eventing.getJob({ consumer: 'convert', eventId: 'document-7', waitMs: 10_000 });
    * if (job?.state === 'done') console.log(job.result);
@@ -261,6 +266,9 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * Cancels a job of a consumer with `trackJobs`, once `tx` has committed. A job that is waiting, or has not arrived yet, never runs. A running
    * handler is aborted, and its transaction rolls back. Resolves with false if the job is already done or a dead letter.
    *
+   * @remarks
+   * It resolves with true for an unknown id, and for a job that is already cancelled.
+   *
    * @example
    * await database.transaction((tx) => eventing.cancelJob(tx, { consumer: 'convert', eventId: 'document-7' }));
    */
@@ -274,6 +282,14 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * Deletes what this service has stored in PostgreSQL about the matching events, except the inbox records that prevent repeats. Jobs that
    * have not begun never run. It skips unpublished events, running jobs and running sagas, so repeat the call until `remaining` is 0. It cannot
    * delete messages in RabbitMQ.
+   *
+   * @remarks
+   * Prefetched jobs never run either, and a repeating timer stops repeating. Once `remaining` is 0, no job that was waiting or
+   * running stores the data again. The service's own consumers skip the messages in RabbitMQ of events that it has published and
+   * erased, even if you publish their ids again.
+   *
+   * Extensions are found only in CloudEvents JSON. The call reads whole tables in small steps, so it takes longer in a large
+   * database.
    *
    * @example
    * const { remaining } = await eventing.erase({ extensions: { tenant: 'acme' } });
@@ -318,6 +334,15 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * Adds a handler that runs on a cron schedule, with a transaction and retries like a handler of `on`. Each planned time takes
    * effect once across all instances, and the runs of one schedule never overlap. A run whose last retry fails becomes a dead
    * letter, and the schedule continues.
+   *
+   * @remarks
+   * - An unknown time zone, or a pattern that is invalid or never matches, throws an `InvalidValue` at once.
+   * - A redriven run keeps its planned time and waits its turn.
+   * - The options of the newest running instance apply. If that instance goes away, as a withdrawn canary does, the next newest
+   *   takes over within 45 seconds. A changed pattern applies from the time of the change, or from the planned time of a run that
+   *   was overdue then.
+   * - A consumer with only schedules needs no RabbitMQ queue, and leaves its events and timers to instances that have handlers
+   *   for them.
    *
    * @example
    * eventing.cron('purge-drafts', { pattern: '0 3 * * *', timeZone: 'Europe/Berlin' }, async (event, tx) => {
@@ -466,6 +491,9 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * already running finish. The pause is stored in the database, so it reaches all instances within 2 seconds and survives
    * restarts. It replaces any earlier pause, and works without `start`.
    *
+   * @remarks
+   * The pause applies at once in this process. An unknown name throws an `InvalidValue`.
+   *
    * @example
    * await eventing.pause('mail', { forMs: 30 * 60_000 });
    */
@@ -488,6 +516,16 @@ export class Eventing<Tx, Events extends Schemas = undefined> {
    * Sends this service's stored events again, to a single consumer, which skips the events that it has already handled. New events
    * take priority, so the replay waits while the consumer is paused or stopped. If you call `stop` meanwhile, this call rejects and
    * the replay continues in any running instance of the service.
+   *
+   * @remarks
+   * - A replay resumes within 15 seconds of a crash. Replays from one service to one consumer run in sequence, and others in
+   *   parallel.
+   * - It starts with 100 events, and then keeps about 2 seconds of work (10 to 500 events) in the consumer's queue. While it
+   *   waits, the console and the command show why, and `onError` is told after 30 seconds.
+   * - An ordered consumer with another database moves events into its own tables, where the publisher cannot count them, so new
+   *   events can wait behind the replay. Without RabbitMQ, the same applies to a paused or rate-limited consumer.
+   * - `encode` runs again, and fails the replay if it throws. `decode` sees the resulting routing key.
+   * - Without `broker`, an event counts as sent only once it is handled or dead-lettered.
    *
    * @example
    * await eventing.replay({ to: 'search.index', since: new Date(Date.now() - 86_400_000), types: ['product.*'] });

@@ -31,11 +31,20 @@ export interface NewTimer<Type extends string = string, Data = object> extends N
   /**
    * What happens if the key already has a timer. `'replace'`, the default, replaces it. `'keep'` leaves it as it is while it still waits; if its
    * handler is already running, the new timer runs afterwards.
+   *
+   * @remarks
+   * `'keep'` always leaves a repeating timer as it is. It locks the timer only at the commit, so that an open transaction does
+   * not delay the timer.
    */
   readonly ifExists?: 'replace' | 'keep' | undefined;
 }
 
-/** A timer that repeats until it is cancelled or replaced. */
+/**
+ * A timer that repeats until it is cancelled or replaced.
+ *
+ * @remarks
+ * Each run has the timer's data and extensions, and its planned time in `event.time`.
+ */
 export interface NewRepeatingTimer<Type extends string = string, Data = object> extends Omit<
   NewTimer<Type, Data>,
   'at' | 'consumer'

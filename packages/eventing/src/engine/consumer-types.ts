@@ -49,27 +49,64 @@ export interface HandlingOptions {
   /**
    * The time limit of one attempt in milliseconds. When it is exceeded, `signal` is aborted, the transaction rolls back and the
    * attempt counts as failed. Default 60,000 for a named consumer, and no limit for the default consumer.
+   *
+   * @remarks
+   * A timeout frees the slot and cancels the running statement. It counts as a failed attempt even if a silent connection caused
+   * it. If the instance cannot end the transaction, PostgreSQL does so 5 seconds later, because the library sets
+   * `statement_timeout` and `idle_in_transaction_session_timeout` unless you have set them.
    */
   readonly timeoutMs?: number | undefined;
   /**
    * How many events one instance fetches in advance, including those being handled: 1 to 20,000. The default is twice `concurrency` (times
    * `batchSize` for batches). If that is less than 200, it grows up to 200 while handlers are fast or events wait behind others of their subject.
    * With `group`, `priorityBy` or `trackJobs` it is only an upper limit, because such a consumer claims no more jobs than can start soon.
+   *
+   * @remarks
+   * By default, fast handlers prefetch about 2 seconds of work. An instance releases an event or timer that has waited 10 seconds
+   * for a slot, and takes no more until a slot is free, so that an idle instance can take over. If you set `prefetch`, the number
+   * is fixed, and the 10-second rule does not apply. RabbitMQ applies a changed prefetch only to new deliveries, so an instance
+   * can briefly exceed its limit.
+   *
+   * To bound memory, all consumers of a process together prefetch about 64 MiB of large events, although each consumer may always
+   * hold two events per slot. The events being handled share a second limit, of 1 MiB for each slot of the largest consumer.
+   * Small events never wait for these limits.
    */
   readonly prefetch?: number | undefined;
-  /** Limits how many handler calls start in a window of time, across all instances and including retries. Further events wait. Default: no limit. */
+  /**
+   * Limits how many handler calls start in a window of time, across all instances and including retries. Further events wait. Default: no limit.
+   *
+   * @remarks
+   * - A batch counts as one call, and duplicates do not count. If several handlers match an event, each counts. Handlers that
+   *   share a transaction wait until the limit allows all of them, so more than `max` such handlers exceed it.
+   * - Waiting holds no connection, does not count towards `timeoutMs`, and does not delay `stop`.
+   * - Calls are counted in PostgreSQL, so the limit survives restarts. Counting adds a few milliseconds to each window, which
+   *   noticeably lowers the rate if `perMs` is below 100.
+   * - Calls that a crashed instance had reserved count as if they started 3 seconds later.
+   * - Each instance applies the limit in its own code, so during a deploy that changes the limit, the total can reach the sum of
+   *   both limits.
+   */
   readonly rateLimit?: RateLimit | undefined;
 }
 
 /** Splits the jobs of a consumer into groups that take turns, such as one group per tenant. */
 export interface GroupOptions {
-  /** `'subject'`, or the name of an extension. Events without that extension form one group. */
+  /**
+   * `'subject'`, or the name of an extension. Events without that extension form one group.
+   *
+   * @remarks
+   * If none of a worker's first ten events has the extension, `onError` is told that its name may be misspelt.
+   */
   readonly by: string;
   /** How many handler calls of one group can be claimed at the same time, across all instances: 1 to 10,000. Default: no limit. */
   readonly concurrency?: number | undefined;
   /**
    * Starts the handler calls of one group at least `perMs / max` milliseconds apart, across all instances and including retries. Default: no
    * limit. With a limit, `retry.attempts` defaults to 1.
+   *
+   * @remarks
+   * A cancelled or repeated job does not count, because its handler is not called. A group's next job is claimed only after the
+   * previous one has started, so one group starts a few hundred jobs per second at most. When a batch fails and is split, its
+   * parts run without further spacing.
    */
   readonly rateLimit?: RateLimit | undefined;
 }
@@ -82,18 +119,53 @@ export interface ConsumerOptions extends HandlingOptions {
   readonly batchSize?: number | undefined;
   /** The extensions by which to group batches, such as `['tenant']`. All events in a batch have the same values for these extensions. */
   readonly batchBy?: readonly string[] | undefined;
-  /** If true, events with the same source and subject take effect in the order in which they were published. Default false. */
+  /**
+   * If true, events with the same source and subject take effect in the order in which they were published. Default false.
+   *
+   * @remarks
+   * After a crash, the subjects that were in flight wait about 10 seconds. A batch contains at most one event per subject.
+   *
+   * If you turn the option off, `start` rejects while a subject is held, or while ordered events wait in the database and no
+   * other instance is running to handle them. With `broker: 'postgres'`, the queue is ordered while any running instance declares
+   * it so, which keeps a late instance of the previous deploy from turning ordering off. Ordering ends within 45 seconds after
+   * the last ordered instance stops.
+   */
   readonly ordered?: boolean | undefined;
-  /** Makes groups of jobs take turns, so that one group's backlog does not delay the others. It cannot be combined with `ordered`. */
+  /**
+   * Makes groups of jobs take turns, so that one group's backlog does not delay the others. It cannot be combined with `ordered`.
+   *
+   * @remarks
+   * The limits of a group cover its timers too, and waiting for them costs no attempt. Jobs with the same subject run one at a
+   * time in each worker. A claim looks past 200 such jobs, so a longer backlog of one slow subject delays the rest of its group,
+   * but no other group.
+   */
   readonly group?: GroupOptions | undefined;
   /**
    * The name of an extension that holds a job's priority, an integer from 0 to 9. Higher priorities always go first, and a missing or invalid
    * value counts as 0. It cannot be combined with `ordered`.
+   *
+   * @remarks
+   * - Timers have no priority, but take turns with the jobs of all priorities.
+   * - A failed job frees its slot before its retry is stored, so a lower priority can start in between, even if the retry has no
+   *   delay.
+   * - As with `group` and `trackJobs`, a claimed job that has not started after about a second returns to the queue. If jobs wait
+   *   for a free transaction or for the consumer's `rateLimit`, one job per worker keeps waiting, because the consumer would
+   *   otherwise lose its turn. An urgent job starts after those jobs.
    */
   readonly priorityBy?: string | undefined;
-  /** Records how each job ended, for `getJob` and `cancelJob`. The records are kept for `keepMs`, by default as long as inbox records. */
+  /**
+   * Records how each job ended, for `getJob` and `cancelJob`. The records are kept for `keepMs`, by default as long as inbox records.
+   *
+   * @remarks
+   * `getJob` and `cancelJob` work while any running instance has this option.
+   */
   readonly trackJobs?: boolean | { readonly keepMs: number } | undefined;
-  /** An existing exchange to which the handlers' patterns are bound. Default: the exchange of the namespace. */
+  /**
+   * An existing exchange to which the handlers' patterns are bound. Default: the exchange of the namespace.
+   *
+   * @remarks
+   * This is the only consumer option that does not work with `broker: 'postgres'`.
+   */
   readonly exchange?: string | undefined;
   /**
    * Converts a message in your own format to an event. It may be called several times for one message. If it throws, the message
@@ -134,6 +206,9 @@ export interface CronOptions {
   /**
    * Which missed runs to catch up on, for example after downtime: the most recent (`latest`, the default), the last 100 in order
    * (`all`), or none (`skip`).
+   *
+   * @remarks
+   * Even `skip` runs a time that is less than a minute late, for example after a restart.
    */
   readonly missed?: 'latest' | 'all' | 'skip' | undefined;
 }
@@ -180,6 +255,9 @@ export interface ContextWithoutTransaction<Tx> extends HandlerContext {
   /**
    * Runs `work` in a transaction that also marks the event as handled, so that `work` takes effect exactly once. Call it at most once, as the
    * handler's last step. If another instance has handled the event in the meantime, it skips `work` and resolves with undefined.
+   *
+   * @remarks
+   * If the handler does not call it, the inbox record is written when the handler returns.
    */
   readonly transaction: <Result>(work: (tx: Tx) => Result | PromiseLike<Result>) => Promise<Result | undefined>;
 }
@@ -194,6 +272,10 @@ export interface EventConsumer<Tx, Events extends Schemas = undefined> {
   /**
    * Adds a handler that receives the waiting events as one batch, without duplicates and in one transaction. If it throws, the
    * batch is split so that the other events can succeed.
+   *
+   * @remarks
+   * Batches that run at the same time hold at most 8 MiB of events together, but each gets at least one event. Events that a
+   * batch publishes have a new `correlationid` and no `causationid`.
    *
    * @example
    * eventing.consumer('views').onBatch('page.viewed', async (events, tx) => {

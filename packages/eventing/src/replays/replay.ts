@@ -12,7 +12,13 @@ import { findReplay, type Replay, type ReplayPlan, storeReplay } from './replay-
 
 /** The options of `eventing.replay`. */
 export interface ReplayOptions {
-  /** The consumer that receives the events: `SERVICE` for a default consumer, and otherwise `SERVICE.NAME`. */
+  /**
+   * The consumer that receives the events: `SERVICE` for a default consumer, and otherwise `SERVICE.NAME`.
+   *
+   * @remarks
+   * Within one service, the consumer's name alone is enough. An unknown consumer, or a type without a handler, throws an
+   * `InvalidValue`.
+   */
   readonly to: string;
   /** Events from this time on are replayed. */
   readonly since: Date;

@@ -46,6 +46,11 @@ export interface EventingOptions<Tx, Events extends EventSchemas | undefined> ex
   /**
    * A direct URL of the same database, bypassing any pooler, for the LISTEN/NOTIFY connection on which processes wake each other. It needs the
    * package `pg`. With `fromPg`, the default is to connect with the settings of the pool. Pass `false` to rely on polling alone.
+   *
+   * @remarks
+   * Wake-ups are sent after a commit, never inside your transaction. Behind a pooler in transaction mode, which the instance
+   * detects by briefly opening a second connection, it can still wake others. Losing the connection only adds latency: the
+   * library reconnects, and calls `onError` once after three failures in a row.
    */
   readonly listen?: string | false | undefined;
   /** Node's TLS options, for `amqps://`. */
@@ -65,7 +70,13 @@ export interface EventingOptions<Tx, Events extends EventSchemas | undefined> ex
    * Returns extensions to add to every event and timer, such as the tenant of the current request. It is called by each `publish` and `schedule`.
    */
   readonly extensions?: (() => NewExtensions | undefined) | undefined;
-  /** Converts an event to a message in your own format. Return undefined to send the event as a CloudEvent. */
+  /**
+   * Converts an event to a message in your own format. Return undefined to send the event as a CloudEvent.
+   *
+   * @remarks
+   * With `broker: 'postgres'`, ordering uses the source and subject of the published event, and a message for another exchange
+   * reaches no queue.
+   */
   // oxlint-disable-next-line typescript/no-explicit-any -- the function says what it expects
   readonly encode?: ((event: CloudEvent<any>) => EncodedMessage | undefined) | undefined;
   /**

@@ -18,7 +18,13 @@ export interface SagaOptions<Step extends string = string, State extends Schema 
   extends HandlingOptions, Pick<ConsumerOptions, 'ordered'> {
   /** The names of the steps in which the saga waits for events. The final steps `done` and `failed` always exist. */
   readonly steps: readonly Step[];
-  /** A schema that validates and types the state, which is a JSON object. Without a schema, any object is valid. */
+  /**
+   * A schema that validates and types the state, which is a JSON object. Without a schema, any object is valid.
+   *
+   * @remarks
+   * Any Standard Schema works. Dates are stored as text, while `Map`, `Set`, `BigInt`, `NaN` and `Infinity` throw an
+   * `InvalidValue`, as does a default that changes.
+   */
   readonly state?: State;
 }
 
@@ -41,7 +47,12 @@ export interface Saga<
   Step extends string = string,
   State extends Schema | undefined = undefined,
 > {
-  /** Adds a handler that starts the saga of the event's subject by calling `begin`. A second start for the same subject is ignored and reported. */
+  /**
+   * Adds a handler that starts the saga of the event's subject by calling `begin`. A second start for the same subject is ignored and reported.
+   *
+   * @remarks
+   * A handler that does not call `begin` starts nothing.
+   */
   start<Type extends string>(
     type: Type,
     handler: (event: WithExtensions<EventToHandle<Events, Type>>, begin: BeginSaga<Tx, Events, Step, State>) => unknown,
@@ -49,6 +60,13 @@ export interface Saga<
   /**
    * Adds a handler for an event type or pattern in one step, which can also be `done` or `failed`. An event that has no handler in
    * the current step is kept for a later step.
+   *
+   * @remarks
+   * Such an early event never expires while its saga runs, and is handled in its own transaction. If it fails, it is retried and
+   * dead-lettered while the other early events continue. It also stays stored, so the next change of step tries it again. When
+   * the saga ends, early events without a handler for `done` or `failed` are counted and deleted.
+   *
+   * `onError` is told when an event older than the inbox retention finds no saga.
    */
   on<At extends Step | 'done' | 'failed', Type extends string>(
     step: At,
@@ -58,7 +76,13 @@ export interface Saga<
       saga: [At] extends [Step] ? RunningSaga<Tx, Events, Step, State> : EndedSaga<Tx, Events, State>,
     ) => unknown,
   ): this;
-  /** Sets the handler that runs when the deadline passes, in any step. Without this handler, the saga fails at its deadline. */
+  /**
+   * Sets the handler that runs when the deadline passes, in any step. Without this handler, the saga fails at its deadline.
+   *
+   * @remarks
+   * After a start, an outage or a pause, deadlines wait for the saga to catch up with its queue. With several instances on
+   * RabbitMQ, they wait 3 more seconds for events that other instances have prefetched.
+   */
   onDeadline(handler: (saga: RunningSaga<Tx, Events, Step, State>) => unknown): this;
   /** Adds middleware like `eventing.use`, for this saga only. */
   use(middleware: Middleware<Tx>): this;

@@ -8,8 +8,10 @@ import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import { Services, subjects, countOf } from '../support/services.js';
 
-const guide = await readFile(new URL('../../../../../docs/guides/library/control-the-flow.md', import.meta.url), 'utf8');
-const [program, pause, resume] = [...guide.matchAll(/^```js\n([^]*?)^```$/gm)].map(([, code]) => code);
+const guide = await readFile(new URL('../../../../../docs/guides/library/consumers.md', import.meta.url), 'utf8');
+const files = [...guide.matchAll(/^```js\n\/\/ (?:accounts|worker)\.mjs\n([^]*?)^```$/gm)].map(([, code]) => code);
+const program = files.join('').replace(/^import .*accounts\.mjs';$/m, '');
+const [pause, resume] = [...guide.matchAll(/`(await eventing\.(?:pause|resume)\(.*?\))`/g)].map(([, code]) => code);
 
 describe('guide to flow control', () => {
   const closing: (() => unknown)[] = [];
@@ -32,14 +34,24 @@ describe('guide to flow control', () => {
     await once(provider, 'listening');
     closing.unshift(() => provider.close().closeAllConnections());
     const env = { DATABASE_URL: services.url, MAIL_URL: `http://127.0.0.1:${(provider.address() as AddressInfo).port}` };
-    const code = [program, pause, `await new Promise((resolve) => process.stdin.once('data', resolve));`, resume].join('\n');
+    await services.pool.query(/'(create table .*)'/.exec(guide)?.[1] ?? '');
+    const code = [
+      program,
+      pause,
+      'console.log((await eventing.status()).paused);',
+      `await new Promise((resolve) => process.stdin.once('data', resolve));`,
+      resume,
+    ].join('\n');
     const worker = spawn(process.execPath, ['--input-type=module', '--eval', code], {
       cwd: new URL('.', import.meta.url),
       env,
       stdio: ['pipe', 'pipe', 'inherit'],
     });
     closing.unshift(() => worker.kill('SIGKILL'));
-    expect(guide).to.include(`// ${String(await once(worker.stdout, 'data'))}`);
+    let output = '';
+    worker.stdout.on('data', (chunk) => (output += String(chunk)));
+    await until(() => output.split('\n').length > 2);
+    expect(output).to.equal("Ready\n[ 'mail' ]\n");
 
     const names = subjects(15);
     await services.publish(services.open({ service: 'accounts', namespace: 'acme' }), names, 'account.created');

@@ -6,13 +6,9 @@ import { createEmptyDatabase } from '@ordermill/eventing/testing';
 import { expect } from 'chai';
 import { installedExample } from '../support.js';
 
-const guide = await readFile(new URL('../../../../../../docs/guides/library/job-recipes.md', import.meta.url), 'utf8');
-const codeIn = (language: string): string =>
-  [...guide.matchAll(/^```(\w+)\n([^]*?)^```$/gm)].map(([, found, code]) => (found === language ? code : '')).join('');
-
 // One transaction makes all requests, so no timer can fire between two of them.
 const usage = `
-await pool.query(${JSON.stringify(codeIn('sql'))});
+await createTables();
 await pool.query("insert into download values ('zip'); insert into photo select n, ' x ' from generate_series(1, 2500) n");
 await eventing.start();
 await database.transaction(async (tx) => {
@@ -40,11 +36,11 @@ await pool.end();
 describe('job recipes', function () {
   this.timeout(900_000); // installing from npm may take long on the first run
 
-  it('run each job as often as the page says', async () => {
+  it('run each job as often as the guide says', async () => {
     const cwd = await installedExample('converter');
-    await writeFile(join(cwd, 'recipes.mjs'), codeIn('js') + usage);
+    await writeFile(join(cwd, 'run-recipes.mjs'), (await readFile(join(cwd, 'recipes.mjs'), 'utf8')) + usage);
     const env = { ...process.env, DATABASE_URL: await createEmptyDatabase() };
-    const { stdout } = await promisify(execFile)(process.execPath, ['recipes.mjs'], { cwd, env, timeout: 300_000 });
+    const { stdout } = await promisify(execFile)(process.execPath, ['run-recipes.mjs'], { cwd, env, timeout: 300_000 });
     expect(stdout.trim().split('\n')).to.have.members([
       'Indexing Final',
       'Invoicing ada for May',

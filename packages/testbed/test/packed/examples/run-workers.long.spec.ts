@@ -10,8 +10,14 @@ import pg from 'pg';
 import { freePort, ShellCommand, skipWithoutRabbitmq, until } from '../../../src/index.js';
 import { sharedBroker, sharedProject } from '../support.js';
 
-const guide = await readFile(new URL('../../../../../../docs/guides/library/run-workers.md', import.meta.url), 'utf8');
-const blocks = [...guide.matchAll(/^```(\w+)\n((?:\/\/ (\S+)\n)?[^]*?)^```$/gm)];
+const guide = await readFile(new URL('../../../../../../docs/guides/library/consumers.md', import.meta.url), 'utf8');
+const files = [...guide.matchAll(/^```js\n\/\/ (\S+)\n([^]*?)^```$/gm)];
+
+/** Added to the guide's worker, to prove that a schedule also takes effect once for each planned time. */
+const schedule = `eventing.cron('report', { pattern: '* * * * * *', timeZone: 'Europe/Berlin' }, (event, tx) =>
+  tx.query('insert into report select $1, count(*) from account', [event.time]),
+);
+`;
 
 describe('guide to workers on PostgreSQL', function () {
   this.timeout(900_000); // installing from npm may take long on the first run
@@ -64,10 +70,9 @@ describe('guide to workers on PostgreSQL', function () {
     env = { DATABASE_URL: await createEmptyDatabase(), MAIL_URL: `http://127.0.0.1:${port}` };
     pool = new pg.Pool({ connectionString: env['DATABASE_URL'] });
     closing.unshift(() => pool.end());
-    for (const [, language, code = '', file] of blocks)
-      // A night lasts a second here.
-      if (file) await writeFile(join(cwd, file), code.replace('30 2 * * *', '* * * * * *'));
-      else if (language === 'sql') await pool.query(code);
+    await pool.query('create table report (planned timestamptz, accounts integer)');
+    for (const [, file = '', code = ''] of files)
+      await writeFile(join(cwd, file), file === 'worker.mjs' ? schedule + code : code);
   });
   after(async () => {
     provider.isHanging = false;
@@ -84,8 +89,11 @@ describe('guide to workers on PostgreSQL', function () {
       () => count('eventing.jobs'),
       (rows) => rows === 0,
     );
-    const [command = '', listed = ''] = blocks.find(([, language]) => language === 'console')?.[2]?.split('\n') ?? [];
-    await new ShellCommand(command.slice(2), { cwd, env }).printed(listed);
+    const command = 'npx @ordermill/eventing consumers';
+    expect(guide).to.include(`\`${command}\``);
+    await new ShellCommand(command, { cwd, env }).printed(
+      'accounts.mail: {"namespace":"acme","patterns":["account.created"],"ordered":false,"broker":"postgres","instances":2,"waiting":0}',
+    );
 
     // Ten calls at once fill the places of both workers.
     provider.isHanging = true;
