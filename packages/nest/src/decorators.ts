@@ -6,6 +6,12 @@ import { type ConsumerOptions, type CronOptions, InvalidValue } from '@ordermill
 /**
  * Makes a method the handler for events and timers of a type, or of a pattern such as `order.*`. It receives the same arguments as
  * a handler of `on`.
+ *
+ * - The method runs once per event, even if several tokens or modules provide its class, or its stacked decorators have overlapping
+ *   patterns. If the class has several instances, the first receives the calls.
+ * - Subclasses inherit decorators, and an overriding method keeps them unless it has its own.
+ * - Handlers are not discovered in lazy modules, or in a scoped `useFactory` whose token is not their class.
+ * - Handlers are registered in the order of your modules and `providers`, which matters with `transaction: false`.
  */
 export const Handle = (type: string): MethodDecorator => mark({ kind: 'on', type });
 

@@ -6,7 +6,14 @@ interface Client<Tx> extends Executor {
   $transaction<Result>(work: (tx: Tx) => Promise<Result>): Promise<Result>;
 }
 
-/** Adapts a Prisma client. As `tx`, pass the transaction that the callback of an interactive `prisma.$transaction()` receives. */
+/**
+ * Adapts a Prisma client. As `tx`, pass the transaction that the callback of an interactive `prisma.$transaction()` receives.
+ *
+ * In a handler, `tx.$transaction([…])` joins the handler's transaction and ignores its options.
+ *
+ * Give `PrismaPg` a `pg` pool with error listeners, because Prisma's own pool crashes the process if PostgreSQL ends a connection right
+ * after its login, as it can during a restart.
+ */
 export const fromPrisma = <Tx extends Executor>(prisma: Client<Tx>): DatabaseClient<Tx> => ({
   query: async ({ text, values = [] }) => {
     try {

@@ -6,7 +6,15 @@ import { endedByHandler, ignore, lastStatement, refuse, throwUncommitted, throwU
 import { PgLoan } from './pg-loan.js';
 import { abandonConnection, listenForErrors, PgSession } from './pg-session.js';
 
-/** Adapts a TypeORM data source. As `tx`, pass the entity manager that the callback of `dataSource.transaction()` receives. */
+/**
+ * Adapts a TypeORM data source. As `tx`, pass the entity manager that the callback of `dataSource.transaction()` receives.
+ *
+ * Subscribers also run for a handler's transaction. An error in `beforeTransactionStart`, `afterTransactionStart` or
+ * `beforeTransactionCommit` costs an attempt. An error in `afterTransactionCommit` only goes to `onError`, because the writes have committed.
+ *
+ * The same holds for the hooks of other clients, with one exception. If Kysely, Prisma, postgres.js or a `transaction` of your own fails
+ * before the handler has run, that looks like a refused login, so the attempt is repeated as in an outage, and `status()` reports `stalled`.
+ */
 export const fromTypeOrm = (dataSource: DataSource): DatabaseClient<EntityManager> => {
   const withRunner = async <Result>(use: (runner: Runner, session: PgSession) => Promise<Result>): Promise<Result> => {
     // The pool exists only once the data source is initialized.

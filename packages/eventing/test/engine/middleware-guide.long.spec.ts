@@ -61,6 +61,12 @@ describe('guide to tenants and logs', () => {
     expect(logs).to.include(JSON.stringify({ message: 'begins', consumer: 'billing', ids: ['invoice-1'], attempt: 1 }));
     expect(reminders().join()).to.include('"sends a reminder for north","consumer":"billing.mail"');
     const contexts = reports().map((line) => ({ ...(JSON.parse(line) as object), error: undefined }));
-    expect(contexts).to.deep.include({ ...(JSON.parse(codeOf('json')) as object), error: undefined });
+    expect(contexts).to.deep.include({
+      part: 'handler',
+      consumer: 'billing',
+      attempt: 1,
+      event: { id: 'invoice-3', type: 'invoice.created', source: '/billing', subject: 'invoice-3' },
+      error: undefined,
+    });
   });
 });

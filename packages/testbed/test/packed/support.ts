@@ -7,8 +7,7 @@ import { packPackages } from '../../src/pack.js';
 import { readJson } from '../../src/releases/checkout.js';
 import { npmSettings } from '../support/newcomer.js';
 
-const examples = ['billing', 'converter', 'loyalty', 'nest', 'signup'] as const;
-const packagesOfGuides = { '@nestjs/terminus': '12', '@nestjs/testing': '12' };
+const examples = ['billing', 'converter', 'loyalty', 'nest', 'nest-accounts', 'signup'] as const;
 
 let directory: Promise<string> | undefined;
 let broker: Promise<PrivateRabbitmq> | undefined;
@@ -41,7 +40,7 @@ export const sharedBroker = (): Promise<PrivateRabbitmq> => {
 /** The folder of a project that has installed the packed library, and the packages of all its examples. Specs work in subfolders of their own. */
 export const sharedProject = (): Promise<string> =>
   once('project', async (cwd) => {
-    const dependencies: Record<string, string> = { ...packagesOfGuides };
+    const dependencies: Record<string, string> = {};
     for (const example of examples)
       for (const [name, range] of Object.entries(dependenciesOf(example))) {
         const source = (await sharedTarballs())[name] ?? range;

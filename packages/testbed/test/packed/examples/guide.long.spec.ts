@@ -27,6 +27,28 @@ const inService = (snippet: string): string => `
   await eventing.stop();
   await pool.end();`;
 
+/** Checks the adapter for `typeorm-transactional`: a handler that writes without `tx` and fails once must leave one row. */
+const inTransactionalService = (snippet: string): string => `
+  import assert from 'node:assert/strict';
+  import { createEventing } from '@ordermill/eventing';
+  import { fromTypeOrm } from '@ordermill/eventing/typeorm';
+  import { DataSource } from 'typeorm';
+  import { addTransactionalDataSource, initializeTransactionalContext, runInTransaction, StorageDriver } from 'typeorm-transactional';
+  const dataSource = new DataSource({ type: 'postgres', url: process.env.DATABASE_URL });
+  ${snippet}
+  await dataSource.query('create table booking (invoice text)');
+  const eventing = createEventing({ service: 'ledger', database });
+  eventing.on('invoice.paid', async (event, tx, { attempt }) => {
+    await dataSource.query('insert into booking values ($1)', [event.subject]);
+    if (attempt === 1) throw new Error('The first attempt fails');
+  });
+  await eventing.start();
+  await runInTransaction(() => eventing.publish(dataSource.manager, { type: 'invoice.paid', subject: 'A-1', data: {} }));
+  await eventing.idle();
+  assert.equal((await dataSource.query('select from booking')).length, 1);
+  await eventing.stop();
+  await dataSource.destroy();`;
+
 describe('guide to eventing', function () {
   this.timeout(900_000); // installing from npm may take long on the first run
   let directory: string;
@@ -42,13 +64,14 @@ describe('guide to eventing', function () {
 
   const runners: Readonly<Record<string, (code: string) => Promise<void>>> = {
     sh: async (code) => {
-      // The package comes from this repository, and zod is what the reader has.
-      const packed = `${await tarballOf('eventing')} zod`;
+      // The package comes from this repository, and the others are what the reader has.
+      const packed = `${await tarballOf('eventing')} zod typeorm@0.3 typeorm-transactional`;
       for (const command of code.trim().split('\n')) await run(command.replace(/\$\(node \S+pack\.mjs eventing\)/, packed));
     },
     js: async (code) => {
       const file = /^\/\/ (\S+\.mjs)\n/.exec(code)?.[1];
-      await writeFile(join(directory, file ?? 'snippet.mjs'), file ? code : inService(code));
+      const wrap = code.includes('runInTransaction') ? inTransactionalService : inService;
+      await writeFile(join(directory, file ?? 'snippet.mjs'), file ? code : wrap(code));
       if (!file) await run('node snippet.mjs');
     },
     console: async (code) => {
