@@ -20,7 +20,7 @@ const SUITES = {
   timers: '10,000 and 100,000 timers that are due at once',
   fairness: "a new tenant's wait behind 100 and 100,000 jobs of another",
   jobs: 'workers with and without group, priorityBy and trackJobs, against pg-boss',
-  shop: 'a storefront and a warehouse at the gateway, beside the last release',
+  shop: 'a storefront and a warehouse at the gateway',
   replicas: 'the delay of an order in a quiet shop, with one and two replicas',
   lifecycle: 'from POST /api/orders to the delivered order and its voucher',
   place: 'POST /api/orders alone',
@@ -38,14 +38,15 @@ const SUITES = {
 
 const usage = `Measures Ordermill against hand-written code and other libraries, side by side.
 
-Usage: npm run bench -- [SUITE...] [--rounds N] [--size N] [--long] [--json FILE] [--write]
+Usage: npm run bench -- [SUITE...] [--rounds N] [--size N] [--long] [--last-release] [--json FILE] [--write]
 
-  --rounds N   rounds of each suite (default 5)
-  --size N     orders or messages per round (default: each suite has its own)
-  --long       growth: also measure after ten times as many orders
-  --json FILE  write the results to FILE
-  --write      replace the results of these suites in docs/benchmarks.md or packages/bench/README.md
-  --help       show this
+  --rounds N      rounds of each suite (default 5)
+  --size N        orders or messages per round (default: each suite has its own)
+  --long          growth: also measure after ten times as many orders
+  --last-release  shop, replicas: also run the last release, and compare
+  --json FILE     write the results to FILE
+  --write         replace the results of these suites in docs/benchmarks.md or packages/bench/README.md
+  --help          show this
 
 ${Object.entries(SUITES)
   .map(([name, meaning]) => `  ${name.padEnd(11)}  ${meaning}`)
@@ -66,6 +67,7 @@ const readOptions = () => {
       rounds: { type: 'string', default: '5' },
       size: { type: 'string' },
       long: { type: 'boolean', default: false },
+      'last-release': { type: 'boolean', default: false },
       json: { type: 'string' },
       write: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
@@ -74,7 +76,10 @@ const readOptions = () => {
   for (const name of positionals)
     if (!Object.hasOwn(SUITES, name)) throw new Error(`"${name}" is not a suite. Suites: ${Object.keys(SUITES).join(', ')}`);
   const names = positionals.length > 0 ? positionals : Object.keys(SUITES);
-  return { ...values, names, rounds: whole('rounds', values.rounds), size: whole('size', values.size) };
+  const lastRelease = values['last-release'];
+  if (lastRelease && values.write)
+    throw new Error('--write publishes only current figures. To save a run with --last-release, use --json');
+  return { ...values, names, lastRelease, rounds: whole('rounds', values.rounds), size: whole('size', values.size) };
 };
 
 const optionsOrExit = () => {

@@ -1,7 +1,8 @@
 import { once, setMaxListeners } from 'node:events';
-import { rm } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { cpus, totalmem } from 'node:os';
-import { startServers, stopPrograms, temporaryDirectory } from '@ordermill/testbed';
+import { join } from 'node:path';
+import { repository, startServers, stopPrograms, temporaryDirectory } from '@ordermill/testbed';
 import { connect } from 'amqplib';
 import pg from 'pg';
 import { type Check, figure } from './statistics.js';
@@ -12,6 +13,8 @@ export interface BenchOptions {
   readonly size?: number | undefined;
   /** Also measure `growth` after ten times as many orders. */
   readonly long?: boolean;
+  /** Also run `shop` and `replicas` on the last release. */
+  readonly lastRelease?: boolean;
   readonly print: (line: string) => void;
   readonly signal: AbortSignal;
 }
@@ -89,7 +92,8 @@ const conditionsOf = async ({ brokerUrl, databaseUrl, rounds, size }: Bench): Pr
   await client.end();
   const date = new Date().toISOString().slice(0, 10);
   const machine = `${cpus().length} cores (${cpus()[0]?.model.trim()}) and ${Math.round(totalmem() / 2 ** 30)} GB`;
-  const versions = `Node.js ${process.versions.node}, PostgreSQL ${rows[0]?.server_version} and RabbitMQ ${rabbitmq}`;
+  const { version } = JSON.parse(await readFile(join(repository, 'package.json'), 'utf8')) as { version: string };
+  const versions = `Ordermill ${version}, Node.js ${process.versions.node}, PostgreSQL ${rows[0]?.server_version} and RabbitMQ ${rabbitmq}`;
   return `Measured on ${date} on ${machine} with ${versions}. Rounds: ${rounds}.${size ? ` Size: ${size}.` : ''}`;
 };
 

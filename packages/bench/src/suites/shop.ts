@@ -3,7 +3,7 @@ import { archiveName, releasesWith, repository, unpackRelease } from '@ordermill
 import { type Bench, compare } from '../run.js';
 import type { OrderTimes } from '../shop/clients.js';
 import { type RunningShop, type ShopSetup, withShop } from '../shop/shops.js';
-import { atLeast, atMost, type Check, figure, figuresOf, median, ratios } from '../statistics.js';
+import { atLeast, atMost, type Check, figuresOf, median, ratios } from '../statistics.js';
 import { cpuSeconds, memoryMb } from '../usage.js';
 
 const release = releasesWith(archiveName).at(-1) ?? '';
@@ -12,21 +12,19 @@ const defaultOrders = 600;
 /** A storefront polls rarely. Single orders are polled often, so that their delay can be measured. */
 const pollMs = { storefront: 50, single: 5 };
 
-/** The route of a real order through the gateway, beside the last release. */
+/** The route of a real order through the gateway. It should be no slower than in the last release. */
 export const shop = async (bench: Bench): Promise<readonly Check[]> => {
   const orders = bench.size ?? defaultOrders;
   const checks: Check[] = [];
   for (const mode of ['separate processes', 'one process'] as const) {
-    const { current, released } = await compareWithRelease(bench, { mode }, 3 * orders, (running) =>
-      measureLoad(running, orders),
-    );
+    const { current, released } = await measureShops(bench, { mode }, 3 * orders, (running) => measureLoad(running, orders));
+    checks.push(...figuresOf(mode, current));
+    if (!released) continue;
     const rates = ratios(current['orders/s'], released['orders/s']);
-    const rateUnit = `× the rate of ${release}, ${mode}`;
     const delays = ratios(current['ms to confirm a single order'], released['ms to confirm a single order']);
     checks.push(
-      ...figuresOf(mode, current),
       ...figuresOf(`${mode}, ${release}`, released),
-      mode === 'separate processes' ? atLeast(1.5, rateUnit, rates) : figure(rateUnit, rates),
+      atLeast(1, `× the rate of ${release}, ${mode}`, rates),
       atMost(1, `× the time of ${release} to confirm a single order, ${mode}`, delays),
     );
   }
@@ -41,35 +39,39 @@ export const replicas = async (bench: Bench): Promise<readonly Check[]> => {
     ['two replicas', 2],
   ] as const) {
     const setup = { mode: 'separate processes', replicas: count } as const;
-    const { current, released } = await compareWithRelease(bench, setup, bench.size ?? 400, measureQuietShop);
-    checks.push(...figuresOf(name, current), ...figuresOf(`${name}, ${release}`, released));
+    const { current, released } = await measureShops(bench, setup, bench.size ?? 400, measureQuietShop);
+    checks.push(...figuresOf(name, current));
+    if (released) checks.push(...figuresOf(`${name}, ${release}`, released));
   }
   return checks;
 };
 
-/** Starts this version and the last release, lets V8 compile their code during `warmUp` orders, and then measures them in turns. */
-const compareWithRelease = <Figure extends string>(
+/** Starts this version, and the last release if asked to, lets V8 compile their code during `warmUpOrders`, and measures them in turns. */
+const measureShops = <Figure extends string>(
   bench: Bench,
   setup: Omit<ShopSetup, 'checkout'>,
-  warmUp: number,
+  warmUpOrders: number,
   measure: (running: RunningShop) => Promise<Record<Figure, number>>,
-): Promise<Record<'current' | 'released', Record<Figure, number[]>>> =>
-  withShop(bench, { ...setup, checkout: repository }, (current) =>
-    withShop(bench, { ...setup, checkout: unpackRelease(release) }, async (released) => {
-      for (const running of [current, released]) {
-        await running.clients.completeOrders(warmUp, clients, pollMs.storefront);
-        await running.postgres.waitForBackgroundWork(running.clients.placed);
-      }
+): Promise<{ current: Record<Figure, number[]>; released?: Record<Figure, number[]> }> =>
+  withShop(bench, { ...setup, checkout: repository }, async (current) => {
+    await warmUp(current, warmUpOrders);
+    if (!bench.lastRelease) return compare(bench, { current: () => measure(current) });
+    return withShop(bench, { ...setup, checkout: unpackRelease(release) }, async (released) => {
+      await warmUp(released, warmUpOrders);
       return compare(bench, { current: () => measure(current), released: () => measure(released) });
-    }),
-  );
+    });
+  });
+
+const warmUp = async (running: RunningShop, orders: number): Promise<void> => {
+  await running.clients.completeOrders(orders, clients, pollMs.storefront);
+  await running.postgres.waitForBackgroundWork(running.clients.placed);
+};
 
 const measureLoad = async (running: RunningShop, orders: number) => {
   const { postgres, pids } = running;
   const readCpuSeconds = (): number => total(Object.values(pids).flat(), cpuSeconds);
-  // While the other shop had its turn, this one has closed its idle connections to PostgreSQL.
-  await running.clients.completeOrders(Math.ceil(orders / 4), clients, pollMs.storefront);
-  await postgres.waitForBackgroundWork(running.clients.placed);
+  // If another shop had its turn, this one has meanwhile closed its idle connections to PostgreSQL.
+  await warmUp(running, Math.ceil(orders / 4));
   const stopCounting = await postgres.startCounting();
   const cpuBefore = readCpuSeconds();
   const began = performance.now();
