@@ -2,12 +2,12 @@ import { readFileSync } from 'node:fs';
 import { expect } from 'chai';
 import { renderMatrix } from './cells.js';
 
-const page = readFileSync(new URL('../../../../../docs/fault-tests.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../README.md', import.meta.url), 'utf8');
 
 /** A row without its padding. */
 const cellsIn = (line: string): string[] => line.split('|').map((cell) => cell.trim().replace(/^-+$/, '---'));
 
-describe('docs/fault-tests.md', () => {
+describe('packages/chaos/README.md', () => {
   it('shows the crash matrix as it is run', () => {
     const lines = page.split('\n').map(cellsIn);
     const [header, ...rows] = renderMatrix().map(cellsIn);
