@@ -111,7 +111,7 @@ groups:
         annotations:
           summary: 'Open disputes: {{ $value }}'
           description: The portal lists the orders under Shop, Today. Answer each dispute at the payment gateway before its deadline.
-          runbook: docs/guides/shop/card-payments.md#disputes
+          runbook: docs/guides/shop/refunds.md#disputes
 
       - alert: GoodsSentUnpaid
         expr: max(ordermill_payment_cases{kind="payment"}) > 0
