@@ -21,7 +21,7 @@ import { joining, shareTransaction } from './transactions.js';
       useFactory: (dataSource: DataSource) => ({
         service: 'accounts',
         database: fromTypeOrm(dataSource),
-        broker: process.env.AMQP_URL || 'postgres',
+        broker: process.env.AMQP_URL ?? 'postgres',
         consume: process.env.ROLE !== 'web',
         extensions: () => ({ tenant: tenants.getStore() }),
         middleware: [restoreTenant, shareTransaction],

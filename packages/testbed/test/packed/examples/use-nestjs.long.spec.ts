@@ -24,7 +24,7 @@ const createCommonJsProject = async (): Promise<string> => {
 const testGuide = async (project: string, nodeOptions = ''): Promise<void> =>
   run(project, `npx tsc && node ${nodeOptions} --test dist/app.test.js`, {
     DATABASE_URL: await createEmptyDatabase(),
-    AMQP_URL: '',
+    AMQP_URL: undefined,
   });
 
 describe('guide to NestJS', function () {
