@@ -1,5 +1,5 @@
 /**
- * The routes that the shop's services had in 0.4.0, the first release with extensions. No extension can take one of them.
+ * The routes of the shop's services that no extension can take.
  *
  * Never add to this list. A team may already use the path of a route that a later release adds, and its shop must still start.
  */

@@ -45,7 +45,7 @@ export const checkRoutes = (service: string, servicePath: string, added: Routers
   }
 };
 
-/** Warns about each route that Ordermill has added since 0.4.0 and that no request reaches, because a route of an extension is matched first. */
+/** Warns about each of Ordermill's routes that is not reserved and that no request reaches, because a route of an extension is matched first. */
 export const warnAboutHiddenRoutes = (own: Routers & { readonly addedRouters?: readonly Routers[] }, log: Logger): void => {
   const added = (own.addedRouters ?? []).flatMap(({ router, openRouter }) => [router, openRouter]);
   for (const route of listRoutes(own)) {

@@ -16,7 +16,7 @@ import type { GatewayReport } from '../../domain/reports/report.js';
  *
  * Amounts are decimal strings, and ids are strings of 1 to 255 characters. You receive currencies in upper case, and may answer
  * in any letter case. An invalid answer counts as an unknown outcome: the request fails with 503, the log names the method and
- * the field, and the gateway is asked again later. So does a call that takes longer than `PAYMENT_GATEWAY_TIMEOUT_MS`. After a
+ * the field, and the gateway is asked again later. The same holds for a call that exceeds `PAYMENT_GATEWAY_TIMEOUT_MS`. After a
  * timeout, each replica lets only ten calls wait until the provider answers again, and fails the others at once, so that other
  * providers are not held up.
  *
@@ -87,7 +87,8 @@ export interface PaymentPages {
   read(pageId: string): Promise<PageState>;
   /**
    * Resolves with `expired` if the page can no longer be paid, `paid` if it was paid first, and `processing` if money may still
-   * arrive. It is called after `read`, when the order is cancelled, expires or is paid another way.
+   * arrive. It is called after `read`, when the order is cancelled, expires or is paid another way, or when the customer chooses
+   * another provider.
    */
   close(pageId: string): Promise<PageState>;
 }
