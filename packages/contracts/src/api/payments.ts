@@ -114,6 +114,9 @@ export const paymentResponse = z.object({
     .object({ amount: decimal, createdAt: timestamp })
     .exactOptional()
     .meta({ description: 'Only while the order is unpaid because an admin took back the money that was recorded for it.' }),
+  processingSince: timestamp.exactOptional().meta({
+    description: 'Only while the order waits for a payment that the customer has finished, such as a direct debit.',
+  }),
   gatewayId: codeLike('pi_3MtwBwLkdIwHu7ix')
     .nullable()
     .exactOptional()

@@ -7,8 +7,12 @@ import { isWaivable, waive, type WaiverLimits } from './waiver.js';
 export type PageState =
   /** The customer can pay at `url`. */
   | { readonly status: 'open'; readonly pageId: string; readonly url: string }
-  /** Money may still arrive, so no other page is opened for the order meanwhile. */
-  | { readonly status: 'processing' }
+  /**
+   * The customer has finished paying, and the money may take days, as with a direct debit. The order waits for up to
+   * `PAYMENT_PROCESSING_MS`, and gets no other page meanwhile. From `open`, give the `pageId` that `read` takes. Without it, the
+   * order does not wait and `open` is repeated, which charges again once the provider has forgotten the idempotency key.
+   */
+  | { readonly status: 'processing'; readonly pageId?: string | undefined }
   /** `capture` has the `amount` and `currency` that the provider took, and the `reference` that refunds need. */
   | { readonly status: 'paid'; readonly capture: Capture }
   /**

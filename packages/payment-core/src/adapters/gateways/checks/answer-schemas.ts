@@ -46,15 +46,16 @@ const capture = z
   .transform((money) => ({ ...money, amount: withAllDecimals(money.amount, money.currency) }))
   .refine(({ amount }) => Number(amount) > 0, { path: ['amount'], error: 'must be more than zero' });
 
-const endedPages = [
-  z.object({ status: z.literal('paid'), capture }),
-  z.object({ status: z.literal(['processing', 'expired']) }),
-] as const;
+const endedPages = [z.object({ status: z.literal('paid'), capture }), z.object({ status: z.literal('expired') })] as const;
 
 /** Some providers give the address only when they open a page. */
 export const knownPage = z.discriminatedUnion(
   'status',
-  [z.object({ status: z.literal('open'), pageId: id, url: string }), ...endedPages],
+  [
+    z.object({ status: z.literal('open'), pageId: id, url: string }),
+    z.object({ status: z.literal('processing') }),
+    ...endedPages,
+  ],
   statusError('open, processing, paid or expired'),
 );
 
@@ -65,6 +66,7 @@ export const openedPage = z.discriminatedUnion(
   'status',
   [
     z.object({ status: z.literal('open'), pageId: id, url: pageUrl }),
+    z.object({ status: z.literal('processing'), pageId: id.optional() }),
     z.object({ status: z.literal('refused'), code: text }),
     ...endedPages,
   ],
