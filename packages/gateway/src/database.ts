@@ -1,9 +1,10 @@
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import { DomainError } from '@ordermill/kernel';
-import { type DatabaseSchema, type Logger, openDatabase } from '@ordermill/service-kit';
+import { type DatabaseSchema, type Environment, type Logger, openDatabase } from '@ordermill/service-kit';
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 
 export interface GatewayDatabaseOptions {
+  readonly env: Environment;
   readonly databaseUrl: string;
   readonly log: Logger;
   readonly stopping: AbortSignal;
@@ -16,9 +17,9 @@ export class GatewayDatabase {
   private database: Database | undefined;
   private readonly closing = new AbortController();
 
-  constructor({ databaseUrl, log, stopping }: GatewayDatabaseOptions) {
+  constructor({ env, databaseUrl, log, stopping }: GatewayDatabaseOptions) {
     const ending = AbortSignal.any([stopping, this.closing.signal]);
-    this.connected = openDatabase(gatewaySchema, { databaseUrl, log, stopping: ending }).then(
+    this.connected = openDatabase(gatewaySchema, { env, databaseUrl, log, stopping: ending }).then(
       (database) => void (this.database = database),
       (err: unknown) => {
         if (!ending.aborted) log.error({ err }, 'the database of the gateway cannot be opened, so users cannot sign in');

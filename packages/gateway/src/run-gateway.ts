@@ -6,6 +6,7 @@ import {
   readEnvironment,
   runProgram,
   serve,
+  shopDatabaseSettings,
   shopSettings,
   warnAboutStaticTokens,
 } from '@ordermill/service-kit';
@@ -28,7 +29,15 @@ export const runGateway = (): Promise<never> => runProgram(gatewaySchema, run);
 const run = async (env: Environment, stopping: AbortSignal): Promise<void> => {
   const { EXTRA_SERVICES: extraNames } = readEnvironment(env, extraServiceSettings);
   const extraUrlSettings = urlSettingsOf(extraNames);
-  checkEnvironment(env, [gatewaySettings, upstreamSettings, extraUrlSettings, authSettings, accessSettings, shopSettings]);
+  checkEnvironment(env, [
+    gatewaySettings,
+    shopDatabaseSettings,
+    upstreamSettings,
+    extraUrlSettings,
+    authSettings,
+    accessSettings,
+    shopSettings,
+  ]);
   const { HOST: host, PORT: port, LOG_LEVEL, DATABASE_URL } = readEnvironment(env, gatewaySettings);
   const log = createLogger(LOG_LEVEL, { service: 'gateway' });
   warnAboutStaticTokens(readEnvironment(env, authSettings), log);

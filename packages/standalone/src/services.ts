@@ -58,10 +58,14 @@ export const checkApproversAreHere = (env: Environment, chosen: readonly Module[
 export const createServices = async (
   { log, ...options }: ServiceOptions,
   chosen: readonly Module[] = Object.values(modules),
-  databasePrefix = 'ordermill_',
+  databasePrefix?: string,
 ): Promise<Services> => {
   const creating = chosen.map((module) =>
-    createService(module, { ...options, databaseName: databasePrefix + module.name, log: log.child({ service: module.name }) }),
+    createService(module, {
+      ...options,
+      ...(databasePrefix && { databaseName: databasePrefix + module.name }),
+      log: log.child({ service: module.name }),
+    }),
   );
   try {
     const services = await Promise.all(creating);

@@ -27,6 +27,7 @@ import {
   runProcess,
   serve,
   type ServiceOptions,
+  shopDatabaseSettings,
   shopSettings,
   subscribersOf,
 } from '@ordermill/service-kit';
@@ -85,6 +86,7 @@ const standaloneSettings = z.object({
   ...listenSettings.shape,
   ...logSettings('warn').shape,
   ...databaseSettings.partial().shape,
+  ...shopDatabaseSettings.shape,
   ...brokerSettings.partial().shape,
   DATA_DIR: z.string().default('.data'),
 });
@@ -102,6 +104,7 @@ const migrate = async (stopping: AbortSignal, env: Environment, chosen: readonly
   try {
     for (const schema of [...chosen, gatewaySchema]) {
       const database = await openDatabase(schema, {
+        env,
         databaseUrl: server.url,
         log,
         stopping: AbortSignal.any([stopping, lost.signal]),

@@ -11,6 +11,7 @@ import {
   createApp,
   createAuthenticator,
   createLogger,
+  databaseNameOf,
   dayMs,
   type Environment,
   preventDnsRebindingBehindGateway,
@@ -20,6 +21,7 @@ import {
   runnerSettings,
   serve,
   serviceNamesSetting,
+  shopDatabaseSettings,
   subscribersOf,
   topologyOf,
   warnAboutStaticTokens,
@@ -35,7 +37,7 @@ const extraServiceSettings = z.object({ EXTRA_SERVICES: serviceNamesSetting });
 
 /** The operations service of Ordermill: its gateway forwards `/api/ops` to this process. */
 export const runService = async (env: Environment, stopping: AbortSignal): Promise<void> => {
-  checkEnvironment(env, [runnerSettings, authSettings, operationsSettings, extraServiceSettings]);
+  checkEnvironment(env, [runnerSettings, shopDatabaseSettings, authSettings, operationsSettings, extraServiceSettings]);
   const { HOST: host, PORT: port, DATABASE_URL, AMQP_URL, LOG_LEVEL } = readEnvironment(env, runnerSettings);
   const log = createLogger(LOG_LEVEL, { service: 'operations' });
   const auth = readEnvironment(env, authSettings);
@@ -61,7 +63,7 @@ export const databasesOn = (serverUrl: string, env: Environment = {}): Readonly<
   return Object.fromEntries(
     [...serviceNames, ...subscribers, ...EXTRA_SERVICES].map((name) => {
       const url = new URL(serverUrl);
-      url.pathname = `/ordermill_${name}`;
+      url.pathname = `/${databaseNameOf(name, env)}`;
       return [name, url.href];
     }),
   );
@@ -69,7 +71,9 @@ export const databasesOn = (serverUrl: string, env: Environment = {}): Readonly<
 
 export const operationsOptions = (env: Environment) => {
   const { REDRIVE_WINDOW_DAYS, INBOX_RETENTION_DAYS, OPERATIONS_READ_ONLY } = readEnvironment(env, operationsSettings);
+  const { DATABASE_POOL_SIZE: poolSize } = readEnvironment(env, shopDatabaseSettings);
   return {
+    ...(poolSize !== undefined && { poolSize }),
     redriveWindowMs: REDRIVE_WINDOW_DAYS * dayMs,
     inboxMs: INBOX_RETENTION_DAYS * dayMs,
     readOnly: OPERATIONS_READ_ONLY === 'true',

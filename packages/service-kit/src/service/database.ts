@@ -5,9 +5,10 @@ import { createLogger, type Environment, ExplainedError, readEnvironment } from 
 import { DomainError } from '@ordermill/kernel';
 import type { Logger } from 'pino';
 import type { EntitySchema } from 'typeorm';
+import { databaseNameOf, shopDatabaseSettings } from '../config/databases.js';
 import { runnerSettings } from '../config/settings.js';
 
-/** The schema of the database `ordermill_NAME`. Every ServiceModule has these properties. */
+/** The schema of a service's database. Every ServiceModule has these properties. */
 export interface DatabaseSchema {
   readonly name: string;
   readonly projections: readonly Projection[];
@@ -21,8 +22,10 @@ export type Entity = EntitySchema | (new (...parameters: never[]) => object);
 
 export interface OpenDatabaseOptions {
   readonly databaseUrl: string;
-  /** Created when missing; default `ordermill_NAME`. */
+  /** Created when missing; default `PREFIX_NAME`. */
   readonly databaseName?: string;
+  /** For DATABASE_PREFIX and DATABASE_POOL_SIZE, default `process.env`. */
+  readonly env?: Environment;
   readonly log: Logger;
   readonly stopping: AbortSignal;
 }
@@ -48,7 +51,7 @@ export const changeSchema = async (
 ): Promise<void> => {
   const { DATABASE_URL, LOG_LEVEL } = readEnvironment(env, runnerSettings.pick({ DATABASE_URL: true, LOG_LEVEL: true }));
   const log = createLogger(LOG_LEVEL, { service: schema.name });
-  const database = await connectDatabase(schema, { databaseUrl: DATABASE_URL, log, stopping });
+  const database = await connectDatabase(schema, { databaseUrl: DATABASE_URL, env, log, stopping });
   try {
     if (change === 'migrate') await migrate(database, schema, { log, stopping });
     else await database.revert(waitOptions(schema, { log, stopping }));
@@ -78,12 +81,15 @@ const migrate = async (database: Database, schema: DatabaseSchema, options: Wait
 
 const connectDatabase = async (
   { name, projections, migrations, ordinary }: DatabaseSchema,
-  { databaseUrl, databaseName = `ordermill_${name}`, log, stopping }: OpenDatabaseOptions,
+  { databaseUrl, env = process.env, databaseName = databaseNameOf(name, env), log, stopping }: OpenDatabaseOptions,
 ): Promise<Database> => {
   const onError = (err: Error): void => {
     if (!stopping.aborted) log.warn({ err }, 'a connection to the database was lost');
   };
-  const own = ordinary ? { ...ordinary, tuneSessions: false } : { entities: projections.map(({ view }) => view) };
+  const { DATABASE_POOL_SIZE: poolSize } = readEnvironment(env, shopDatabaseSettings);
+  const own = ordinary
+    ? { ...ordinary, tuneSessions: false }
+    : { entities: projections.map(({ view }) => view), ...(poolSize !== undefined && { poolSize }) };
   const open = () => Database.open({ url: databaseUrl, name: databaseName, service: name, migrations, onError, ...own });
   try {
     return await retryWhileUnavailable(open, { log, stopping });

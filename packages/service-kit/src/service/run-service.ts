@@ -17,6 +17,7 @@ import type { ServiceModule } from './module.js';
 import { createService, createTypeOrmService } from './create-service.js';
 import type { Service } from './service-parts.js';
 import { isTypeOrmService, type TypeOrmService } from '../typeorm/definition.js';
+import { shopDatabaseSettings } from '../config/databases.js';
 import { approvalSettings } from '../config/service-names.js';
 import { authSettings, warnAboutStaticTokens } from '../auth/settings.js';
 import { idempotencySettings, retentionSettings, runnerSettings } from '../config/settings.js';
@@ -81,7 +82,14 @@ const runUntil = async (
 ): Promise<void> => {
   // An added service stores no responses, and needs the settings for authentication only if it has routes.
   const shopSettings = isTypeOrmService(module) ? [] : [authSettings, idempotencySettings];
-  checkEnvironment(env, [runnerSettings, ...shopSettings, retentionSettings, approvalSettings, module.settings]);
+  checkEnvironment(env, [
+    runnerSettings,
+    shopDatabaseSettings,
+    ...shopSettings,
+    retentionSettings,
+    approvalSettings,
+    module.settings,
+  ]);
   const { HOST: host, PORT: port, DATABASE_URL, AMQP_URL, LOG_LEVEL } = readEnvironment(env, runnerSettings);
   const log = createLogger(LOG_LEVEL, { service: module.name });
   warnAboutShopSettings(readShopSettings(env, module.name), log);

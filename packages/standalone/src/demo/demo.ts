@@ -94,6 +94,7 @@ const accounts = {
 /** The samples reach their states only with these values. */
 const fixedSettings: Readonly<Record<string, string | undefined>> = {
   AUTH_MODE: 'static',
+  DATABASE_PREFIX: undefined,
   FULFILMENT: 'manual',
   GATEWAY_FAILURE_RATE: '0',
   PAYMENT_POLICY: 'description',

@@ -1,0 +1,24 @@
+import { type Environment, readEnvironment } from '@ordermill/http-kit';
+import { z } from 'zod';
+
+export const defaultPrefix = 'ordermill';
+
+/** Which databases on the server belong to this shop, and how many connections they get. */
+export const shopDatabaseSettings = z.object({
+  // PostgreSQL cuts a name after 63 bytes, and the underscore and the name of a service take up to 31.
+  DATABASE_PREFIX: z
+    .string()
+    .regex(/^[a-z\d][a-z\d_-]{0,31}$/, 'must be up to 32 lower-case letters, digits, _ and -, such as shop_staging')
+    .optional(),
+  DATABASE_POOL_SIZE: z
+    .string()
+    .refine((value) => /^\d{1,4}$/.test(value) && Number(value) >= 2, 'must be a number of connections from 2 to 9999')
+    .transform(Number)
+    .optional(),
+});
+
+export const readPrefix = (env: Environment): string =>
+  readEnvironment(env, shopDatabaseSettings).DATABASE_PREFIX ?? defaultPrefix;
+
+/** The name of a service's database, such as `ordermill_order`. */
+export const databaseNameOf = (service: string, env: Environment): string => `${readPrefix(env)}_${service}`;
