@@ -74,6 +74,8 @@ export interface ConsoleOptions {
   readonly redriveWindowMs?: number;
   /** As `retention.inboxMs` of the services, default 30 days. The shop sets it from INBOX_RETENTION_DAYS. */
   readonly inboxMs?: number;
+  /** The maximum number of connections to each database, default 3. The shop derives it from DATABASE_POOL_SIZE. */
+  readonly poolSize?: number | undefined;
 }
 
 /** The API `/api/ops` for operators. It reads the databases of the services and the broker directly, so services may be down. */
@@ -96,7 +98,7 @@ export class OperationsConsole {
     extend: Extend = withoutExtension,
   ) {
     const { authenticate, pages = false, log = createLogger('warn') } = options;
-    const { redriveWindowMs = 14 * dayMs, inboxMs = 30 * dayMs } = options;
+    const { redriveWindowMs = 14 * dayMs, inboxMs = 30 * dayMs, poolSize } = options;
     const databaseOf = (service: string): ServiceDatabase => this.databasesOf(service)[0] as ServiceDatabase;
     const broker = typeof options.broker === 'string' ? undefined : options.broker;
     this.broker = broker;
@@ -105,7 +107,7 @@ export class OperationsConsole {
       throw new RangeError(
         `namespace: the broker uses a different namespace. Use new RabbitMqBroker(urls, '${this.namespace}').`,
       );
-    this.databases = Object.entries(options.databases).map(([service, url]) => new ServiceDatabase(service, url));
+    this.databases = Object.entries(options.databases).map(([service, url]) => new ServiceDatabase(service, url, poolSize));
     // The bus of this process keeps its dead letters in the same table.
     const letterStores = [
       ...(broker instanceof InProcessBroker ? [] : [new TableDeadLetters(databaseOf)]),

@@ -65,10 +65,11 @@ export class ServiceDatabase implements Queryable {
   constructor(
     readonly service: string,
     url: string,
+    poolSize = 3,
   ) {
     this.pool = new pg.Pool({
       connectionString: url,
-      max: 3,
+      max: poolSize,
       connectionTimeoutMillis: 3_000,
       idleTimeoutMillis: 30_000,
       query_timeout: 30_000,
