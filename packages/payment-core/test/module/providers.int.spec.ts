@@ -14,7 +14,7 @@ import {
   SyncPayment,
 } from '../../src/index.js';
 import { MemoryGateway, MemoryProvider } from '../support/memory-gateway.js';
-import { newDatabaseName, type PaymentService, startPaymentService } from '../support/payment-service.js';
+import { createPaymentService, newDatabaseName, type PaymentService, startPaymentService } from '../support/payment-service.js';
 import sinon from 'sinon';
 
 const hosted = { PAYMENT_GATEWAY: 'custom', CARD_ENTRY: 'hosted' };
@@ -341,6 +341,33 @@ describe('A shop that changes its payment provider', () => {
       '15.00 null old',
     ]);
     expect(called.map(({ callCount }) => callCount)).to.deep.equal([0, 0]);
+  });
+
+  const stripe = { PAYMENT_GATEWAY: 'stripe', STRIPE_SECRET_KEY: 'sk_test_1', STRIPE_WEBHOOK_SECRET: 'whsec_1' };
+  /** It does not start the background work, so nothing calls a provider. */
+  const tryToStart = (module: ServiceModule, settings: object = {}): Promise<string> =>
+    createPaymentService({ ...hosted, ...settings }, module, databaseName).then(
+      (created) => created.service.close().then(() => 'started'),
+      String,
+    );
+
+  it('refuses a start that would hand the earlier payments to the main provider', async () => {
+    expect(await tryToStart(paymentModule, stripe)).to.match(/custom took earlier payments.*go to stripe/);
+    expect(await tryToStart(paymentModule, { PAYMENT_GATEWAY: 'simulated' })).to.equal('started');
+    expect(await tryToStart(shopWith(next, [{ ...entry('old', old), ownsEarlierPayments: true }]))).to.equal('started');
+    for (const list of [[], [entry('old', old)]])
+      expect(await tryToStart(shopWith(next, list))).to.include('List old in PaymentProviders with ownsEarlierPayments');
+
+    await service.database.query({ text: 'delete from earlier_payments_owner' });
+    expect(await tryToStart(shopWith(old))).to.equal('started');
+  });
+
+  it('lets a shop change its main provider if every payment names its provider', async () => {
+    const module = shopWith(undefined, [entry('next', next)]);
+    databaseName = newDatabaseName();
+    await deploy(module);
+    await paidOrder(next, 'next');
+    expect(await tryToStart(module, stripe)).to.equal('started');
   });
 
   it('lets an admin end them if the old provider is gone, and sends nothing of them to the new one', async () => {

@@ -65,6 +65,8 @@ export interface ServiceAdapters {
   /** Stores all events, also of unknown types, instead of handling them. */
   readonly archive?: Inbox;
   readonly background?: Background;
+  /** Runs after the migrations and before any work, and again if the database was unavailable. Any other error stops the start. */
+  readonly prepare?: () => Promise<void>;
 }
 
 /** Work that runs beside requests and messages. */

@@ -39,6 +39,7 @@ export const assembleService = async (module: ServiceModule, database: Database,
   const get = wireService(module, settings, unitOfWork, bus, log, new MovableClock(unitOfWork.offsetMs));
   const adapters = module.adapters(get);
   warnAboutHiddenRoutes(adapters, log);
+  if (adapters.prepare) await retryWhileUnavailable(adapters.prepare, options);
   const warn = (text: string) => (err: unknown) => log.warn({ err }, text);
 
   const runtime = new Runtime(runtimeOptions({ name, catalog }, adapters, unitOfWork, INBOX_RETENTION_DAYS * dayMs, options));

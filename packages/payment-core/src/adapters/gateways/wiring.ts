@@ -3,11 +3,12 @@ import { Clock } from '@ordermill/kernel';
 import { type Background, ConfigurationError, type Resolve, type ServiceModule, type Wiring } from '@ordermill/service-kit';
 import { Stripe } from 'stripe';
 import { PaymentGateway } from '../../application/ports/payment-gateway.js';
-import { ProviderDirectory } from '../../application/ports/providers.js';
+import { PaymentProviders, ProviderDirectory } from '../../application/ports/providers.js';
 import { PaymentHttpSettings } from '../../application/ports/settings.js';
 import type { ServiceSettings } from '../../settings.js';
 import { adaptersOfInterceptedGateway } from '../legacy/direct-wiring.js';
 import { findCardEntryProblem, findMissingMethod, MissingGateway } from './checks/startup-checks.js';
+import { rememberOwnerOfEarlierPayments } from './earlier-payments.js';
 import { ProviderSettings } from './provider-list.js';
 import { SimulatedGateway, SimulatedGatewaySettings } from './simulated/gateway.js';
 import { simulatedPageRoutes } from './simulated/page-routes.js';
@@ -16,7 +17,7 @@ import { forgetKeyRefusals, StripeKeyWatch } from './stripe/key-watch.js';
 import { StripeSweep } from './stripe/sweep.js';
 import { eventHandler, stripeWebhook, StripeWebhookSettings } from './stripe/webhook.js';
 
-type GatewayAdapters = Pick<ReturnType<ServiceModule['adapters']>, 'openRouter' | 'background'>;
+type GatewayAdapters = Pick<ReturnType<ServiceModule['adapters']>, 'openRouter' | 'background' | 'prepare'>;
 
 /** What PAYMENT_GATEWAY has chosen. */
 abstract class GatewayChoice {
@@ -53,7 +54,11 @@ export const gatewayAdapters = (get: Resolve): GatewayAdapters => {
   if (intercepted) return intercepted;
   const problem = findProblem(get, choice.setting, isReplaced);
   if (problem !== undefined) throw new ConfigurationError([problem]);
-  return choice.adapters(get);
+  const owner = {
+    name: get(ProviderDirectory).ownerOf({}),
+    isDeclared: get(PaymentProviders).list.some(({ ownsEarlierPayments }) => ownsEarlierPayments),
+  };
+  return { ...choice.adapters(get), prepare: () => rememberOwnerOfEarlierPayments(get(Database), owner) };
 };
 
 const stripeAdapters = (get: Resolve, secretKey: string): GatewayAdapters => {

@@ -5,6 +5,7 @@ import { BackOffice1764000200003 } from './1764000200003-back-office.js';
 import { Ledger1764000200004 } from './1764000200004-ledger.js';
 import { Corrections1764000200005 } from './1764000200005-corrections.js';
 import { Withdrawals1764000200006 } from './1764000200006-withdrawals.js';
+import { EarlierPayments1764000200007 } from './1764000200007-earlier-payments.js';
 
 export const migrations = [
   Payments1764000200000,
@@ -14,4 +15,5 @@ export const migrations = [
   Ledger1764000200004,
   Corrections1764000200005,
   Withdrawals1764000200006,
+  EarlierPayments1764000200007,
 ];
