@@ -1,6 +1,6 @@
 import { catalog } from '@ordermill/contracts';
 import { Database, defineInternalEvents, PostgresUnitOfWork, projectionOf } from '@ordermill/eventing/event-sourcing';
-import { Clock, IdGenerator } from '@ordermill/kernel';
+import { Clock, IdGenerator, Warnings } from '@ordermill/kernel';
 import { defineService } from '@ordermill/service-kit';
 import { ProviderList, ProviderSettings } from './adapters/gateways/provider-list.js';
 import { ProviderRouter } from './adapters/gateways/provider-router.js';
@@ -86,8 +86,18 @@ export const paymentModule = defineService({
     use(PayByCard, PaymentRepository, RoutedGateway, Clock, PaymentSettings);
     use(ResolveAttempt, PaymentRepository, RoutedGateway, RecordReports, Clock, PaymentSettings);
     use(StartCheckout, PayOnPage, PaymentHttpSettings);
-    use(PayOnPage, PaymentRepository, ProviderDirectory, CheckPage, RecordReports, IdGenerator, Clock, PaymentSettings);
-    use(CheckPage, ProviderDirectory, Clock);
+    use(
+      PayOnPage,
+      PaymentRepository,
+      ProviderDirectory,
+      CheckPage,
+      RecordReports,
+      IdGenerator,
+      RefundIds,
+      Clock,
+      PaymentSettings,
+    );
+    use(CheckPage, ProviderDirectory, Clock, Warnings);
     use(ConfirmPayment, PaymentRepository, CreditRepository, PayOnPage, Clock);
     use(WithdrawPayment, PaymentRepository, CreditRepository, Clock, UnitOfWork);
     use(RecordSurplus, PaymentRepository, RefundIds, Clock);

@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { defaultTimeoutMs } from './adapters/gateways/checks/checked-gateway.js';
 import type { completeSettings, OptionalSettings } from './adapters/legacy/direct-wiring.js';
 import { policies } from './domain/collecting/policy.js';
+import { defaultProcessingMs } from './domain/collecting/processing.js';
 import type { WaiverLimits } from './domain/collecting/waiver.js';
 
 const developmentPolicies = ['description', 'parity', 'random', 'always'] as const;
@@ -46,6 +47,7 @@ export const paymentSettings = z
     PAYMENT_POLICY: z.enum(policyNames, `must be one of ${policyNames.join(', ')}`).optional(),
     PAYMENT_RANDOM_SEED: z.string().default(() => randomUUID()),
     PAYMENT_EXPIRY_MS: millisecondsSetting(86_400_000),
+    PAYMENT_PROCESSING_MS: millisecondsSetting(defaultProcessingMs),
     PAYMENT_WAIVER_LIMITS: waiverLimits.optional(),
     CREDIT_LIMIT: z
       .string()
@@ -114,11 +116,14 @@ export const paymentSettings = z
       gateway: env.PAYMENT_GATEWAY,
       http: { cardEntry: env.CARD_ENTRY, publicUrl: env.PUBLIC_URL, trustsHost: NODE_ENV !== 'production' },
     };
+    // Optional in the type, because programs may write these settings by hand.
+    const wait: { readonly processingMs?: number } = { processingMs: env.PAYMENT_PROCESSING_MS };
     return {
       payment: {
         policy: { ...policies, card: 'card' as const, 'credit-limit': credit }[PAYMENT_POLICY],
         seed: env.PAYMENT_RANDOM_SEED,
         expiry: env.PAYMENT_EXPIRY_MS,
+        ...wait,
         ...(env.PAYMENT_WAIVER_LIMITS && { waiverLimits: env.PAYMENT_WAIVER_LIMITS }),
       },
       ...optional,

@@ -24,8 +24,9 @@ interface InternalData {
     label?: OrderLabel;
     provider?: string;
   };
-  'payment.checkout-opened': { pageId: string; url: string };
-  /** With the reason `left`, the page may still be paid, and a second event follows when it has ended. */
+  /** Repeated with `processingUntil` when the wait for the page's money starts, and with null if the page is then open again. */
+  'payment.checkout-opened': { pageId: string; url: string; processingUntil?: string | null };
+  /** With the reason `left` or `undecided`, the page may still be paid, and a second event follows when it has ended. */
   'payment.checkout-closed': { checkoutId: string; reason: string };
   /** Money arrived that does not pay the order. `attemptId` is also the id of its refund. `manual`: an admin recorded it, and the gateway does not know it. */
   'payment.surplus-received': {

@@ -10,6 +10,7 @@ import {
   receiveSurplus,
   removeReceipt,
   removeSurplus,
+  setPage,
   setUnpaidCase,
 } from './collecting/evolve-collecting.js';
 import { endCase, loseDispute, openDispute, winDispute } from './disputes/evolve-disputes.js';
@@ -66,7 +67,7 @@ const apply = (payment: StoredPayment, event: PaymentEvent): StoredPayment => {
     case 'payment.checkout-requested':
       return addCheckout(payment, event);
     case 'payment.checkout-opened':
-      return payment.checkout ? { ...payment, checkout: { ...payment.checkout, page: event.data } } : payment;
+      return setPage(payment, event);
     case 'payment.checkout-closed':
       return closeCheckout(payment, event);
     case 'payment.attempted':

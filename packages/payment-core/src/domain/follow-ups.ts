@@ -37,8 +37,13 @@ export const followUpsOf = (event: PaymentEvent, payment: PaymentState): readonl
       const at = payment && nextPageRead(payment, now);
       return at ? [{ type: 'poll-page', checkoutId: event.data.checkoutId, at }] : [];
     }
-    case 'payment.checkout-closed':
-      return event.data.reason === 'left' ? [...resumeExpiry(payment), ...pollLeftPages(payment, now)] : resumeExpiry(payment);
+    case 'payment.checkout-opened':
+      // The start and the end of a wait change when the page must be closed.
+      return event.data.processingUntil === undefined ? [] : closePage(payment, now);
+    case 'payment.checkout-closed': {
+      const mayStillBePaid = event.data.reason === 'left' || event.data.reason === 'undecided';
+      return mayStillBePaid ? [...resumeExpiry(payment), ...pollLeftPages(payment, now)] : resumeExpiry(payment);
+    }
     case 'payment.confirmed':
       // A payment that a policy decides has neither an expiry nor a page.
       if (payment?.paymentMode !== 'manual') return cancelResolution(event.data.attemptId);
@@ -60,7 +65,6 @@ export const followUpsOf = (event: PaymentEvent, payment: PaymentState): readonl
       return resumeRefunds(payment, event.actor, now);
     case 'payment.case-closed':
     case 'payment.case-opened':
-    case 'payment.checkout-opened':
     case 'payment.confirmation-withdrawn':
     case 'payment.declined':
     case 'payment.email-changed':

@@ -50,6 +50,8 @@ export interface Payment extends Charge, AtProvider {
   readonly waived?: string | null;
   /** Set from the withdrawal of a recorded payment until the order is paid. */
   readonly withdrawal?: Withdrawal | null;
+  /** Since when a provider is processing what the customer has paid. The order waits for that money only while `status` is `pending`. */
+  readonly processingSince?: string;
   readonly createdAt: string;
   readonly updatedAt: string;
   readonly version: number;
@@ -97,8 +99,8 @@ interface Collecting {
   readonly checkouts?: number;
   /** The provider of each of those pages, by the id of its checkout. */
   readonly pageProviders?: Readonly<Record<string, AtProvider>>;
-  /** The pages that the customer has left for another provider, and that may still be paid. */
-  readonly leftPages?: readonly OpenedCheckout[];
+  /** The pages that the customer has left for another provider, or whose wait has ended, and that may still be paid. */
+  readonly leftPages?: readonly LeftPage[];
 }
 
 interface ReceivedMoney {
@@ -175,10 +177,22 @@ export interface Checkout extends AtProvider {
   readonly expiresAt: string;
   readonly label?: OrderLabel;
   /** Null until the gateway has answered. */
-  readonly page: { readonly pageId: string; readonly url: string } | null;
+  readonly page: StoredPage | null;
 }
 
-export type OpenedCheckout = Checkout & { readonly page: NonNullable<Checkout['page']> };
+export interface StoredPage {
+  readonly pageId: string;
+  /** Empty if the page was processing from the start. */
+  readonly url: string;
+  /** The end of the wait for the money, once the customer has finished paying. Null if that payment failed and the page is open again. */
+  readonly processingUntil?: string | null;
+}
+
+export interface LeftPage extends Checkout {
+  readonly page: StoredPage;
+  /** Set if the page was still processing at the end of its wait. */
+  readonly undecidedSince?: string;
+}
 
 export const paymentNotFound = (): DomainError =>
   new DomainError('not-found', 'payment_not_found', 'There is no payment for this order.');

@@ -1,5 +1,6 @@
 // When to read a provider's state again. Webhooks can be lost, so whatever is in progress is polled.
 import { payableForMs } from './collecting/checkout.js';
+import { waitEndOf } from './collecting/processing.js';
 import { hasChargeback, type StoredPayment } from './payment.js';
 import { mayBePaidByGateway } from './refunds/refund.js';
 import { refundsOf } from './refunds/stored-refunds.js';
@@ -9,7 +10,7 @@ export type NextRead = (payment: StoredPayment, now: Date) => Date | undefined;
 
 /** Most changes come soon after the start, so a pause is a quarter of the age of what is read, within these limits. Gateways ration reads. */
 const pauseMs = {
-  page: { shortest: 15_000, longest: 600_000 },
+  page: { shortest: 15_000, longest: 6 * 3_600_000 },
   refund: { shortest: 600_000, longest: 86_400_000 },
   dispute: { shortest: 3_600_000, longest: 86_400_000 },
 };
@@ -20,8 +21,11 @@ const pauseFor = (kind: keyof typeof pauseMs, startedAt: string, now: Date): num
 };
 
 export const nextPageRead: NextRead = (payment, now) => {
-  if (!payment.checkout) return undefined;
-  const pause = Math.min(pauseFor('page', payment.checkout.startedAt, now), payableForMs(payment, now.getTime()));
+  const { checkout, processingSince } = payment;
+  if (!checkout) return undefined;
+  const waitEnd = waitEndOf(checkout);
+  const remainingMs = waitEnd ? Math.max(0, Date.parse(waitEnd) - now.getTime()) : payableForMs(payment, now.getTime());
+  const pause = Math.min(pauseFor('page', processingSince ?? checkout.startedAt, now), remainingMs);
   return new Date(now.getTime() + pause);
 };
 

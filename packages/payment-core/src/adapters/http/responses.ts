@@ -24,6 +24,7 @@ export class PaymentResponses {
       disputes: (payment.disputes ?? []).map((dispute) => this.dispute(dispute, payment)),
       waived: payment.waived ?? formatMoney({ minor: 0, currency }),
       ...(withdrawal && { withdrawal: { amount: withdrawal.amount, createdAt: withdrawal.createdAt } }),
+      ...(status === 'pending' && payment.processingSince && { processingSince: payment.processingSince }),
       ...(forAdmin && { gatewayId: forAdmin.gatewayId }),
       provider: this.providerOfPayment(payment),
       createdAt,

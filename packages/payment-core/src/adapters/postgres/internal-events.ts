@@ -21,7 +21,7 @@ export const internalEventData: Readonly<Record<string, z.ZodType>> = {
     label,
     provider,
   }),
-  'payment.checkout-opened': z.object({ pageId: code, url: code }),
+  'payment.checkout-opened': z.object({ pageId: code, url: code, processingUntil: code.nullable().exactOptional() }),
   'payment.checkout-closed': z.object({ checkoutId: code, reason: code }),
   'payment.surplus-received': z.object({
     attemptId: code,

@@ -4,7 +4,10 @@ import { EntitySchema } from 'typeorm';
 import { PaymentQueries } from '../../application/ports/repositories.js';
 import { onlyProvider, type Payment } from '../../domain/payment.js';
 
-export type PaymentRow = ViewRow<Payment>;
+export type PaymentRow = ViewRow<Omit<Payment, 'processingSince'>> & {
+  readonly processingSince: Date | null;
+  readonly undecidedSince: Date | null;
+};
 
 export const paymentView = new EntitySchema<PaymentRow>({
   name: 'payment',
@@ -22,6 +25,8 @@ export const paymentView = new EntitySchema<PaymentRow>({
     disputes: { type: 'jsonb' },
     waived: { type: 'numeric', nullable: true },
     withdrawal: { type: 'jsonb', nullable: true },
+    processingSince: { type: 'timestamptz', name: 'processing_since', nullable: true },
+    undecidedSince: { type: 'timestamptz', name: 'undecided_since', nullable: true },
     createdAt: { type: 'timestamptz', name: 'created_at' },
     updatedAt: { type: 'timestamptz', name: 'updated_at' },
     version: { type: 'integer' },
@@ -60,8 +65,9 @@ const hasOpen = {
 } as const;
 
 /** The view has no column for the provider, because the attempt that paid the order names it. */
-const parseRow = (row: PaymentRow): Payment => ({
+const parseRow = ({ processingSince, undecidedSince: _undecidedSince, ...row }: PaymentRow): Payment => ({
   ...row,
   ...viewTimes(row),
+  ...(processingSince && { processingSince: processingSince.toISOString() }),
   ...onlyProvider(row.attempts.find(({ provider }) => provider !== undefined) ?? {}),
 });

@@ -1,5 +1,6 @@
 import { EventSourcedRepository, type PostgresUnitOfWork, type Projected, toViewRow } from '@ordermill/eventing/event-sourcing';
 import type { CreditRepository, PaymentRepository, UnitOfWork } from '../../application/ports/repositories.js';
+import { undecidedSinceOf } from '../../domain/collecting/processing.js';
 import { type Credit, type CreditEvent, evolveCredit } from '../../domain/credit.js';
 import type { PaymentEvent } from '../../domain/events.js';
 import { evolve } from '../../domain/evolve.js';
@@ -12,8 +13,15 @@ export const paymentStreams: Projected<PaymentState, PaymentEvent, PaymentRow> =
   initial: undefined,
   evolve,
   view: paymentView,
-  toRow: (payment) => payment && toViewRow(payment),
+  toRow: (payment) =>
+    payment && {
+      ...toViewRow(payment),
+      processingSince: toDate(payment.processingSince),
+      undecidedSince: toDate(undecidedSinceOf(payment)),
+    },
 };
+
+const toDate = (time: string | undefined): Date | null => (time === undefined ? null : new Date(time));
 
 export class PostgresPaymentRepository
   extends EventSourcedRepository<PaymentState, PaymentEvent, PaymentRow>

@@ -1,23 +1,27 @@
-import type { Clock } from '@ordermill/kernel';
+import type { Clock, Warnings } from '@ordermill/kernel';
 import { type PageChange, type PageState, payableForMs } from '../../domain/collecting/checkout.js';
-import { type AtProvider, type Checkout, conflict, type OpenedCheckout, type StoredPayment } from '../../domain/payment.js';
+import { type AtProvider, type Checkout, conflict, type LeftPage, type StoredPayment } from '../../domain/payment.js';
 import type { PaymentPages } from '../ports/payment-gateway.js';
 import type { ProviderDirectory } from '../ports/providers.js';
 
 /** Asks a provider for the state of a payment page, and opens or closes the page where that is due. PayOnPage records the answer. */
 export class CheckPage {
+  private readonly warnedProviders = new Set<string>();
+
   constructor(
     private readonly providers: ProviderDirectory,
     private readonly clock: Clock,
+    private readonly warnings: Warnings,
   ) {}
 
   /** Opens the order's current page if that was not done, and closes it if the order no longer waits for money. */
   async current(payment: StoredPayment, { page, ...checkout }: Checkout): Promise<PageChange> {
-    if (this.isProviderGone(checkout)) return { status: 'left' };
+    if (this.isProviderGone(checkout)) return assumeWithoutAnswer(page);
     const { orderId, amount, currency } = payment;
     const { provider: _provider, ...request } = checkout;
     const pages = this.pagesOf(checkout);
     const state = page ? await pages.read(page.pageId) : await pages.open({ ...request, orderId, amount, currency });
+    if (!page && state.status === 'processing' && state.pageId === undefined) this.warnOfMissingPageId(checkout);
     const mustClose = state.status === 'open' && payableForMs(payment, this.clock.now().getTime()) === 0;
     return mustClose ? this.close(page?.pageId ?? state.pageId, checkout) : state;
   }
@@ -34,25 +38,34 @@ export class CheckPage {
       const state = await this.pagesOf(checkout).read(page.pageId);
       if (state.status !== 'open') return state;
       const closed = await this.close(page.pageId, checkout);
-      return closed.status === 'processing' ? { status: 'left' } : closed;
+      return closed.status === 'unclosed' ? { status: 'left' } : closed;
     } catch {
       // An outage is the best reason to choose another provider. The timer of the page asks again, and reports the error.
-      return { status: 'left' };
+      return assumeWithoutAnswer(page);
     }
   }
 
   /** Tries again to close a page that the customer has left. */
-  async afterLeaving({ page, ...checkout }: OpenedCheckout): Promise<PageState> {
+  async afterLeaving({ page, undecidedSince, ...checkout }: LeftPage): Promise<PageChange> {
     const hasExpired = Date.parse(checkout.expiresAt) <= this.clock.now().getTime();
-    if (hasExpired && this.isProviderGone(checkout)) return { status: 'expired' };
+    if (hasExpired && this.isProviderGone(checkout)) return undecidedSince ? { status: 'processing' } : { status: 'expired' };
     const state = await this.pagesOf(checkout).read(page.pageId);
     return state.status === 'open' ? this.close(page.pageId, checkout) : state;
   }
 
-  private async close(pageId: string, at: AtProvider): Promise<PageState> {
+  private async close(pageId: string, at: AtProvider): Promise<PageChange> {
     const state = await this.pagesOf(at).close(pageId);
-    // Some providers cannot close a page. Its timer would then be due again at once, until the page expires by itself.
-    return state.status === 'open' ? { status: 'processing' } : state;
+    // Some providers cannot close a page. Their `processing` does not say that the customer has paid, so it starts no wait.
+    return state.status === 'open' || state.status === 'processing' ? { status: 'unclosed' } : state;
+  }
+
+  private warnOfMissingPageId(at: AtProvider): void {
+    const provider = this.providers.ownerOf(at);
+    if (this.warnedProviders.has(provider)) return;
+    this.warnedProviders.add(provider);
+    this.warnings.warn(
+      `pages.open() of the payment provider ${provider} answered "processing" without a pageId, so it is called again for the same checkout, which may charge the customer again. Add the pageId to that answer.`,
+    );
   }
 
   private pagesOf(at: AtProvider): PaymentPages {
@@ -65,3 +78,7 @@ export class CheckPage {
     return !this.providers.findGateway(this.providers.ownerOf(page));
   }
 }
+
+/** A customer may leave a provider that cannot be asked, unless their money is on its way there. */
+const assumeWithoutAnswer = (page: Checkout['page']): PageChange =>
+  page?.processingUntil ? { status: 'processing' } : { status: 'left' };

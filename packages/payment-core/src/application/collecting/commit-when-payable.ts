@@ -26,10 +26,10 @@ export const commitWhenPayable = async (
   const since = clock.now().getTime();
   for (;;) {
     const now = clock.now();
-    let isKnown = false;
+    let seen: PaymentState;
     try {
       const decideNow = (payment: PaymentState): readonly PaymentEvent[] => {
-        isKnown = payment !== undefined;
+        seen = payment;
         if (!payment) throw paymentNotFound();
         return decideOn(payment, now.toISOString());
       };
@@ -37,14 +37,14 @@ export const commitWhenPayable = async (
       if (committed) return committed;
       throw paymentNotFound();
     } catch (error) {
-      if (now.getTime() - since >= maxWaitMs(error, isKnown, untilKnownMs)) throw error;
+      if (now.getTime() - since >= maxWaitMs(error, seen, untilKnownMs)) throw error;
       await new Promise((resolve) => setTimeout(resolve, retryPauseMs));
     }
   }
 };
 
-const maxWaitMs = (error: unknown, isKnown: boolean, untilKnownMs: number): number => {
+const maxWaitMs = (error: unknown, payment: PaymentState, untilKnownMs: number): number => {
   if (!(error instanceof DomainError)) return 0;
-  if (error.code === 'payment_in_progress') return maxAttemptMs;
-  return error.code === 'payment_not_found' && !isKnown ? untilKnownMs : 0;
+  if (error.code === 'payment_in_progress') return payment?.processingSince ? 0 : maxAttemptMs;
+  return error.code === 'payment_not_found' && !payment ? untilKnownMs : 0;
 };

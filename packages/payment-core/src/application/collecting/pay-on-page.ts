@@ -1,10 +1,13 @@
 import type { CheckoutResponse } from '@ordermill/contracts';
 import { type Clock, DomainError, type IdGenerator, invalidField } from '@ordermill/kernel';
+import { paymentIsProcessing } from '../../domain/collecting/attempts.js';
 import {
   expectPayableOnPage,
   findPayablePage,
   type PageChange,
   pageClosesAt,
+  type PageReading,
+  type PageRules,
   recordPage,
   startCheckout,
 } from '../../domain/collecting/checkout.js';
@@ -13,8 +16,8 @@ import { type AtProvider, conflict, paymentNotFound, type PaymentState, type Sto
 import { failures } from '../../domain/refunds/refund.js';
 import { amountTooSmall, gatewayUnavailable } from '../ports/payment-gateway.js';
 import type { ProviderDirectory } from '../ports/providers.js';
+import type { RefundIds } from '../ports/refunds.js';
 import type { PaymentRepository } from '../ports/repositories.js';
-import type { PaymentSettings } from '../ports/settings.js';
 import { atProviderOf, type ProviderFilter, type RecordReports } from '../record-reports.js';
 import type { CheckPage } from './check-page.js';
 import { commitWhenPayable } from './commit-when-payable.js';
@@ -36,8 +39,6 @@ export interface NamedPage {
   readonly pageId: string;
 }
 
-type PageOwner = AtProvider & { readonly checkoutId: string };
-
 // A storefront asks right after it has placed the order, which may have to pass the voucher service first.
 const storefrontWaitsMs = 5_000;
 
@@ -55,8 +56,9 @@ export class PayOnPage {
     private readonly checkPage: CheckPage,
     private readonly recordReports: RecordReports,
     private readonly ids: IdGenerator,
+    private readonly refundIds: RefundIds,
     private readonly clock: Clock,
-    private readonly settings: Pick<PaymentSettings, 'waiverLimits'>,
+    private readonly settings: PageRules,
   ) {}
 
   /** Returns the open page of an order, or opens at most one. Rejects with DomainError if the order cannot be paid. */
@@ -74,8 +76,7 @@ export class PayOnPage {
     if (payment.waived) return { url: request.returnUrl, expiresAt };
     const page = findPayablePage(payment, checkout);
     if (state.status === 'open' && page) return { url: page.url, expiresAt };
-    if (state.status === 'processing')
-      throw conflict('payment_in_progress', 'The payment gateway is processing a payment of the order.');
+    if (state.status === 'processing' || state.status === 'unclosed') throw paymentIsProcessing();
     // The page of an earlier request has ended, so there is room for a new one.
     if (checkout.checkoutId !== newCheckoutId) return this.start(request);
     return this.rejectNewPage(request, payment, state);
@@ -144,20 +145,18 @@ export class PayOnPage {
       throw new DomainError('invalid', pageOfOtherProvider, message);
     }
     this.expectBound(provider);
-    // A page that has paid its order never changes again.
-    if (payment.attempts.some(({ id }) => id === checkoutId)) return payment;
-    return this.recordState(orderId, { checkoutId, ...stored }, await this.checkPage.named(pageId, stored));
+    return this.recordState(orderId, { checkoutId, pageId, ...stored }, await this.checkPage.named(pageId, stored));
   }
 
   /** Money on a page is recorded together with its refunds and disputes, so that the order is not sent if it has some. */
-  private async recordState(orderId: string, page: PageOwner, state: PageChange): Promise<PaymentState> {
+  private async recordState(orderId: string, page: PageReading, state: PageChange): Promise<PaymentState> {
     const payment = await this.payments.change(orderId, this.decideOnState(page, state));
     if (state.status !== 'paid') return payment;
     return (await this.recordReports.execute(orderId, atProviderOf(page))).payment;
   }
 
   /** As `recordState`, in a transaction of its own, so that the state stays if the request is then refused. */
-  private async commitState(orderId: string, page: PageOwner, state: PageChange): Promise<StoredPayment> {
+  private async commitState(orderId: string, page: PageReading, state: PageChange): Promise<StoredPayment> {
     const payment = await this.payments.commit(orderId, this.decideOnState(page, state), async () => {
       if (state.status === 'paid') await this.recordReports.execute(orderId, atProviderOf(page));
     });
@@ -165,9 +164,17 @@ export class PayOnPage {
     return payment;
   }
 
-  private decideOnState(page: PageOwner, state: PageChange): (payment: PaymentState) => readonly PaymentEvent[] {
+  private decideOnState(page: PageReading, state: PageChange): (payment: PaymentState) => readonly PaymentEvent[] {
     const metadata = { time: this.clock.now().toISOString(), actor: 'payment' };
-    return (payment) => (payment ? recordPage(payment, page, state, metadata, this.settings.waiverLimits) : []);
+    return (payment) => {
+      if (!payment) return [];
+      if (state.status !== 'paid') return recordPage(payment, page, state, metadata, this.settings);
+      const chargeId = this.refundIds.create(
+        payment.orderId,
+        `charge ${this.providers.ownerOf(page)} ${state.capture.reference}`,
+      );
+      return recordPage(payment, { ...page, chargeId }, state, metadata);
+    };
   }
 
   private chooseProvider(name: string | undefined): string {

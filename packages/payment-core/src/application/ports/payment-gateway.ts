@@ -82,13 +82,18 @@ export abstract class PaymentGateway {
 
 /** Pages of the gateway on which customers enter their cards. The methods are idempotent, as those of the gateway are. */
 export interface PaymentPages {
-  /** Opens one page for each checkout. */
+  /** Opens one page for each checkout. It is repeated until an answer has named the page or ended it. */
   open(checkout: GatewayCheckout): Promise<PageState>;
+  /**
+   * Resolve with `processing` only if the customer has finished paying, because the order then waits instead of expiring. If that
+   * payment fails, resolve with `expired`, or with `open` if the customer can try again on the page. The usual deadline then
+   * applies again. A processing page is read even after its order was cancelled or paid another way, and its money goes back.
+   */
   read(pageId: string): Promise<PageState>;
   /**
    * Resolves with `expired` if the page can no longer be paid, `paid` if it was paid first, and `processing` if money may still
-   * arrive. It is called after `read`, when the order is cancelled, expires or is paid another way, or when the customer chooses
-   * another provider.
+   * arrive. The order does not wait for that money. It is called after `read` has answered `open`, when the order is cancelled,
+   * expires or is paid another way, or when the customer chooses another provider.
    */
   close(pageId: string): Promise<PageState>;
 }

@@ -1,4 +1,4 @@
-import { parseMoney } from '@ordermill/kernel';
+import { type DomainError, parseMoney } from '@ordermill/kernel';
 import type { EventMetadata, PaymentEvent } from '../events.js';
 import {
   type AtProvider,
@@ -38,11 +38,15 @@ export const startAttempt = (
 ): readonly PaymentEvent[] => {
   if (payment.attempts.some(({ id }) => id === attemptId)) return [];
   expectChargeable(payment);
+  if (payment.processingSince) throw paymentIsProcessing();
   if (payment.attempts.length >= maxAttempts)
     throw conflict('payment_not_payable', `${maxAttempts} cards were declined. Place a new order to try others.`);
   const data = { attemptId, card, label: labelOf(payment), ...onlyProvider({ provider }) };
   return [{ type: 'payment.attempted', ...metadata, data }];
 };
+
+export const paymentIsProcessing = (): DomainError =>
+  conflict('payment_in_progress', 'The payment gateway is processing a payment of the order.');
 
 export const expectPayable = (payment: StoredPayment): void => {
   const { status, paymentMode } = payment;

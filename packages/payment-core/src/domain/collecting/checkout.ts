@@ -1,6 +1,16 @@
 import type { EventMetadata, PaymentEvent } from '../events.js';
-import { type AtProvider, type Capture, type Checkout, conflict, labelOf, onlyProvider, type StoredPayment } from '../payment.js';
+import {
+  type AtProvider,
+  type Capture,
+  type Checkout,
+  conflict,
+  labelOf,
+  onlyProvider,
+  type StoredPage,
+  type StoredPayment,
+} from '../payment.js';
 import { expectChargeable, hasShrunkUnpaid, maxAttempts, recordCapture } from './attempts.js';
+import { pageClosed, waitForMoney, waitOnLeftPage } from './processing.js';
 import { isWaivable, waive, type WaiverLimits } from './waiver.js';
 
 /** What the gateway says about a payment page. */
@@ -16,8 +26,8 @@ export type PageState =
   /** `capture` has the `amount` and `currency` that the provider took, and the `reference` that refunds need. */
   | { readonly status: 'paid'; readonly capture: Capture }
   /**
-   * The page can never be paid, and the customer may open another. The provider's own error for an unknown id means this too, but
-   * a bare status 404 does not.
+   * The page can never be paid, or its `processing` payment failed, and the customer may open another. The provider's own error
+   * for an unknown id means this too, but a bare status 404 does not.
    */
   | { readonly status: 'expired' }
   /** Only from `open`: the provider will not open this page. Below its minimum amount, use the code `amount_too_small`. */
@@ -57,51 +67,93 @@ export const findPayablePage = ({ status, checkout }: StoredPayment, { checkoutI
 export const pageClosesAt = ({ expiresAt }: StoredPayment, checkout: Checkout): string =>
   expiresAt !== null && expiresAt < checkout.expiresAt ? expiresAt : checkout.expiresAt;
 
-/** How much longer the order waits for its money. At zero, its payment page must be closed. */
+/** How much longer the customer can pay. At zero, an open payment page must be closed. */
 export const payableForMs = (payment: StoredPayment, now: number): number => {
   const { status, expiresAt } = payment;
   if (status !== 'pending' || hasShrunkUnpaid(payment)) return 0;
   return expiresAt === null ? Infinity : Math.max(0, Date.parse(expiresAt) - now);
 };
 
-/** As `PageState`, or the customer leaves a page that could not be closed. */
-export type PageChange = PageState | { readonly status: 'left' };
+/** As `PageState`, or an open page could not be closed. It is `left` if the customer may open another page nevertheless. */
+export type PageChange = PageState | { readonly status: 'left' } | { readonly status: 'unclosed' };
+
+export interface PageReading extends AtProvider {
+  readonly checkoutId: string;
+  /** The page that a webhook has named. A provider that has forgotten an idempotency key has several for one checkout. */
+  readonly pageId?: string;
+  /** Our id for the money on the page, in case another charge has the id of the checkout. */
+  readonly chargeId?: string;
+}
+
+export interface PageRules {
+  readonly waiverLimits?: WaiverLimits | undefined;
+  readonly processingMs?: number | undefined;
+}
 
 /** Records the state of a payment page, once. Money counts even if its page is not the current one. */
 export const recordPage = (
   payment: StoredPayment,
-  { checkoutId, provider }: AtProvider & { readonly checkoutId: string },
+  reading: PageReading,
   state: PageChange,
   metadata: EventMetadata,
-  waiverLimits?: WaiverLimits,
+  { waiverLimits, processingMs }: PageRules = {},
 ): readonly PaymentEvent[] => {
-  const leftPage = payment.leftPages?.find((each) => each.checkoutId === checkoutId);
-  const checkout = payment.checkout?.checkoutId === checkoutId ? payment.checkout : leftPage;
-  const isOpening = checkout?.page === null;
+  const { checkoutId } = reading;
+  const current = payment.checkout && isAbout(reading, payment.checkout) ? payment.checkout : undefined;
+  const leftPage = payment.leftPages?.find((each) => isAbout(reading, each));
   const closed = (reason: string): readonly PaymentEvent[] =>
-    checkout ? [{ type: 'payment.checkout-closed', ...metadata, data: { checkoutId, reason } }] : [];
+    current || leftPage ? [pageClosed(checkoutId, reason, metadata)] : [];
+  // The money may never come. If it comes later, an event of the gateway announces it, and it goes back.
+  const closedIfOver = (): readonly PaymentEvent[] => {
+    const now = Date.parse(metadata.time);
+    const isOver = leftPage ? Date.parse(leftPage.expiresAt) <= now : payableForMs(payment, now) === 0;
+    return isOver ? closed('unpaid') : [];
+  };
   switch (state.status) {
     case 'open':
-      return isOpening ? [{ type: 'payment.checkout-opened', ...metadata, data: { pageId: state.pageId, url: state.url } }] : [];
+      return current ? recordOpenPage(current, state, metadata) : [];
     case 'processing': {
-      const now = Date.parse(metadata.time);
-      const isOver = leftPage ? Date.parse(leftPage.expiresAt) <= now : payableForMs(payment, now) === 0;
-      // The money may never come. If it comes later, an event of the gateway announces it, and it goes back.
-      return isOver ? closed('unpaid') : [];
+      if (leftPage) return waitOnLeftPage(payment, leftPage, metadata, processingMs);
+      const pageId = current?.page?.pageId ?? reading.pageId ?? state.pageId;
+      if (!current || pageId === undefined) return closedIfOver();
+      return waitForMoney(payment, checkoutId, current.page ?? { pageId, url: '' }, metadata, processingMs);
     }
+    case 'unclosed':
+      return closedIfOver();
     case 'left':
       return leftPage ? [] : closed('left');
     case 'paid': {
-      const capture = { ...state.capture, ...onlyProvider({ provider }) };
-      return [...closed('paid'), ...recordCapture(payment, checkoutId, capture, metadata)];
+      const capture = { ...state.capture, ...onlyProvider(reading) };
+      return [...closed('paid'), ...recordCapture(payment, chooseChargeId(payment, reading), capture, metadata)];
     }
     case 'expired':
       return closed('expired');
     case 'refused':
-      if (!isOpening) return [];
+      if (current?.page !== null) return [];
       return [
         ...closed(state.code),
         ...(isWaivable(payment, state.code, waiverLimits) ? waive(payment, checkoutId, metadata) : []),
       ];
   }
 };
+
+const isAbout = ({ checkoutId, pageId }: PageReading, checkout: Checkout): boolean =>
+  checkout.checkoutId === checkoutId && (pageId === undefined || checkout.page === null || checkout.page.pageId === pageId);
+
+const recordOpenPage = (
+  { checkoutId, page }: Checkout,
+  { pageId, url }: StoredPage,
+  metadata: EventMetadata,
+): readonly PaymentEvent[] => {
+  if (!page) return [{ type: 'payment.checkout-opened', ...metadata, data: { pageId, url } }];
+  if (!page.processingUntil) return [];
+  // The payment failed, and the provider lets the customer try again. If we never got the page's address, they need a new page.
+  if (page.url === '') return [pageClosed(checkoutId, 'left', metadata)];
+  return [{ type: 'payment.checkout-opened', ...metadata, data: { ...page, processingUntil: null } }];
+};
+
+/** This id becomes that of the charge's refund, so no two charges may share it. A stored surplus does not say which id it took. */
+const chooseChargeId = (
+  { attempts, surpluses = [] }: StoredPayment,
+  { checkoutId, chargeId = checkoutId }: PageReading,
+): string => (surpluses.length > 0 || attempts.some(({ id }) => id === checkoutId) ? chargeId : checkoutId);

@@ -12,13 +12,28 @@ export const addCheckout = (payment: StoredPayment, event: PaymentEventOf<'payme
   pageProviders: { ...payment.pageProviders, [event.data.checkoutId]: onlyProvider(event.data) },
 });
 
-export const closeCheckout = (payment: StoredPayment, { data }: PaymentEventOf<'payment.checkout-closed'>): StoredPayment => {
-  const { checkout, leftPages = [] } = payment;
-  if (checkout?.checkoutId !== data.checkoutId)
-    return { ...payment, leftPages: leftPages.filter(({ checkoutId }) => checkoutId !== data.checkoutId) };
-  if (data.reason !== 'left' || !checkout.page) return { ...payment, checkout: null };
-  return { ...payment, checkout: null, leftPages: [...leftPages, { ...checkout, page: checkout.page }] };
+export const setPage = (payment: StoredPayment, { time, data }: PaymentEventOf<'payment.checkout-opened'>): StoredPayment => {
+  if (!payment.checkout) return payment;
+  const checkout = { ...payment.checkout, page: data };
+  return data.processingUntil ? { ...payment, checkout, processingSince: time } : { ...withoutWait(payment), checkout };
 };
+
+export const closeCheckout = (
+  payment: StoredPayment,
+  { time, data }: PaymentEventOf<'payment.checkout-closed'>,
+): StoredPayment => {
+  const { checkout, leftPages = [] } = payment;
+  const isCurrent = checkout?.checkoutId === data.checkoutId;
+  const closed = isCurrent ? checkout : leftPages.find(({ checkoutId }) => checkoutId === data.checkoutId);
+  const others = leftPages.filter((each) => each !== closed);
+  const ended = isCurrent ? { ...withoutWait(payment), checkout: null } : { ...payment, leftPages: others };
+  const mayStillBePaid = data.reason === 'left' || data.reason === 'undecided';
+  if (!closed?.page || !mayStillBePaid) return ended;
+  const left = { ...closed, page: closed.page, ...(data.reason === 'undecided' && { undecidedSince: time }) };
+  return { ...ended, leftPages: [...others, left] };
+};
+
+const withoutWait = ({ processingSince: _since, ...payment }: StoredPayment): StoredPayment => payment;
 
 export const addAttempt = (payment: StoredPayment, { time, data }: PaymentEventOf<'payment.attempted'>): StoredPayment => {
   const attempt: PaymentAttempt = {

@@ -19,7 +19,7 @@ const declineCard = (code: string, waiverLimits?: WaiverLimits): readonly Step[]
 
 const refusePage = (code: string, waiverLimits?: WaiverLimits): readonly Step[] => [
   (payment) => startCheckout(payment, { checkoutId: 'c1', returnUrl: 'https://shop.example' }, metadata),
-  (payment) => recordPage(payment, { checkoutId: 'c1' }, { status: 'refused', code }, metadata, waiverLimits),
+  (payment) => recordPage(payment, { checkoutId: 'c1' }, { status: 'refused', code }, metadata, { waiverLimits }),
 ];
 
 const paymentAfter = async (steps: readonly Step[], amount: string, currency: string, { hasVoucher = true } = {}) => {

@@ -6,6 +6,7 @@ import { Ledger1764000200004 } from './1764000200004-ledger.js';
 import { Corrections1764000200005 } from './1764000200005-corrections.js';
 import { Withdrawals1764000200006 } from './1764000200006-withdrawals.js';
 import { EarlierPayments1764000200007 } from './1764000200007-earlier-payments.js';
+import { SlowPayments1764000200010 } from './1764000200010-slow-payments.js';
 
 export const migrations = [
   Payments1764000200000,
@@ -16,4 +17,5 @@ export const migrations = [
   Corrections1764000200005,
   Withdrawals1764000200006,
   EarlierPayments1764000200007,
+  SlowPayments1764000200010,
 ];

@@ -1,0 +1,74 @@
+// A customer has finished paying, but the money takes days, as with a direct debit. The page stays the payment's current one
+// meanwhile, so the order neither expires nor gets another page. The wait has no event type of its own, because instances of 0.5.0
+// could not read a payment that has one.
+import type { EventMetadata, PaymentEvent } from '../events.js';
+import type { Checkout, LeftPage, StoredPage, StoredPayment } from '../payment.js';
+
+export const defaultProcessingMs = 21 * 86_400_000;
+
+/** When the wait for the money on a page ends. Undefined if there is no such wait. */
+export const waitEndOf = (checkout: Checkout | null | undefined): string | undefined =>
+  checkout?.page?.processingUntil ?? undefined;
+
+/** The provider says that the current page is processing. It is followed even if the order no longer needs the money. */
+export const waitForMoney = (
+  payment: StoredPayment,
+  checkoutId: string,
+  page: StoredPage,
+  metadata: EventMetadata,
+  processingMs = defaultProcessingMs,
+): readonly PaymentEvent[] => {
+  if (!page.processingUntil) return [waitStarted(payment, page, metadata, processingMs)];
+  return page.processingUntil <= metadata.time ? [pageClosed(checkoutId, 'undecided', metadata)] : [];
+};
+
+/**
+ * The provider says that a page which the customer had left is processing. If the order waits for no other money, that page
+ * becomes the current one again, and the newer page is closed, so that the customer does not pay twice.
+ */
+export const waitOnLeftPage = (
+  payment: StoredPayment,
+  { page, undecidedSince, startedAt: _startedAt, ...request }: LeftPage,
+  metadata: EventMetadata,
+  processingMs = defaultProcessingMs,
+): readonly PaymentEvent[] => {
+  if (undecidedSince !== undefined) return [];
+  const { status, checkout } = payment;
+  if (status !== 'pending' || waitEndOf(checkout)) {
+    const isOver = Date.parse(request.expiresAt) + processingMs <= Date.parse(metadata.time);
+    return isOver ? [pageClosed(request.checkoutId, 'undecided', metadata)] : [];
+  }
+  return [
+    pageClosed(request.checkoutId, 'resumed', metadata),
+    ...(checkout ? [pageClosed(checkout.checkoutId, 'left', metadata)] : []),
+    { type: 'payment.checkout-requested', ...metadata, data: request },
+    waitStarted(payment, page, metadata, processingMs),
+  ];
+};
+
+/** Money that has neither arrived nor failed at the end of its wait is a case, which opened at this time. */
+export const undecidedSinceOf = (payment: StoredPayment): string | undefined => undecidedPagesOf(payment)[0]?.undecidedSince;
+
+/** Ends the polls too. If the money still arrives, only a webhook finds it. */
+export const closeUndecidedCase = (payment: StoredPayment, metadata: EventMetadata): readonly PaymentEvent[] =>
+  undecidedPagesOf(payment).map(({ checkoutId }) => pageClosed(checkoutId, 'unpaid', metadata));
+
+export const pageClosed = (checkoutId: string, reason: string, metadata: EventMetadata): PaymentEvent => ({
+  type: 'payment.checkout-closed',
+  ...metadata,
+  data: { checkoutId, reason },
+});
+
+const undecidedPagesOf = ({ leftPages = [] }: StoredPayment): readonly LeftPage[] =>
+  leftPages.filter(({ undecidedSince }) => undecidedSince !== undefined);
+
+/** The wait never ends before the time to pay does, because the customer would then be asked to pay again. */
+const waitStarted = (
+  { expiresAt }: StoredPayment,
+  page: StoredPage,
+  metadata: EventMetadata,
+  processingMs: number,
+): PaymentEvent => {
+  const end = Math.max(Date.parse(metadata.time) + processingMs, Date.parse(expiresAt ?? metadata.time));
+  return { type: 'payment.checkout-opened', ...metadata, data: { ...page, processingUntil: new Date(end).toISOString() } };
+};

@@ -1,0 +1,175 @@
+import type { PaymentResponse } from '@ordermill/contracts';
+import { Clock } from '@ordermill/kernel';
+import { extendService } from '@ordermill/service-kit';
+import { expect } from 'chai';
+import sinon from 'sinon';
+import {
+  gatewayUnavailable,
+  type PageState,
+  PaymentGateway,
+  paymentModule,
+  PaymentProviders,
+  SyncPayment,
+} from '../../src/index.js';
+import { MemoryGateway, MemoryProvider } from '../support/memory-gateway.js';
+import { type PaymentService, startPaymentService } from '../support/payment-service.js';
+import { cards } from '../support/test-cards.js';
+
+const dayMs = 86_400_000;
+
+describe('A payment that takes days', () => {
+  const bank = new MemoryGateway(new MemoryProvider());
+  const other = new MemoryGateway(new MemoryProvider());
+  let service: PaymentService;
+  let day = 0;
+
+  before(async () => {
+    const module = extendService(paymentModule, {
+      wire: ({ value }) => {
+        value(Clock, { now: () => new Date(Date.now() + day * dayMs) });
+        value(PaymentGateway, bank);
+        value(PaymentProviders, { list: [{ name: 'other', label: 'Other', gateway: other }] });
+      },
+    });
+    service = await startPaymentService({ PAYMENT_GATEWAY: 'custom', PAYMENT_PROCESSING_MS: String(10 * dayMs) }, module);
+  });
+  after(() => service.close());
+  afterEach(async () => {
+    await service.database.query({ text: 'delete from eventing.timers' });
+    sinon.restore();
+    day = 0;
+  });
+
+  /** Fires the order's timers that are due by that day, and then those that they have set. No webhook arrives. */
+  const onDay = async (number: number, orderId: string): Promise<PaymentResponse> => {
+    day = number;
+    const text = 'update eventing.timers set due = now() where subject = $1 and due <= $2';
+    for (let round = 0; round < 2; round += 1) {
+      await service.database.query({ text, values: [orderId, new Date(Date.now() + day * dayMs)] });
+      await service.settled(orderId);
+    }
+    return service.paymentOf(orderId);
+  };
+  const openPage = async () => {
+    const orderId = await service.place();
+    const { url } = (await service.checkout(orderId)).body;
+    const pageId = new URL(url).pathname.slice(1);
+    const page = bank.provider.pages.get(pageId) ?? expect.fail('no page');
+    return { orderId, pageId, url, page };
+  };
+  const startDebit = async () => {
+    const opened = await openPage();
+    opened.page.state = { status: 'processing' };
+    expect(await onDay(0.1, opened.orderId)).to.have.property('processingSince');
+    return opened;
+  };
+  const refundsOf = ({ refunds }: PaymentResponse): readonly string[] =>
+    refunds.map(({ reason, status }) => `${reason} ${status}`);
+
+  it('outlasts the deadline, takes no second payment, and then pays the order', async () => {
+    const { orderId, pageId } = await startDebit();
+    const { processingSince } = await service.paymentOf(orderId);
+    expect(await onDay(4, orderId)).to.include({ status: 'pending', processingSince });
+    expect((await service.checkout(orderId)).body.code).to.equal('payment_in_progress');
+    expect((await service.pay(orderId, cards.accepted.number)).body.code).to.equal('payment_in_progress');
+    const outage = sinon.stub(bank, 'read').rejects(gatewayUnavailable());
+    expect((await service.checkout(orderId, { provider: 'other' })).body.code).to.equal('payment_in_progress');
+    outage.restore();
+    bank.provider.pay(pageId);
+    expect(await onDay(5, orderId))
+      .to.include({ status: 'confirmed' })
+      .and.not.have.property('processingSince');
+  });
+
+  for (const status of ['expired', 'open'] as const) {
+    it(`can be paid again if its page is ${status} after a failure before the deadline`, async () => {
+      const { orderId, pageId, url, page } = await startDebit();
+      page.state = { status, pageId, url };
+      expect(await onDay(0.5, orderId)).to.not.have.property('processingSince');
+      expect((await service.checkout(orderId)).status).to.equal(200);
+    });
+
+    it(`expires if its page is ${status} after a failure past the deadline`, async () => {
+      const { orderId, pageId, url, page } = await startDebit();
+      await onDay(3, orderId);
+      page.state = { status, pageId, url };
+      await service.get(SyncPayment).execute({ orderId, page: { pageId, checkoutId: page.checkout.checkoutId } });
+      expect(await onDay(3, orderId)).to.include({ status: 'voided', reason: 'payment_expired' });
+    });
+  }
+
+  it('goes back if the order was cancelled, even before the first poll', async () => {
+    const { orderId, pageId, page } = await openPage();
+    page.state = { status: 'processing' };
+    await service.cancel(orderId);
+    expect(await onDay(3, orderId))
+      .to.include({ status: 'voided' })
+      .and.not.have.property('processingSince');
+    bank.provider.pay(pageId);
+    expect(refundsOf(await onDay(5, orderId))).to.deep.equal(['order_cancelled succeeded']);
+  });
+
+  it('goes back if an admin has recorded a transfer meanwhile', async () => {
+    const { orderId, pageId } = await startDebit();
+    await service.asAdmin(`/${orderId}/confirm`, { reference: 'transfer' });
+    await onDay(3, orderId);
+    bank.provider.pay(pageId);
+    expect(refundsOf(await onDay(5, orderId))).to.deep.equal(['paid_elsewhere succeeded']);
+  });
+
+  it('is not assumed for a page that merely cannot be closed', async () => {
+    const { orderId, pageId } = await openPage();
+    sinon.stub(bank, 'close').resolves({ status: 'processing', pageId });
+    expect(await onDay(1.1, orderId)).to.include({ status: 'voided' });
+  });
+
+  it('is awaited on a page that the customer had left, and closes the newer page', async () => {
+    const { orderId, pageId, page } = await openPage();
+    sinon.stub(bank, 'close').resolves({ status: 'processing' });
+    await service.checkout(orderId, { provider: 'other' });
+    page.state = { status: 'processing' };
+    await onDay(0.1, orderId);
+    await onDay(0.2, orderId);
+    expect([...other.provider.pages.values()].at(-1)?.state.status).to.equal('expired');
+    expect(await onDay(3, orderId)).to.have.property('processingSince');
+    bank.provider.pay(pageId);
+    expect(await onDay(5, orderId)).to.deep.include({ status: 'confirmed', provider: 'custom', refunds: [] });
+  });
+
+  it('is opened once if `open` names its page', async () => {
+    const open = sinon.stub(bank, 'open').resolves({ status: 'processing', pageId: 'debit' });
+    const read = sinon.stub(bank, 'read').resolves({ status: 'processing' });
+    const orderId = await service.place();
+    await service.checkout(orderId);
+    expect(await onDay(3, orderId)).to.have.property('processingSince');
+    expect([open.callCount, read.lastCall.args]).to.deep.equal([1, ['debit']]);
+  });
+
+  it('is opened again until the deadline if `open` names no page, with one warning', async () => {
+    const open = sinon.stub(bank, 'open').resolves({ status: 'processing' });
+    const orderId = await service.place();
+    await service.checkout(orderId);
+    expect(await onDay(1.1, orderId)).to.include({ status: 'voided' });
+    expect(open.callCount).to.be.above(1);
+    expect(service.output().filter((line) => line.includes('without a pageId'))).to.have.length(1);
+  });
+
+  it('is still followed beside further charges of its checkout, of which one pays and the others go back', async () => {
+    const { orderId, pageId, page } = await startDebit();
+    const { checkout } = page;
+    const announce = async (id: string, state: PageState): Promise<void> => {
+      bank.provider.pages.set(id, { checkout, state });
+      await service.get(SyncPayment).execute({ orderId, page: { checkoutId: checkout.checkoutId, pageId: id } });
+    };
+    await announce('failed', { status: 'expired' });
+    for (const id of ['second', 'third']) {
+      const paid = { status: 'paid', capture: bank.provider.capture(checkout) } as const;
+      await announce(id, paid);
+      await announce(id, paid);
+    }
+    bank.provider.pay(pageId);
+    expect(refundsOf(await onDay(5, orderId))).to.deep.equal(['paid_elsewhere succeeded', 'paid_elsewhere succeeded']);
+    const duplicates = bank.provider.charges.slice(-2).map(({ reference }) => reference);
+    expect(bank.provider.refunds.slice(-2).map(({ reference }) => reference)).to.have.members(duplicates);
+  });
+});
