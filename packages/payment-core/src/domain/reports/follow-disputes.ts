@@ -52,9 +52,12 @@ export const announceDisputes = (run: Reconciliation, outcomes: readonly Dispute
 
 const describeOpening = (run: Reconciliation, dispute: ReportedDispute): EventData<'payment.disputed'> => {
   const { id, status, reason, refundable = false, dueBy = null, withdrawn = false, answered } = dispute;
-  const returnedWhileOpen = status === 'open' ? dispute.returned : undefined;
+  const known = findDispute(run.payment, id);
+  // A report with neither `withdrawn` nor `returned` says nothing about money, so what was known stays, as it does in the ledger.
+  const returnedBefore = known?.status === 'open' && !withdrawn ? known.returnedWhileOpen : undefined;
+  const returnedWhileOpen = status === 'open' ? (dispute.returned ?? returnedBefore) : undefined;
   // The merchant keeps a returned part during an appeal, even if the gateway does not repeat it.
-  const returned = run.minor(returnedWhileOpen ?? findDispute(run.payment, id)?.returned);
+  const returned = run.minor(returnedWhileOpen ?? known?.returned);
   return {
     ...describeDispute(run, dispute),
     reason,
