@@ -150,7 +150,8 @@ const refundedPart = part.extend({
     examples: ['8.00'],
   }),
   kept: decimal.meta({
-    description: 'The charge less the refunds of all cancellations and returns so far, and at least 0.',
+    description:
+      'The charge less the refunds of all cancellations and returns so far, and at least 0. Pieces of an unpaid order, and those with `covered`, count with what they are worth.',
     examples: ['195.00'],
   }),
   noGoodsLeft: z.boolean().meta({ description: 'True if all goods have been cancelled or returned.', examples: [false] }),
