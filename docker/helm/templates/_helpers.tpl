@@ -93,6 +93,15 @@ args: [{{ join ", " $args }}]
 {{- if $values.caSecret }}
 {{- $_ := set $env "NODE_EXTRA_CA_CERTS" "/etc/ordermill/ca.crt" }}
 {{- end }}
+{{- range $group, $variables := $values.env }}
+{{- if hasKey ($variables | default dict) "DATABASE_PREFIX" }}
+{{- if ne $group "all" }}
+{{- fail (printf "env.%s.DATABASE_PREFIX: move it to env.all, or some programs would use the databases of another shop" $group) }}
+{{- end }}
+{{- $prefix := $variables.DATABASE_PREFIX }}
+{{- $_ := set $env "DATABASE_PREFIX" (ternary $prefix (toJson $prefix) (kindIs "string" $prefix)) }}
+{{- end }}
+{{- end }}
 {{- $secrets := dict }}
 {{- range .groups }}
 {{- /* Not `merge`, which ignores 0 and false. Not `toString`, which writes 86400000 as 8.64e+07. */}}

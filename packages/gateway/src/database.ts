@@ -1,6 +1,6 @@
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import { DomainError } from '@ordermill/kernel';
-import { type DatabaseSchema, type Environment, type Logger, openDatabase } from '@ordermill/service-kit';
+import { type DatabaseSchema, type Environment, type Logger, openDatabase, OtherShop } from '@ordermill/service-kit';
 import type { MigrationInterface, QueryRunner } from 'typeorm';
 
 export interface GatewayDatabaseOptions {
@@ -12,7 +12,7 @@ export interface GatewayDatabaseOptions {
 
 /** The gateway's own database. It connects in the background, because requests with a bearer token do not need it. */
 export class GatewayDatabase {
-  /** Resolves when the database is open, or when it cannot be opened. */
+  /** Resolves when the database is open, or when it cannot be opened. Rejects if it belongs to another shop. */
   readonly connected: Promise<void>;
   private database: Database | undefined;
   private readonly closing = new AbortController();
@@ -22,6 +22,7 @@ export class GatewayDatabase {
     this.connected = openDatabase(gatewaySchema, { env, databaseUrl, log, stopping: ending }).then(
       (database) => void (this.database = database),
       (err: unknown) => {
+        if (err instanceof OtherShop) throw err;
         if (!ending.aborted) log.error({ err }, 'the database of the gateway cannot be opened, so users cannot sign in');
       },
     );
@@ -39,7 +40,7 @@ export class GatewayDatabase {
 
   async close(): Promise<void> {
     this.closing.abort();
-    await this.connected;
+    await Promise.allSettled([this.connected]);
     const { database } = this;
     this.database = undefined;
     await database?.close();

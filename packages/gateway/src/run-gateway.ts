@@ -8,9 +8,10 @@ import {
   serve,
   shopDatabaseSettings,
   shopSettings,
+  unlessStopping,
   warnAboutStaticTokens,
 } from '@ordermill/service-kit';
-import { createAccessControl } from './access-control.js';
+import { createAccessControl, type RunningAccessControl } from './access-control.js';
 import { gatewaySchema } from './database.js';
 import { createGateway } from './gateway.js';
 import {
@@ -45,11 +46,12 @@ const run = async (env: Environment, stopping: AbortSignal): Promise<void> => {
     Object.fromEntries(readEnvironment(env, settings).map(([name, urls]) => [name, createHttpUpstream({ name, urls, log })]));
   const upstreams = upstreamsOf(upstreamSettings) as Record<UpstreamName, Upstream>;
   const extraUpstreams = upstreamsOf(extraUrlSettings);
-  const accessControl = createAccessControl({ env, databaseUrl: DATABASE_URL, log, stopping });
-  await serve({ host, port, log, stopping, steps: [['sessions', () => accessControl.close()]] }, (answerWith) => {
+  let accessControl: RunningAccessControl | undefined;
+  await serve({ host, port, log, stopping, steps: [['sessions', () => accessControl?.close()]] }, (answerWith) => {
+    accessControl = createAccessControl({ env, databaseUrl: DATABASE_URL, log, stopping });
     answerWith(
       createGateway({ upstreams, extraUpstreams, paymentGateway: env['PAYMENT_GATEWAY'], log, stopping, accessControl }),
     );
-    return Promise.resolve();
+    return unlessStopping(accessControl.connected, stopping);
   });
 };

@@ -9,5 +9,5 @@ export {
 } from '@ordermill/console';
 export { applyTopology, planTopology, type TopologyItem } from '@ordermill/console/internal';
 export { runConsole } from './shop/program.js';
-export { databasesOn, operationsOptions, shopTopology } from './shop/service.js';
+export { checkVirtualHost, databasesOn, operationsOptions, shopTopology } from './shop/service.js';
 export { Operations, type OperationsOptions } from './shop/shop-console.js';

@@ -72,7 +72,9 @@ export { sendTable } from './http/export.js';
 export type { Cell, Table } from './http/spreadsheets.js';
 export { inProcessBus, rabbitMqBus, topologyOf } from './service/bus.js';
 export { checkTimeout } from './service/checks.js';
-export { type DatabaseSchema, openDatabase } from './service/database.js';
+export { checkShop, claimShop, type DatabaseSchema, openDatabase } from './service/database.js';
+export { OtherShop } from './service/database-origin.js';
+export { VirtualHostGuard } from './service/virtual-host.js';
 export { type BaseAdapters, extendService, type ExtensionAdapters, type ServiceExtension } from './service/extend-service.js';
 export {
   type Background,

@@ -10,9 +10,11 @@ import {
   authenticateByToken,
   brokerSettings,
   checkEnvironment,
+  claimShop,
   cleanEnvironment,
   createAuthenticator,
   createLogger,
+  databaseNameOf,
   databaseSettings,
   type Environment,
   ExplainedError,
@@ -30,6 +32,7 @@ import {
   shopDatabaseSettings,
   shopSettings,
   subscribersOf,
+  VirtualHostGuard,
 } from '@ordermill/service-kit';
 import { z } from 'zod';
 import { CrashTestRunner } from './crash-test.js';
@@ -96,6 +99,12 @@ const lagSeconds = { broker: 10, inProcess: 120 };
 
 export const print = (line: string): void => void process.stdout.write(`ordermill ${line}\n`);
 
+/** EXTRA_SERVICES may name more services, which run elsewhere on the same servers. */
+const withExtraServices = (env: Environment, chosen: readonly Module[]): Environment => ({
+  ...env,
+  EXTRA_SERVICES: [env['EXTRA_SERVICES'], ...extraNamesOf(chosen)].join(','),
+});
+
 const migrate = async (stopping: AbortSignal, env: Environment, chosen: readonly Module[]): Promise<void> => {
   const { LOG_LEVEL, DATA_DIR, DATABASE_URL } = readEnvironment(env, standaloneSettings);
   const log = createLogger(LOG_LEVEL);
@@ -104,13 +113,13 @@ const migrate = async (stopping: AbortSignal, env: Environment, chosen: readonly
   try {
     for (const schema of [...chosen, gatewaySchema]) {
       const database = await openDatabase(schema, {
-        env,
+        env: withExtraServices(env, chosen),
         databaseUrl: server.url,
         log,
         stopping: AbortSignal.any([stopping, lost.signal]),
       });
       await database.close();
-      print(`migrated the database of ${schema.name}`);
+      print(`migrated the database of ${schema.name}, ${databaseNameOf(schema.name, env)}`);
     }
   } finally {
     await server.stop();
@@ -158,7 +167,8 @@ export const runUntil = async (
     return found.database;
   };
   const subscribers = subscribersOf(env);
-  const bus = AMQP_URL ? rabbitMqBus('ordermill', catalog, AMQP_URL, log, subscribers) : inProcessBus(databaseOf, log);
+  const guard = AMQP_URL && new VirtualHostGuard(AMQP_URL, { env, log });
+  const bus = AMQP_URL ? rabbitMqBus('ordermill', catalog, AMQP_URL, log, subscribers, guard) : inProcessBus(databaseOf, log);
   const onError = (err: unknown): void =>
     log.warn({ err }, 'a dead letter could not be sent or deleted, so it stays a dead letter');
   const broker =
@@ -192,22 +202,24 @@ export const runUntil = async (
       postgres = server;
       const databaseUrl = server.url;
       await beforeServices?.(databaseUrl);
-      print('starting the services');
+      const databaseNames = [...chosen, gatewaySchema].map(({ name }) => databaseNameOf(name, env));
+      print(`starting the services on the databases ${databaseNames.join(', ')}`);
+      const shopEnv = withExtraServices(env, chosen);
+      await claimShop({ env: shopEnv, databaseUrl, log, stopping: ending });
       const longestLagSeconds = AMQP_URL ? lagSeconds.broker : lagSeconds.inProcess;
-      const common = { env, databaseUrl, bus, broker: AMQP_URL, subscribers, log, stopping: ending, longestLagSeconds };
+      const common = { env: shopEnv, databaseUrl, bus, broker: AMQP_URL, subscribers, log, stopping: ending, longestLagSeconds };
       services = await createServices({ ...common, ...serviceOptions }, chosen);
+      await guard?.untilAccepted(ending);
       await Promise.all(all().map((service) => service.attach()));
       for (const service of all()) service.start();
       const extraNames = extraNamesOf(chosen);
-      // EXTRA_SERVICES may name more services, which run elsewhere on the same servers.
-      const operationsEnv = { ...env, EXTRA_SERVICES: [env['EXTRA_SERVICES'], ...extraNames].join(',') };
       operations = new Operations({
-        databases: databasesOn(databaseUrl, operationsEnv),
+        databases: databasesOn(databaseUrl, shopEnv),
         broker,
         authenticate: authenticateByToken(createAuthenticator(auth)),
         log: log.child({ service: 'operations' }),
         ...(crashTest && { crashTest }),
-        ...operationsOptions(operationsEnv),
+        ...operationsOptions(shopEnv),
       });
       const gatewayLog = log.child({ service: 'gateway' });
       accessControl = createAccessControl({ env, databaseUrl, log: gatewayLog, stopping: ending });

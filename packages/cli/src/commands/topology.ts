@@ -17,12 +17,14 @@ export const addTopologyCommands = (program: Command, terminal: Terminal): void 
     .command('topology')
     .description("Compare the exchange and the queues at AMQP_URL with those that the shop's services need.");
 
-  const call = async (action: 'planTopology' | 'applyTopology'): Promise<readonly TopologyItem[]> => {
+  const call = async (action: 'planTopology' | 'applyTopology', claim = false): Promise<readonly TopologyItem[]> => {
     terminal.interrupted.throwIfAborted();
     const { namespace = 'ordermill' } = program.opts<ConnectionOptions>();
     // Loaded late, so that other commands start fast.
     const operations = await import('@ordermill/operations');
     try {
+      if (action === 'applyTopology' && namespace === 'ordermill')
+        await operations.checkVirtualHost(terminal.env, claim, terminal.interrupted);
       return await operations[action](...operations.shopTopology(terminal.env, namespace));
     } catch (error) {
       throw error instanceof Error ? new CommandFailure(error.message, { cause: error }) : error;
@@ -45,13 +47,16 @@ export const addTopologyCommands = (program: Command, terminal: Terminal): void 
     .command('apply')
     .description('Create what is missing, and set the bindings. For a queue that differs, prints the steps and exits with 1.')
     .option('--yes', 'do not ask for confirmation')
+    .option('--claim', 'mark a virtual host that already has queues as that of the shop with this DATABASE_PREFIX')
     .option('--watch-seconds <n>', 'has no effect')
-    .action(async ({ yes }: { readonly yes?: true }) => {
+    .action(async ({ yes, claim }: { readonly yes?: true; readonly claim?: true }) => {
+      // Also with --yes, because this fails at once if the broker is down, while the check of the virtual host would wait.
+      const plan = await call('planTopology');
       if (!yes) {
-        terminal.stderr.write(`${planLines(await call('planTopology')).join('\n')}\n`);
+        terminal.stderr.write(`${planLines(plan).join('\n')}\n`);
         if (!(await confirm(terminal, 'Continue?'))) return;
       }
-      const items = await call('applyTopology');
+      const items = await call('applyTopology', claim);
       const created = items.filter(({ state }) => state === 'create').map(({ name }) => `${name}: created`);
       const left = items.filter(({ state }) => state === 'differs').length;
       print(items, [...created, ...(left > 0 ? differenceLines(items) : ['The broker has what the code needs.'])]);

@@ -283,7 +283,7 @@ describe('Sessions', () => {
       expiresAt: null,
     });
     const stopping = new AbortController().signal;
-    const database = new GatewayDatabase({ databaseUrl: testServerUrl(), log: createLogger('silent'), stopping });
+    const database = new GatewayDatabase({ env: {}, databaseUrl: testServerUrl(), log: createLogger('silent'), stopping });
     endAfterTest(() => database.close());
     await database.connected;
     const sessions = new Sessions(database, { idleMs: 60_000, lifetimeMs: 60_000 });

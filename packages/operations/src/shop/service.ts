@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { RabbitMqBroker } from '@ordermill/console';
 import { serviceOf } from '@ordermill/console/internal';
 import { catalog, serviceNames } from '@ordermill/contracts';
@@ -8,6 +9,7 @@ import {
   authenticateByToken,
   brokerSettings,
   checkEnvironment,
+  checkShop,
   createApp,
   createAuthenticator,
   createLogger,
@@ -24,6 +26,7 @@ import {
   shopDatabaseSettings,
   subscribersOf,
   topologyOf,
+  VirtualHostGuard,
   warnAboutStaticTokens,
 } from '@ordermill/service-kit';
 import { z } from 'zod';
@@ -42,18 +45,37 @@ export const runService = async (env: Environment, stopping: AbortSignal): Promi
   const log = createLogger(LOG_LEVEL, { service: 'operations' });
   const auth = readEnvironment(env, authSettings);
   warnAboutStaticTokens(auth, log);
+  const databases = databasesOn(DATABASE_URL, env);
+  log.info({ databases: Object.keys(databases).map((name) => databaseNameOf(name, env)) }, 'reading the databases');
   const operations = new Operations({
-    databases: databasesOn(DATABASE_URL, env),
+    databases,
     broker: new RabbitMqBroker(AMQP_URL),
     authenticate: authenticateByToken(createAuthenticator(auth)),
     log,
     ...operationsOptions(env),
   });
-  await serve({ host, port, log, stopping, steps: [['operations', () => operations.close()]] }, (answerWith) => {
+  await serve({ host, port, log, stopping, steps: [['operations', () => operations.close()]] }, async (answerWith) => {
+    const shop = { env, databaseUrl: DATABASE_URL, log };
+    const isChecked = await checkShop(shop);
     const middleware = [...preventDnsRebindingBehindGateway(env), operations.middleware];
     answerWith(createApp({ service: 'operations', log, ready: () => operations.ready(), middleware }));
-    return Promise.resolve();
+    // The console is needed most during an outage, so it answers while these checks wait for their servers.
+    await Promise.all([
+      isChecked ? undefined : untilShopIsChecked(shop, stopping),
+      new VirtualHostGuard(AMQP_URL, { env, log }).untilAccepted(stopping),
+    ]);
   });
+};
+
+const untilShopIsChecked = async (shop: Parameters<typeof checkShop>[0], signal: AbortSignal): Promise<void> => {
+  do await sleep(2_000, undefined, { signal });
+  while (!(await checkShop(shop)));
+};
+
+/** Rejects if the virtual host belongs to another shop, and marks it as the services would. */
+export const checkVirtualHost = (env: Environment, claim: boolean, stopping: AbortSignal): Promise<void> => {
+  const { AMQP_URL } = readEnvironment(env, brokerSettings);
+  return new VirtualHostGuard(AMQP_URL, { env, log: createLogger('warn'), claim }).untilAccepted(stopping);
 };
 
 /** The databases on one server of Ordermill's services, of those in EXTRA_SERVICES, and of those that other settings enable. */
@@ -73,7 +95,8 @@ export const operationsOptions = (env: Environment) => {
   const { REDRIVE_WINDOW_DAYS, INBOX_RETENTION_DAYS, OPERATIONS_READ_ONLY } = readEnvironment(env, operationsSettings);
   const { DATABASE_POOL_SIZE: poolSize } = readEnvironment(env, shopDatabaseSettings);
   return {
-    ...(poolSize !== undefined && { poolSize }),
+    // The console has a pool for each database, and needs no second connection for a migration lock.
+    ...(poolSize !== undefined && { poolSize: Math.min(poolSize - 1, 3) }),
     redriveWindowMs: REDRIVE_WINDOW_DAYS * dayMs,
     inboxMs: INBOX_RETENTION_DAYS * dayMs,
     readOnly: OPERATIONS_READ_ONLY === 'true',

@@ -1,5 +1,7 @@
+import { serviceNames } from '@ordermill/contracts';
 import { type Environment, readEnvironment } from '@ordermill/http-kit';
 import { z } from 'zod';
+import { serviceNamesSetting } from './service-names.js';
 
 export const defaultPrefix = 'ordermill';
 
@@ -22,3 +24,10 @@ export const readPrefix = (env: Environment): string =>
 
 /** The name of a service's database, such as `ordermill_order`. */
 export const databaseNameOf = (service: string, env: Environment): string => `${readPrefix(env)}_${service}`;
+
+/** The database of this service, and those of all other programs that the settings mention. */
+export const listDatabases = (env: Environment, service: string): readonly string[] => {
+  const added = [env['EXTRA_SERVICES'], env['ORDER_APPROVALS']].flatMap((list) => serviceNamesSetting.safeParse(list).data ?? []);
+  const services = new Set([...serviceNames, 'gateway', ...(env['WEBHOOK_URL'] ? ['webhook'] : []), ...added, service]);
+  return [...services].map((name) => databaseNameOf(name, env));
+};

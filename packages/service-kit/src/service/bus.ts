@@ -13,6 +13,8 @@ import {
 } from '@ordermill/eventing/event-sourcing';
 import { LocalBus, withSubscribers } from '@ordermill/eventing/internal';
 import type { Logger } from 'pino';
+import { OtherShop } from './database-origin.js';
+import type { VirtualHostGuard } from './virtual-host.js';
 
 const shopNamespace = 'ordermill';
 
@@ -31,12 +33,17 @@ export const rabbitMqBus = (
   urls: readonly string[],
   log: Logger,
   subscribers?: Subscribers,
+  guard?: VirtualHostGuard,
 ): RabbitMqEventBus =>
   new RabbitMqEventBus({
     urls,
     name: `ordermill ${name}`,
     topology: withSubscribers(topologyOf(catalog), subscribers),
-    onError: (err) => log.warn({ err }, 'the connection to RabbitMQ failed and will be restored'),
+    onConnect: guard?.check,
+    onError: (err) => {
+      if (err instanceof OtherShop) log.error(err.message);
+      else log.warn({ err }, 'the connection to RabbitMQ failed and will be restored');
+    },
   });
 
 /** A bus without a broker, which services of `createEventing` in this process hear too. It stores dead letters in the databases of the services. */

@@ -3,10 +3,12 @@ import { Database, type Migration, type Projection } from '@ordermill/eventing/e
 import { DatabaseOfOtherService, DatabaseUnavailable, pauseBefore } from '@ordermill/eventing/internal';
 import { createLogger, type Environment, ExplainedError, readEnvironment } from '@ordermill/http-kit';
 import { DomainError } from '@ordermill/kernel';
+import pg from 'pg';
 import type { Logger } from 'pino';
 import type { EntitySchema } from 'typeorm';
-import { databaseNameOf, shopDatabaseSettings } from '../config/databases.js';
+import { databaseNameOf, listDatabases, shopDatabaseSettings } from '../config/databases.js';
 import { runnerSettings } from '../config/settings.js';
+import { checkOrigin, claimOrigin, OtherShop, readOrigin } from './database-origin.js';
 
 /** The schema of a service's database. Every ServiceModule has these properties. */
 export interface DatabaseSchema {
@@ -61,6 +63,35 @@ export const changeSchema = async (
   }
 };
 
+type ShopOptions = Required<Omit<OpenDatabaseOptions, 'databaseName'>>;
+
+/**
+ * For a program that opens several databases. The order service's database decides for all of them, so that a shop that is refused creates
+ * nothing, and two shops that start together do not each get some of the databases.
+ */
+export const claimShop = async (options: ShopOptions): Promise<void> => {
+  const database = await connectDatabase({ name: 'order', projections: [], migrations: [] }, options);
+  await database.close();
+};
+
+/**
+ * For the console, which creates no database and must also run while the server is down. Resolves with false if the order service's
+ * database cannot tell yet to which shop it belongs. Rejects with `OtherShop`.
+ */
+export const checkShop = async (options: Omit<ShopOptions, 'stopping'>): Promise<boolean> => {
+  const url = new URL(options.databaseUrl);
+  url.pathname = `/${databaseNameOf('order', options.env)}`;
+  try {
+    const origin = await withConnection(url.href, readOrigin);
+    checkOrigin('order', origin, options);
+    return origin.type !== 'empty';
+  } catch (err) {
+    if (err instanceof OtherShop) throw err;
+    options.log.debug({ err }, 'the origin of the databases cannot be read yet');
+    return false;
+  }
+};
+
 type Waiting = Pick<OpenDatabaseOptions, 'log' | 'stopping'>;
 
 const waitOptions = ({ name }: DatabaseSchema, { log, stopping }: Waiting): Parameters<Database['migrate']>[0] => ({
@@ -79,7 +110,21 @@ const migrate = async (database: Database, schema: DatabaseSchema, options: Wait
   }
 };
 
-const connectDatabase = async (
+const connectDatabase = async (schema: DatabaseSchema, options: OpenDatabaseOptions): Promise<Database> => {
+  const { databaseName, env = process.env, log } = options;
+  const database = await openPool(schema, options);
+  try {
+    // A caller that names the database itself cannot reach another shop's by accident.
+    if (databaseName === undefined) await retryWhileUnavailable(() => claimOrigin(database, { ...options, env }), options);
+  } catch (error) {
+    await database.close();
+    throw error;
+  }
+  log.info({ database: databaseName ?? databaseNameOf(schema.name, env) }, 'connected to the database');
+  return database;
+};
+
+const openPool = async (
   { name, projections, migrations, ordinary }: DatabaseSchema,
   { databaseUrl, env = process.env, databaseName = databaseNameOf(name, env), log, stopping }: OpenDatabaseOptions,
 ): Promise<Database> => {
@@ -94,6 +139,10 @@ const connectDatabase = async (
   try {
     return await retryWhileUnavailable(open, { log, stopping });
   } catch (error) {
+    if (error instanceof pg.DatabaseError && error.routine === 'createdb' && error.code === '42501') {
+      const needed = databaseName === databaseNameOf(name, env) ? listDatabases(env, name) : [databaseName];
+      throw new ExplainedError(await explainMissingDatabases(databaseUrl, needed), { cause: error });
+    }
     if (error instanceof Error && 'code' in error && isRefusal(String(error.code)))
       throw new ExplainedError(`DATABASE_URL: the server refused the connection: ${error.message}`, { cause: error });
     throw error;
@@ -102,6 +151,36 @@ const connectDatabase = async (
 
 // Classes 28 (authorization) and 3D (no such database), and insufficient_privilege.
 const isRefusal = (code: string): boolean => /^(28|3D|42501)/.test(code);
+
+const explainMissingDatabases = async (serverUrl: string, needed: readonly string[]): Promise<string> => {
+  const rows = await withConnection(serverUrl, (server) =>
+    server.query<{ statement: string }>({
+      text: `select format('create database %I owner %I;', name, current_user) as statement
+             from unnest($1::text[]) name where name not in (select datname from pg_database)`,
+      values: [needed],
+    }),
+  );
+  return [
+    'DATABASE_URL: the user may not create databases. Give it CREATEDB, or run these statements as an administrator. ' +
+      'If each program has a role of its own, make that role the owner.',
+    ...rows.map(({ statement }) => statement),
+  ].join('\n  ');
+};
+
+const withConnection = async <T>(url: string, work: (database: Pick<Database, 'query'>) => Promise<T>): Promise<T> => {
+  const client = new pg.Client({ connectionString: url, connectionTimeoutMillis: 5_000, query_timeout: 5_000 });
+  // A lost connection also rejects the query.
+  client.on('error', () => undefined);
+  await client.connect();
+  try {
+    return await work({
+      query: async <Row extends object>({ text, values = [] }: Parameters<Database['query']>[0]) =>
+        (await client.query<Row>(text, [...values])).rows,
+    });
+  } finally {
+    await client.end();
+  }
+};
 
 const pauseMs = { first: 250, longest: 5_000 };
 

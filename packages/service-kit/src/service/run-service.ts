@@ -16,6 +16,7 @@ import { changeSchema, type DatabaseSchema } from './database.js';
 import type { ServiceModule } from './module.js';
 import { createService, createTypeOrmService } from './create-service.js';
 import type { Service } from './service-parts.js';
+import { VirtualHostGuard } from './virtual-host.js';
 import { isTypeOrmService, type TypeOrmService } from '../typeorm/definition.js';
 import { shopDatabaseSettings } from '../config/databases.js';
 import { approvalSettings } from '../config/service-names.js';
@@ -95,12 +96,13 @@ const runUntil = async (
   warnAboutShopSettings(readShopSettings(env, module.name), log);
   const subscribers = { ...subscribersOf(env), ...options.subscribers };
   const common = { env, databaseUrl: DATABASE_URL, broker: AMQP_URL, subscribers, log, stopping };
+  const guard = new VirtualHostGuard(AMQP_URL, { env, log });
   let bus: EventBus | undefined;
   let service: Service | undefined;
   const create = (): Promise<Service> => {
     if (isTypeOrmService(module)) return createTypeOrmService(module, common);
     warnAboutStaticTokens(readEnvironment(env, authSettings), log);
-    bus = rabbitMqBus(module.name, module.catalog, AMQP_URL, log, subscribers);
+    bus = rabbitMqBus(module.name, module.catalog, AMQP_URL, log, subscribers, guard);
     return createService(module, { ...common, bus });
   };
   await serve(
@@ -119,6 +121,7 @@ const runUntil = async (
       service = await create();
       // Orders can be placed while the broker is away.
       answerWith(service.listener);
+      await guard.untilAccepted(stopping);
       await service.attach();
       service.start();
     },

@@ -11,7 +11,6 @@ import {
   type Environment,
   readEnvironment,
   type Readiness,
-  runChecks,
 } from '@ordermill/http-kit';
 import { DomainError } from '@ordermill/kernel';
 import type { Logger } from 'pino';
@@ -23,7 +22,7 @@ export interface ServiceOptions {
   readonly env: Environment;
   /** The URL of the PostgreSQL server. The service has its own database on it. */
   readonly databaseUrl: string;
-  /** Created when missing; default `ordermill_NAME`. */
+  /** Created when missing; default `PREFIX_NAME`. */
   readonly databaseName?: string;
   /** Default: by the token in `Authorization`, as AUTH_MODE says. */
   readonly authenticate?: Authenticate;
@@ -85,36 +84,13 @@ const withTimeout =
       );
     });
 
-interface MessagingState {
-  readonly isAttached: () => Promise<boolean>;
-  /** The age of the oldest unpublished event. */
-  readonly readLagSeconds: () => Promise<number>;
-}
-
-export const checkReadiness = (
-  database: Database,
-  { stopping, longestLagSeconds = 10 }: Pick<ServiceOptions, 'stopping' | 'longestLagSeconds'>,
-  { isAttached, readLagSeconds }: MessagingState,
-): Promise<Readiness> => {
-  if (stopping.aborted) return Promise.resolve({ ok: false, checks: { service: 'draining' } });
-  return runChecks({
-    database: () => database.query({ text: 'select 1' }).then(() => 'ok'),
-    migrations: async () => ((await database.hasPendingMigrations()) ? 'pending' : 'ok'),
-    consumer: async () => ((await isAttached()) ? 'ok' : 'not attached'),
-    relay: async () => {
-      const lagSeconds = await readLagSeconds();
-      return lagSeconds < longestLagSeconds ? 'ok' : `${Math.round(lagSeconds)} s behind`;
-    },
-  });
-};
-
 /** The service's routes, with health checks and metrics. */
 export const createListener = (
   service: string,
   routes: readonly AppMiddleware[],
-  ready: () => Promise<Readiness>,
+  { ready, links }: { readonly ready: () => Promise<Readiness>; readonly links: AppMiddleware },
   { authenticate, env, log }: Pick<ServiceOptions, 'authenticate' | 'env' | 'log'>,
 ): RequestListener => {
   const guards = authenticate || routes.length === 0 ? [] : preventDnsRebindingBehindGateway(env);
-  return createApp({ service, log, ready, middleware: [...guards, ...routes] });
+  return createApp({ service, log, ready, middleware: [links, ...guards, ...routes] });
 };

@@ -18,6 +18,7 @@ import { inProcessBus, rabbitMqBus } from './bus.js';
 import { checkDistinctNames, createService } from './create-service.js';
 import type { ServiceModule } from './module.js';
 import type { Service } from './service-parts.js';
+import { VirtualHostGuard } from './virtual-host.js';
 import type { Token } from './wiring.js';
 
 export interface StartServicesOptions {
@@ -67,8 +68,9 @@ export const startServices = async (options: StartServicesOptions): Promise<Embe
   // A list of subscribers replaces the webhook's queue, but an approving service must never miss an order.
   const defaults = subscribersOf(options.subscribers ? { ...env, WEBHOOK_URL: undefined } : env);
   const subscribers = { ...defaults, ...options.subscribers };
+  const guard = urls && new VirtualHostGuard(urls, { env, log });
   const bus = urls
-    ? rabbitMqBus('host', catalog, urls, log, subscribers)
+    ? rabbitMqBus('host', catalog, urls, log, subscribers, guard)
     : inProcessBus((name) => findService(name).database, log);
   const stop = async (): Promise<void> => {
     stopping.abort();
@@ -88,6 +90,7 @@ export const startServices = async (options: StartServicesOptions): Promise<Embe
       const common = { bus, env, authenticate, log: log.child({ service: module.name }), stopping: stopping.signal };
       services.push(await createService(module, { ...common, broker: urls, subscribers, databaseUrl: database, databaseName }));
     }
+    await guard?.untilAccepted(stopping.signal);
     await Promise.all(services.map((service) => service.attach()));
   } catch (error) {
     await stop();

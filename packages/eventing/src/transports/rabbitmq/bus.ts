@@ -30,6 +30,8 @@ export interface RabbitMqOptions {
   readonly encode?: ((event: CloudEvent) => EncodedMessage | undefined) | undefined;
   /** Called with a published event, without its data, that has reached no queue. `publish` resolves. Must not throw. */
   readonly onUnrouted?: ((event: CloudEvent) => void) | undefined;
+  /** Runs first on each connection. If it rejects, the bus connects again. */
+  readonly onConnect?: ((model: ChannelModel) => Promise<void>) | undefined;
   /** Called with every error. The bus recovers. */
   readonly onError?: (error: unknown) => void;
 }
@@ -243,8 +245,12 @@ export class RabbitMqEventBus extends EventBus {
     this.undeclared = errors.map(messageOf);
   }
 
-  private connect(role: string, prepare: (model: ChannelModel) => Promise<void>): Connection {
-    const { urls, tls, name = 'ordermill' } = this.options;
+  private connect(role: string, setUp: (model: ChannelModel) => Promise<void>): Connection {
+    const { urls, tls, name = 'ordermill', onConnect } = this.options;
+    const prepare = async (model: ChannelModel): Promise<void> => {
+      await onConnect?.(model);
+      await setUp(model);
+    };
     return new Connection({ urls, tls, name: `${name} ${role}`, prepare, onError: this.onError });
   }
 }

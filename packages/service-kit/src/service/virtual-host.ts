@@ -1,0 +1,118 @@
+// The queues of all shops have the same names, so two shops on one virtual host would take each other's events.
+import { randomUUID } from 'node:crypto';
+import { Connection, hasReplyCode, type RenewableChannel, replyCodes, withRenewable } from '@ordermill/eventing/internal';
+import { type Environment, unlessStopping } from '@ordermill/http-kit';
+import type { Logger } from 'pino';
+import { defaultPrefix, readPrefix } from '../config/databases.js';
+import { OtherShop } from './database-origin.js';
+
+/** An exchange without messages. */
+const mark = 'ordermill.shop';
+
+export interface VirtualHostOptions {
+  readonly env: Environment;
+  readonly log: Logger;
+  /** The operator says that the queues of an unmarked virtual host belong to this shop. */
+  readonly claim?: boolean;
+}
+
+/** Keeps a program away from the virtual host of another shop. A shop with its own DATABASE_PREFIX marks its virtual host. */
+export class VirtualHostGuard {
+  private readonly prefix: string;
+  private isAccepted = false;
+  private settle: (refusal?: OtherShop) => void = () => undefined;
+  private readonly verdict = new Promise<OtherShop | undefined>((resolve) => {
+    this.settle = resolve;
+  });
+
+  constructor(
+    private readonly urls: readonly string[],
+    private readonly options: VirtualHostOptions,
+  ) {
+    this.prefix = readPrefix(options.env);
+  }
+
+  /** Waits for a broker that cannot be reached yet. Rejects with `OtherShop`. */
+  async untilAccepted(stopping: AbortSignal): Promise<void> {
+    if (this.isAccepted) return;
+    const onError = (err: unknown): void => {
+      if (!(err instanceof OtherShop)) this.options.log.warn({ err }, 'waiting for RabbitMQ');
+    };
+    const connection = new Connection({ urls: this.urls, name: 'ordermill start', prepare: this.check, onError });
+    try {
+      const refusal = await unlessStopping(this.verdict, stopping);
+      if (refusal) throw refusal;
+    } finally {
+      await connection.close();
+    }
+  }
+
+  /** A bus runs this on each new connection, so that a broker that has lost its data gets the mark back together with the queues. */
+  readonly check = async (model: RenewableChannel['model']): Promise<void> => {
+    if (this.isAccepted && this.prefix === defaultPrefix) return;
+    try {
+      await withRenewable(model, (channel) => this.inspect(channel));
+    } catch (err) {
+      if (err instanceof OtherShop) this.settle(err);
+      if (!hasReplyCode(err, replyCodes.accessRefused)) throw err;
+      if (!this.isAccepted)
+        this.options.log.warn(
+          { reason: String(err) },
+          `the account may not read or create the exchange ${mark}, so check yourself that no other shop uses this virtual host`,
+        );
+    }
+    this.isAccepted = true;
+    this.settle();
+  };
+
+  private async inspect(channel: RenewableChannel): Promise<void> {
+    const { prefix } = this;
+    if (prefix === defaultPrefix) {
+      if (await hasExchange(channel, mark)) throw markedByOther(prefix);
+      return;
+    }
+    const ownsQueues = this.isAccepted || this.options.claim;
+    // In this order, because another program of this shop may create the mark and then the exchange for events at any moment.
+    if (!ownsQueues && (await hasExchange(channel, 'ordermill.events')) && !(await hasExchange(channel, mark))) {
+      // If this account cannot create a mark, the queues may be from its own last start.
+      const trial = `${mark}.${randomUUID()}`;
+      await declareMark(channel, trial, prefix);
+      await channel.run((open) => open.deleteExchange(trial));
+      throw usedWithoutMark(prefix);
+    }
+    await declareMark(channel, mark, prefix);
+  }
+}
+
+/** RabbitMQ compares `alternate-exchange`, unlike arguments of our own, so one atomic declaration creates the mark or checks it. */
+const declareMark = async (channel: RenewableChannel, name: string, prefix: string): Promise<void> => {
+  try {
+    await channel.run((open) => open.assertExchange(name, 'fanout', { alternateExchange: `${mark}.${prefix}` }));
+  } catch (error) {
+    throw hasReplyCode(error, replyCodes.preconditionFailed) ? markedByOther(prefix) : error;
+  }
+};
+
+const hasExchange = async (channel: RenewableChannel, name: string): Promise<boolean> => {
+  try {
+    await channel.run((open) => open.checkExchange(name));
+    return true;
+  } catch (error) {
+    if (hasReplyCode(error, replyCodes.notFound)) return false;
+    throw error;
+  }
+};
+
+const markedByOther = (prefix: string): OtherShop =>
+  new OtherShop(
+    `AMQP_URL: this virtual host belongs to a shop whose DATABASE_PREFIX is not "${prefix}". Give each shop a virtual host of its own, ` +
+      `or correct DATABASE_PREFIX. The argument of the exchange ${mark} ends with that shop's prefix. If that shop is gone, delete the ` +
+      'virtual host and create it again',
+  );
+
+const usedWithoutMark = (prefix: string): OtherShop =>
+  new OtherShop(
+    `AMQP_URL: another shop seems to use this virtual host, because it has the exchange ordermill.events and is not marked for "${prefix}". ` +
+      'Give each shop a virtual host of its own. If the queues there belong to this shop, run `ordermill topology apply --claim` with ' +
+      'the same AMQP_URL and DATABASE_PREFIX',
+  );
