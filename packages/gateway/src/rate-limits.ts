@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
-import { isIP, isIPv6 } from 'node:net';
 import type { RouterContext } from '@koa/router';
 import { HttpProblem, type Logger } from '@ordermill/service-kit';
+import ipaddr from 'ipaddr.js';
 import { RateLimiterMemory, RateLimiterPostgres, RateLimiterRes } from 'rate-limiter-flexible';
 import type { GatewayDatabase } from './database.js';
 import type { AccessSettings } from './settings.js';
@@ -115,18 +115,16 @@ const timeout = (ms: number): Promise<never> =>
 export const addressOf = ({ socket, headers }: IncomingMessage, hops: number): string => {
   const forwarded = String(headers['x-forwarded-for'] ?? '').split(',');
   const reported = hops > 0 ? forwarded.slice(-hops)[0]?.trim() : undefined;
-  return networkOf(reported !== undefined && isIP(reported) !== 0 ? reported : (socket.remoteAddress ?? ''));
+  return networkOf(reported) ?? networkOf(socket.remoteAddress) ?? '';
 };
 
 /** One IPv6 client usually has a whole /64 network, so it could otherwise change its address for every request. */
-const networkOf = (address: string): string => {
-  const [, v4] = /^::ffff:(\d+(?:\.\d+){3})$/i.exec(address) ?? [];
-  if (v4 !== undefined || !isIPv6(address)) return v4 ?? address;
-  const [left = [], right = []] = address
-    .replace(/%.*/, '')
-    .split('::')
-    .map((part) => (part === '' ? [] : part.split(':')));
-  const missing = Array<string>(Math.max(0, 8 - left.length - right.length)).fill('0');
-  const network = [...left, ...missing, ...right].slice(0, 4).map((group) => Number.parseInt(group, 16).toString(16));
-  return `${network.join(':')}::/64`;
+const networkOf = (text = ''): string | undefined => {
+  // Some proxies add the client's port, as in 192.0.2.1:50123 and [2001:db8::1]:50123.
+  const host = text.replace(/^(?:\[(.*)\]|([\d.]+))(?::\d+)?$/, '$1$2').replace(/%.*/, '');
+  if (!ipaddr.isValid(host)) return undefined;
+  const address = ipaddr.process(host);
+  if (address instanceof ipaddr.IPv4) return address.toString();
+  const groups = address.parts.slice(0, 4).map((group) => group.toString(16));
+  return `${groups.join(':')}::/64`;
 };

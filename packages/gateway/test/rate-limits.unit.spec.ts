@@ -18,8 +18,15 @@ describe('Client address', () => {
   });
 
   it('is the address of the connection if the proxies report none', () => {
-    for (const invalid of [undefined, '', 'unknown', '1.2.3.4:80'])
+    for (const invalid of [undefined, '', 'unknown', '1.2.3.400:80', '[unknown]:80'])
       expect(addressFrom('10.0.0.1', 1, invalid)).to.equal('10.0.0.1');
+  });
+
+  it('is the same with any port and in any notation', () => {
+    for (const reported of ['1.2.3.4:50123', '[::ffff:1.2.3.4]:80', '::ffff:102:304'])
+      expect(addressFrom('10.0.0.1', 1, reported), reported).to.equal('1.2.3.4');
+    for (const reported of ['[2001:db8::1]:50123', '[2001:DB8::1]', '2001:db8::1:80'])
+      expect(addressFrom('10.0.0.1', 1, reported), reported).to.equal('2001:db8:0:0::/64');
   });
 
   it('is the /64 network of an IPv6 address', () => {
