@@ -20,8 +20,11 @@ export interface PrincipalState extends RequestState {
 }
 
 export abstract class Authenticator {
-  /** Resolves with undefined when the credential is not valid. Rejects when it cannot be checked now. */
-  abstract authenticate(credential: string): Promise<Principal | undefined>;
+  /**
+   * Resolves with undefined when the credential is not valid, and may pass the reason to `onRefusal`. The reason is logged, so it must not
+   * contain the credential. Rejects when the credential cannot be checked now.
+   */
+  abstract authenticate(credential: string, onRefusal?: (reason: string) => void): Promise<Principal | undefined>;
 }
 
 /** Returns the user who makes a request. Undefined is answered with 401. */
@@ -53,18 +56,34 @@ const parsePrincipal = (principal: Principal): Principal => {
 };
 
 /** Authenticates requests by the token in `Authorization`. */
-export const authenticateByToken =
-  (authenticator: Authenticator): Authenticate =>
-  async (ctx) => {
+export const authenticateByToken = (authenticator: Authenticator): Authenticate => {
+  const isNew = oncePerMinute();
+  return async (ctx) => {
+    const { log } = ctx.state as Partial<RequestState>;
+    const onRefusal = (reason: string): void => {
+      if (isNew(reason)) log?.warn({ reason }, 'a bearer token was refused');
+    };
     const authorization = ctx.get('Authorization');
     const credential = credentialOf(authorization);
-    const principal = credential === undefined ? undefined : await authenticator.authenticate(credential);
+    const principal = credential === undefined ? undefined : await authenticator.authenticate(credential, onRefusal);
     if (principal) return principal;
     // RFC 6750, section 3.1: no error code for a request without a token.
     throw new HttpProblem(401, 'unauthenticated', 'Send a valid token: Authorization: Bearer TOKEN.', {
       'WWW-Authenticate': authorization === '' ? 'Bearer' : 'Bearer error="invalid_token"',
     });
   };
+};
+
+/** Anybody can send invalid tokens, so each reason is logged only once per minute. */
+const oncePerMinute = (): ((reason: string) => boolean) => {
+  const recent = new Set<string>();
+  return (reason) => {
+    if (recent.has(reason)) return false;
+    recent.add(reason);
+    setTimeout(() => recent.delete(reason), 60_000).unref();
+    return true;
+  };
+};
 
 /** The token in `Bearer TOKEN`, in any case, or the bare token. */
 export const credentialOf = (authorization: string): string | undefined =>

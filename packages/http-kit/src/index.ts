@@ -25,7 +25,7 @@ export { HttpProblem, methodNotAllowed, sendProblem } from './errors.js';
 export { healthRoutes, type Readiness, runChecks } from './health.js';
 export { idempotentId } from './idempotency.js';
 export { parseInput, parseRequestBody } from './input.js';
-export { createLogger, type Logger, type LogLevel, logLevels, type RequestState } from './log.js';
+export { createLogger, explainFailure, type Logger, type LogLevel, logLevels, type RequestState } from './log.js';
 export { addPoolMetrics } from './metrics.js';
 export { type Handlers, mount, type OperationRequest } from './mount.js';
 export { announce, drainInOrder, type DrainStep, runProcess, serve, startingListener, unlessStopping } from './serve.js';

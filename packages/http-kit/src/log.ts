@@ -26,3 +26,17 @@ const describeError = (error: unknown): unknown => {
   const code = 'code' in error ? error.code : undefined;
   return { name, message, code, stack, ...(cause instanceof Error ? { cause: describeError(cause) } : {}) };
 };
+
+/** Says why a server could not be used, in the words of the server or the driver, because outer errors say only "fetch failed". */
+export const explainFailure = (error: unknown): string => {
+  const reason = innermostMessage(error);
+  if (!/certificate/i.test(reason)) return reason;
+  return `${reason} (to trust a private CA, set NODE_EXTRA_CA_CERTS to the path of its PEM file)`;
+};
+
+const innermostMessage = (error: unknown): string => {
+  if (!(error instanceof Error)) return String(error);
+  // A host with several addresses fails with an AggregateError that has no message.
+  if (error instanceof AggregateError) return error.errors.map(innermostMessage).join(', ');
+  return error.cause instanceof Error ? innermostMessage(error.cause) : error.message;
+};

@@ -68,6 +68,18 @@ describe('Authentication', () => {
     expect((await call('/admin', { method: 'POST', headers: { Authorization: 'Bearer admin-secret' } })).status).to.equal(200);
   });
 
+  it('logs why tokens are refused, but does not repeat a reason or tell the client', async () => {
+    const { call, lines } = await serve(routes, {
+      authenticate: (token, onRefusal) => {
+        onRefusal?.(token === 'old' ? 'too old' : 'wrong audience');
+        return Promise.resolve(undefined);
+      },
+    });
+    for (const token of ['old', 'old', 'other'])
+      expect(await (await call('/me', { headers: { Authorization: token } })).text()).to.not.match(/too old|audience/);
+    expect(lines.flatMap(({ reason }) => reason ?? [])).to.deep.equal(['too old', 'wrong audience']);
+  });
+
   it('is not needed for health', async () => {
     const { url } = await serve(routes);
     expect((await fetch(`${url}/health/live`)).status).to.equal(200);

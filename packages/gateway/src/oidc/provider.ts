@@ -1,6 +1,6 @@
-import { DomainError } from '@ordermill/kernel';
 import { isSafeUrl, IssuerMismatch } from '@ordermill/service-kit';
 import * as client from 'openid-client';
+import { type Failure, isRefusal, readFailure, refusesClient, toError } from './failures.js';
 
 export interface ProviderOptions {
   readonly issuer: string;
@@ -22,14 +22,17 @@ export interface Checks {
 
 export type TokenResponse = client.TokenEndpointResponse & client.TokenEndpointResponseHelpers;
 
-/** The provider has answered, and refuses the sign-in or the refresh. */
-export class ProviderRefusal extends Error {}
+/** One configuration for each method of sending the client's secret. */
+interface Configurations {
+  readonly preferred: client.Configuration;
+  readonly other?: client.Configuration;
+}
 
 const timeoutSeconds = 5;
 
 /** An OpenID provider. Its methods reject with ProviderRefusal, or with `identity_provider_unavailable`. */
 export class Provider {
-  private discovered: Promise<client.Configuration> | undefined;
+  private discovered: Promise<Configurations> | undefined;
 
   constructor(private readonly options: ProviderOptions) {}
 
@@ -37,7 +40,8 @@ export class Provider {
   async authorizationUrl({ state, nonce, codeVerifier }: Checks): Promise<URL> {
     const { scope, parameters, callbackUrl } = this.options;
     const challenge = await client.calculatePKCECodeChallenge(codeVerifier);
-    return client.buildAuthorizationUrl(await this.configuration(), {
+    const { preferred } = await this.configurations();
+    return client.buildAuthorizationUrl(preferred, {
       ...Object.fromEntries(new URLSearchParams(parameters)),
       redirect_uri: callbackUrl,
       scope,
@@ -52,7 +56,7 @@ export class Provider {
   exchangeCode(query: string, { state, nonce, codeVerifier }: Checks): Promise<TokenResponse> {
     const url = new URL(this.options.callbackUrl);
     url.search = query;
-    return this.request((configuration) =>
+    return this.request([...url.searchParams.getAll('code'), codeVerifier], (configuration) =>
       client.authorizationCodeGrant(configuration, url, {
         expectedState: state,
         expectedNonce: nonce,
@@ -63,12 +67,12 @@ export class Provider {
   }
 
   refresh(refreshToken: string): Promise<TokenResponse> {
-    return this.request((configuration) => client.refreshTokenGrant(configuration, refreshToken));
+    return this.request([refreshToken], (configuration) => client.refreshTokenGrant(configuration, refreshToken));
   }
 
   /** Revokes a refresh token, if the provider supports it (RFC 7009). */
   async revoke(refreshToken: string): Promise<void> {
-    await this.request(async (configuration) => {
+    await this.request([refreshToken], async (configuration) => {
       if (configuration.serverMetadata().revocation_endpoint === undefined) return;
       await client.tokenRevocation(configuration, refreshToken, { token_type_hint: 'refresh_token' });
     });
@@ -76,61 +80,75 @@ export class Provider {
 
   /** Returns the URL where the browser signs out of the provider, if there is one. */
   async endSessionUrl(idToken: string): Promise<string | undefined> {
-    const configuration = await this.configuration();
+    const { preferred: configuration } = await this.configurations();
     if (configuration.serverMetadata().end_session_endpoint === undefined) return undefined;
     const back = new URL('/', this.options.callbackUrl).href;
-    return client.buildEndSessionUrl(configuration, { id_token_hint: idToken, post_logout_redirect_uri: back }).href;
+    // Amazon Cognito needs `logout_uri` instead of the standard's parameter. Providers ignore parameters that they do not know.
+    return client.buildEndSessionUrl(configuration, { id_token_hint: idToken, post_logout_redirect_uri: back, logout_uri: back })
+      .href;
   }
 
-  private async request<T>(send: (configuration: client.Configuration) => Promise<T>): Promise<T> {
-    const configuration = await this.configuration();
-    try {
-      return await send(configuration);
-    } catch (error) {
-      throw refusedOrUnavailable(error);
-    }
+  /**
+   * Sends a request with the client's secret. Discovery lists the methods that the provider supports, but not the one for which this client
+   * is registered. So if the provider refuses the client, this tries the other method, and keeps it if it works.
+   */
+  private async request<T>(secrets: readonly string[], send: (configuration: client.Configuration) => Promise<T>): Promise<T> {
+    const { preferred, other } = await this.configurations();
+    const attempt = (configuration: client.Configuration): Promise<{ result: T } | Failure> =>
+      send(configuration).then((result) => ({ result }), readFailure);
+    const hidden = [...secrets, this.options.clientSecret ?? ''];
+
+    const first = await attempt(preferred);
+    if ('result' in first) return first.result;
+    if (!other || !refusesClient(first)) throw toError(first, hidden);
+
+    const second = await attempt(other);
+    // With invalid_grant, the provider accepted the client, but the first attempt may have used up the code.
+    const isAccepted = 'result' in second || second.code === 'invalid_grant';
+    if (isAccepted) this.discovered = Promise.resolve({ preferred: other, other: preferred });
+    if ('result' in second) return second.result;
+    throw toError(isAccepted || !isRefusal(second) ? second : first, hidden);
   }
 
-  private configuration(): Promise<client.Configuration> {
+  private configurations(): Promise<Configurations> {
     return (this.discovered ??= this.discover());
   }
 
-  private async discover(): Promise<client.Configuration> {
+  private async discover(): Promise<Configurations> {
     const { issuer, clientId, clientSecret } = this.options;
     const isLoopback = new URL(issuer).protocol === 'http:' && isSafeUrl(issuer);
+    const execute = [client.enableNonRepudiationChecks, ...(isLoopback ? [client.allowInsecureRequests] : [])];
     try {
       // With the URL of the document, the client leaves it to us to compare the issuer.
       const document = new URL(`${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`);
-      const configuration = await client.discovery(document, clientId, undefined, clientAuthentication(clientSecret), {
+      const withoutSecret = await client.discovery(document, clientId, undefined, client.None(), {
         timeout: timeoutSeconds,
-        execute: [client.enableNonRepudiationChecks, ...(isLoopback ? [client.allowInsecureRequests] : [])],
+        execute,
       });
-      const actual = configuration.serverMetadata().issuer;
-      if (actual !== issuer) throw new IssuerMismatch(issuer, actual);
-      return configuration;
+      const server = withoutSecret.serverMetadata();
+      if (server.issuer !== issuer) throw new IssuerMismatch(issuer, server.issuer);
+      if (clientSecret === undefined) return { preferred: withoutSecret };
+
+      const configure = (authentication: client.ClientAuth): client.Configuration => {
+        const configuration = new client.Configuration(server, clientId, undefined, authentication);
+        configuration.timeout = timeoutSeconds;
+        for (const extend of execute) extend(configuration);
+        return configuration;
+      };
+      const basic = configure(clientSecretBasic(clientId, clientSecret));
+      if (!server.token_endpoint_auth_methods_supported?.includes('client_secret_post')) return { preferred: basic };
+      return { preferred: configure(client.ClientSecretPost(clientSecret)), other: basic };
     } catch (error) {
       this.discovered = undefined;
-      throw error instanceof IssuerMismatch ? error : refusedOrUnavailable(error);
+      throw error instanceof IssuerMismatch ? error : toError(await readFailure(error), []);
     }
   }
 }
 
-/** Sends the secret in the way that the provider supports. */
-const clientAuthentication = (secret: string | undefined): client.ClientAuth => {
-  if (secret === undefined) return client.None();
-  return (server, ...rest) => {
-    const isPost = server.token_endpoint_auth_methods_supported?.includes('client_secret_post');
-    (isPost ? client.ClientSecretPost(secret) : client.ClientSecretBasic(secret))(server, ...rest);
+/** openid-client also escapes `-`, `_` and `.`, which fails at providers that do not decode this header. Those that do accept both forms. */
+const clientSecretBasic =
+  (clientId: string, secret: string): client.ClientAuth =>
+  (_server, _client, _body, headers) => {
+    const credentials = [clientId, secret].map(encodeURIComponent).join(':');
+    headers.set('authorization', `Basic ${btoa(credentials)}`);
   };
-};
-
-const refusedOrUnavailable = (cause: unknown): Error => {
-  const hasCode = cause instanceof client.AuthorizationResponseError || cause instanceof client.ResponseBodyError;
-  const isRefusal =
-    cause instanceof client.AuthorizationResponseError ||
-    (cause instanceof client.ResponseBodyError && cause.status < 500 && cause.status !== 429) ||
-    (cause instanceof client.ClientError && /INVALID_RESPONSE|CLAIM|JWT/.test(cause.code ?? ''));
-  if (isRefusal) return new ProviderRefusal(`the provider refused${hasCode ? `: ${cause.error.slice(0, 100)}` : ''}`, { cause });
-  const detail = 'The sign-in provider cannot be reached. Try again in a moment.';
-  return new DomainError('unavailable', 'identity_provider_unavailable', detail, { cause });
-};

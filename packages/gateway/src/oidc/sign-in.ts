@@ -6,7 +6,8 @@ import { digestOf, newSecret, SecretCookie } from '../sessions/secrets.js';
 import type { Sessions } from '../sessions/sessions.js';
 import type { BeginSession, SignInMethod } from '../sessions/sign-in.js';
 import type { AccessSettings } from '../settings.js';
-import { type Checks, Provider, ProviderRefusal } from './provider.js';
+import { ProviderRefusal } from './failures.js';
+import { type Checks, Provider } from './provider.js';
 import { readUser, TokenRefresher } from './tokens.js';
 
 interface OpenIdSignInOptions {
@@ -41,7 +42,14 @@ export const openIdSignIn = (options: OpenIdSignInOptions): SignInMethod => {
   };
   const refresher = new TokenRefresher({
     sessions,
-    refresh: async (refreshToken, session) => userOf(await provider.refresh(refreshToken), session),
+    refresh: async (refreshToken, session) => {
+      try {
+        return await userOf(await provider.refresh(refreshToken), session);
+      } catch (err) {
+        log.warn({ err }, 'the token of a session could not be refreshed');
+        throw err;
+      }
+    },
     revoke,
   });
   const attempts = new SignInAttempts(database);
@@ -88,7 +96,15 @@ export const openIdSignIn = (options: OpenIdSignInOptions): SignInMethod => {
           const browser = browserCookie.read(ctx);
           const { state } = ctx.query;
           const attempt = browser !== undefined && typeof state === 'string' ? await attempts.take(browser, state) : undefined;
-          if (!attempt) return ctx.redirect(problemPage('expired'));
+          if (!attempt) {
+            const reason =
+              browser === undefined
+                ? 'the browser sent no cookie: it was too late, or began at another address than PUBLIC_URL'
+                : 'its state is unknown, used or expired';
+            // Not a warning, because anybody can send such a request.
+            log.info({ reason, problem: 'expired' }, 'a sign-in failed');
+            return ctx.redirect(problemPage('expired'));
+          }
           await redirectOnFailure(ctx, attempt.returnTo, async () => {
             await begin(ctx, await userOf(await provider.exchangeCode(ctx.querystring, attempt)));
             ctx.redirect(attempt.returnTo);

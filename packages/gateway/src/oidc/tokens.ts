@@ -2,7 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { DomainError } from '@ordermill/kernel';
 import type { Authenticator } from '@ordermill/service-kit';
 import { type Session, type Sessions, type SignedInUser, staffRoleOf } from '../sessions/sessions.js';
-import { ProviderRefusal, type TokenResponse } from './provider.js';
+import { ProviderRefusal } from './failures.js';
+import type { TokenResponse } from './provider.js';
 
 const maxNameLength = 200;
 
@@ -11,9 +12,13 @@ export const readUser =
   (authenticator: Authenticator, passed: 'access_token' | 'id_token') =>
   async (response: TokenResponse, previous?: SignedInUser): Promise<SignedInUser> => {
     const token = response[passed];
-    const principal = token === undefined ? undefined : await authenticator.authenticate(token);
+    let reason = 'the provider sent none';
+    const onRefusal = (given: string): void => {
+      reason = given;
+    };
+    const principal = token === undefined ? undefined : await authenticator.authenticate(token, onRefusal);
     if (token === undefined || !principal)
-      throw new ProviderRefusal(`services cannot use the ${passed} of the provider: check OIDC_AUDIENCE and OIDC_PASSED_TOKEN`);
+      throw new ProviderRefusal(`services cannot use the ${passed}, which OIDC_PASSED_TOKEN selects: ${reason}`);
     const { userId, roles } = principal;
     if (previous && previous.userId !== userId) throw new ProviderRefusal('the refreshed token belongs to another user');
     return {

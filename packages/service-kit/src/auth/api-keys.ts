@@ -38,8 +38,10 @@ export class ApiKeyAuthenticator extends Authenticator {
     super();
   }
 
-  override authenticate(credential: string): Promise<Principal | undefined> {
-    const principal = credential.startsWith(apiKeyPrefix) && this.keys.get(createHash('sha256').update(credential).digest('hex'));
-    return principal ? Promise.resolve(principal) : this.others.authenticate(credential);
+  override authenticate(credential: string, onRefusal?: (reason: string) => void): Promise<Principal | undefined> {
+    if (!credential.startsWith(apiKeyPrefix)) return this.others.authenticate(credential, onRefusal);
+    const principal = this.keys.get(createHash('sha256').update(credential).digest('hex'));
+    if (principal) return Promise.resolve(principal);
+    return this.others.authenticate(credential, () => onRefusal?.('the key is not in API_KEYS'));
   }
 }

@@ -1,5 +1,7 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { keyRoles, userIdPrefixes } from '@ordermill/contracts';
-import { Authenticator, isSafeUrl, type Principal } from '@ordermill/http-kit';
+import { pauseBefore } from '@ordermill/eventing/internal';
+import { Authenticator, explainFailure, isSafeUrl, type Logger, type Principal } from '@ordermill/http-kit';
 import { DomainError } from '@ordermill/kernel';
 import {
   createRemoteJWKSet,
@@ -30,8 +32,10 @@ const clockTolerance = 5; // seconds
 
 const isPlainText = (value: unknown): value is string => typeof value === 'string' && /^[^\p{Cc}\p{Cs}]{1,255}$/u.test(value);
 
+const reservedPrefixes = Object.values(userIdPrefixes);
+
 const isUserId = (value: unknown): value is string =>
-  isPlainText(value) && !Object.values(userIdPrefixes).some((prefix) => value.startsWith(prefix));
+  isPlainText(value) && !reservedPrefixes.some((prefix) => value.startsWith(prefix));
 
 /** Accepts JSON web tokens that an OpenID provider signed for this audience. */
 export class OidcAuthenticator extends Authenticator {
@@ -45,9 +49,17 @@ export class OidcAuthenticator extends Authenticator {
     this.keys = new ProviderKeys(settings.issuer, options);
   }
 
-  override async authenticate(credential: string): Promise<Principal | undefined> {
-    const claims = await this.verify(credential);
-    if (!claims || !isUserId(claims.sub) || claims.exp === undefined) return undefined;
+  override async authenticate(credential: string, onRefusal?: (reason: string) => void): Promise<Principal | undefined> {
+    const claims = await this.verify(credential).catch((error: unknown) => {
+      if (error instanceof DomainError) throw error;
+      onRefusal?.(explainRefusal(error));
+      return undefined;
+    });
+    if (!claims) return undefined;
+    if (!isUserId(claims.sub)) {
+      onRefusal?.(`the "sub" claim must have 1 to 255 printable characters, and not begin with ${reservedPrefixes.join(' or ')}`);
+      return undefined;
+    }
     const { rolesClaim, adminRole, warehouseRole } = this.settings;
     const { name, email, email_verified: isVerified } = claims;
     return {
@@ -59,17 +71,41 @@ export class OidcAuthenticator extends Authenticator {
     };
   }
 
-  private async verify(credential: string): Promise<JWTPayload | undefined> {
+  private async verify(credential: string): Promise<JWTPayload & { exp: number }> {
     const { issuer, audience } = this.settings;
     const expected = { issuer, audience, algorithms, clockTolerance, requiredClaims: ['sub', 'exp'] };
-    try {
-      return (await jwtVerify(credential, this.keys.find, expected)).payload;
-    } catch (error) {
-      if (error instanceof DomainError) throw error;
-      return undefined;
-    }
+    return (await jwtVerify<{ exp: number }>(credential, this.keys.find, expected)).payload;
   }
 }
+
+const settingsByClaim: Readonly<Record<string, string>> = { aud: 'OIDC_AUDIENCE', iss: 'OIDC_ISSUER' };
+
+/** Quotes only claims that the provider has signed. Other messages of jose can repeat text that the sender chose, so their code is used. */
+const explainRefusal = (error: unknown): string => {
+  if (error instanceof errors.JWTExpired) return 'the token has expired, according to its "exp" claim';
+  if (error instanceof errors.JWTClaimValidationFailed) {
+    const setting = settingsByClaim[error.claim];
+    if (setting === undefined || error.reason === 'missing') return error.message;
+    return `the "${error.claim}" claim is ${JSON.stringify(error.payload[error.claim])}, which does not match ${setting}`;
+  }
+  if (error instanceof errors.JWSInvalid) return 'the token is not a signed JWT';
+  const code = error instanceof errors.JOSEError ? error.code : 'the key is not usable';
+  return `the signature cannot be verified with the public keys of OIDC_ISSUER (${code})`;
+};
+
+/** Tries to fetch the provider's keys until that works or the process stops, and logs each failure. Never rejects. */
+export const reachProvider = async (issuer: string, log: Logger, stopping: AbortSignal): Promise<void> => {
+  const keys = new ProviderKeys(issuer, {});
+  for (let attempt = 0; !stopping.aborted; attempt += 1) {
+    try {
+      await keys.load();
+      return;
+    } catch (error) {
+      log.warn({ setting: 'OIDC_ISSUER', reason: explainFailure(error) }, 'waiting for the OpenID provider');
+    }
+    await sleep(pauseBefore(attempt, 1, { first: 2_000, longest: 60_000 }), undefined, { ref: false });
+  }
+};
 
 type Claims = Readonly<Record<string, unknown>>;
 
@@ -143,6 +179,11 @@ class ProviderKeys {
       throw isProviderFailure(error) ? unavailable(error) : error;
     }
   };
+
+  async load(): Promise<void> {
+    const keys = await (this.keys ??= this.discover());
+    await keys.reload();
+  }
 
   private refresh(keys: RemoteJWKSet): void {
     this.fetchedAt = Date.now();

@@ -3,7 +3,7 @@ import type { Logger } from 'pino';
 import { z } from 'zod';
 import { listenSettings } from '../config/settings.js';
 import { ApiKeyAuthenticator, type ApiKeys, readApiKeys } from './api-keys.js';
-import { OidcAuthenticator, type OidcSettings } from './oidc.js';
+import { OidcAuthenticator, type OidcSettings, reachProvider } from './oidc.js';
 import { readStaticTokens, StaticAuthenticator, type StaticToken } from './static-tokens.js';
 
 export interface StaticAuth {
@@ -41,16 +41,16 @@ type Refuse = (name: keyof Variables, message: string) => void;
 
 export const authSettings = variables.transform((values, context): AuthSettings => {
   const refuse: Refuse = (name, message) => context.addIssue({ code: 'custom', path: [name], message });
-  const ofUsers = values.AUTH_MODE === 'static' ? staticAuth(values, refuse) : oidcAuth(values, refuse);
+  // Production allows only one mode, so the error can name the settings of that mode too.
+  const mode = values.NODE_ENV === 'production' ? 'oidc' : values.AUTH_MODE;
+  if (mode !== values.AUTH_MODE)
+    refuse('AUTH_MODE', 'must not be static, which is for development, while NODE_ENV is production: set it to oidc');
+  const ofUsers = mode === 'static' ? staticAuth(values, refuse) : oidcAuth(values, refuse);
   if (values.API_KEYS === undefined) return ofUsers;
   return { ...ofUsers, apiKeys: readApiKeys(values.API_KEYS, (message) => refuse('API_KEYS', message)) };
 });
 
-const staticAuth = ({ NODE_ENV, HOST, ALLOW_STATIC_AUTH, AUTH_STATIC_TOKENS }: Variables, refuse: Refuse): StaticAuth => {
-  if (NODE_ENV === 'production') {
-    refuse('AUTH_MODE', 'must not be static, which is for development, while NODE_ENV is production');
-    return z.NEVER; // Asking for tokens as well would suggest that they help.
-  }
+const staticAuth = ({ HOST, ALLOW_STATIC_AUTH, AUTH_STATIC_TOKENS }: Variables, refuse: Refuse): StaticAuth => {
   if (!isLoopback(HOST) && ALLOW_STATIC_AUTH !== 'true')
     refuse(
       'AUTH_MODE',
@@ -73,4 +73,9 @@ const oidcAuth = (values: Variables, refuse: Refuse): OidcAuth => {
 
 export const warnAboutStaticTokens = ({ mode }: AuthSettings, log: Logger): void => {
   if (mode === 'static') log.warn('AUTH_MODE is static: anyone who knows a development token can sign in; never expose this');
+};
+
+/** Logs why the OpenID provider cannot be used, until it can. The start does not wait, because API keys and events need no provider. */
+export const warnAboutProvider = (settings: AuthSettings, log: Logger, stopping: AbortSignal): void => {
+  if (settings.mode === 'oidc') void reachProvider(settings.issuer, log, stopping);
 };

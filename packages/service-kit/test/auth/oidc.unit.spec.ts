@@ -84,11 +84,27 @@ describe('OidcAuthenticator', () => {
     'that is opaque': () => 'ya29.a0AfH6SMBx',
     'that is malformed': () => '..',
   };
+  const expectedReasons: Readonly<Record<string, string>> = {
+    'signed with the key of someone else': 'the signature cannot be verified',
+    'for another audience': '"bank", which does not match OIDC_AUDIENCE',
+    'for no audience': 'missing required "aud" claim',
+    'from another issuer': 'does not match OIDC_ISSUER',
+    'that has expired': 'has expired',
+    'without a user': 'missing required "sub" claim',
+    'with the user id of an API key': 'not begin with key:',
+    'that is opaque': 'not a signed JWT',
+  };
   for (const [what, forge] of Object.entries(forgeries))
     it(`rejects a token ${what}`, async () => {
       const provider = await startProvider();
       const authenticator = authenticatorOf(provider);
-      expect(await authenticator.authenticate(await forge(provider))).to.equal(undefined);
+      const token = await forge(provider);
+      const reasons: string[] = [];
+      expect(await authenticator.authenticate(token, (reason) => void reasons.push(reason))).to.equal(undefined);
+      expect(reasons).to.have.length(1);
+      expect(reasons[0])
+        .to.contain(expectedReasons[what] ?? '')
+        .and.not.contain(token);
       expect(await authenticator.authenticate(await provider.sign())).to.deep.include({ userId: 'ann' });
     });
 });

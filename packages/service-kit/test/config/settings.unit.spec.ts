@@ -148,7 +148,8 @@ describe('authSettings', () => {
 
   it('requires a token, and rejects static tokens in production', () => {
     expect(problemsOf({}, authSettings)[0]).to.match(/^AUTH_STATIC_TOKENS: must be token=user/);
-    expect(problemsOf({ NODE_ENV: 'production' }, authSettings)).to.have.length(1);
+    const names = problemsOf({ NODE_ENV: 'production' }, authSettings).map((problem) => problem.split(':')[0]);
+    expect(names).to.deep.equal(['AUTH_MODE', 'OIDC_ISSUER', 'OIDC_AUDIENCE']);
     expect(problemsOf({ NODE_ENV: 'production', AUTH_STATIC_TOKENS: 't=u' }, authSettings)[0]).to.match(
       /^AUTH_MODE: must not be static.*NODE_ENV is production/,
     );
@@ -160,7 +161,7 @@ describe('authSettings', () => {
     for (const host of ['0.0.0.0', '::', '192.168.1.5', 'shop.example', 'localhost.example'])
       expect(at(host)[0], host).to.match(/^AUTH_MODE: must not be static.*HOST is.*ALLOW_STATIC_AUTH=true/);
     expect(at('0.0.0.0', { ALLOW_STATIC_AUTH: 'true' })).to.deep.equal([]);
-    expect(at('0.0.0.0', { ALLOW_STATIC_AUTH: 'true', NODE_ENV: 'production' })).to.have.length(1);
+    expect(at('0.0.0.0', { ALLOW_STATIC_AUTH: 'true', NODE_ENV: 'production' })[0]).to.match(/^AUTH_MODE: must not be static/);
   });
 
   it('requires an HTTPS issuer and an audience for oidc, and no static token', () => {
