@@ -3,6 +3,7 @@ import { currencyDecimals } from '@ordermill/kernel';
 import { millisecondsSetting, shopSettings } from '@ordermill/service-kit';
 import { z } from 'zod';
 import { defaultTimeoutMs } from './adapters/gateways/checks/checked-gateway.js';
+import { stripeMethodsSetting } from './adapters/gateways/stripe/methods.js';
 import type { completeSettings, OptionalSettings } from './adapters/legacy/direct-wiring.js';
 import { policies } from './domain/collecting/policy.js';
 import { defaultProcessingMs } from './domain/collecting/processing.js';
@@ -80,6 +81,7 @@ export const paymentSettings = z
       .default(0),
     STRIPE_SECRET_KEY: z.string().optional(),
     STRIPE_WEBHOOK_SECRET: z.string().optional(),
+    STRIPE_PAYMENT_METHODS: stripeMethodsSetting.prefault('card'),
     STRIPE_API_URL: stripeUrl,
     CARD_ENTRY: shopSettings.shape.CARD_ENTRY,
     // The gateway checks it. A host application may use this name for something else.
@@ -114,6 +116,7 @@ export const paymentSettings = z
     const optional: OptionalSettings = {
       providers: { offered: env.PAYMENT_PROVIDERS, timeoutMs: env.PAYMENT_GATEWAY_TIMEOUT_MS },
       gateway: env.PAYMENT_GATEWAY,
+      stripeMethods: env.STRIPE_PAYMENT_METHODS,
       http: { cardEntry: env.CARD_ENTRY, publicUrl: env.PUBLIC_URL, trustsHost: NODE_ENV !== 'production' },
     };
     // Optional in the type, because programs may write these settings by hand.

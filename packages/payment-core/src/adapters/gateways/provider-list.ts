@@ -10,6 +10,8 @@ import { findMissingMethod, MissingGateway } from './checks/startup-checks.js';
 export abstract class ProviderSettings {
   /** The value of PAYMENT_GATEWAY. */
   abstract readonly main: string;
+  /** What customers see for the main provider, by default "Card". */
+  abstract readonly mainLabel?: string;
   /** From PAYMENT_PROVIDERS. By default, all are offered. */
   abstract readonly offered: readonly string[] | undefined;
   /** How long a call of a gateway may take. */
@@ -27,10 +29,10 @@ export class ProviderList implements ProviderDirectory {
   private readonly gateways = new Map<string, PaymentGateway>();
 
   /** Throws ConfigurationError for a fault in the list or in PAYMENT_PROVIDERS. */
-  constructor(mainGateway: PaymentGateway, further: PaymentProviders, { main, offered, timeoutMs }: ProviderSettings) {
+  constructor(mainGateway: PaymentGateway, further: PaymentProviders, { main, mainLabel, offered, timeoutMs }: ProviderSettings) {
     const hasMain = !(mainGateway instanceof MissingGateway);
     const list = checkList(further, hasMain ? main : undefined);
-    const mainProvider = { name: main, label: 'Card', gateway: hasMain ? mainGateway : null };
+    const mainProvider = { name: main, label: mainLabel ?? 'Card', gateway: hasMain ? mainGateway : null };
     const all = [mainProvider, ...list].filter((provider): provider is BoundProvider => provider.gateway !== null);
     for (const { name, gateway } of all) {
       this.gateways.set(name, new CheckedGateway(gateway, { name: name === main ? 'PaymentGateway' : name, timeoutMs }));

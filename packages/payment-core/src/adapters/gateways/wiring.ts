@@ -14,6 +14,7 @@ import { SimulatedGateway, SimulatedGatewaySettings } from './simulated/gateway.
 import { simulatedPageRoutes } from './simulated/page-routes.js';
 import { stripeClient, StripeGateway } from './stripe/gateway.js';
 import { forgetKeyRefusals, StripeKeyWatch } from './stripe/key-watch.js';
+import { StripePageSettings } from './stripe/methods.js';
 import { StripeSweep } from './stripe/sweep.js';
 import { eventHandler, stripeWebhook, StripeWebhookSettings } from './stripe/webhook.js';
 
@@ -29,12 +30,15 @@ abstract class GatewayChoice {
 }
 
 /** Binds the gateway that the settings choose. Like a team's own provider, each has a class, and may have routes and background work. */
-export const wireGateway = ({ provide, value }: Wiring, { gateway, providers, simulation, stripe }: ServiceSettings): void => {
-  value(ProviderSettings, { ...providers, main: gateway });
+export const wireGateway = ({ provide, value }: Wiring, settings: ServiceSettings): void => {
+  const { gateway, providers, simulation, stripe, stripeMethods } = settings;
+  const takesMoreThanCards = stripe && stripeMethods?.some((method) => method !== 'card');
+  value(ProviderSettings, { ...providers, main: gateway, ...(takesMoreThanCards && { mainLabel: 'Stripe' }) });
   if (stripe) {
     value(Stripe, stripeClient(stripe));
     value(StripeWebhookSettings, { secret: stripe.webhookSecret });
-    provide(PaymentGateway, StripeGateway, Stripe, Clock);
+    value(StripePageSettings, { methods: stripeMethods });
+    provide(PaymentGateway, StripeGateway, Stripe, Clock, StripePageSettings);
     value(GatewayChoice, { setting: 'stripe', type: StripeGateway, adapters: (get) => stripeAdapters(get, stripe.secretKey) });
   } else if (gateway === 'custom') {
     provide(PaymentGateway, MissingGateway);

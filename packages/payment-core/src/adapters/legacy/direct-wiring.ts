@@ -9,6 +9,7 @@ import { stripeWebhook } from '../gateways/stripe/webhook.js';
 export interface OptionalSettings {
   readonly http?: PaymentHttpSettings;
   readonly gateway?: 'simulated' | 'stripe' | 'custom' | undefined;
+  readonly stripeMethods?: readonly string[];
   readonly providers?: Omit<ProviderSettings, 'main'>;
 }
 

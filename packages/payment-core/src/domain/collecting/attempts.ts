@@ -128,7 +128,8 @@ export const recordCapture = (
       },
     ];
   }
-  const decision = { policy: 'card', reason: 'the card was charged', seed: null };
+  const isByCard = payment.attempts.some(({ id, card }) => id === attemptId && card !== null);
+  const decision = { policy: 'card', reason: isByCard ? 'the card was charged' : 'paid at the provider', seed: null };
   const data = { userId: payment.userId, amount, currency, decision, attemptId, reference, ...provider };
   const confirmed = { type: 'payment.confirmed', ...metadata, data } as const;
   if (payment.status === 'pending') return withWithdrawalEnded(payment, confirmed);

@@ -15,6 +15,7 @@ import { stripeAmount } from './amounts.js';
 import { withBackoff } from './backoff.js';
 import { isInvalid, isKeySpent, isKeyTaken, withSafeErrors } from './errors.js';
 import { labelled } from './labels.js';
+import type { StripePageSettings } from './methods.js';
 import { StripePages } from './pages.js';
 import { readReport, sendRefund } from './refunds.js';
 
@@ -59,9 +60,10 @@ export class StripeGateway extends PaymentGateway {
   constructor(
     private readonly stripe: Stripe,
     private readonly clock: Clock,
+    { methods = ['card'] }: StripePageSettings = {},
   ) {
     super();
-    this.pages = new StripePages(stripe);
+    this.pages = new StripePages(stripe, methods);
   }
 
   override charge(charge: GatewayCharge, card: Card): Promise<ChargeOutcome> {

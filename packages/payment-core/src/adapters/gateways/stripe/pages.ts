@@ -11,9 +11,15 @@ import { labelled } from './labels.js';
 const whileBusy = { tries: 10, pauseMs: 300 };
 const clockDifferenceSeconds = 300;
 
-/** Stripe Checkout. A page is a session, and its idempotency key is the id of the checkout. */
+/**
+ * Stripe Checkout. A page is a session, and its idempotency key is the id of the checkout. If `methods` change between two requests
+ * for a checkout, as in a deploy, Stripe refuses the key, and the first session is looked up.
+ */
 export class StripePages implements PaymentPages {
-  constructor(private readonly stripe: Stripe) {}
+  constructor(
+    private readonly stripe: Stripe,
+    private readonly methods: readonly string[],
+  ) {}
 
   open(checkout: GatewayCheckout): Promise<PageState> {
     return withSafeErrors(async () => {
@@ -34,7 +40,7 @@ export class StripePages implements PaymentPages {
   read(pageId: string): Promise<PageState> {
     return withSafeErrors(async () => {
       try {
-        return stateOf(await this.stripe.checkout.sessions.retrieve(pageId));
+        return stateOf(await this.stripe.checkout.sessions.retrieve(pageId, { expand: ['payment_intent'] }));
       } catch (error) {
         // If the key was wrong and the page is paid, the sweep finds the money later.
         if (isMissing(error)) return { status: 'expired' };
@@ -59,7 +65,7 @@ export class StripePages implements PaymentPages {
   /** An email address that Stripe finds invalid must not keep the order from being paid. The page then asks for one. */
   private async createFor(checkout: GatewayCheckout, units: number): Promise<Stripe.Response<Stripe.Checkout.Session>> {
     const { checkoutId, label } = checkout;
-    const parameters = parametersOf(checkout, units);
+    const parameters = parametersOf(checkout, units, this.methods);
     if (label?.email === undefined) return this.create(parameters, checkoutId);
     try {
       return await this.create({ ...parameters, customer_email: label.email }, checkoutId);
@@ -87,7 +93,7 @@ export class StripePages implements PaymentPages {
   private async find({ checkoutId, startedAt }: GatewayCheckout): Promise<PageState> {
     const created = { gte: secondsOf(startedAt) - clockDifferenceSeconds };
     for await (const session of this.stripe.checkout.sessions.list({ created, limit: 100 }))
-      if (session.metadata?.['checkoutId'] === checkoutId) return stateOf(session);
+      if (session.metadata?.['checkoutId'] === checkoutId) return this.read(session.id);
     return { status: 'refused', code: failures.unknown };
   }
 }
@@ -95,14 +101,15 @@ export class StripePages implements PaymentPages {
 const parametersOf = (
   { checkoutId, orderId, currency, returnUrl, expiresAt, label }: GatewayCheckout,
   units: number,
+  methods: readonly string[],
 ): Stripe.Checkout.SessionCreateParams => {
   const intent = labelled({ orderId, checkoutId }, label);
   const name = `Order #${orderNumberOf(orderId)}`;
   return {
     mode: 'payment',
     line_items: [{ quantity: 1, price_data: { currency: currency.toLowerCase(), unit_amount: units, product_data: { name } } }],
-    // Cards settle at once. Debits and transfers take days, and can still fail.
-    allowed_payment_method_types: ['card'],
+    // This is only a filter: Stripe leaves out the methods that do not suit the account, the currency or the amount.
+    allowed_payment_method_types: [...methods],
     adaptive_pricing: { enabled: false },
     success_url: returnUrl,
     cancel_url: returnUrl,
@@ -122,6 +129,15 @@ const stateOf = (session: Stripe.Checkout.Session): PageState => {
     const reference = typeof intent === 'string' ? intent : intent.id;
     return { status: 'paid', capture: { reference, amount: fromStripeAmount(units, currency), currency } };
   }
-  if (status === 'expired') return { status: 'expired' };
-  return status === 'open' && url ? { status: 'open', pageId: id, url } : { status: 'processing' };
+  if (status === 'expired' || hasFailed(session)) return { status: 'expired' };
+  return status === 'open' && url ? { status: 'open', pageId: id, url } : { status: 'processing', pageId: id };
+};
+
+/**
+ * A session stays complete and unpaid both while a debit is under way and after it has failed, so only its intent shows the failure.
+ * Nobody can pay a complete session again. In an open session, the same status of the intent only means that a card was declined.
+ */
+const hasFailed = ({ status, payment_intent: intent }: Stripe.Checkout.Session): boolean => {
+  if (status !== 'complete' || !intent || typeof intent === 'string') return false;
+  return intent.status === 'requires_payment_method' || intent.status === 'canceled';
 };

@@ -11,6 +11,7 @@ const overlapSeconds = 600;
 const types: readonly Stripe.Event.Type[] = [
   'checkout.session.completed',
   'checkout.session.async_payment_succeeded',
+  'checkout.session.async_payment_failed',
   'payment_intent.succeeded',
   'charge.refunded',
   'refund.created',

@@ -1,7 +1,7 @@
 import Router from '@koa/router';
 import { stripeOperations } from '@ordermill/contracts';
 import { Database } from '@ordermill/eventing/event-sourcing';
-import { DomainError } from '@ordermill/kernel';
+import { Clock, DomainError } from '@ordermill/kernel';
 import { HttpProblem, type PrincipalState, readBytes, type Resolve } from '@ordermill/service-kit';
 import { Stripe } from 'stripe';
 import { z } from 'zod';
@@ -16,6 +16,11 @@ export abstract class StripeWebhookSettings {
   abstract readonly secret: string | undefined;
 }
 
+// Anybody can send a wrong signature, so the warnings must not fill the log.
+const warnEveryMs = 60_000;
+const refusedSignature =
+  "refused a Stripe webhook because of its signature. If Stripe's dashboard shows failed deliveries, check STRIPE_WEBHOOK_SECRET and this server's clock";
+
 /**
  * Receives Stripe's events. The service does not trust them: after each, it asks Stripe for the current state.
  * Timers do the same for whatever is in progress.
@@ -25,20 +30,30 @@ export const stripeWebhook = (get: Resolve): Router<PrincipalState> => {
   const { secret } = get(StripeWebhookSettings);
   if (secret === undefined) return router;
   const handleEvent = eventHandler(get);
+  const clock = get(Clock);
+  let warnedAt = -Infinity;
   router.post(stripeOperations.receiveStripeEvent.path, async (ctx) => {
     const event = verifiedEvent(await readBytes(ctx), ctx.get('Stripe-Signature'), secret);
+    if (!event) {
+      const now = clock.now().getTime();
+      if (now - warnedAt >= warnEveryMs) {
+        warnedAt = now;
+        ctx.state.log.warn(refusedSignature);
+      }
+      throw new HttpProblem(400, 'invalid_signature', 'The signature does not match the body, or is too old.');
+    }
     await handleEvent(event, (err) => ctx.state.log.error({ err }, 'a Stripe event needs attention'));
     ctx.body = { received: true };
   });
   return router;
 };
 
-const verifiedEvent = (body: Buffer, signature: string, secret: string): Stripe.Event => {
+const verifiedEvent = (body: Buffer, signature: string, secret: string): Stripe.Event | undefined => {
   try {
     return Stripe.webhooks.constructEvent(body, signature, secret);
   } catch {
     // Drops the library's error, which contains the body.
-    throw new HttpProblem(400, 'invalid_signature', 'The signature does not match the body, or is too old.');
+    return undefined;
   }
 };
 
