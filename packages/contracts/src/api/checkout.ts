@@ -72,6 +72,7 @@ export const checkoutOperations = {
       'payment_in_progress',
       'gateway_unavailable',
     ],
+    temporaryProblems: ['payment_not_found'],
     examples: {
       unpaid: { summary: 'An unpaid order', params: { orderId: openOrder }, body: {}, leadsTo: 200 },
       paid: { summary: 'A paid order', params: { orderId: deliveredOrder }, body: {}, leadsTo: 'already_paid' },

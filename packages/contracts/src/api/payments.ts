@@ -257,6 +257,7 @@ export const paymentOperations = {
       'payment_in_progress',
       'gateway_unavailable',
     ],
+    temporaryProblems: ['payment_not_found'],
     examples: {
       declined: {
         summary: 'A declined card',

@@ -58,6 +58,8 @@ export interface Operation<
   readonly responses: Readonly<Record<number, OperationResponse>>;
   /** Problems beyond those that all operations share. */
   readonly problems?: readonly ProblemCode[];
+  /** Those of `problems` that come with `Retry-After`, although their status usually does not. */
+  readonly temporaryProblems?: readonly ProblemCode[];
   readonly examples: Readonly<Record<string, RequestExample<z.input<Body>>>>;
 }
 

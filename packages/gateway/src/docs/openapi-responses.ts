@@ -60,9 +60,10 @@ const errorResponse = (status: number, codes: readonly ProblemCode[], operation:
     return names.map((name) => [name, { summary: problems[code].means, value: problemOf(code) }] as const);
   });
   const properties = { status: { const: status }, code: { enum: codes } };
+  const isTemporary = codes.every((code) => operation.temporaryProblems?.includes(code));
   return {
     description: codes.map((code) => `\`${code}\`: ${problems[code].means}`).join('\n\n'),
-    headers: headersOf(status, operation, errorHeaders[status]),
+    headers: headersOf(status, operation, isTemporary ? ['Retry-After'] : errorHeaders[status]),
     content: {
       'application/problem+json': {
         schema: { allOf: [{ $ref: componentOf('Problem') }, { properties }] },

@@ -9,7 +9,7 @@ import {
   userIdPrefixes,
 } from '@ordermill/contracts';
 import { DomainError, invalidField } from '@ordermill/kernel';
-import { hasRole, idempotentId, mount, requireAnyRole, type Resolve, sendTable } from '@ordermill/service-kit';
+import { hasRole, HttpProblem, idempotentId, mount, requireAnyRole, type Resolve, sendTable } from '@ordermill/service-kit';
 import { CloseCase } from '../../application/close-case.js';
 import { ConfirmPayment } from '../../application/collecting/confirm-payment.js';
 import { PayByCard } from '../../application/collecting/pay-by-card.js';
@@ -87,7 +87,8 @@ export const paymentRoutes = (get: Resolve) => {
       const origin = settings.publicUrl ?? (settings.trustsHost ? ctx.URL.origin : undefined);
       const caller = { userId, isStorefront: hasRole(ctx, 'storefront'), isAdmin: hasRole(ctx, 'admin') };
       const returnUrls = chooseReturnUrls(orderId, body.returnUrl, origin, caller.isStorefront);
-      const { url, expiresAt } = await payOnPage.start({ orderId, provider: body.provider, ...caller, ...returnUrls });
+      const request = { orderId, provider: body.provider, ...caller, ...returnUrls };
+      const { url, expiresAt } = await payOnPage.start(request).catch(adviseRetryIfNotFound);
       // The simulated gateway names only a path.
       return { url: new URL(url, origin).href, expiresAt };
     },
@@ -98,7 +99,8 @@ export const paymentRoutes = (get: Resolve) => {
         throw new DomainError('forbidden', 'card_entry_hosted', message);
       }
       const card = new Card(body.creditCardDetails);
-      return responses.payment(await payByCard.execute({ orderId, userId, card, attemptId: idempotentId(ctx) }));
+      const request = { orderId, userId, card, attemptId: idempotentId(ctx) };
+      return responses.payment(await payByCard.execute(request).catch(adviseRetryIfNotFound));
     },
 
     confirmPayment: async ({ params: { orderId }, body: { reference, amount, late }, user: { userId } }) => {
@@ -129,6 +131,13 @@ export const paymentRoutes = (get: Resolve) => {
     confirmRefund: async ({ params, body, user }) =>
       refundForAdmin(await resolveStoppedRefund.confirm({ ...params, ...body, admin: user.userId })),
   });
+};
+
+/** The order's event may still be on its way. Another user's order gets the same answer, so that it does not reveal the order. */
+const adviseRetryIfNotFound = (error: unknown): never => {
+  if (!(error instanceof DomainError) || error.code !== 'payment_not_found') throw error;
+  const message = `${error.message} The payment of a new order can be late, so try again in a moment.`;
+  throw new HttpProblem(404, error.code, message, { 'Retry-After': '1' });
 };
 
 /** Where the customer goes after the payment page. Only the storefront may send them away from the portal's `origin`. */
