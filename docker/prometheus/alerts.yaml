@@ -110,7 +110,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Open disputes: {{ $value }}'
-          description: The portal lists the orders under Shop, Today. Answer each dispute at the payment gateway before its deadline.
+          description: The portal lists the orders under Shop, Today. Answer each dispute at the payment gateway before its deadline, and close the case of each one that has ended.
           runbook: docs/guides/shop/refunds.md#disputes
 
       - alert: GoodsSentUnpaid
@@ -120,6 +120,14 @@ groups:
           summary: 'Orders that were sent but are not paid: {{ $value }}'
           description: Their payment was withdrawn. The portal lists the orders under Shop, Today. Ask each customer to pay.
           runbook: docs/guides/shop/card-payments.md#a-transfer-on-the-wrong-order
+
+      - alert: PaymentsUnbalanced
+        expr: max(ordermill_payment_cases{kind="unbalanced"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'Payments that do not balance: {{ $value }}'
+          description: The shop holds more or less for these orders than it should. The portal lists them under Shop, Today.
+          runbook: docs/guides/shop/refunds.md#payments-that-do-not-balance
 
       - alert: TimersLate
         expr: max by (service) (ordermill_timers_late_seconds) > 60 unless on (service) ordermill_consumer_paused{consumer=""} == 1

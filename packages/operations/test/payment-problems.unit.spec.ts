@@ -27,6 +27,12 @@ describe('The problems of payments', () => {
     expect(await messagesOf([], [{ kind: 'payment', reason: 'sent_unpaid' }])).to.include('was withdrawn after goods had left');
   });
 
+  it('say in which direction a payment does not balance', async () => {
+    const unbalanced = { kind: 'payment', reason: 'unbalanced' } as const;
+    expect(await messagesOf([], [{ ...unbalanced, direction: 'holds_too_much' }])).to.match(/holds 20.00 EUR.*refund it/);
+    expect(await messagesOf([], [{ ...unbalanced, direction: 'holds_too_little' }])).to.include('is short of 20.00 EUR');
+  });
+
   it('name a refused key once, and each permission that it lacks', async () => {
     const refused = (status: number) => ['read events', 'write refunds'].map((request) => ({ request, status }));
     expect(await messagesOf([])).to.equal('');
@@ -41,7 +47,7 @@ describe('The problems of payments', () => {
   });
 
   it('ask to close what a dispute has left, and not to answer it', async () => {
-    for (const reason of ['paid_twice', 'won_after_loss'])
+    for (const reason of ['paid_twice', 'won_after_loss', 'dispute_lost'])
       expect(await messagesOf([], [{ kind: 'dispute', reason }]))
         .to.include('close the case')
         .and.not.include('Answer');

@@ -106,6 +106,7 @@ describe('The demo', () => {
       'refund manual_refund',
       'refund manual_refund',
       'dispute paid_twice',
+      'dispute dispute_lost',
       'dispute unrecognized',
     ]);
     first.child.kill('SIGTERM');

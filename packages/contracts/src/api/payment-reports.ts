@@ -84,22 +84,33 @@ export const endedDisputeCases = {
   paidTwice: 'paid_twice',
   /** The merchant has the money of a lost dispute again, and the customer may have neither goods nor money. */
   wonAfterLoss: 'won_after_loss',
+  /** A chargeback was lost, and has left neither of the other cases. */
+  lost: 'dispute_lost',
 } as const;
 
 /** The `id` and the `reason` of the case that opens if goods have left when their payment is withdrawn. */
 export const sentUnpaidCase = 'sent_unpaid';
 
-/** What waits for an admin: a stopped or held refund, an open dispute, what a dispute has left after its end, or unpaid goods that have left. */
+/** The `id` and the `reason` of the case that opens if the shop holds more or less for an order than it should. */
+export const unbalancedCase = 'unbalanced';
+
+/** What waits for an admin: a stopped or held refund, an open dispute, what a dispute has left after its end, or a problem of the payment itself. */
 export const paymentCase = z.object({
   kind: z.enum(['refund', 'dispute', 'payment']),
-  id: textLike('du_1MtJUT2eZvKYlo2C').meta({ description: 'The id of the refund or dispute, or `sent_unpaid`.' }),
+  id: textLike('du_1MtJUT2eZvKYlo2C').meta({
+    description: 'The id of the refund or dispute. For the kind `payment`, it equals `reason`.',
+  }),
   orderId,
   amount: decimal,
   currency,
   reason: textLike('fraudulent').nullable().meta({
     description:
-      'The `failureReason` or `pendingReason` of a refund, or the `reason` of an open dispute. After a dispute has ended: `paid_twice` if the customer may have got `amount` both as a refund and as a chargeback, or `won_after_loss` if a late win has left the customer without goods and money. For the kind `payment`: `sent_unpaid`, because goods had left when the payment was withdrawn.',
+      'The `failureReason` or `pendingReason` of a refund, or the `reason` of an open dispute. After a dispute has ended: `paid_twice` if the customer may have got `amount` both as a refund and as a chargeback, `won_after_loss` if a late win has left the customer without goods and money, or `dispute_lost` for any other loss. For the kind `payment`: `sent_unpaid` if goods had left when the payment was withdrawn, or `unbalanced` if the shop holds `amount` more or less than it should.',
   }),
+  direction: z
+    .enum(['holds_too_much', 'holds_too_little'])
+    .exactOptional()
+    .meta({ description: 'Only for `unbalanced`: whether the shop holds too much or too little for the order.' }),
   dueBy: timestamp.nullable().meta({ description: 'The deadline for the answer to a dispute. Null once it is answered.' }),
   answered: z.boolean().exactOptional().meta({ description: 'True for a dispute whose answer the bank is reviewing.' }),
   pending: z
@@ -177,7 +188,7 @@ export const paymentReportOperations = {
     method: 'get',
     path: '/api/payments/cases',
     tag: 'Payments',
-    summary: 'List the refunds, disputes and unpaid orders that need an admin',
+    summary: 'List the refunds, disputes and payments that need an admin',
     description: 'The nearest deadline first, then the oldest.',
     access: 'admin',
     query: z.strictObject({ limit: pageLimit(500) }),
@@ -189,9 +200,9 @@ export const paymentReportOperations = {
     method: 'post',
     path: '/api/payments/{orderId}/disputes/{disputeId}/close-case',
     tag: 'Payments',
-    summary: 'Close the case of a dispute',
+    summary: 'Close a case',
     description:
-      'For the cases `paid_twice`, `won_after_loss` and `sent_unpaid`. With `outcome`, it ends an open dispute that its payment provider no longer reports. Moves no money, and changes nothing at the payment gateway. Repeating it changes nothing.',
+      'For the cases `paid_twice`, `won_after_loss`, `dispute_lost`, `sent_unpaid` and `unbalanced`, whose difference it accepts. With `outcome`, it ends an open dispute that its payment provider no longer reports. Moves no money, and changes nothing at the payment gateway. Repeating it changes nothing.',
     access: 'admin',
     params: z.object({
       orderId: orderIdParam,
@@ -206,6 +217,12 @@ export const paymentReportOperations = {
         .enum(['won', 'lost'], 'must be won or lost')
         .optional()
         .meta({ description: 'How the open dispute has ended. It is booked as if the provider had reported it.' }),
+      amount: decimal
+        .optional()
+        .meta({
+          description:
+            'For `unbalanced`: the `amount` that you accept. The request is refused if the case has another one by now.',
+        }),
     }),
     bodyOptional: true,
     responses: { 200: { description: 'The payment.', body: paymentResponse } },

@@ -1,5 +1,12 @@
 import type { ServiceDatabase } from '@ordermill/console/internal';
-import { endedDisputeCases, manualRefund, type PaymentCase, type SystemProblem, orderNumberOf } from '@ordermill/contracts';
+import {
+  endedDisputeCases,
+  manualRefund,
+  type PaymentCase,
+  type SystemProblem,
+  orderNumberOf,
+  unbalancedCase,
+} from '@ordermill/contracts';
 import {
   type KeyRefusal,
   listKeyRefusals,
@@ -11,7 +18,16 @@ import { Gauge, register } from 'prom-client';
 
 const mostShown = 50;
 
-const problemCodes = { refund: 'refund_stopped', dispute: 'dispute_open', payment: 'sent_unpaid' } as const;
+const problemCodes = {
+  refund: 'refund_stopped',
+  dispute: 'dispute_open',
+  payment: 'sent_unpaid',
+  unbalanced: 'payment_unbalanced',
+} as const;
+
+/** Each group has its own problem code, and its own alert. */
+const groupOf = ({ kind, reason }: PaymentCase): keyof typeof problemCodes =>
+  kind === 'payment' && reason === unbalancedCase ? reason : kind;
 
 /** A refused key of Stripe, money without an order, stopped refunds and open disputes, the most urgent first. */
 export const paymentProblems = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
@@ -25,7 +41,7 @@ export const paymentProblems = async (database: ServiceDatabase): Promise<readon
     ...(refusals.length > 0 ? [{ code: 'gateway_key_refused', message: explainKey(refusals) }] : []),
     ...(unknown.length > 0 ? [{ code: 'payment_without_order', message: explainUnknown(unknown) }] : []),
     ...cases.slice(0, mostShown).map((each) => ({
-      code: problemCodes[each.kind],
+      code: problemCodes[groupOf(each)],
       orderId: each.orderId,
       message: explainCase(each),
       // Only the bank can act on an answered dispute.
@@ -53,9 +69,13 @@ const explainUnknown = (payments: readonly UnknownPayment[]): string => {
 };
 
 const explainCase = (found: PaymentCase): string => {
-  const { kind, orderId, amount, currency, reason, dueBy, refundable, answered, pending } = found;
+  const { kind, orderId, amount, currency, reason, dueBy, refundable, answered, pending, direction } = found;
   const money = `${amount} ${currency} for order #${orderNumberOf(orderId)}`;
   const why = reason === null ? '' : ` (${reason})`;
+  if (direction === 'holds_too_much')
+    return `The shop holds ${money} that should have gone back to the customer. On the page of the order, refund it or close the case.`;
+  if (direction === 'holds_too_little')
+    return `The shop is short of ${money}, because more has gone back than was meant. Check the refunds at the payment gateway, and settle it with the customer. Then close the case on the page of the order.`;
   if (kind === 'payment')
     return `The payment of ${money} was withdrawn after goods had left. Ask the customer for the money. On the page of the order, record it or close the case.`;
   if (reason === endedDisputeCases.paidTwice)
@@ -63,6 +83,8 @@ const explainCase = (found: PaymentCase): string => {
   if (reason === endedDisputeCases.wonAfterLoss)
     return `A lost dispute was won later, so the customer may be owed ${money}. On the page of the order, refund it or close the case.`;
   if (kind === 'dispute') {
+    if (reason === endedDisputeCases.lost)
+      return `A chargeback has taken ${money}. If the customer has the goods, appeal or ask them for the money. Then close the case on the page of the order.`;
     if (answered) return `The payment of ${money} is disputed${why}. The dispute is answered, and the bank is reviewing it.`;
     const deadline = dueBy === null ? '' : ` by ${dueBy.slice(0, 16).replace('T', ' ')} UTC`;
     const effect = refundable ? 'Refunds are still sent.' : 'No refund starts until the dispute ends.';
@@ -88,7 +110,7 @@ const measured = new Set<ServiceDatabase>();
 register.registerMetric(
   new Gauge({
     name: 'ordermill_payment_cases',
-    help: 'Stopped or held refunds, unanswered disputes and unpaid goods that have left, by kind: refund, dispute or payment',
+    help: 'Cases that wait for an admin, by kind: refund, dispute, payment (goods have left unpaid) or unbalanced',
     labelNames: ['kind'],
     registers: [],
     async collect() {
@@ -97,7 +119,7 @@ register.registerMetric(
       this.reset();
       if (cases?.length)
         for (const kind of Object.keys(problemCodes))
-          this.set({ kind }, cases.flat().filter((each) => each.kind === kind && !each.answered).length);
+          this.set({ kind }, cases.flat().filter((each) => groupOf(each) === kind && !each.answered).length);
     },
   }),
 );

@@ -1,4 +1,6 @@
+import { unbalancedCase } from '@ordermill/contracts';
 import type { Clock } from '@ordermill/kernel';
+import { acceptImbalance } from '../domain/balance/unbalanced-case.js';
 import { closeCase, type DisputeEnd, endUnreportedDispute } from '../domain/disputes/cases.js';
 import type { StoredPayment } from '../domain/payment.js';
 import type { ChargeReport } from '../domain/reports/report.js';
@@ -11,9 +13,11 @@ export interface CloseCaseInput extends AdminRequest {
   readonly disputeId: string;
   /** Ends an open dispute that its provider no longer reports. */
   readonly outcome?: DisputeEnd['outcome'] | undefined;
+  /** The amount of the case `unbalanced`, as the admin has seen it. */
+  readonly amount?: string | undefined;
 }
 
-/** Records that an admin has dealt with what a dispute has left, or has learnt how it ended. Moves no money. */
+/** Records that an admin has dealt with a case, or has learnt how a dispute ended. Moves no money. */
 export class CloseCase {
   constructor(
     private readonly payments: PaymentRepository,
@@ -22,7 +26,9 @@ export class CloseCase {
   ) {}
 
   async execute(input: CloseCaseInput): Promise<StoredPayment> {
-    const { orderId, disputeId, outcome } = input;
+    const { orderId, disputeId, outcome, amount } = input;
+    if (disputeId === unbalancedCase && outcome === undefined)
+      return changeAsAdmin(this.payments, this.clock, input, (payment, metadata) => acceptImbalance(payment, amount, metadata));
     if (outcome === undefined)
       return changeAsAdmin(this.payments, this.clock, input, (payment, metadata) => closeCase(payment, disputeId, metadata));
     const reports = await this.askGateway(orderId, disputeId);

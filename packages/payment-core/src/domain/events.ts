@@ -1,4 +1,5 @@
 import type { DomainEvent, EventOf, EventType, Refund } from '@ordermill/contracts';
+import type { Money } from '@ordermill/kernel';
 import type { CardSummary } from './collecting/card.js';
 
 /**
@@ -54,16 +55,19 @@ interface InternalData {
    * `requestId` lets us request a refund that was made at the gateway, and null ends that.
    */
   'payment.refund-pending': { refundId: string; refusals?: number; pendingReason?: string | null; requestId?: string | null };
-  /** An amount of zero removes the refund: its money went back in another way, or an admin discarded it. */
-  'payment.refund-resized': { refundId: string; amount: string };
+  /**
+   * An amount of zero removes the refund: its money went back in another way, or an admin discarded it. With `repeats`, the amount stays, and the
+   * refund has turned out to be a further answer to that request. This is no event of its own, because 0.5.0 could not read one.
+   */
+  'payment.refund-resized': { refundId: string; amount: string; repeats?: string };
   'payment.refund-paid-elsewhere': { refundId: string; reference: string };
-  /** The order asks for `amount`, for its cancellation or return with this `number`. The refund that follows may be smaller, or missing. `covered` is copied from the order's event. */
-  'payment.refund-claimed': { reason: string; number: number; amount: string; covered?: string };
+  /** The order asks for `amount`, for its cancellation or return with this `number`. The refund that follows may be smaller, or missing. `covered` and `kept` are copied from the order's event. */
+  'payment.refund-claimed': { reason: string; number: number; amount: string; covered?: string; kept?: string };
   /** The email address of the order was corrected, or removed. Corrections can arrive in any order, so the highest `orderVersion` counts. */
   'payment.email-changed': { email: string | null; orderVersion: number };
   'payment.case-opened': { caseId: string };
-  /** `disputeId` is the id of the case, also if that is not about a dispute. */
-  'payment.case-closed': { disputeId: string };
+  /** `disputeId` is the id of the case, also if that is not about a dispute. `accepted` has the differences of the case `unbalanced`. */
+  'payment.case-closed': { disputeId: string; accepted?: readonly Money[] };
 }
 
 export type PaymentEvent =

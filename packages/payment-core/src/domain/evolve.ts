@@ -1,5 +1,7 @@
 // Builds a payment from its events. A step of more than a few lines lies in the folder of its topic.
 import { sentUnpaidCase } from '@ordermill/contracts';
+import { evolveIntents } from './balance/intents.js';
+import { evolveAcceptance } from './balance/unbalanced-case.js';
 import {
   addAttempt,
   addCheckout,
@@ -22,7 +24,14 @@ import { storePaidElsewhere, storePending } from './refunds/stored-refunds.js';
 /** `id` is the id of the order. */
 export const evolve = (payment: PaymentState, event: PaymentEvent, id: string): PaymentState => {
   const before = payment ?? newPayment(event, id);
-  return before && { ...apply(before, event), updatedAt: event.time, version: before.version + 1 };
+  if (!before) return undefined;
+  return {
+    ...apply(before, event),
+    ...evolveIntents(before, event),
+    ...evolveAcceptance(before, event),
+    updatedAt: event.time,
+    version: before.version + 1,
+  };
 };
 
 /** The payment after events that are not stored yet. */

@@ -65,7 +65,7 @@ interface Withdrawal {
 }
 
 /** A payment with the properties that only decisions need, by topic. */
-export interface StoredPayment extends Payment, Terms, Collecting, ReceivedMoney, RefundHistory, DisputeHistory {}
+export interface StoredPayment extends Payment, Terms, Collecting, ReceivedMoney, RefundHistory, DisputeHistory, Balance {}
 
 /** Undefined until the service receives the order or its cancellation. */
 export type PaymentState = StoredPayment | undefined;
@@ -138,12 +138,32 @@ interface DisputeHistory {
   readonly mayLackGoods?: boolean;
 }
 
+/** Only `balance/` writes these. Numbers are in minor units. */
+interface Balance {
+  readonly intents?: readonly Intent[];
+  /** What the customer was due when admins closed the case `won_after_loss` without a refund. */
+  readonly owedInClosedCases?: number;
+  /** The differences that an admin has accepted, and the version of the payment after the newest acceptance. */
+  readonly accepted?: { readonly differences: readonly Money[]; readonly version: number };
+}
+
+/** An amount that somebody meant to refund once. */
+export interface Intent {
+  readonly minor: number;
+  /** The ids of the refunds and requests that were made for it. */
+  readonly ids: readonly string[];
+  /** Whether it has had more than one refund. */
+  readonly isRepeated?: boolean;
+}
+
 interface Claim {
   readonly reason: string;
   readonly number: number;
   readonly amount: string;
   /** Whether it arrived while the payment was withdrawn, so that there was no money to refund. */
   readonly awaitsMoney?: boolean;
+  /** The price that remains of the order. It is recorded only if the items may have left while the order was unpaid. */
+  readonly kept?: string;
 }
 
 export interface StoredDispute extends Dispute {
@@ -155,6 +175,8 @@ export interface StoredDispute extends Dispute {
   readonly returnedWhileOpen?: string;
   /** What had been refunded of the same charge when the dispute was first lost, if that was recorded. */
   readonly refundedBefore?: string;
+  /** Set from a reported loss until an admin closes its case. Earlier releases did not set it. */
+  readonly isNewLoss?: true;
   /** The status that the dispute had when an admin closed its case. */
   readonly caseClosedAs?: Dispute['status'];
 }

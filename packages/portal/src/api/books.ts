@@ -63,7 +63,7 @@ export type DisputeOutcome = 'won' | 'lost';
 
 /** With `outcome`, it ends an open dispute that its provider no longer reports. */
 export const useCloseCase = (orderId: string, disputeId: string) =>
-  usePaymentAction<{ readonly outcome?: DisputeOutcome }, PaymentResponse>(
+  usePaymentAction<{ readonly outcome?: DisputeOutcome; readonly amount?: string }, PaymentResponse>(
     orderId,
     paymentPath(orderId, 'disputes', disputeId, 'close-case'),
   );

@@ -1,7 +1,7 @@
 // The operators' tools also read the database of an earlier release, which lacks some tables and columns, and the ledger reads its events.
 import type { PaymentCase } from '@ordermill/contracts';
 import type { OperatedDatabase } from '@ordermill/service-kit';
-import { readOpenCases, readRefundAndDisputeCases, sortByUrgency } from '../postgres/open-cases.js';
+import { readOpenCases, readRefundAndDisputeCases, readUnpaidCases, sortByUrgency } from '../postgres/open-cases.js';
 
 export const hasTable = async (database: OperatedDatabase, table: string): Promise<boolean> =>
   (await database.columnsOf(table)).length > 0;
@@ -9,8 +9,10 @@ export const hasTable = async (database: OperatedDatabase, table: string): Promi
 /** What waits for an admin, such as stopped refunds and open disputes: the nearest deadline first, then the oldest. */
 export const listOpenCases = async (database: OperatedDatabase): Promise<readonly PaymentCase[]> => {
   const columns = await database.columnsOf('payments');
-  if (columns.includes('withdrawal')) return readOpenCases(database);
-  return columns.includes('disputes') ? sortByUrgency(await readRefundAndDisputeCases(database)) : [];
+  if (columns.includes('imbalance')) return readOpenCases(database);
+  if (!columns.includes('disputes')) return [];
+  const unpaid = columns.includes('withdrawal') ? await readUnpaidCases(database) : [];
+  return sortByUrgency([...(await readRefundAndDisputeCases(database)), ...unpaid]);
 };
 
 /** SQL for the ledger. Earlier releases recorded a refund of an unpaid order on credit. It moved no money, and made the invoice smaller. */

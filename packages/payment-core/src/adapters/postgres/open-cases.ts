@@ -1,9 +1,13 @@
-import { endedDisputeCases, type PaymentCase, sentUnpaidCase } from '@ordermill/contracts';
+import { endedDisputeCases, type PaymentCase, sentUnpaidCase, unbalancedCase } from '@ordermill/contracts';
 import type { OperatedDatabase } from '@ordermill/service-kit';
 
 /** What waits for an admin: the nearest deadline first, then the oldest. Answered disputes come last. */
 export const readOpenCases = async (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
-  sortByUrgency([...(await readRefundAndDisputeCases(database)), ...(await readUnpaidCases(database))]);
+  sortByUrgency([
+    ...(await readRefundAndDisputeCases(database)),
+    ...(await readUnpaidCases(database)),
+    ...(await readUnbalancedCases(database)),
+  ]);
 
 export const sortByUrgency = (cases: readonly PaymentCase[]): readonly PaymentCase[] => {
   const deadlineOf = ({ dueBy }: PaymentCase): number => (dueBy === null ? Number.MAX_SAFE_INTEGER : Date.parse(dueBy));
@@ -20,13 +24,15 @@ export const sortByUrgency = (cases: readonly PaymentCase[]): readonly PaymentCa
  *
  * - `beyond_payment`: a lost dispute counts as a refund only up to the money that remained, so the customer got the rest of it twice.
  * - `overlap`: the charge had refunds when the dispute was lost, and the gateway did not return them. A refund that has failed since does not count.
+ *
+ * A new loss that has left no other case is a case by itself.
  */
 const casesOfDispute = `
   select item ->> 'amount', item ->> 'reason' where item ->> 'status' = 'open'
   union all
   select item ->> 'owed', '${endedDisputeCases.wonAfterLoss}' where item ->> 'status' <> 'open' and item ? 'owed'
   union all
-  select greatest(beyond_payment, overlap)::text, '${endedDisputeCases.paidTwice}'
+  select lost.amount::text, lost.reason
   from (
     select coalesce((item ->> 'returned')::numeric, 0) as returned,
       coalesce((item ->> 'refundedBefore')::numeric, 0) as refunded_before,
@@ -36,11 +42,28 @@ const casesOfDispute = `
   ) sums, lateral (
     select least((item ->> 'amount')::numeric - returned - loss, other_refunds) as beyond_payment,
       least((item ->> 'amount')::numeric, refunded_before, other_refunds) - returned as overlap
-  ) twice
-  where item ->> 'status' = 'lost' and not item @> '{"caseClosedAs":"lost"}' and greatest(beyond_payment, overlap) > 0`;
+  ) twice, lateral (
+    select not item @> '{"caseClosedAs":"lost"}' and greatest(beyond_payment, overlap) > 0 as is_paid_twice
+  ) verdict, lateral (
+    select greatest(beyond_payment, overlap), '${endedDisputeCases.paidTwice}' where is_paid_twice
+    union all
+    select (item ->> 'amount')::numeric - returned, '${endedDisputeCases.lost}'
+    where item ? 'isNewLoss' and not is_paid_twice and not item ? 'owed'
+  ) as lost (amount, reason)
+  where item ->> 'status' = 'lost' and lost.amount > 0`;
+
+const readUnbalancedCases = (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
+  database.query<PaymentCase>({
+    text: `select 'payment' as kind, $1::text as id, order_id::text as "orderId", imbalance ->> 'amount' as amount,
+             imbalance ->> 'currency' as currency, $1::text as reason, imbalance ->> 'direction' as direction, null as "dueBy",
+             false as answered, false as pending, false as refundable,
+             to_char(updated_at at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') as "createdAt"
+           from payments where imbalance is not null order by created_at`,
+    values: [unbalancedCase],
+  });
 
 /** A cancellation of the order voids its payment, and so ends the case. */
-const readUnpaidCases = (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
+export const readUnpaidCases = (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
   database.query<PaymentCase>({
     text: `select 'payment' as kind, $1::text as id, order_id::text as "orderId", withdrawal ->> 'amount' as amount, currency,
              $1::text as reason, null as "dueBy", false as answered, false as pending, false as refundable,

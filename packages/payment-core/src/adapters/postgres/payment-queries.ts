@@ -2,6 +2,7 @@ import type { Page, PaymentListQuery } from '@ordermill/contracts';
 import { type Database, readPage, type ViewRow, viewTimes } from '@ordermill/eventing/event-sourcing';
 import { EntitySchema } from 'typeorm';
 import { PaymentQueries } from '../../application/ports/repositories.js';
+import type { Imbalance } from '../../domain/balance/unbalanced-case.js';
 import { onlyProvider, type Payment } from '../../domain/payment.js';
 
 export type PaymentRow = ViewRow<Omit<Payment, 'processingSince'>> & {
@@ -27,6 +28,7 @@ export const paymentView = new EntitySchema<PaymentRow>({
     withdrawal: { type: 'jsonb', nullable: true },
     processingSince: { type: 'timestamptz', name: 'processing_since', nullable: true },
     undecidedSince: { type: 'timestamptz', name: 'undecided_since', nullable: true },
+    imbalance: { type: 'jsonb', nullable: true },
     createdAt: { type: 'timestamptz', name: 'created_at' },
     updatedAt: { type: 'timestamptz', name: 'updated_at' },
     version: { type: 'integer' },

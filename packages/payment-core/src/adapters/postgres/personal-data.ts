@@ -13,6 +13,7 @@ export const paymentData: PersonalData = {
   // `to_jsonb(payments)` reads a column that may be missing: see `legacy/older-databases.ts`.
   orders: `select order_id::text as id, (status = 'pending' and not to_jsonb(payments) @> '{"withdrawal":{"case":"closed"}}')
              or (status = 'confirmed' and policy = 'credit-limit')
+             or to_jsonb(payments) @> '{"imbalance":{}}'
              or jsonb_path_exists(refunds, '$[*] ? (@.status == "pending" || @.status == "failed")')
              or jsonb_path_exists(to_jsonb(payments), '$.disputes[*] ? (@.status == "open" || exists(@.owed))') as open
            from payments where user_id = $1`,

@@ -1,6 +1,7 @@
 import { EventSourcedRepository, type PostgresUnitOfWork, type Projected, toViewRow } from '@ordermill/eventing/event-sourcing';
 import type { CreditRepository, PaymentRepository, UnitOfWork } from '../../application/ports/repositories.js';
 import { undecidedSinceOf } from '../../domain/collecting/processing.js';
+import { imbalanceOf } from '../../domain/balance/unbalanced-case.js';
 import { type Credit, type CreditEvent, evolveCredit } from '../../domain/credit.js';
 import type { PaymentEvent } from '../../domain/events.js';
 import { evolve } from '../../domain/evolve.js';

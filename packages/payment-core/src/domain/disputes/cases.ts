@@ -7,7 +7,7 @@ import { hasRequest, mayBePaidByGateway, type Refund } from '../refunds/refund.j
 import { refundsOfCharge } from '../refunds/stored-refunds.js';
 import { reconcile } from '../reports/reconcile.js';
 import { type ChargeReport, type GatewayReport, type ReportedRefund, withUniqueIds } from '../reports/report.js';
-import { findDispute } from './stored-disputes.js';
+import { findDispute, mayHavePaidTwice } from './stored-disputes.js';
 
 /** Closes the case of unpaid goods, or the one that a dispute has left after its end. Throws DomainError if there is no such dispute, or if it is still open. */
 export const closeCase = (payment: StoredPayment, caseId: string, metadata: EventMetadata): readonly PaymentEvent[] => {
@@ -18,7 +18,8 @@ export const closeCase = (payment: StoredPayment, caseId: string, metadata: Even
       'payment_disputed',
       'The dispute is still open. Answer it at the payment gateway, and wait for its end. If the gateway no longer reports it, send its outcome.',
     );
-  const mayBeCase = dispute.owed !== undefined || (dispute.status === 'lost' && dispute.caseClosedAs !== 'lost');
+  const mayBePaidTwice = dispute.status === 'lost' && dispute.caseClosedAs !== 'lost' && mayHavePaidTwice(payment, dispute);
+  const mayBeCase = dispute.owed !== undefined || dispute.isNewLoss === true || mayBePaidTwice;
   return mayBeCase ? [{ type: 'payment.case-closed', ...metadata, data: { disputeId: caseId } }] : [];
 };
 
@@ -55,7 +56,12 @@ export const endUnreportedDispute = (
   const ended = { id: disputeId, amount, reason, status: outcome, returned };
   // The admin decides only the outcome. A refund that shrinks because of it is not one that the admin has discarded.
   const events = reconcile(payment, capture, { refunds, disputes: [...disputes, ended] }, { time, actor: 'payment' });
-  return events.map((event) => (event.type === 'payment.dispute-closed' ? { ...event, actor } : event));
+  return events.map((event) => {
+    if (event.type !== 'payment.dispute-closed' || event.data.disputeId !== disputeId) return event;
+    // The admin needs no case to learn of this loss.
+    const { opensCase: _opensCase, ...data } = event.data;
+    return { ...event, actor, data };
+  });
 };
 
 /**

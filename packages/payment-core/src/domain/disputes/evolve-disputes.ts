@@ -4,7 +4,7 @@ import { noteEarlierLoss } from '../legacy/unrecorded-cancellations.js';
 import { inMinorUnits, leftOf, onlyProvider, type StoredDispute, type StoredPayment } from '../payment.js';
 import { findRefund, removeRefund } from '../refunds/stored-refunds.js';
 import { regainAll, regainPart } from './late-wins.js';
-import { changeDispute, findDispute } from './stored-disputes.js';
+import { changeDispute, findDispute, mayHavePaidTwice } from './stored-disputes.js';
 
 /** A dispute opens, its terms change, or a lost one is appealed. */
 export const openDispute = (payment: StoredPayment, { time, data }: PaymentEventOf<'payment.disputed'>): StoredPayment => {
@@ -35,13 +35,14 @@ const withoutProgress = ({ answered: _answered, returnedWhileOpen: _returned, ..
 
 /** The bank keeps the money, except for what it has `returned`. The events before this one have booked the loss. */
 export const loseDispute = (payment: StoredPayment, { data }: PaymentEventOf<'payment.dispute-closed'>): StoredPayment => {
-  const { disputeId, returned, refundedBefore, surplus } = data;
+  const { disputeId, returned, refundedBefore, surplus, opensCase } = data;
   const known = findDispute(payment, disputeId);
   const lost = changeDispute(noteEarlierLoss(payment, known), disputeId, ({ returned: _earlier, ...dispute }) => ({
     ...dispute,
     status: 'lost',
     ...(returned !== undefined && { returned }),
     ...(refundedBefore !== undefined && { refundedBefore }),
+    ...(opensCase && { isNewLoss: true }),
   }));
   if (surplus) return lost;
   const newlyReturned = inMinorUnits(payment, returned) - inMinorUnits(payment, known?.returned);
@@ -61,9 +62,13 @@ export const winDispute = (payment: StoredPayment, { data }: PaymentEventOf<'pay
     if (payment.status === 'refunded') won = { ...won, staysRefunded: true };
   }
   won = removeRefund(won, disputeId); // The loss has the id of its dispute.
-  return changeDispute(won, disputeId, ({ returned: _part, ...dispute }) => ({ ...dispute, status: 'won' }));
+  return changeDispute(won, disputeId, ({ returned: _part, isNewLoss: _loss, ...dispute }) => ({ ...dispute, status: 'won' }));
 };
 
 /** An admin has dealt with what the dispute left, without a refund. */
 export const endCase = (payment: StoredPayment, { data }: PaymentEventOf<'payment.case-closed'>): StoredPayment =>
-  changeDispute(payment, data.disputeId, ({ owed: _owed, ...dispute }) => ({ ...dispute, caseClosedAs: dispute.status }));
+  changeDispute(payment, data.disputeId, ({ owed: _owed, isNewLoss, ...dispute }) => {
+    // An admin who has only learnt of the loss must still be told if a refund is paid on top of it later.
+    const wasOnlyLoss = isNewLoss && !mayHavePaidTwice(payment, dispute);
+    return wasOnlyLoss ? dispute : { ...dispute, caseClosedAs: dispute.status };
+  });

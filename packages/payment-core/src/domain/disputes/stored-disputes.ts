@@ -20,6 +20,17 @@ export const changeDispute = (
 export const lossOf = (payment: StoredPayment): Refund | undefined =>
   refundsOfOrder(payment).find(({ kind }) => kind === 'dispute-loss');
 
+/** Whether a lost dispute can be the case `paid_twice`: it took money that had been refunded, or more than was left. */
+export const mayHavePaidTwice = (
+  { refunds }: StoredPayment,
+  { id, amount, returned, refundedBefore }: StoredDispute,
+): boolean => {
+  const loss = Number(refunds.find((refund) => refund.id === id)?.amount ?? 0);
+  // The dispute may be over a surplus in another currency. No currency has more than four decimals.
+  const beyondLoss = Number((Number(amount) - Number(returned ?? 0) - loss).toFixed(4));
+  return beyondLoss > 0 || Number(refundedBefore ?? 0) > Number(returned ?? 0);
+};
+
 export const coveredOf = (payment: StoredPayment): number => payment.displaced ?? 0;
 
 export const withCovered = (payment: StoredPayment, covered: number): StoredPayment => ({ ...payment, displaced: covered });

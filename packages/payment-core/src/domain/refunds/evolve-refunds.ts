@@ -6,7 +6,6 @@ import { inMinorUnits, isAllWaived, leftOf, receivedOf, type StoredPayment, sumO
 import { failures, hasRequest, isPaid, type Refund } from './refund.js';
 import {
   findRefund,
-  isOfManualSurplus,
   kindOf,
   refundsOfOrder,
   storeAmount,
@@ -45,11 +44,8 @@ export const stopRefund = (payment: StoredPayment, { data }: PaymentEventOf<'pay
   return keepsKey ? stopped : storeRefusal(stopped, refundId);
 };
 
-export const payRefund = (payment: StoredPayment, event: PaymentEventOf<'payment.refunded'>): StoredPayment => {
-  const paid = storePaid(payment, event);
-  // A transfer that was not due says nothing about the payment, which may even be free or unpaid.
-  return isOfManualSurplus(payment, event.data.refundId) ? paid : updateStatus(paid, event.data.reason);
-};
+export const payRefund = (payment: StoredPayment, event: PaymentEventOf<'payment.refunded'>): StoredPayment =>
+  updateStatus(storePaid(payment, event), event.data.reason);
 
 export const resizeRefund = (payment: StoredPayment, event: PaymentEventOf<'payment.refund-resized'>): StoredPayment => {
   const { refundId, amount } = event.data;
@@ -77,5 +73,6 @@ const updateStatus = (payment: StoredPayment, reason = payment.reason): StoredPa
 
 const isAllPaidBack = (payment: StoredPayment): boolean => {
   const paid = refundsOfOrder(payment).filter(isPaid);
-  return !isAllWaived(payment) && sumOf(paid, payment.currency).minor >= receivedOf(payment).minor;
+  // A free payment has nothing to pay back, and the refund of a surplus says nothing about it.
+  return paid.length > 0 && !isAllWaived(payment) && sumOf(paid, payment.currency).minor >= receivedOf(payment).minor;
 };

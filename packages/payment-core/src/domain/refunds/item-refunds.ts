@@ -12,6 +12,8 @@ export interface ItemRefund {
   readonly amount: string;
   /** What the items are worth beyond `amount`, if other money has gone back for them. */
   readonly covered?: string | undefined;
+  /** The price that remains of the order. */
+  readonly kept?: string | undefined;
   /** The gateway refunds only multiples of this many minor units. */
   readonly gatewayStep: number;
 }
@@ -19,9 +21,11 @@ export interface ItemRefund {
 /** Refunds each cancellation and return once, with at most the money that remains. It never throws, and never counts as a full refund. */
 export const refundItems = (payment: StoredPayment, request: ItemRefund, metadata: EventMetadata): readonly PaymentEvent[] => {
   const { status, currency, claims = [] } = payment;
-  const { reason, number, amount, covered } = request;
+  const { reason, number, amount, covered, kept } = request;
   if (claims.some((claim) => claim.reason === reason && claim.number === number)) return [];
-  const data = { reason, number, amount, ...(covered !== undefined && { covered }) };
+  // Only after a withdrawal can items leave an unpaid order that a provider then charges. A lost dispute would lower `kept` too.
+  const needsPrice = kept !== undefined && payment.withdrawnReceipts !== undefined && !payment.disputes?.length;
+  const data = { reason, number, amount, ...(covered !== undefined && { covered }), ...(needsPrice && { kept }) };
   const claimed: PaymentEvent = { type: 'payment.refund-claimed', ...metadata, data };
   const hasMoney = (status === 'confirmed' || status === 'refunded') && payment.policy !== 'credit-limit';
   const minor = hasMoney ? Math.min(roundedRefund(payment, request), leftOf(payment).minor) : 0;

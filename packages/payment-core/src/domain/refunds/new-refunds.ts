@@ -1,5 +1,6 @@
 // How a refund begins: an admin asks for it, or the order is cancelled.
 import { compareMoney, DomainError, formatMoney, type Money, parseMoney } from '@ordermill/kernel';
+import { orderAccountOf } from '../balance/balance.js';
 import { lateWinOf, lossOf } from '../disputes/stored-disputes.js';
 import type { EventMetadata, PaymentEvent } from '../events.js';
 import { hasSettledEarlierLoss } from '../legacy/unrecorded-cancellations.js';
@@ -26,7 +27,8 @@ export const refundOnRequest = (
     throw conflict('payment_not_captured', 'The order is on credit and not paid yet. Only received money can be refunded.');
   if (status !== 'confirmed' && status !== 'refunded')
     throw conflict('payment_not_captured', `The payment is ${status}. Only captured money can be refunded.`);
-  const left = leftOf(payment);
+  // More than the payment has gone back if a refund was paid both by hand and by the provider.
+  const left = { minor: Math.max(0, leftOf(payment).minor), currency };
   const amount = request.amount === undefined ? left : parseMoney(request.amount, currency);
   if (left.minor === 0 || compareMoney(amount, left) > 0) {
     const message = `Only ${formatMoney(left)} ${currency} of the payment can still be refunded.`;
@@ -57,10 +59,11 @@ export const refundCancelled = (
   ];
 
   const left = leftOf(payment);
-  if (left.minor === 0) {
+  if (left.minor <= 0) {
     const reversal = payment.status === 'confirmed' && !isReversed(payment) ? [reversed(payment, request.reason, metadata)] : [];
     const loss = lossOf(payment);
-    return loss && !payment.isCancelled ? [...reversal, ...coveredRefund(loss.amount)] : reversal;
+    if (loss && !payment.isCancelled) return [...reversal, ...coveredRefund(loss.amount)];
+    return [...reversal, ...claimAll(payment, metadata)];
   }
   if (lateWinOf(payment)) {
     // If the order was cancelled before the win, an admin decides about the money, even if the order's event arrives only now.
@@ -68,6 +71,16 @@ export const refundCancelled = (
     if (followsRefund || hasSettledEarlierLoss(payment)) return coveredRefund(formatMoney(left));
   }
   return startRefund(payment, request, left, metadata);
+};
+
+/** If a refund was paid twice, the customer has all the money before all of it was meant. The cancellation makes that right. */
+const claimAll = (payment: StoredPayment, metadata: EventMetadata): readonly PaymentEvent[] => {
+  const { meant, received } = orderAccountOf(payment);
+  // A team's own repository may not store the intents.
+  if (!payment.intents || meant >= received) return [];
+  return [
+    { type: 'payment.refund-claimed', ...metadata, data: { reason: 'order_cancelled', number: 0, amount: payment.amount } },
+  ];
 };
 
 /** Refunds what is left of a captured payment. If stopped refunds hold all of it, a reversal makes them mandatory. */

@@ -118,6 +118,7 @@ export const closeDispute = (run: Reconciliation, { type, dispute }: DisputeOutc
     reversed: isReversed(run.payment),
     ...(returned > 0 && { returned: run.format(returned) }),
     ...(refundedBefore > 0 && { refundedBefore: run.format(refundedBefore) }),
+    ...(type === 'first-loss' && { opensCase: true }),
   };
   run.add({ type: 'payment.dispute-closed', ...run.metadata, data });
 };

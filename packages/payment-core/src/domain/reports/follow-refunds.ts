@@ -1,3 +1,4 @@
+import { findIntent } from '../balance/intents.js';
 import { allows, beginsAtGateway, failures, hasRequest, isPending, isStopped, type Refund } from '../refunds/refund.js';
 import { notePendingReason } from '../refunds/sending.js';
 import type { Reconciliation } from './reconciliation.js';
@@ -6,6 +7,7 @@ import { refusalsBefore, type ReportedRefund } from './report.js';
 /** Gives each refund the amount and the state that the gateway reports. */
 export const followRefunds = (run: Reconciliation): void => {
   addRefundsMadeAtGateway(run);
+  noteRepeats(run);
   for (const refund of run.refunds()) {
     const accepted = run.acceptedEntryOf(refund);
     if (accepted) followAccepted(run, refund, accepted);
@@ -18,6 +20,18 @@ const addRefundsMadeAtGateway = (run: Reconciliation): void => {
   const knownIds = new Set(run.refunds().flatMap((refund) => [refund.id, run.acceptedEntryOf(refund)?.id]));
   for (const { id, amount, status } of run.report.refunds)
     if (status !== 'failed' && !knownIds.has(id)) run.addRefund(id, amount, 'refunded_at_gateway');
+};
+
+/** Such a refund was not meant by anybody in the dashboard if it answers a request of ours, so the balance must count the two as one. */
+const noteRepeats = (run: Reconciliation): void => {
+  for (const { id: refundId, amount } of run.refunds().filter(({ isOfSurplus }) => !isOfSurplus)) {
+    const repeats = run.report.refunds.find(({ id }) => id === refundId)?.request?.refundId;
+    if (repeats === undefined) continue;
+    const original = findIntent(run.payment, repeats);
+    const own = findIntent(run.payment, refundId);
+    if (original && own && original !== own)
+      run.add({ type: 'payment.refund-resized', ...run.metadata, data: { refundId, amount, repeats } });
+  }
 };
 
 const followAccepted = (run: Reconciliation, refund: Refund, entry: ReportedRefund): void => {

@@ -44,9 +44,13 @@ export class Reconciliation {
     );
   }
 
-  /** The entry of a refund that the gateway has paid, or is paying. */
+  /** The entry of a refund that the gateway has paid, or is paying. Any further one becomes a refund of its own. */
   acceptedEntryOf(refund: Refund): ReportedRefund | undefined {
-    return this.entriesOf(refund).find(({ status }) => status !== 'failed');
+    const accepted = this.entriesOf(refund).filter(({ status }) => status !== 'failed');
+    const succeeded = accepted.filter(({ status }) => status === 'succeeded');
+    const fitting = isPaid(refund) && succeeded.length > 0 ? succeeded : accepted;
+    // The entry with the refund's own id could not become another refund.
+    return fitting.find(({ id }) => id === refund.id) ?? fitting[0];
   }
 
   /** Whether the money of a refund has left or is leaving, so that we can no longer change the refund. */

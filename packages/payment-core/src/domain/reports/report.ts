@@ -1,5 +1,5 @@
 import type { Dispute, Refund } from '@ordermill/contracts';
-import type { StoredCapture, StoredPayment } from '../payment.js';
+import { isSameCharge, type StoredCapture, type StoredPayment } from '../payment.js';
 import { beginsAtGateway } from '../refunds/refund.js';
 import { refundsOf } from '../refunds/stored-refunds.js';
 
@@ -31,6 +31,7 @@ export interface ReportedRefund extends Pick<Refund, 'id' | 'amount' | 'status'>
 /**
  * A dispute has an `id`, an `amount`, a `reason`, and the `status` `open`, `won` or `lost`. It may have `dueBy`, and `refundable`
  * for an inquiry that allows refunds. Report a partly won dispute as `lost`, with its whole `amount` and with `returned`.
+ * `lost` always books `amount` as a chargeback, so report an inquiry that ends because of a refund as `won`.
  */
 export interface ReportedDispute extends Omit<Dispute, 'createdAt' | 'answered' | 'returned' | 'provider'> {
   /** True while the bank reviews the merchant's answer. */
@@ -45,16 +46,36 @@ export interface ReportedDispute extends Omit<Dispute, 'createdAt' | 'answered' 
 export const refusalsBefore = ({ request }: ReportedRefund, refundId: string): number =>
   request?.refundId === refundId ? request.refusals : 0;
 
-/** One order can have charges at two providers, whose ids may be equal. The id that comes second gets the name of its provider in front. */
-export const withUniqueIds = (payment: StoredPayment, { provider }: StoredCapture, report: GatewayReport): GatewayReport => {
-  const known = [...refundsOf(payment).map(({ id, charge }) => ({ id, provider: charge.provider })), ...(payment.disputes ?? [])];
+/**
+ * The refunds and disputes of an order's charges may have equal ids. The id that comes second gets a prefix: the name of its provider, or
+ * the reference of its charge if both charges are at one provider.
+ */
+export const withUniqueIds = (payment: StoredPayment, capture: StoredCapture, report: GatewayReport): GatewayReport => {
+  const known = knownIdsOf(payment, capture);
+  const ownersOf = (id: string) => known.filter((each) => each.id === id);
   const rename = <Item extends { readonly id: string }>(item: Item): Item => {
-    const prefixed = `${provider ?? 'earlier'}:${item.id}`;
-    const isTaken = known.some((each) => each.id === prefixed || (each.id === item.id && each.provider !== provider));
-    return isTaken ? { ...item, id: prefixed } : item;
+    const withProvider = `${capture.provider ?? 'earlier'}:${item.id}`;
+    const isAtOtherProvider = ownersOf(item.id).some(({ provider }) => provider !== capture.provider);
+    const id = isAtOtherProvider || ownersOf(withProvider).length > 0 ? withProvider : item.id;
+
+    const withCharge = `${capture.reference}:${id}`;
+    const isOfOtherCharge = ownersOf(id).length > 0 && !ownersOf(id).some(({ isOfCharge }) => isOfCharge);
+    return { ...item, id: isOfOtherCharge || ownersOf(withCharge).length > 0 ? withCharge : id };
   };
   return { refunds: report.refunds.map(rename), disputes: report.disputes.map(rename) };
 };
+
+/** A dispute says only whether it is over a surplus, and not over which one. */
+const knownIdsOf = (payment: StoredPayment, capture: StoredCapture) => {
+  const { disputes = [], surplusDisputes = [] } = payment;
+  const isSurplus = !isSameCharge(capture, payment);
+  return [
+    ...refundsOf(payment).map(({ id, charge }) => ({ id, provider: charge.provider, isOfCharge: isSameCharge(charge, capture) })),
+    ...disputes.map(({ id, provider }) => ({ id, provider, isOfCharge: surplusDisputes.includes(id) === isSurplus })),
+  ];
+};
+
+export const paidAfterAllSuffix = '-at-gateway';
 
 /** Gives the reported refunds the ids that the payment uses, which can differ for a refund that was made at the gateway. */
 export const withOwnIds = (payment: StoredPayment, report: GatewayReport): GatewayReport => {
@@ -63,7 +84,7 @@ export const withOwnIds = (payment: StoredPayment, report: GatewayReport): Gatew
     const { id, request } = reported;
     // An admin has paid it in another way. If the gateway pays it after all, that is a further refund.
     if (madeAtGateway.some((refund) => refund.id === id && refund.state === 'paid-elsewhere'))
-      return { ...reported, id: `${id}-at-gateway` };
+      return { ...reported, id: id + paidAfterAllSuffix };
     if (!request) return reported;
     // An admin has repeated it, and that request had an id of its own.
     const repeated = madeAtGateway.find((refund) => refund.requestId === request.refundId);

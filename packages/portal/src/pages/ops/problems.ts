@@ -1,11 +1,4 @@
-import type {
-  ProjectionResponse,
-  QueueResponse,
-  ReadyResponse,
-  RelayResponse,
-  SystemProblem,
-  TimerTotals,
-} from '@ordermill/contracts';
+import type { ProjectionResponse, QueueResponse, RelayResponse, SystemProblem, TimerTotals } from '@ordermill/contracts';
 import { counted, duration, journeyAddress, namedServices } from './words.js';
 
 export interface Problem {
@@ -18,7 +11,8 @@ export interface Problem {
 }
 
 export interface SystemState {
-  readonly ready: ReadyResponse | undefined;
+  /** The messages of the requests that failed. */
+  readonly failures?: readonly string[];
   readonly relays: readonly RelayResponse[];
   /** Undefined while they are not known. */
   readonly queues: readonly QueueResponse[] | undefined;
@@ -31,8 +25,10 @@ export interface SystemState {
   readonly unavailable: readonly string[];
 }
 
-/** A service is no longer ready when its relay is further behind. */
-export const longestLagSeconds = 10;
+const longestLagSeconds = 10;
+
+/** As in `ordermill status`, a backlog that moves is only load. */
+export const isLate = ({ lagSeconds, moving }: RelayResponse): boolean => lagSeconds >= longestLagSeconds && !moving;
 
 /** Whether a service that handles no events, and so has no queue, is down: no process publishes its events. */
 export const isStopped = ({ service, leading }: RelayResponse, queues: readonly QueueResponse[]): boolean =>
@@ -44,15 +40,19 @@ export const isUnknown = (consumer: string, unavailable: readonly string[]): boo
 
 /** What needs an operator, the most urgent first. */
 export const problemsOf = (state: SystemState): readonly Problem[] => {
-  const { relays, queues = [], timers, projections, unavailable } = state;
+  const { relays, queues = [], timers, projections, unavailable, reported = [], failures = [] } = state;
+  const explained = reported.filter(({ code }) => code === 'database_unavailable').map(({ service }) => service);
   const problems = [
-    ...unavailable.map((service) =>
-      urgent(
-        `The database of the ${namedServices(service)} cannot be read`,
-        'Check that it runs and accepts connections.',
-        'queues',
+    ...failures.map((text) => ({ isUrgent: true, title: 'A part of the system could not be checked', text })),
+    ...unavailable
+      .filter((service) => !explained.includes(service))
+      .map((service) =>
+        urgent(
+          `The database of the ${namedServices(service)} cannot be read`,
+          'Check that it runs and accepts connections.',
+          'queues',
+        ),
       ),
-    ),
     ...queues
       .filter(({ role, consumers, paused }) => role === 'events' && consumers === 0 && !paused)
       .filter(({ service }) => !isUnknown(service, unavailable))
@@ -69,7 +69,7 @@ export const problemsOf = (state: SystemState): readonly Problem[] => {
         urgent(`The ${namedServices(service)} is not running`, 'No process publishes its events. Start it.', 'queues'),
       ),
     ...relays
-      .filter(({ lagSeconds }) => lagSeconds >= longestLagSeconds)
+      .filter(isLate)
       .map(({ service, pending, lagSeconds }) =>
         urgent(
           `The ${namedServices(service)} publishes its events late`,
@@ -79,7 +79,7 @@ export const problemsOf = (state: SystemState): readonly Problem[] => {
       ),
     ...deadLetters(queues),
     // The lag shows a relay that is behind earlier.
-    ...(state.reported ?? [])
+    ...reported
       .filter((problem) => problem.code !== 'relay_behind' && !isShopWork(problem, state))
       .map((problem) => fromApi(problem, state)),
     ...timers
@@ -98,7 +98,7 @@ export const problemsOf = (state: SystemState): readonly Problem[] => {
         notUrgent(`The rebuild of ${view} failed`, rebuild?.error ?? 'The current view is still used.', 'projections'),
       ),
   ];
-  return [...failedChecks(state, problems), ...problems].toSorted((a, b) => Number(b.isUrgent) - Number(a.isUrgent));
+  return problems.toSorted((a, b) => Number(b.isUrgent) - Number(a.isUrgent));
 };
 
 /** Today lists the payment cases of orders for the shop's staff. A console without the shop has no such page, so it shows each case itself. */
@@ -121,18 +121,24 @@ export const describeShopWork = (state: Pick<SystemState, 'reported' | 'isShop'>
 const fromApi = ({ service, code, severity, message, orderId }: SystemProblem, { isShop }: SystemState): Problem => {
   const name = namedServices(service);
   const known: Readonly<Record<string, Pick<Problem, 'title' | 'to' | 'act'>>> = {
+    database_unavailable: { title: `The database of the ${name} does not work` },
+    service_unreachable: { title: `An instance of the ${name} takes no requests` },
+    broker_disconnected: { title: `The ${name} has lost RabbitMQ` },
+    broker_blocked: { title: 'RabbitMQ accepts no events' },
+    broker_unavailable: { title: 'RabbitMQ failed its check' },
     event_refused: { title: `RabbitMQ refuses an event of the ${name}`, to: '/ops/queues', act: 'Open refused events' },
     subjects_held: { title: `The ${name} holds back events`, to: '/ops/consumers', act: 'Open held subjects' },
     consumer_paused: { title: `The ${name} is paused`, to: '/ops/consumers', act: 'Open consumers' },
     events_unrouted: { title: `Events of the ${name} reached no queue`, to: '/ops/activity', act: 'Open activity' },
     timers_late: { title: `A timer of the ${name} is late`, to: '/ops/timers', act: 'Open timers' },
     queue_stalled: { title: `The queue of the ${name} does not move`, to: '/ops/queues', act: 'Open queues' },
-    slow_handler: { title: `A handler of the ${name} does not end` },
+    slow_handler: { title: `A handler of the ${name} is slow` },
     handler_timeout: { title: `A handler of the ${name} timed out` },
     service_unknown: { title: `The ${name} is not in its database` },
     refund_stopped: { title: 'A refund has stopped' },
     dispute_open: { title: 'A payment is disputed' },
     sent_unpaid: { title: 'Goods have left unpaid' },
+    payment_unbalanced: { title: 'A payment does not balance' },
     approval_overdue: { title: 'An order waits for an approval' },
     setting_unset: { title: 'A setting of the shop is not set' },
   };
@@ -154,15 +160,6 @@ const notUrgent = (title: string, text: string, page: 'queues' | 'timers' | 'pro
 });
 
 const urgent = (...problem: Parameters<typeof notUrgent>): Problem => ({ ...notUrgent(...problem), isUrgent: true });
-
-/** Failed health checks of services about which nothing else is known. */
-const failedChecks = ({ ready }: SystemState, known: readonly Problem[]): readonly Problem[] =>
-  Object.entries(ready?.checks ?? {})
-    .filter(
-      ([name, result]) =>
-        result !== 'ok' && !known.some(({ isUrgent, title }) => isUrgent && title.includes(namedServices(name))),
-    )
-    .map(([name, result]) => urgent(`The health check of ${name} failed`, `It says: ${result}.`, 'queues'));
 
 const deadLetters = (queues: readonly QueueResponse[]): readonly Problem[] => {
   const letters = queues.filter(({ role, ready }) => role === 'dead letters' && ready > 0);

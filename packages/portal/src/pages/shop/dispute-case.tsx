@@ -15,7 +15,7 @@ interface CaseWords {
   readonly explain: (money: string, order: OrderResponse) => string;
 }
 
-/** By the `reason` of the cases that an admin can close: those that a dispute can leave after its end, and that of unpaid goods. */
+/** The cases that an admin can close, by their `direction` if they have one, and otherwise by their `reason`. */
 const closableCases: ReadonlyMap<string | null, CaseWords> = new Map([
   [
     'paid_twice',
@@ -36,6 +36,30 @@ const closableCases: ReadonlyMap<string | null, CaseWords> = new Map([
     },
   ],
   [
+    'dispute_lost',
+    {
+      title: 'A chargeback was lost',
+      explain: (money: string) =>
+        `The customer’s bank has taken back ${money}. If the customer has the goods, appeal at the payment gateway or ask them for the money. Then close the case.`,
+    },
+  ],
+  [
+    'holds_too_much',
+    {
+      title: 'You hold too much for this order',
+      explain: (money: string) =>
+        `${money} should have gone back to the customer, and no refund is under way for it. Refund it, or close the case to accept the difference.`,
+    },
+  ],
+  [
+    'holds_too_little',
+    {
+      title: 'You hold too little for this order',
+      explain: (money: string) =>
+        `${money} more has gone back to the customer than was meant, as when a refund is paid twice. Check the refunds at the payment gateway, and settle it with the customer. Then close the case to accept the difference.`,
+    },
+  ],
+  [
     'sent_unpaid',
     {
       title: 'Goods have left unpaid',
@@ -45,23 +69,22 @@ const closableCases: ReadonlyMap<string | null, CaseWords> = new Map([
   ],
 ]);
 
+const wordsOf = ({ direction, reason }: PaymentCase): CaseWords | undefined => closableCases.get(direction ?? reason);
+
 /** Undefined for a stopped refund or an open dispute. */
-export const closableCaseTitle = ({ reason }: PaymentCase): string | undefined => closableCases.get(reason)?.title;
+export const closableCaseTitle = (found: PaymentCase): string | undefined => wordsOf(found)?.title;
 
 interface DisputeCasesProps {
   readonly order: OrderResponse;
   readonly payment: PaymentResponse | undefined;
 }
 
-/** What the disputes of an order have left for an admin after their end, or what its withdrawn payment has. */
+/** The cases of an order that an admin can close. */
 export const DisputeCases = ({ order, payment }: DisputeCasesProps): ReactNode => {
-  const hasEnded = payment?.disputes?.some(({ status }) => status !== 'open') ?? false;
-  const mayHaveCase = hasEnded || payment?.withdrawal !== undefined;
-  const cases = useQuery({ ...casesQuery, enabled: mayHaveCase }).data?.data ?? [];
-  if (!mayHaveCase) return null;
+  const cases = useQuery({ ...casesQuery, enabled: payment !== undefined }).data?.data ?? [];
   return cases.map((each) => {
-    const words = each.orderId === order.id && closableCases.get(each.reason);
-    return words && <DisputeCase key={each.id} order={order} found={each} words={words} />;
+    const words = each.orderId === order.id && wordsOf(each);
+    return words && <DisputeCase key={`${each.id} ${each.reason}`} order={order} found={each} words={words} />;
   });
 };
 
@@ -71,7 +94,7 @@ interface DisputeCaseProps {
   readonly words: CaseWords;
 }
 
-const DisputeCase = ({ order, found: { id, amount, currency }, words }: DisputeCaseProps): ReactNode => (
+const DisputeCase = ({ order, found: { id, amount, currency, direction }, words }: DisputeCaseProps): ReactNode => (
   <Notice color="yellow" title={words.title} role="status" mb="lg">
     {words.explain(showMoney(amount, currency), order)}
     <Box mt="xs">
@@ -83,7 +106,7 @@ const DisputeCase = ({ order, found: { id, amount, currency }, words }: DisputeC
         act="Close case"
         failed="The case was not closed"
         action={useCloseCase(order.id, id)}
-        toBody={() => ({})}
+        toBody={() => (direction ? { amount } : {})}
         done={() => `The case of order ${orderName(order)} is closed.`}
       >
         This moves no money, and changes nothing at the payment gateway.

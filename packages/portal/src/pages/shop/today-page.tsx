@@ -50,7 +50,7 @@ export const TodayPage = (): ReactNode => {
       <Row minWidth="24rem">
         <Cases kind="refund" title="Open refunds" none="No refund waits for you." />
         <Cases kind="dispute" title="Open disputes" none="No payment is disputed." />
-        <Cases kind="payment" title="Sent but not paid" />
+        <Cases kind="payment" title="Payments to check" />
       </Row>
       <TotalsPanel now={now} />
     </>
@@ -217,7 +217,12 @@ const Cases = ({ kind, title, none }: CasesProps): ReactNode => {
           <>
             <Entries none={none ?? ''}>
               {cases.slice(0, showsAll ? undefined : mostShown).map((each) => (
-                <Entry key={each.id} orderId={each.orderId} label={closableCaseTitle(each) ?? caseLabel(each)} money={each}>
+                <Entry
+                  key={`${each.orderId} ${each.id} ${each.reason}`}
+                  orderId={each.orderId}
+                  label={closableCaseTitle(each) ?? caseLabel(each)}
+                  money={each}
+                >
                   <CaseTime {...each} />
                 </Entry>
               ))}

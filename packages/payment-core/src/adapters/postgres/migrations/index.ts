@@ -7,6 +7,7 @@ import { Corrections1764000200005 } from './1764000200005-corrections.js';
 import { Withdrawals1764000200006 } from './1764000200006-withdrawals.js';
 import { EarlierPayments1764000200007 } from './1764000200007-earlier-payments.js';
 import { SlowPayments1764000200010 } from './1764000200010-slow-payments.js';
+import { Imbalances1764000200008 } from './1764000200008-imbalances.js';
 
 export const migrations = [
   Payments1764000200000,
@@ -18,4 +19,5 @@ export const migrations = [
   Withdrawals1764000200006,
   EarlierPayments1764000200007,
   SlowPayments1764000200010,
+  Imbalances1764000200008,
 ];

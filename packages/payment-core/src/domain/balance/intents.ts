@@ -1,0 +1,95 @@
+// What was meant to be refunded of the order's money. It is kept apart from the refunds, which follow whatever the provider does: a refund
+// that is paid twice, or with another amount, leaves its intent as it was. Numbers are in minor units.
+import { lossOf, owedOf } from '../disputes/stored-disputes.js';
+import type { PaymentEvent, PaymentEventOf } from '../events.js';
+import { inMinorUnits, type Intent, leftOf, type StoredPayment } from '../payment.js';
+import { hasRequest, isStopped } from '../refunds/refund.js';
+import { findRefund, kindOf } from '../refunds/stored-refunds.js';
+import { paidAfterAllSuffix } from '../reports/report.js';
+import { balanceOf, orderAccountOf } from './balance.js';
+
+type Change = Pick<StoredPayment, 'intents' | 'owedInClosedCases'> | undefined;
+
+/** What an event changes about the intents, if anything. `payment` is the state before the event. */
+export const evolveIntents = (payment: StoredPayment, event: PaymentEvent): Change => {
+  if (event.type === 'payment.refund-claimed') return addClaim(payment, event);
+  if (event.type === 'payment.refund-requested' || event.type === 'payment.refunded') return addRefund(payment, event);
+  if (event.type === 'payment.refund-pending') return addRequest(payment, event);
+  if (event.type === 'payment.refund-resized') return followResize(payment, event);
+  if (event.type === 'payment.case-closed') return settleOwed(payment, event);
+  return undefined;
+};
+
+export const findIntent = ({ intents }: StoredPayment, id: string): Intent | undefined =>
+  intents?.find(({ ids }) => ids.includes(id));
+
+/** The refund that follows a claim adds its own amount, so this adds only the part for which no money is left. */
+const addClaim = (payment: StoredPayment, { data }: PaymentEventOf<'payment.refund-claimed'>): Change => {
+  const beyondPayment = inMinorUnits(payment, data.amount) - Math.max(0, leftOf(payment).minor);
+  // `late-wins.ts` keeps track of what a loss has covered.
+  if (beyondPayment <= 0 || lossOf(payment)) return undefined;
+  return replace(payment, [], { ids: [claimIdOf(data)], minor: beyondPayment });
+};
+
+const addRefund = (payment: StoredPayment, { data }: PaymentEventOf<'payment.refund-requested' | 'payment.refunded'>): Change => {
+  const { refundId, reason } = data;
+  const kind = kindOf({ reason });
+  if (data.surplus || kind === 'dispute-loss' || findRefund(payment, refundId)) return undefined;
+
+  // The provider lists a refund again that was removed, or that an admin has paid in another way.
+  const earlier = payment.intents?.find(({ ids }) => ids.some((id) => refundId === id || refundId === id + paidAfterAllSuffix));
+  if (earlier) return replace(payment, [earlier], { ...earlier, ids: [...earlier.ids, refundId], isRepeated: true });
+
+  const minor = inMinorUnits(payment, data.amount);
+  if (kind === 'items') {
+    const claim = findIntent(payment, claimIdOf(data));
+    return replace(payment, [claim], { ids: [refundId], minor: minor + (claim?.minor ?? 0) });
+  }
+  // A refund first pays what the customer was due already, so that an admin can end a difference by refunding it.
+  return replace(payment, [], { ids: [refundId], minor: Math.max(0, minor - dueWithoutRefund(payment)) });
+};
+
+/** An admin repeats a refund that was made at the gateway, under a new id. */
+const addRequest = (payment: StoredPayment, { data }: PaymentEventOf<'payment.refund-pending'>): Change => {
+  const intent = findIntent(payment, data.refundId);
+  if (!intent || !data.requestId) return undefined;
+  return replace(payment, [intent], { ...intent, ids: [...intent.ids, data.requestId] });
+};
+
+const followResize = (payment: StoredPayment, { actor, data }: PaymentEventOf<'payment.refund-resized'>): Change => {
+  const refund = findRefund(payment, data.refundId);
+  const intent = findIntent(payment, data.refundId);
+  if (!refund || !intent) return undefined;
+
+  const original = data.repeats === undefined ? undefined : findIntent(payment, data.repeats);
+  if (original)
+    return replace(payment, [original, intent], { ...original, ids: [...original.ids, ...intent.ids], isRepeated: true });
+
+  const hasOtherRefund = intent.ids.some((id) => id !== refund.id && findRefund(payment, id));
+  if (hasOtherRefund) return undefined;
+  const isDiscarded = actor !== 'payment';
+  if (isDiscarded) return replace(payment, [intent], { ...intent, minor: 0 });
+
+  const growth = inMinorUnits(payment, data.amount) - inMinorUnits(payment, refund.amount);
+  const isCoveredByLoss = leftOf(payment).minor < 0 && lossOf(payment) !== undefined;
+  // Only the provider knows what was meant in its dashboard. But after a full refund, the order has counted on all the money.
+  const isCorrection = !hasRequest(refund) && !isStopped(refund) && !payment.owesAll;
+  if (!isCoveredByLoss && !isCorrection) return undefined;
+  return replace(payment, [intent], { ...intent, minor: Math.max(0, intent.minor + growth) });
+};
+
+/** An admin closes the case `won_after_loss` without a refund. */
+const settleOwed = (payment: StoredPayment, { data }: PaymentEventOf<'payment.case-closed'>): Change => {
+  const owed = owedOf(payment, data.disputeId);
+  if (owed === 0) return undefined;
+  return { owedInClosedCases: Math.min((payment.owedInClosedCases ?? 0) + owed, dueWithoutRefund(payment)) };
+};
+
+const dueWithoutRefund = (payment: StoredPayment): number =>
+  Math.max(0, balanceOf({ ...orderAccountOf(payment), inOtherCases: 0 }));
+
+const claimIdOf = ({ reason, number }: { readonly reason: string; readonly number?: number }): string => `${reason}-${number}`;
+
+const replace = ({ intents = [] }: StoredPayment, old: readonly (Intent | undefined)[], intent: Intent): Change => ({
+  intents: [...intents.filter((each) => !old.includes(each)), intent],
+});
