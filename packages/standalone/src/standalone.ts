@@ -184,7 +184,7 @@ export const runUntil = async (
     host,
     port: PORT,
     log,
-    stopping: ending,
+    stopping: guard ? AbortSignal.any([ending, guard.refused]) : ending,
     // Without its database, no service can finish its work.
     drainMs: () => (lost.signal.aborted ? { all: 500, requests: 500 } : { all: 6_000, requests: 3_000 }),
     steps: [
@@ -209,7 +209,7 @@ export const runUntil = async (
       const longestLagSeconds = AMQP_URL ? lagSeconds.broker : lagSeconds.inProcess;
       const common = { env: shopEnv, databaseUrl, bus, broker: AMQP_URL, subscribers, log, stopping: ending, longestLagSeconds };
       services = await createServices({ ...common, ...serviceOptions }, chosen);
-      await guard?.untilAccepted(ending);
+      await guard?.verify(ending, { waitForBroker: chosen.some((module) => 'ordinary' in module) });
       await Promise.all(all().map((service) => service.attach()));
       for (const service of all()) service.start();
       const extraNames = extraNamesOf(chosen);
@@ -240,6 +240,7 @@ export const runUntil = async (
       print(`ready on http://localhost:${port}`);
     });
     lost.signal.throwIfAborted();
+    guard?.refused.throwIfAborted();
   } finally {
     await postgres?.stop();
   }

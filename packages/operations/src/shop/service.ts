@@ -62,7 +62,7 @@ export const runService = async (env: Environment, stopping: AbortSignal): Promi
     // The console is needed most during an outage, so it answers while these checks wait for their servers.
     await Promise.all([
       isChecked ? undefined : untilShopIsChecked(shop, stopping),
-      new VirtualHostGuard(AMQP_URL, { env, log }).untilAccepted(stopping),
+      new VirtualHostGuard(AMQP_URL, { env, log }).verify(stopping),
     ]);
   });
 };
@@ -75,7 +75,7 @@ const untilShopIsChecked = async (shop: Parameters<typeof checkShop>[0], signal:
 /** Rejects if the virtual host belongs to another shop, and marks it as the services would. */
 export const checkVirtualHost = (env: Environment, claim: boolean, stopping: AbortSignal): Promise<void> => {
   const { AMQP_URL } = readEnvironment(env, brokerSettings);
-  return new VirtualHostGuard(AMQP_URL, { env, log: createLogger('warn'), claim }).untilAccepted(stopping);
+  return new VirtualHostGuard(AMQP_URL, { env, log: createLogger('warn'), claim }).verify(stopping);
 };
 
 /** The databases on one server of Ordermill's services, of those in EXTRA_SERVICES, and of those that other settings enable. */

@@ -110,7 +110,7 @@ const runUntil = async (
       host,
       port,
       log,
-      stopping,
+      stopping: AbortSignal.any([stopping, guard.refused]),
       steps: [
         ['service', () => service?.drain()],
         ['bus', () => bus?.close()],
@@ -121,9 +121,10 @@ const runUntil = async (
       service = await create();
       // Orders can be placed while the broker is away.
       answerWith(service.listener);
-      await guard.untilAccepted(stopping);
+      if (isTypeOrmService(module)) await guard.verify(stopping);
       await service.attach();
       service.start();
     },
   );
+  guard.refused.throwIfAborted();
 };

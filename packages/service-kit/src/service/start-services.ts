@@ -13,7 +13,7 @@ import {
 import type { Logger } from 'pino';
 import { approvalSettings } from '../config/service-names.js';
 import { subscribersOf } from '../config/subscribers.js';
-import type { TypeOrmService } from '../typeorm/definition.js';
+import { isTypeOrmService, type TypeOrmService } from '../typeorm/definition.js';
 import { inProcessBus, rabbitMqBus } from './bus.js';
 import { checkDistinctNames, createService } from './create-service.js';
 import type { ServiceModule } from './module.js';
@@ -90,7 +90,7 @@ export const startServices = async (options: StartServicesOptions): Promise<Embe
       const common = { bus, env, authenticate, log: log.child({ service: module.name }), stopping: stopping.signal };
       services.push(await createService(module, { ...common, broker: urls, subscribers, databaseUrl: database, databaseName }));
     }
-    await guard?.untilAccepted(stopping.signal);
+    await guard?.verify(stopping.signal, { waitForBroker: options.services.some(({ module }) => isTypeOrmService(module)) });
     await Promise.all(services.map((service) => service.attach()));
   } catch (error) {
     await stop();

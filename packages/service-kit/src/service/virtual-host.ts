@@ -1,7 +1,7 @@
 // The queues of all shops have the same names, so two shops on one virtual host would take each other's events.
 import { randomUUID } from 'node:crypto';
 import { Connection, hasReplyCode, type RenewableChannel, replyCodes, withRenewable } from '@ordermill/eventing/internal';
-import { type Environment, unlessStopping } from '@ordermill/http-kit';
+import type { Environment } from '@ordermill/http-kit';
 import type { Logger } from 'pino';
 import { defaultPrefix, readPrefix } from '../config/databases.js';
 import { OtherShop } from './database-origin.js';
@@ -20,10 +20,9 @@ export interface VirtualHostOptions {
 export class VirtualHostGuard {
   private readonly prefix: string;
   private isAccepted = false;
-  private settle: (refusal?: OtherShop) => void = () => undefined;
-  private readonly verdict = new Promise<OtherShop | undefined>((resolve) => {
-    this.settle = resolve;
-  });
+  private readonly refusal = new AbortController();
+  /** Aborted with `OtherShop`. That can be long after the start, because the shop's services start without their broker. */
+  readonly refused = this.refusal.signal;
 
   constructor(
     private readonly urls: readonly string[],
@@ -32,19 +31,22 @@ export class VirtualHostGuard {
     this.prefix = readPrefix(options.env);
   }
 
-  /** Waits for a broker that cannot be reached yet. Rejects with `OtherShop`. */
-  async untilAccepted(stopping: AbortSignal): Promise<void> {
+  /**
+   * Checks on a connection of its own, and rejects with `OtherShop`. If the broker cannot be reached, it waits for the broker, or else
+   * leaves the check to the bus. An added service must wait, because its connections do not pass this guard.
+   */
+  async verify(stopping: AbortSignal, { waitForBroker = true } = {}): Promise<void> {
     if (this.isAccepted) return;
+    const givenUp = new AbortController();
     const onError = (err: unknown): void => {
-      if (!(err instanceof OtherShop)) this.options.log.warn({ err }, 'waiting for RabbitMQ');
+      if (!waitForBroker) givenUp.abort();
+      else if (!(err instanceof OtherShop)) this.options.log.warn({ err }, 'waiting for RabbitMQ');
     };
     const connection = new Connection({ urls: this.urls, name: 'ordermill start', prepare: this.check, onError });
-    try {
-      const refusal = await unlessStopping(this.verdict, stopping);
-      if (refusal) throw refusal;
-    } finally {
-      await connection.close();
-    }
+    await Promise.allSettled([connection.open(AbortSignal.any([stopping, this.refused, givenUp.signal]))]);
+    await connection.close();
+    this.refused.throwIfAborted();
+    stopping.throwIfAborted();
   }
 
   /** A bus runs this on each new connection, so that a broker that has lost its data gets the mark back together with the queues. */
@@ -53,7 +55,7 @@ export class VirtualHostGuard {
     try {
       await withRenewable(model, (channel) => this.inspect(channel));
     } catch (err) {
-      if (err instanceof OtherShop) this.settle(err);
+      if (err instanceof OtherShop) this.refusal.abort(err);
       if (!hasReplyCode(err, replyCodes.accessRefused)) throw err;
       if (!this.isAccepted)
         this.options.log.warn(
@@ -62,7 +64,6 @@ export class VirtualHostGuard {
         );
     }
     this.isAccepted = true;
-    this.settle();
   };
 
   private async inspect(channel: RenewableChannel): Promise<void> {
