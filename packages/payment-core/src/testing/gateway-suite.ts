@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { inspect } from 'node:util';
-import { type GatewayRefund, PaymentGateway } from '../application/ports/payment-gateway.js';
+import { type GatewayCheckout, type GatewayRefund, PaymentGateway } from '../application/ports/payment-gateway.js';
 import { Card } from '../domain/collecting/card.js';
 import type { PageState } from '../domain/collecting/checkout.js';
 import type { Capture } from '../domain/payment.js';
@@ -12,10 +12,12 @@ import {
   expectStatus,
   type GatewayCheck,
   type GatewaySuiteOptions,
+  type OpenPage,
   sendConcurrently,
   TestProvider,
   unlessUnavailable,
 } from './test-provider.js';
+import { unpaidPageChecks } from './unpaid-page-checks.js';
 
 /**
  * Returns the checks of what the payment service relies on in a gateway. They need no particular test runner.
@@ -34,6 +36,7 @@ export const gatewaySuite = (options: GatewaySuiteOptions): readonly GatewayChec
   return [
     coverageCheck(provider),
     ...pageChecks(provider),
+    ...unpaidPageChecks(provider),
     ...cardChecks(provider),
     ...refundChecks(provider),
     ...reportChecks(provider),
@@ -98,7 +101,15 @@ const pageChecks = (provider: TestProvider): readonly GatewayCheck[] => {
       const checkout = provider.newCheckout();
       const page = await provider.openPage(checkout);
       await payOnPage(page);
-      const reference = expectPaid(await provider.pages().close(page.pageId), 'pages.close() of a paid page');
+      let closed = await provider.pages().close(page.pageId);
+      // Where the customer only approves a payment, close() need not capture it.
+      const isOnlyApproved = closed.status !== 'paid' && (await provider.options.chargesOf(checkout.orderId)).length === 0;
+      if (isOnlyApproved) {
+        await expectClosed(provider, checkout, page, closed);
+        closed = await provider.pages().close(page.pageId);
+        if (closed.status === 'expired') return provider.expectCharges(checkout.orderId, []);
+      }
+      const reference = expectPaid(closed, 'pages.close() of a paid page');
       const read = expectPaid(await provider.pages().read(page.pageId), 'pages.read() after pages.close()');
       expectEqual(read, reference, 'The reference from pages.read() after pages.close()');
       await provider.expectCharges(checkout.orderId, [provider.price]);
@@ -108,15 +119,9 @@ const pageChecks = (provider: TestProvider): readonly GatewayCheck[] => {
       const checkout = provider.newCheckout();
       const page = await provider.openPage(checkout);
       const closed = await provider.pages().close(page.pageId);
-      assert.ok(
-        closed.status === 'expired' || closed.status === 'processing',
-        `pages.close() of an unpaid page must resolve with the status expired or processing, not with ${inspect(closed)}.`,
-      );
       expectStatus(await provider.pages().close(page.pageId), closed.status, 'A repeated pages.close()');
       await payOnPage(page);
-      const later = await provider.pages().read(page.pageId);
-      if (closed.status === 'expired') expectStatus(later, 'expired', 'pages.read() of a page that was closed as expired');
-      await provider.expectCharges(checkout.orderId, later.status === 'paid' ? [provider.price] : []);
+      await expectClosed(provider, checkout, page, closed);
     }),
   ];
 
@@ -132,6 +137,22 @@ const pageChecks = (provider: TestProvider): readonly GatewayCheck[] => {
         }),
       );
   return checks;
+};
+
+/** `closed` is what close() answered before the provider had any money. The customer has tried to pay by now. */
+const expectClosed = async (
+  provider: TestProvider,
+  { orderId }: GatewayCheckout,
+  page: OpenPage,
+  closed: PageState,
+): Promise<void> => {
+  assert.ok(
+    closed.status === 'expired' || closed.status === 'processing',
+    `pages.close() of an unpaid page must resolve with the status expired or processing, not with ${inspect(closed)}.`,
+  );
+  const later = await provider.pages().read(page.pageId);
+  if (closed.status === 'expired') expectStatus(later, 'expired', 'pages.read() of a page that was closed as expired');
+  await provider.expectCharges(orderId, later.status === 'paid' ? [provider.price] : []);
 };
 
 const cardChecks = (provider: TestProvider): readonly GatewayCheck[] => {
@@ -200,13 +221,12 @@ const refundChecks = (provider: TestProvider): readonly GatewayCheck[] => {
       await sendRefund(provider, first);
       await provider.expectRefunds(order.reference, [first.amount]);
 
-      const sameAmount = provider.newRefund(order, 500);
-      const rest = provider.newRefund(order, 1_000);
-      await sendRefund(provider, sameAmount);
+      const second = await sendEqualRefund(provider, provider.newRefund(order, 500));
+      const rest = provider.newRefund(order, second.length > 0 ? 1_000 : 1_500);
       await sendRefund(provider, rest);
       // Nothing is left to refund now, which must not turn the answer into a refusal.
       await sendRefund(provider, rest);
-      await provider.expectRefunds(order.reference, [first.amount, sameAmount.amount, rest.amount]);
+      await provider.expectRefunds(order.reference, [first.amount, ...second, rest.amount]);
     }),
   ];
 
@@ -233,8 +253,8 @@ const refundChecks = (provider: TestProvider): readonly GatewayCheck[] => {
         const refund = provider.newRefund(await provider.payOrder(), 500);
         await refuseNextRefund();
         expectStatus(await provider.gateway().refund(refund), 'failed', 'A refused refund()');
-        await sendRefund(provider, { ...refund, refusals: 1 });
-        await provider.expectRefunds(refund.reference, [refund.amount]);
+        const accepted = await sendEqualRefund(provider, { ...refund, refusals: 1 });
+        await provider.expectRefunds(refund.reference, accepted);
       }),
     );
 
@@ -273,6 +293,19 @@ const sendRefund = async (provider: TestProvider, refund: GatewayRefund): Promis
     outcome.status === 'succeeded' || outcome.status === 'pending',
     `refund() must resolve with the status succeeded or pending, not with ${inspect(outcome)}.`,
   );
+};
+
+/**
+ * Sends a refund with the same amount as the one before, and resolves with the amounts that the provider accepted. Some providers
+ * turn such a refund away for longer than a test can wait. That does no harm, because the payment service sends it again.
+ */
+const sendEqualRefund = async (provider: TestProvider, refund: GatewayRefund): Promise<readonly string[]> => {
+  const outcome = await unlessUnavailable(provider.gateway().refund(refund));
+  assert.ok(
+    outcome?.status !== 'failed',
+    `A new refund() of the same amount must be accepted, or reject with gatewayUnavailable(), not resolve with ${inspect(outcome)}.`,
+  );
+  return outcome ? [refund.amount] : [];
 };
 
 const reportChecks = (provider: TestProvider): readonly GatewayCheck[] => {

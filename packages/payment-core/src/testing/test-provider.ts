@@ -25,8 +25,18 @@ export interface GatewaySuiteOptions {
   readonly chargesOf: (orderId: string) => Awaitable<readonly string[]>;
   /** The amounts of a charge's refunds at the provider, without those that failed. */
   readonly refundsOf: (reference: string) => Awaitable<readonly string[]>;
-  /** Required with `pages`. Does what a customer does to pay. It is also called for a closed page, and must then resolve too. */
+  /**
+   * Required with `pages`. Does only what a customer does to pay: if the merchant must capture the money, leave that to your gateway.
+   * It is also called for a closed page, and must then resolve too.
+   */
   readonly payOnPage?: (page: { readonly pageId: string; readonly url: string }) => Awaitable<unknown>;
+  /** As `payOnPage`, but the provider declines the payment or its capture. */
+  readonly declineOnPage?: (page: { readonly pageId: string; readonly url: string }) => Awaitable<unknown>;
+  /** A method that takes days, such as a direct debit. `start` does what the customer does, and `end` what the bank does later. */
+  readonly slowPayment?: {
+    readonly start: (page: { readonly pageId: string; readonly url: string }) => Awaitable<unknown>;
+    readonly end: (pageId: string, outcome: 'paid' | 'failed') => Awaitable<unknown>;
+  };
   /** Required with `charge`. */
   readonly cards?: { readonly accepted: CardInput; readonly declined: CardInput };
   /** Required with `report`. Refunds an amount at the provider, without your gateway. */

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { expect } from 'chai';
-import type { PageState } from '../../src/index.js';
+import { gatewayUnavailable, type PageState } from '../../src/index.js';
 import { gatewaySuite, type GatewaySuiteOptions } from '../../src/testing/index.js';
 import { MemoryGateway, MemoryProvider } from '../support/memory-gateway.js';
 import { cards } from '../support/test-cards.js';
@@ -11,12 +11,18 @@ type Defect = (correct: MemoryGateway, provider: MemoryProvider) => Partial<Memo
 const optionsFor = (defect: Defect): GatewaySuiteOptions => {
   const provider = new MemoryProvider();
   const amountsOf = (items: readonly { readonly amount: string }[]) => items.map(({ amount }) => amount);
+  const setState = (pageId: string, state: PageState) => Object.assign(provider.pages.get(pageId) ?? {}, { state });
   return {
     createGateway: () => Object.assign(new MemoryGateway(provider), defect(new MemoryGateway(provider), provider)),
     chargesOf: (orderId) => amountsOf(provider.charges.filter((charge) => charge.orderId === orderId)),
     refundsOf: (reference) =>
       amountsOf(provider.refunds.filter((each) => each.reference === reference && each.status !== 'failed')),
     payOnPage: ({ pageId }) => provider.pages.get(pageId)?.state.status === 'open' && provider.pay(pageId),
+    declineOnPage: ({ pageId }) => setState(pageId, { status: 'expired' }),
+    slowPayment: {
+      start: ({ pageId }) => setState(pageId, { status: 'processing', pageId }),
+      end: (pageId, outcome) => (outcome === 'paid' ? provider.pay(pageId) : setState(pageId, { status: 'expired' })),
+    },
     cards,
     refundInDashboard: ({ reference }, amount) => provider.addRefund(reference, amount),
     openDispute: (capture) => provider.openDispute(capture),
@@ -37,6 +43,36 @@ const runSuite = async (options: GatewaySuiteOptions): Promise<readonly string[]
 
 const changeCapture = (state: PageState, change: object): PageState =>
   state.status === 'paid' ? { ...state, capture: { ...state.capture, ...change } } : state;
+
+const replaceState = (status: PageState['status'], replacement: PageState) => (state: PageState) =>
+  state.status === status ? replacement : state;
+
+const paid: PageState = { status: 'paid', capture: { reference: 'charge', amount: '20.00', currency: 'EUR' } };
+
+/** A provider at which the customer only approves a payment, and no money moves until the gateway captures it. */
+const optionsWithApproval = ({ captures = true, canClose = false }): GatewaySuiteOptions => {
+  const approved = new Set<string>();
+  const options = optionsFor((correct, provider) => ({
+    read: async (pageId) => {
+      if (captures && approved.has(pageId) && (await correct.read(pageId)).status === 'open') provider.pay(pageId);
+      return correct.read(pageId);
+    },
+    close: (pageId) =>
+      canClose ? correct.close(pageId) : correct.read(pageId).then(replaceState('open', { status: 'processing' })),
+  }));
+  return { ...options, payOnPage: ({ pageId }) => approved.add(pageId) };
+};
+
+/** A provider that turns away a refund with the amount of an earlier one, to which the gateway reacts with `answer`. */
+const withGuard =
+  (answer: MemoryGateway['refund']): Defect =>
+  (correct, provider) => ({
+    refund: (refund) => {
+      const equal = provider.refunds.find(({ reference, amount }) => reference === refund.reference && amount === refund.amount);
+      const isRepeat = equal?.request?.refundId === refund.refundId && equal.request.refusals === refund.refusals;
+      return equal && !isRepeat ? answer(refund) : correct.refund(refund);
+    },
+  });
 
 const defects: readonly (readonly [name: string, failure: RegExp, defect: Defect])[] = [
   [
@@ -83,6 +119,31 @@ const defects: readonly (readonly [name: string, failure: RegExp, defect: Defect
     'hides a payment that came before the page was closed',
     /^reports a page that was paid before/,
     (correct) => ({ close: (pageId) => correct.close(pageId).then(() => ({ status: 'expired' })) }),
+  ],
+  [
+    'takes a declined capture for money',
+    /^lets the customer pay again/,
+    (correct) => ({ read: (pageId) => correct.read(pageId).then(replaceState('expired', paid)) }),
+  ],
+  [
+    'takes a pending debit for money',
+    /^reports a slow payment.*before the money/,
+    (correct) => ({ read: (pageId) => correct.read(pageId).then(replaceState('processing', paid)) }),
+  ],
+  [
+    'keeps a failed debit processing',
+    /^reports a slow payment.*after a failed payment/,
+    (correct) => ({ read: (pageId) => correct.read(pageId).then(replaceState('expired', { status: 'processing' })) }),
+  ],
+  [
+    'does not name a page that is processing',
+    /^reports a slow payment.*The pageId/,
+    (correct) => ({ open: (checkout) => correct.open(checkout).then(replaceState('processing', { status: 'processing' })) }),
+  ],
+  [
+    'takes a guard against equal refunds for a refusal',
+    /^carries out each refund once.*same amount/,
+    withGuard(() => Promise.resolve({ status: 'failed', code: 'duplicate' })),
   ],
   [
     'only claims to close a page',
@@ -218,6 +279,17 @@ describe('gatewaySuite', () => {
       close: (pageId) => correct.read(pageId).then((state) => (state.status === 'open' ? { status: 'processing' } : state)),
     });
     expect(await runSuite(optionsFor(cannotClose))).to.deep.equal([]);
+  });
+
+  it('passes a gateway that postpones a refund because of a guard against equal refunds', async () => {
+    expect(await runSuite(optionsFor(withGuard(() => Promise.reject(gatewayUnavailable()))))).to.deep.equal([]);
+  });
+
+  it('passes a gateway that captures approved payments when it reads them, and fails one that never does', async () => {
+    for (const canClose of [true, false]) {
+      expect(await runSuite(optionsWithApproval({ canClose }))).to.deep.equal([]);
+      expect((await runSuite(optionsWithApproval({ canClose, captures: false }))).join()).to.include('reports a paid page');
+    }
   });
 
   it('passes a gateway that gives currencies in lower case', async () => {
