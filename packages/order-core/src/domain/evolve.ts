@@ -43,13 +43,14 @@ const changeBy = (event: Exclude<OrderEvent, { type: 'order.created' }>, order: 
     case 'order.delivered':
       return { status: orderStatusAfter[type] };
     case 'order.items-cancelled':
-      return afterItemsCancelled(event, order);
+      return { ...afterItemsCancelled(event, order), kept: data.kept };
     case 'order.parcel-sent':
     case 'order.parcel-tracking-changed':
     case 'order.parcel-delivered':
       return afterParcelStep(event, order);
-    case 'order.return-opened':
     case 'order.return-received':
+      return { ...afterReturnStep(event, order), kept: data.kept };
+    case 'order.return-opened':
     case 'order.return-cancelled':
       return afterReturnStep(event, order);
   }

@@ -55,6 +55,8 @@ export interface Order extends Readonly<OrderDetails>, Milestones {
   readonly parcels?: readonly Parcel[];
   readonly cancellations?: readonly Cancellation[];
   readonly returns?: readonly Return[];
+  /** The `kept` of the newest cancellation of items or return. Only decisions see it, because the view does not store it. */
+  readonly kept?: string;
   readonly createdAt: string;
   readonly updatedAt: string;
   readonly version: number;

@@ -48,7 +48,7 @@ type Outcome = Pick<EventData<'order.items-cancelled'>, 'refund' | 'covered' | '
 
 /** What follows when the customer gives up these pieces. */
 export const outcomeOf = (pieces: Lines, { refund = null, isPaid, isCovered = false }: Refund, order: Order): Outcome => {
-  const { currency, cancellations = [], returns = [] } = order;
+  const { currency } = order;
   expectRefundable(refund, order);
   const piecesOf = tally(pieces);
   const worth = sumOf(pricedLinesOf(order).map((line, index) => defaultRefundOf(line, piecesOf(index))));
@@ -60,13 +60,21 @@ export const outcomeOf = (pieces: Lines, { refund = null, isPaid, isCovered = fa
       'payment_not_captured',
       'The order is not paid, so nothing can be refunded. Give a refund of 0, and correct your invoice. When it is paid, record the transfer with the smaller amount.',
     );
-  const earlierRefunds = sumOf([...cancellations, ...returns].map((each) => parseMoney(each.refund ?? 0, currency).minor));
+  // If the money never came or has gone back already, a smaller refund does not mean that the shop keeps the difference.
+  const givenUp = isPaid && !isCovered ? minor : Math.max(minor, worth);
   return {
     refund: formatMoney({ minor, currency }),
     ...(isCovered && worth > minor && { covered: formatMoney({ minor: worth - minor, currency }) }),
-    kept: formatMoney({ minor: Math.max(0, chargeOf(order) - earlierRefunds - minor), currency }),
+    kept: formatMoney({ minor: Math.max(0, keptOf(order) - givenUp), currency }),
     noGoodsLeft: leavesNoGoods(pieces, order),
   };
+};
+
+/** A team's own repository may not store `kept`, so the refunds count by themselves too. */
+const keptOf = (order: Order): number => {
+  const { currency, cancellations = [], returns = [], kept = order.amount } = order;
+  const refunds = sumOf([...cancellations, ...returns].map((each) => parseMoney(each.refund ?? 0, currency).minor));
+  return Math.min(chargeOf(order) - refunds, parseMoney(kept, currency).minor);
 };
 
 /**

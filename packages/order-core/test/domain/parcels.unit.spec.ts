@@ -143,8 +143,21 @@ describe('Cancelling items', () => {
     expect(order.answer().parcels.map((each) => each.lines)).to.deep.equal([lines([1, 1])]);
   });
 
+  for (const [when, money] of [
+    ['the order is unpaid', { isPaid: false }],
+    ['a chargeback has returned the money', { isCovered: true }],
+  ] as const)
+    it(`does not count pieces as kept that go without a refund because ${when}, also in later steps`, () => {
+      const order = after();
+      expect(dataOf(order, cancel(oneMug, { refund: 0, ...money }))).to.include({ refund: '0.00', kept: '39.57' });
+      order.take(send);
+      for (const _ of [1, 2]) order.take({ type: 'open-return', lines: oneMug, reason: null });
+      expect(dataOf(order, receive(1, { refund: 0, ...money }))).to.include({ refund: '0.00', kept: '30.91' });
+      expect(dataOf(order, receive(2))).to.include({ refund: '8.68', kept: '22.23' });
+    });
+
   it('takes the refund that an admin names, and can remove postage', () => {
-    expect(dataOf(after(), cancel(oneMug, { refund: 0, isPaid: false }))).to.include({ refund: '0.00', kept: '48.23' });
+    expect(dataOf(after(), cancel(oneMug, { refund: 0 }))).to.include({ refund: '0.00', kept: '48.23' });
     expect(dataOf(after(), cancel(oneMug, { refund: '99' }))).to.include({ refund: '48.23', kept: '0.00' });
     expect(dataOf(after(), cancel(lines([2, 1])))).to.include({ refund: '4.90' });
   });
