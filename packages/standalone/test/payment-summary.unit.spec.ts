@@ -21,6 +21,10 @@ const load = <Module>(core: string, file: string) =>
 const { reconcile } = await load<{ reconcile: Decision }>('payment-core', 'reports/reconcile');
 const { refundItems } = await load<{ refundItems: Decision }>('payment-core', 'refunds/item-refunds');
 const { withdrawReceipt } = await load<{ withdrawReceipt: Decision }>('payment-core', 'collecting/withdrawal');
+const { chargedBackBy } = await load<{ chargedBackBy: (payment: Payment, dispute: unknown) => number }>(
+  'payment-core',
+  'disputes/stored-disputes',
+);
 const admin = await load<Record<'retryRefund' | 'confirmRefund' | 'discardRefund', Decision>>(
   'payment-core',
   'refunds/stopped-refunds',
@@ -133,7 +137,7 @@ class History {
   }
 
   /** The dispute keeps its first amount, and a win is final. */
-  private reportDispute(amount: string, change: Pick<ReportedDispute, 'status' | 'returned'>): readonly PaymentEvent[] {
+  reportDispute(amount: string, change: Pick<ReportedDispute, 'status' | 'returned' | 'withdrawn'>): readonly PaymentEvent[] {
     if (this.dispute?.status === 'won') return [];
     this.dispute = { id: 'dispute', amount, reason: 'fraudulent', withdrawn: true, ...this.dispute, ...change };
     return this.readReport();
@@ -144,7 +148,7 @@ class History {
     return reconcile(this.payment, { ...charge, reference: 'charge' }, report, byService);
   }
 
-  private store(events: readonly PaymentEvent[]): void {
+  store(events: readonly PaymentEvent[]): void {
     this.events.push(...events);
     for (const event of events) this.payment = evolve(this.payment, event, 'order') ?? this.payment;
   }
@@ -153,9 +157,13 @@ class History {
 const isLoss = ({ reason }: { readonly reason: string }): boolean => reason === 'dispute_lost';
 const sum = (amounts: readonly number[]): number => amounts.reduce((total, amount) => total + amount, 0);
 
-const seenByOrder = ({ events }: History) => {
+const summaryOf = ({ events }: History) => {
   const received = events.map((event, sequence) => ({ ...event, sequence })).filter(({ type }) => summarizedTypes.includes(type));
-  const summary = summarizePayment(received.toReversed(), 'EUR');
+  return summarizePayment(received.toReversed(), 'EUR');
+};
+
+const seenByOrder = (history: History) => {
+  const summary = summaryOf(history);
   const { status, refunded, reference, itemRefunds = [], disputed = false, withdrawn = false, hasLoss = false } = summary;
   const forItems = sum(itemRefunds.map(({ minor }) => minor / 100));
   return { status, refunded: Number(refunded), forItems, reference, disputed, withdrawn, hasLoss };
@@ -174,10 +182,11 @@ const seenByPayment = ({ payment }: History) => {
   };
 };
 
-/** Whether refunds of the whole charge have taken the place of a loss. No published event says so. */
+/** Whether refunds have taken the place of a loss before all of them are paid. No event publishes a pending refund. */
 const isLossReplaced = (before: Payment, { refunds, disputes = [] }: Payment): boolean =>
   before.refunds.some(isLoss) &&
   !refunds.some(isLoss) &&
+  refunds.some(({ status }) => status === 'pending') &&
   disputes.some(({ status, amount, returned }) => status !== 'won' && returned !== amount);
 
 const expectAgreement = (starts: readonly (readonly PaymentCommand[])[], actions: readonly Step['action'][]): void => {
@@ -203,16 +212,34 @@ describe("the order's summary of a payment", () => {
     expectAgreement([[manual], [onCredit(true)], [onCredit(false)]], [...orderActions, ...transferActions]);
   });
 
-  it('agrees with the payment service about refunds and a dispute, until refunds replace the whole loss', () => {
+  it('agrees with the payment service about refunds and a dispute, until pending refunds replace the whole loss', () => {
     expectAgreement([byCard], [...orderActions, ...providerActions]);
   });
 
-  it('still counts a loss that a refund has replaced, unlike the payment service', () => {
+  it('agrees about the chargeback of an open dispute whose report drops `returned`', () => {
+    for (const [withdrawn, expected] of [
+      [false, 70],
+      [true, 100],
+    ] as const) {
+      const history = new History(byCard);
+      for (const returned of ['30.00', null])
+        history.store(history.reportDispute('100.00', { status: 'open', withdrawn, returned }));
+      expect(summaryOf(history)).to.nested.include({ 'ledger.chargebacks': expected.toFixed(2) });
+      expect(chargedBackBy(history.payment, history.payment.disputes?.[0])).to.equal(expected * 100);
+    }
+  });
+
+  it('counts a loss until the refund that replaces it is paid, and again if that refund fails', () => {
     const history = new History(byCard);
     history.take({ action: 'lost', amount: '100.00', index: 0 });
     history.take({ action: 'dashboard refund', amount: '100.00', index: 0 });
 
     expect(seenByPayment(history)).to.include({ status: 'confirmed', refunded: 0, hasLoss: false });
     expect(seenByOrder(history)).to.include({ status: 'refunded', refunded: 100, hasLoss: true });
+
+    history.take({ action: 'succeeded', amount: '100.00', index: 0 });
+    expect(seenByOrder(history)).to.deep.equal(seenByPayment(history)).and.include({ hasLoss: false });
+    history.take({ action: 'failed', amount: '100.00', index: 0 });
+    expect(seenByOrder(history)).to.deep.equal(seenByPayment(history)).and.include({ hasLoss: true });
   });
 });

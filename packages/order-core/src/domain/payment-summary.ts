@@ -103,7 +103,7 @@ const evolve = (payment: Payment, { type, sequence, data }: PaymentEvent): Payme
     case 'payment.voided':
       return { ...payment, status: 'voided', hasOwnChanges: true };
     case 'payment.refunded':
-      return payRefund(payment, data);
+      return dropReplacedLosses(payRefund(payment, data));
     case 'payment.refund-failed':
       return stopRefund(payment, data);
     case 'payment.disputed':
@@ -135,6 +135,12 @@ const payRefund = (payment: Payment, { refundId, amount, reason, number }: Event
     hasOwnChanges: true,
   };
 };
+
+/** A loss is at most what refunds leave of the payment. `payment.refunded` states a smaller loss, but no event states a loss of zero. */
+const dropReplacedLosses = (payment: Payment): Payment =>
+  payment.confirmation && sum(payment.refunds) >= receivedOf(payment)
+    ? { ...payment, refundsAndLosses: payment.refunds }
+    : payment;
 
 /** A bank can also reject a refund that was paid. */
 const stopRefund = (payment: Payment, { refundId, reason, number, discarded }: EventData<'payment.refund-failed'>): Payment => {
