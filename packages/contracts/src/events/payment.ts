@@ -162,7 +162,9 @@ export const paymentEvents = {
       opensCase: z
         .boolean()
         .exactOptional()
-        .meta({ description: 'True when the payment gateway first reports the loss, which then is a case for an admin.' }),
+        .meta({
+          description: 'True when the payment gateway reports a new loss or a lost appeal, which then is a case for an admin.',
+        }),
     }),
     { description: 'A dispute has ended. What a lost dispute took counts as refunded.', consumers: ['order'] },
   ),

@@ -8,6 +8,7 @@ import { onlyProvider, type Payment } from '../../domain/payment.js';
 export type PaymentRow = ViewRow<Omit<Payment, 'processingSince'>> & {
   readonly processingSince: Date | null;
   readonly undecidedSince: Date | null;
+  readonly imbalance: Imbalance | null;
 };
 
 export const paymentView = new EntitySchema<PaymentRow>({
@@ -67,7 +68,7 @@ const hasOpen = {
 } as const;
 
 /** The view has no column for the provider, because the attempt that paid the order names it. */
-const parseRow = ({ processingSince, undecidedSince: _undecidedSince, ...row }: PaymentRow): Payment => ({
+const parseRow = ({ processingSince, undecidedSince: _undecidedSince, imbalance: _imbalance, ...row }: PaymentRow): Payment => ({
   ...row,
   ...viewTimes(row),
   ...(processingSince && { processingSince: processingSince.toISOString() }),

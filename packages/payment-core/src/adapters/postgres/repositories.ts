@@ -19,6 +19,7 @@ export const paymentStreams: Projected<PaymentState, PaymentEvent, PaymentRow> =
       ...toViewRow(payment),
       processingSince: toDate(payment.processingSince),
       undecidedSince: toDate(undecidedSinceOf(payment)),
+      imbalance: imbalanceOf(payment) ?? null,
     },
 };
 

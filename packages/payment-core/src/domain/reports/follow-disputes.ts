@@ -112,13 +112,14 @@ const resizeLoss = (run: Reconciliation, loss: Refund, size: number): void => {
 export const closeDispute = (run: Reconciliation, { type, dispute }: DisputeOutcome): void => {
   const returned = type === 'win' ? 0 : returnedOf(run, dispute);
   const refundedBefore = type === 'first-loss' ? refundedBeside(run, dispute) : 0;
+  const opensCase = type !== 'win' && findDispute(run.payment, dispute.id)?.status !== 'lost';
   const data: EventData<'payment.dispute-closed'> = {
     ...describeDispute(run, dispute),
     outcome: type === 'win' ? 'won' : 'lost',
     reversed: isReversed(run.payment),
     ...(returned > 0 && { returned: run.format(returned) }),
     ...(refundedBefore > 0 && { refundedBefore: run.format(refundedBefore) }),
-    ...(type === 'first-loss' && { opensCase: true }),
+    ...(opensCase && { opensCase: true }),
   };
   run.add({ type: 'payment.dispute-closed', ...run.metadata, data });
 };
