@@ -65,6 +65,13 @@ describe('Settings of the payment service', () => {
     expect(invalidIn({ ...hosted, STRIPE_WEBHOOK_SECRET: 'whsec_1' })).to.deep.equal([]);
   });
 
+  it('read the payment methods of Stripe, and refuse misspelt ones', () => {
+    expect(paymentSettings.parse({}).stripeMethods).to.deep.equal(['card']);
+    expect(paymentSettings.parse({ STRIPE_PAYMENT_METHODS: 'card, iDEAL,card' }).stripeMethods).to.deep.equal(['card', 'ideal']);
+    for (const STRIPE_PAYMENT_METHODS of ['card,sepa', 'card,', 'card ideal'])
+      expect(invalidIn({ STRIPE_PAYMENT_METHODS })).to.deep.equal(['STRIPE_PAYMENT_METHODS']);
+  });
+
   it('require TLS to Stripe in production', () => {
     const url = 'http://localhost:12111';
     expect(invalidIn({ STRIPE_API_URL: url })).to.deep.equal([]);

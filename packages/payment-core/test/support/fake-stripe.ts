@@ -3,7 +3,8 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createTlsServer, type ServerOptions } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { type Answer, type Form, invalid, list, refused, StripeObjects } from './stripe-objects.js';
+import { type Answer, type Form, invalid, refused, StripeObjects } from './stripe-objects.js';
+import { listPage, refuseParameters } from './stripe-requests.js';
 import { StripeSessions } from './stripe-sessions.js';
 import { StripeWebhooks } from './stripe-webhooks.js';
 
@@ -24,7 +25,7 @@ const faultAnswers: Partial<Record<Fault['how'], Answer>> = {
 
 export const secretKey = 'sk_test_fake';
 
-/** A local HTTP server with the part of Stripe's API that payments by card need. */
+/** A local HTTP server with the part of Stripe's API that our adapter needs. */
 export class FakeStripe {
   readonly webhooks = new StripeWebhooks();
   readonly objects = new StripeObjects(this.webhooks.announce);
@@ -140,6 +141,9 @@ export class FakeStripe {
     if (this.refusesKey?.request.test(`${method} ${url}`)) return invalid('', this.refusesKey.status);
     if (!headers['stripe-version']) return invalid('parameter_missing');
     const { pathname, searchParams } = new URL(url, 'http://stripe');
+    const form = Object.fromEntries(method === 'GET' ? searchParams : new URLSearchParams(sent));
+    const refusal = refuseParameters(`${method} ${pathname}`, form);
+    if (refusal) return refusal;
     if (method === 'GET') return this.read(pathname, searchParams);
     const key = String(headers['idempotency-key']);
     const request = `${pathname}?${sent}`;
@@ -151,7 +155,7 @@ export class FakeStripe {
     const known = this.answers.get(key);
     if (known && known.request !== request) return refused(400, 'idempotency_error', '');
     if (known) return known.answer;
-    const write = (): Answer => this.write(pathname, Object.fromEntries(new URLSearchParams(sent)));
+    const write = (): Answer => this.write(pathname, form);
     const failure = fault && faultAnswers[fault.how];
     if (failure && fault.when === 'after') write();
     const answer = failure ?? write();
@@ -160,13 +164,14 @@ export class FakeStripe {
   }
 
   private read(path: string, query: URLSearchParams): Answer {
-    if (path === '/v1/payment_intents/search') return this.objects.search(query.get('query') ?? '');
-    if (path === '/v1/payment_intents') return list([...this.objects.intents.values()]);
-    if (path === '/v1/refunds') return this.objects.refundsOf(query.get('payment_intent') ?? '');
-    if (path === '/v1/events') return this.webhooks.list(query);
-    if (path === '/v1/disputes') return this.objects.disputesOf(query.get('payment_intent') ?? '');
-    if (path === '/v1/checkout/sessions') return this.sessions.since(Number(query.get('created[gte]')));
-    if (path.startsWith('/v1/checkout/sessions/')) return this.sessions.retrieve(path.replace('/v1/checkout/sessions/', ''));
+    if (path === '/v1/payment_intents/search') return listPage(this.objects.search(query.get('query') ?? ''), query);
+    if (path === '/v1/payment_intents') return listPage([...this.objects.intents.values()], query);
+    if (path === '/v1/refunds') return listPage(this.objects.refundsOf(query.get('payment_intent') ?? ''), query);
+    if (path === '/v1/events') return listPage(this.webhooks.list(query), query);
+    if (path === '/v1/disputes') return listPage(this.objects.disputesOf(query.get('payment_intent') ?? ''), query);
+    if (path === '/v1/checkout/sessions') return listPage(this.sessions.since(Number(query.get('created[gte]'))), query);
+    if (path.startsWith('/v1/checkout/sessions/'))
+      return this.sessions.retrieve(path.replace('/v1/checkout/sessions/', ''), query.get('expand[0]'));
     return this.objects.intent(path.replace('/v1/payment_intents/', ''));
   }
 

@@ -35,6 +35,7 @@ const declines: Readonly<Record<string, Decline>> = {
 export const disputeDeadline = '2034-01-31T23:59:59.000Z';
 const refundPending = '4000000000007726';
 const refundFails = '4000000000005126';
+const debit = 'sepa_debit';
 const wrongNumber = '4242424242424241';
 const notPermitted = '4111111111111111';
 
@@ -96,19 +97,28 @@ export class StripeObjects {
     return refused(402, 'card_error', decline.code, number, decline);
   }
 
+  /** A debit is `processing` for days. A failed one needs a payment method again. */
+  changeDebit(id: string, status: Intent['status']): void {
+    const intent = this.intents.get(id);
+    if (!intent) throw new Error(`There is no payment intent ${id}`);
+    this.paidWith.set(id, debit);
+    const { body } = this.save({ ...intent, status });
+    if (status === 'requires_payment_method') this.announce('payment_intent.payment_failed', body);
+  }
+
   cancel(id: string): Answer {
     const intent = this.intents.get(id);
     if (intent?.status !== 'requires_payment_method') return invalid('payment_intent_unexpected_state');
     return this.save({ ...intent, status: 'canceled' });
   }
 
-  search(query: string): Answer {
+  search(query: string): readonly Intent[] {
     const [, key = '', value] = /^metadata\['(\w+)'\]:'([^']*)'$/.exec(query) ?? [];
-    return list([...this.intents.values()].filter(({ metadata }) => metadata[key] === value));
+    return [...this.intents.values()].filter(({ metadata }) => metadata[key] === value);
   }
 
-  refundsOf(intent: string): Answer {
-    return list([...this.refunds.values()].filter(({ payment_intent }) => payment_intent === intent));
+  refundsOf(intent: string): readonly StripeRefund[] {
+    return [...this.refunds.values()].filter(({ payment_intent }) => payment_intent === intent);
   }
 
   createRefund(form: Form): Answer {
@@ -131,7 +141,7 @@ export class StripeObjects {
       amount: Number(amount),
       currency: intent.currency,
       metadata: metadataOf(form),
-      status: failsNow ? 'failed' : number === refundPending || this.lacksFunds ? 'pending' : 'succeeded',
+      status: failsNow ? 'failed' : number === refundPending || number === debit || this.lacksFunds ? 'pending' : 'succeeded',
       pending_reason: this.lacksFunds ? 'insufficient_funds' : 'processing',
     };
     this.refunds.set(refund.id, refund);
@@ -212,8 +222,8 @@ export class StripeObjects {
     return sumOf(charges) - sumOf(refunds) + sumOf(transactions);
   }
 
-  disputesOf(intent: string): Answer {
-    return list([this.disputes.get(intent) ?? []].flat());
+  disputesOf(intent: string): readonly Dispute[] {
+    return [this.disputes.get(intent) ?? []].flat();
   }
 
   private update(refund: StripeRefund): void {
@@ -237,11 +247,6 @@ export const metadataOf = (form: Form): Record<string, string> =>
       return key ? [[key, value]] : [];
     }),
   );
-
-export const list = (data: readonly object[]): Answer => ({
-  status: 200,
-  body: { object: 'list', data: data.toReversed(), has_more: false, url: '/v1' },
-});
 
 export const invalid = (code: string, status = 400): Answer => refused(status, 'invalid_request_error', code);
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { stripeOperations } from '@ordermill/contracts';
 import { Stripe } from 'stripe';
-import { type Announce, type Answer, list } from './stripe-objects.js';
+import type { Announce } from './stripe-objects.js';
 
 export const webhookSecret = 'whsec_fake';
 
@@ -11,7 +11,7 @@ export const deliveries = ['in order', 'doubled', 'swapped'] as const;
 export class StripeWebhooks {
   shopUrl = '';
   private readonly waiting: string[] = [];
-  readonly events: Pick<Stripe.Event, 'type' | 'created'>[] = [];
+  readonly events: Pick<Stripe.Event, 'id' | 'type' | 'created'>[] = [];
 
   readonly announce: Announce = (type, object) => {
     const event = { id: `evt_${randomUUID()}`, object: 'event', type, created: Math.floor(Date.now() / 1_000), data: { object } };
@@ -20,9 +20,9 @@ export class StripeWebhooks {
   };
 
   /** Lists events, whether or not they were delivered. */
-  list(query: URLSearchParams): Answer {
+  list(query: URLSearchParams): StripeWebhooks['events'] {
     const types = new Set([...query].flatMap(([name, value]) => (name.startsWith('types[') ? value : [])));
-    return list(this.events.filter(({ type, created }) => types.has(type) && created >= Number(query.get('created[gte]'))));
+    return this.events.filter(({ type, created }) => types.has(type) && created >= Number(query.get('created[gte]')));
   }
 
   /** Rejects unless the shop accepts each event. Doubled events arrive all at once. */

@@ -1,6 +1,8 @@
 import { randomUUID } from 'node:crypto';
+import { SystemClock } from '@ordermill/kernel';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
+import sinon from 'sinon';
 import { Stripe } from 'stripe';
 import type { FakeStripe } from '../../../support/fake-stripe.js';
 import { startPaymentService, startWithStripe } from '../../../support/payment-service.js';
@@ -15,6 +17,7 @@ describe('Payments through Stripe', () => {
   before(async () => {
     [service, stripe] = await startWithStripe();
   });
+  afterEach(() => sinon.restore());
   after(() => service.close());
 
   const sendEvent = (type: string, object: unknown, secret = webhookSecret) => {
@@ -48,7 +51,7 @@ describe('Payments through Stripe', () => {
     expect([status, attempts.length, attempts[0]?.status]).to.deep.equal(['confirmed', 1, 'succeeded']);
   });
 
-  it('refuses events without a valid signature', async () => {
+  it('refuses events without a valid signature, and warns once per minute', async () => {
     const id = await placeWithLostAnswer();
     for (const answer of [
       await sendEvent('payment_intent.succeeded', intentOf(id), 'whsec_another'),
@@ -57,6 +60,27 @@ describe('Payments through Stripe', () => {
     ])
       expect([answer.status, answer.body.code]).to.deep.equal([400, 'invalid_signature']);
     expect((await service.paymentOf(id)).status).to.equal('pending');
+    const warnings = () => service.output().filter((line) => line.includes('STRIPE_WEBHOOK_SECRET'));
+    expect(warnings()).to.have.length(1);
+    sinon.stub(SystemClock.prototype, 'now').callsFake(() => new Date(Date.now() + 60_000));
+    await service.call('POST', '/stripe/webhook', '{}');
+    expect(warnings()).to.have.length(2);
+  });
+
+  it("advises a payer to retry, in the same words for an unknown order and for another user's", async () => {
+    const post = async (path: string, body: object) => {
+      const headers = { authorization: 'user', 'content-type': 'application/json' };
+      const answer = await fetch(`${service.url}/api/payments${path}`, { method: 'POST', headers, body: JSON.stringify(body) });
+      expect([answer.status, answer.headers.get('retry-after')]).to.deep.equal([404, '1']);
+      return answer.text();
+    };
+    const creditCardDetails = { number: good, cvt: '123', expiry: '12/34' };
+    const ids = [randomUUID(), await service.place({ userId: 'eve' })];
+    const texts = await Promise.all(
+      ids.flatMap((id) => [post(`/${id}/checkout`, {}), post(`/pay/${id}`, { creditCardDetails })]),
+    );
+    expect(new Set(texts).size).to.equal(1);
+    expect(texts[0]).to.include('can be late');
   });
 
   it('asks Stripe for the current state instead of trusting an event', async () => {

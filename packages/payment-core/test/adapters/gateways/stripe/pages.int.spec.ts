@@ -12,7 +12,7 @@ describe('Stripe Checkout @long', () => {
   let stripe: FakeStripe;
   let service: PaymentService;
 
-  before(async () => ([service, stripe] = await startWithStripe({ PUBLIC_URL })));
+  before(async () => ([service, stripe] = await startWithStripe({ PUBLIC_URL, STRIPE_PAYMENT_METHODS: 'card,sepa_debit' })));
   afterEach(() => stripe.webhooks.lose());
   after(() => service.close());
 
@@ -71,6 +71,35 @@ describe('Stripe Checkout @long', () => {
       expect(await service.settled(id)).to.deep.include({ status: 'confirmed', refunds: [] });
       expect(await typesOf(id)).to.deep.equal(['requested', 'confirmed']);
     });
+
+  for (const how of deliveries)
+    it(`confirms once with webhooks ${how}, when a second debit succeeds after the first failed`, async () => {
+      const id = await service.place();
+      for (const outcome of ['failed', 'succeeded'] as const) {
+        expect((await service.checkout(id)).status).to.equal(200);
+        stripe.sessions.startDebit(stripe.sessions.of(id).at(-1)?.id ?? '');
+        expect(await service.polled(id)).to.have.property('processingSince');
+        stripe.sessions.endDebit(id, outcome);
+        await stripe.webhooks.deliver(how);
+        expect(await service.settled(id)).to.not.have.property('processingSince');
+      }
+      expect((await service.paymentOf(id)).attempts.at(-1)).to.include({ reason: 'paid at the provider' });
+      expect(await typesOf(id)).to.deep.equal(['requested', 'confirmed']);
+    });
+
+  it('returns a debit that arrives after its order was cancelled', async () => {
+    const { id, session } = await open();
+    stripe.sessions.startDebit(session);
+    await service.cancel(id);
+    await service.settled(id);
+    stripe.sessions.endDebit(id, 'succeeded');
+    await stripe.webhooks.deliver();
+    expect(await service.settled(id)).to.nested.include({ 'refunds[0].status': 'pending' });
+    stripe.objects.completeRefunds();
+    await stripe.webhooks.deliver();
+    expect(await service.settled(id)).to.include({ status: 'refunded' });
+    expect(refundsOf(id)).to.deep.equal([2_000]);
+  });
 
   it('finds a payment without a webhook, and then stops asking', async () => {
     const { id, session } = await open();
