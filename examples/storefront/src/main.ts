@@ -1,5 +1,6 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Webhook, WebhookVerificationError } from 'standardwebhooks';
 import { errorPage, homePage, type Order, orderPage, products, type Voucher } from './pages.js';
 
@@ -11,6 +12,7 @@ class Problem extends Error {
   constructor(
     readonly status: number,
     message: string,
+    readonly retryAfterSeconds = 0,
   ) {
     super(message);
   }
@@ -28,7 +30,7 @@ const ordermill = async <Answer>(method: string, path: string, body?: object, ke
     signal: AbortSignal.timeout(30_000),
   });
   const answer = (await response.json()) as Answer & { detail: string };
-  if (!response.ok) throw new Problem(response.status, answer.detail);
+  if (!response.ok) throw new Problem(response.status, answer.detail, Number(response.headers.get('Retry-After')));
   return answer;
 };
 
@@ -51,13 +53,28 @@ const placeOrder = (customerId: string, form: string): Promise<Order> => {
   return ordermill('POST', '/api/orders', order, hash(customerId + form));
 };
 
-/** The address of the payment page, or of the order if there is nothing to pay. */
-const checkout = async ({ id }: Order): Promise<string> => {
+/** The address of the payment page, or of the order if it cannot be paid now. */
+const checkout = async (order: Order, retries = 2): Promise<string> => {
+  const { id } = order;
   const returnUrl = new URL(`/orders/${id}`, STOREFRONT_URL).href;
   try {
     return (await ordermill<{ url: string }>('POST', `/api/payments/${id}/checkout`, { returnUrl })).url;
   } catch (error) {
-    if (error instanceof Problem && error.status === 409) return returnUrl;
+    if (!(error instanceof Problem) || ![404, 409].includes(error.status)) throw error;
+    if (error.status === 409 || retries === 0) return returnUrl;
+    // The payment of a new order can be late.
+    await sleep(error.retryAfterSeconds * 1_000);
+    return checkout(order, retries - 1);
+  }
+};
+
+/** Whether the customer has paid in a way that takes days, such as a direct debit. */
+const isProcessing = async ({ id, status }: Order): Promise<boolean> => {
+  if (status !== 'created') return false;
+  try {
+    return 'processingSince' in (await ordermill<object>('GET', `/api/payments/${id}`));
+  } catch (error) {
+    if (error instanceof Problem && error.status === 404) return false;
     throw error;
   }
 };
@@ -128,7 +145,9 @@ const serve = async (request: IncomingMessage, response: ServerResponse): Promis
   if (route === 'GET /') {
     const usable = (await vouchersOf(customerId, 'issued')).filter(({ locked }) => !locked);
     const unpaid = await unpaidOrders(await vouchersOf(customerId, 'redeemed'));
-    return response.end(homePage(usable, unpaid, randomUUID()));
+    const processing = await Promise.all(unpaid.map(isProcessing));
+    const toPay = unpaid.filter((_, index) => !processing[index]);
+    return response.end(homePage(usable, toPay, randomUUID()));
   }
   const id = / \/orders\/([\da-f-]{36})/.exec(route)?.[1];
   const order = id ? await ordermill<Order>('GET', `/api/orders/${id}`) : undefined;
@@ -137,7 +156,7 @@ const serve = async (request: IncomingMessage, response: ServerResponse): Promis
   if (route === `POST /orders/${id}/pay`) return redirect(await checkout(order));
   if (route === `POST /orders/${id}/returns`) await openReturn(order, await bodyOf(request));
   else if (route === `POST /orders/${id}/cancel`) await ordermill('DELETE', `/api/orders/${id}`);
-  else return response.end(orderPage(order));
+  else return response.end(orderPage(order, await isProcessing(order)));
   return redirect(`/orders/${id}`);
 };
 

@@ -79,14 +79,16 @@ const returnForm = ({ id, status, version, items, returns }: Order): string => {
     ${inputs.join('')}<label>Reason<input name="reason" maxlength="500"></label><button>Start a return</button></form>`;
 };
 
-export const orderPage = (order: Order): string => {
+export const orderPage = (order: Order, isProcessing: boolean): string => {
   const { id, status, fulfilment, amount, discount, items, parcels, returns } = order;
   const content = `<p>Order #${id.slice(-8).toUpperCase()}: ${amount} EUR${Number(discount) > 0 ? `, less a voucher of ${discount} EUR` : ''}.
     <a href="/orders/${id}">Refresh</a></p><ul>${items.map(itemRow).join('')}</ul>
     ${parcels.map((parcel) => parcelRow(parcel, order)).join('')}
     ${returns.map((each) => returnRow(each, order)).join('')}${returnForm(order)}<form method="post">
-    ${status === 'created' ? `<button formaction="/orders/${id}/pay">Pay</button>` : ''}
+    ${status === 'created' && !isProcessing ? `<button formaction="/orders/${id}/pay">Pay</button>` : ''}
     ${['created', 'confirmed'].includes(status) ? `<button formaction="/orders/${id}/cancel">Cancel order</button>` : ''}</form>`;
+  if (isProcessing)
+    return page('Your payment is being processed', `<p>This can take several days. There is no need to pay again.</p>${content}`);
   const waiting = '<meta http-equiv="refresh" content="2"><p>If you have just paid, this page changes in a moment.</p>';
   const voucher =
     Number(discount) > 0 ? '<p>This order has your voucher. Pay it, or cancel it to use the voucher for another.</p>' : '';

@@ -1,8 +1,10 @@
 import { fail } from 'node:assert';
-import { programOrSkip, until } from '@ordermill/testbed';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { freePorts, programOrSkip, until } from '@ordermill/testbed';
 import { expect as playwrightExpect } from '@playwright/test';
 import { type Browser, chromium, type Page } from 'playwright-core';
-import { buildStorefront, type Merchant, startMerchant } from '../support/merchant.js';
+import { buildStorefront, type Merchant, startMerchant, startStorefront } from '../support/merchant.js';
 
 const timeout = 60_000;
 const expect = playwrightExpect.configure({ timeout });
@@ -55,6 +57,39 @@ describe('The example storefront and its guide', function () {
       expect(await moneyAtGateway(merchant)).toEqual({ charges: [14_900, 1_350], refunds: [1_350] });
       await expectEachWebhook(merchant);
     });
+
+  it('asks again for the payment page of an order whose payment is late', async () => {
+    const [port = 0, storefrontPort = 0] = await freePorts(2);
+    const statuses = [201, 404, 200];
+    const ordermill = createServer((_request, response) => {
+      response.writeHead(statuses.shift() ?? 500, { 'Retry-After': '0' }).end('{"id":"1","url":"/payment-page"}');
+    });
+    await once(ordermill.listen(port, '127.0.0.1'), 'listening');
+    ends.push(() => once(ordermill.close(), 'close'));
+    const urls = { ORDERMILL_URL: `http://127.0.0.1:${port}`, STOREFRONT_URL: `http://127.0.0.1:${storefrontPort}` };
+    await startStorefront({ ...urls, STOREFRONT_KEY: 'key', WEBHOOK_SECRET: 'whsec_AAAA' }, ends);
+    const answer = await fetch(`${urls.STOREFRONT_URL}/orders`, { method: 'POST', body: 'sku=BEANS', redirect: 'manual' });
+    expect(answer.headers.get('location')).toBe('/payment-page');
+  });
+
+  it('does not offer to pay while a debit is under way', async () => {
+    const { storefrontUrl, storefront, stripe = fail('no Stripe') } = await startMerchant('production', ends);
+    const page = (await browser?.newPage({ baseURL: storefrontUrl, ignoreHTTPSErrors: true })) ?? fail('no browser');
+    ends.push(() => page.close());
+    page.setDefaultTimeout(timeout);
+    await page.goto('/');
+    for (const [label, value] of Object.entries(address)) await page.getByLabel(label).fill(value);
+    await page.getByRole('button', { name: 'Order and pay' }).click();
+    await page.getByRole('button', { name: 'Debit 149.00 EUR' }).click();
+    await page.waitForURL('/orders/*');
+    await stripe.webhooks.deliver();
+    await page.getByRole('heading', { name: 'Your payment is being processed' }).waitFor();
+    await expect(page.getByRole('button')).toHaveText(['Cancel order']);
+    stripe.sessions.endDebit(await storefront.says(/order\.created (\S+)/), 'failed');
+    await stripe.webhooks.deliver();
+    await page.reload();
+    await expect(page.getByRole('button')).toHaveText(['Pay', 'Cancel order']);
+  });
 
   it('shows a cancelled item and a parcel, and takes a return', async () => {
     const merchant = await startMerchant('development', ends);

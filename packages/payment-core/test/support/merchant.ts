@@ -63,6 +63,7 @@ export const startMerchant = async (mode: 'development' | 'production', ends: ((
   const settings = stripe
     ? {
         ...stripeSettings(stripe),
+        STRIPE_PAYMENT_METHODS: 'card,sepa_debit',
         NODE_ENV: 'production',
         NODE_EXTRA_CA_CERTS: join(directory, 'stripe.pem'),
         PUBLIC_URL: ordermillUrl,
@@ -76,16 +77,8 @@ export const startMerchant = async (mode: 'development' | 'production', ends: ((
   const ordermill = new ServiceProcess({ name: 'ordermill', program: mainOf('standalone'), port, env });
   ordermill.start();
   ends.push(() => ordermill.end('SIGKILL'));
-  const storefront = startProgram(join(example, 'dist/main.js'), {
-    ...exported,
-    ORDERMILL_URL: ordermillUrl,
-    STOREFRONT_URL: storefrontUrl,
-  });
-  ends.push(() => {
-    storefront.child.kill();
-    return storefront.exited;
-  });
-  await Promise.all([ordermill.ready(), storefront.says(/storefront ready/)]);
+  const storefront = await startStorefront({ ...exported, ORDERMILL_URL: ordermillUrl, STOREFRONT_URL: storefrontUrl }, ends);
+  await ordermill.ready();
 
   return {
     ordermill,
@@ -95,6 +88,16 @@ export const startMerchant = async (mode: 'development' | 'production', ends: ((
     select: (service, text) => query(`ordermill_${service}`, text),
     warehouse: (step, ORDER) => runBlock(`/${step}`, { ...exported, ORDER }),
   };
+};
+
+export const startStorefront = async (env: Environment, ends: (() => Promise<unknown>)[]): Promise<Program> => {
+  const storefront = startProgram(join(example, 'dist/main.js'), env);
+  ends.push(() => {
+    storefront.child.kill();
+    return storefront.exited;
+  });
+  await storefront.says(/storefront ready/);
+  return storefront;
 };
 
 const urlOf = (database: string): string => new URL(`/${database}`, process.env['TEST_DATABASE_URL']).href;

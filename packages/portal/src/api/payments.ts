@@ -2,7 +2,7 @@ import type { CheckoutResponse, PaymentProviderList, PaymentResponse } from '@or
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import { type CardDetails, reload } from './orders.js';
-import { IdempotentAction, queryOf, request } from './request.js';
+import { IdempotentAction, isNotFound, queryOf, request } from './request.js';
 
 export const paymentPath = (...segments: readonly string[]): string =>
   `/api/payments/${segments.map(encodeURIComponent).join('/')}`;
@@ -13,6 +13,8 @@ export const usePaymentAction = <Body, Answer>(orderId: string, path: string) =>
   return useMutation({
     mutationFn: (body: Body) =>
       action.run(body, (idempotencyKey) => request<Answer>(path, { method: 'POST', body, idempotencyKey })),
+    // The payment of a new order can be late.
+    retry: (count, error) => isNotFound(error) && error.code === 'payment_not_found' && count < 4,
     // The cache would otherwise keep the request, including the card number.
     gcTime: 0,
     onSettled: () => reload(client, orderId),

@@ -23,8 +23,8 @@ export const isPaidElsewhere = (payment: Pick<PaymentResponse, 'policy'> | undef
 /** Whether the order can be paid now. After a withdrawn payment, it may be confirmed, sent or delivered already. */
 export const awaitsMoney = (
   order: Pick<OrderResponse, 'status'>,
-  payment: Pick<PaymentResponse, 'status'> | null | undefined,
-): boolean => payment?.status === 'pending' && order.status !== 'cancelled';
+  payment: Pick<PaymentResponse, 'status' | 'processingSince'> | null | undefined,
+): boolean => payment?.status === 'pending' && !payment.processingSince && order.status !== 'cancelled';
 
 /** A payment provider takes the whole amount, which is too much if the order has lost items since its payment was withdrawn. */
 export const wouldOvercharge = ({ payment, items }: Pick<OrderResponse, 'payment' | 'items'>): boolean =>
@@ -56,6 +56,7 @@ export const paymentStatuses: Readonly<Record<PaymentStatus, Badge>> = {
   voided: { text: 'Not charged', tone: 'neutral' },
 };
 
+const processing: Badge = { text: 'Processing', tone: 'waiting' };
 export const onCredit: Badge = { text: 'On credit', tone: 'waiting' };
 export const refundOpen: Badge = { text: 'Refund open', tone: 'waiting' };
 export const disputed: Badge = { text: 'Disputed', tone: 'bad' };
@@ -69,6 +70,7 @@ export const openPaymentFilters = { refund: refundOpen, dispute: disputed } as c
 export const paymentBadge = (payment: PaymentResponse): Badge => {
   const { status, disputes = [] } = payment;
   const refunds = payment.refunds.filter(({ surplus }) => !surplus);
+  if (payment.processingSince) return processing;
   if (isOnCredit(payment)) return status === 'confirmed' ? onCredit : paymentStatuses.voided;
   if (disputes.some((dispute) => dispute.status === 'open')) return disputed;
   if (status !== 'pending' && payment.refunds.some((refund) => refund.status !== 'succeeded')) return refundOpen;
@@ -96,7 +98,7 @@ export const attemptTitle = (attempt: PaymentAttempt, policy: string | null | un
 };
 
 const attemptStatuses: Readonly<Record<PaymentAttempt['status'], Badge>> = {
-  processing: { text: 'Processing', tone: 'waiting' },
+  processing,
   succeeded: { text: 'Paid', tone: 'good' },
   declined: { text: 'Declined', tone: 'bad' },
 };
@@ -128,7 +130,7 @@ export const refundBadge = (refund: Refund): Badge => {
   return isManual(refund) ? { text: 'Open', tone: 'waiting' } : { text: 'Stopped', tone: 'bad' };
 };
 
-/** The label of the main provider. It tells a customer how to pay, but does not tell staff who has the money. */
+/** The label of a main provider that takes only cards. It tells a customer how to pay, but does not tell staff who has the money. */
 const byCard = 'Card';
 
 export const payButtonText = (label: string): string => (label === byCard ? 'Pay by card' : `Pay with ${label}`);
@@ -154,7 +156,9 @@ export const waitingText = (
   history: readonly Pick<HistoryEntry, 'type' | 'data'>[] = [],
 ): string => {
   if (isZero(amount)) return 'There is nothing to pay.';
-  if (status === 'cancelled') return 'Nothing was charged.';
+  if (status === 'cancelled') return 'Nothing was charged. If a payment still arrives, it is refunded.';
+  if (payment?.processingSince)
+    return `The payment of ${dateAndTime(payment.processingSince)} is being processed, which can take several days. There is no need to pay again.`;
   if (!payment && paymentMode !== 'manual') return 'Waiting for the payment service.';
   if (payment?.withdrawal) return 'Waiting for the payment. An earlier payment was recorded by mistake, and has been withdrawn.';
   const expiresAt = history.find(({ type }) => type === 'payment.requested')?.data['expiresAt'];
@@ -168,6 +172,7 @@ export const cancellationText = (
   payment: PaymentResponse | undefined,
   isAdmin: boolean,
 ): string => {
+  if (payment?.processingSince) return 'The payment cannot be stopped. It will be refunded when it arrives.';
   if (order.status === 'created')
     return order.paymentMode === 'manual' ? 'Nothing will be charged.' : 'Any payment will be refunded.';
   const money = (): string => {

@@ -101,7 +101,7 @@ export const NewOrderForm = ({ placing, input, onPlaced, onCancel }: NewOrderFor
         <Radio.Group label="Payment" {...form.getInputProps('paymentMode')}>
           <Group mt={6}>
             <Radio flex="1 1 220px" value="auto" label="Pay automatically" description="At once, if the shop allows it" />
-            <Radio flex="1 1 220px" value="manual" label="Pay by card" description="Enter your card in the next step" />
+            <Radio flex="1 1 220px" value="manual" label="Pay in the next step" description="The order waits for your payment" />
           </Group>
         </Radio.Group>
         <DialogFooter>

@@ -30,6 +30,7 @@ export const MoneyPanel = ({ order, payment }: MoneyPanelProps) => {
   const { currency, voucherCode, status } = order;
   const { amount, discount, due, charged, refunded } = breakdownOf(order, payment);
   const waived = payment?.waived ?? '0';
+  const dueLabel = payment?.processingSince ? 'Being paid' : 'To pay';
   const isDecided = status === 'cancelled' || (payment !== undefined && payment.status !== 'pending' && !isOnCredit(payment));
   return (
     <Panel title="Money">
@@ -39,7 +40,7 @@ export const MoneyPanel = ({ order, payment }: MoneyPanelProps) => {
           {!isZero(discount) && <MoneyRow label="Voucher" code={voucherCode} minus amount={discount} currency={currency} />}
           {!isZero(waived) && <MoneyRow label="Waived" minus amount={waived} currency={currency} />}
           {(payment !== undefined || status === 'created') && (
-            <MoneyRow label={isDecided ? 'Charged' : 'To pay'} strong amount={isDecided ? charged : due} currency={currency} />
+            <MoneyRow label={isDecided ? 'Charged' : dueLabel} strong amount={isDecided ? charged : due} currency={currency} />
           )}
           {!isZero(refunded) && <MoneyRow label="Refunded" minus amount={refunded} currency={currency} />}
           {payment && <BalanceRows {...balanceOf({ charged, refunded }, payment)} currency={currency} />}
@@ -102,9 +103,10 @@ export const PaymentPanel = (props: PaymentPanelProps): ReactNode => {
   const { attempts = [], disputes = [] } = payment ?? {};
   // Cancelling an order on credit frees the credit as a refund, but no money moves.
   const refunds = payment?.refunds.filter(({ surplus }) => Boolean(surplus) || !isOnCredit(payment)) ?? [];
-  // No live update announces that a refund waits, or goes on.
-  useQuery({ ...paymentQuery(order.id), enabled: refunds.some(({ status }) => status === 'pending'), refetchInterval: 3_000 });
   const isPending = payment?.status === 'pending';
+  // No live update announces that a debit has begun or failed, or that a refund waits or continues.
+  const mayChange = isPending || refunds.some(({ status }) => status === 'pending');
+  useQuery({ ...paymentQuery(order.id), enabled: mayChange, refetchInterval: 3_000 });
   const history = useQuery({ ...historyQuery(order.id), enabled: isPending }).data?.data;
   if (payment === undefined)
     return (

@@ -10,7 +10,7 @@ import { Icon } from '../components/icons.js';
 import { lazyPart } from '../components/lazy-part.js';
 import { toast } from '../components/toasts.js';
 import { breakdownOf, isZero } from '../format/money.js';
-import { payButtonText, wouldOvercharge } from '../format/payments.js';
+import { awaitsMoney, payButtonText, wouldOvercharge } from '../format/payments.js';
 import { orderName } from '../format/words.js';
 
 const CardForm = lazyPart(async () => (await import('./card-form.js')).CardForm);
@@ -24,7 +24,7 @@ export const PayOrder = ({ order, payment }: PaidOrder): ReactNode => {
   const { id } = useUser();
   const { shop } = useSession();
   // An automatic order has a pending payment only if `PAYMENT_POLICY` is `card`.
-  const isPending = payment ? payment.status === 'pending' : order.paymentMode === 'manual';
+  const isPending = payment ? awaitsMoney(order, payment) : order.paymentMode === 'manual';
   // An order whose payment was withdrawn is confirmed already.
   const isOpen = order.status === 'created' || (order.status !== 'cancelled' && payment?.withdrawal !== undefined);
   const awaitsCard = order.userId === id && isOpen && isPending && !wouldOvercharge(order);
@@ -47,7 +47,7 @@ const PayOnPage = ({ orderId, providers }: PayOnPageProps): ReactNode => {
   if (providers.length <= 1)
     return (
       <Button leftSection={<Icon name="card" />} loading={isPending} onClick={() => pay({})}>
-        Pay by card
+        {providers[0] ? payButtonText(providers[0].label) : 'Pay now'}
       </Button>
     );
   return providers.map(({ name, label }) => (

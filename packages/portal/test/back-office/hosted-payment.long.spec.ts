@@ -76,7 +76,7 @@ describe('Hosted payment, stopped refunds and disputes in the portal', () => {
     await page.reload();
     const [checkout] = await Promise.all([
       page.waitForRequest(/checkout$/),
-      page.getByRole('button', { name: 'Pay by card' }).click(),
+      page.getByRole('button', { name: 'Pay now' }).click(),
     ]);
     expect(checkout.postDataJSON()).toEqual({});
   });

@@ -84,7 +84,7 @@ describe('Paying and cancelling in the portal', () => {
     await page.getByRole('combobox', { name: 'Voucher' }).click();
     await page.getByRole('option', { name: code }).click();
     await expect(page.getByRole('status', { name: 'Total' })).toContainText(/€5\.00 voucher\s+€15\.00/, asShown);
-    await page.getByText('Pay by card').click();
+    await page.getByText('Pay in the next step').click();
     await page.getByRole('button', { name: 'Place order' }).click();
     await enterCard(page, '4242424242424242');
     await page.getByRole('button', { name: 'Pay €15.00' }).click();

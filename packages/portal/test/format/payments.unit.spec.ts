@@ -169,6 +169,15 @@ describe('The words for a payment that may not be by card', () => {
     expect(attemptBadge({ ...attempt, status: 'declined', withdrawnAt: createdAt }, null).text).to.equal('Withdrawn');
   });
 
+  it('does not promise that nothing is charged while a debit is under way', () => {
+    const processing = { ...pending, processingSince: createdAt };
+    expect(paymentBadge(processing).text).to.equal('Processing');
+    expect(waitingText(order, processing, history))
+      .to.include('being processed')
+      .and.not.include('expires');
+    expect(cancellationText(order, processing, false)).to.include('refunded when it arrives');
+  });
+
   it('offer the withdrawal only for recorded money without a refund', () => {
     const recorded = { ...paid, policy: 'elsewhere' };
     expect([recorded, paid, { ...recorded, refunds: [refund] }].map(canWithdraw)).to.deep.equal([true, false, false]);

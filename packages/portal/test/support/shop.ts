@@ -7,7 +7,7 @@ import { dropShopDatabases, serverUrl } from './shop-database.js';
 export interface Shop {
   readonly url: string;
   readonly goAway: () => Promise<void>;
-  readonly comeBack: () => Promise<void>;
+  readonly comeBack: (changedSettings?: Environment) => Promise<void>;
 }
 
 const standalone = new URL('../../../../standalone/dist/', import.meta.url);
@@ -55,8 +55,8 @@ export const openDemo = async (): Promise<Shop> => {
 
 const start = async (program: string, settings: Environment, flags: readonly string[] = []): Promise<Shop> => {
   const env = { DISPATCH_DELAY_MS: '100', DELIVERY_DELAY_MS: '200', PORT: String(await freePort()), ...settings };
-  const run = async () => {
-    const started = startProgram(fileURLToPath(new URL(program, standalone)), env, flags);
+  const run = async (changedSettings: Environment = {}) => {
+    const started = startProgram(fileURLToPath(new URL(program, standalone)), { ...env, ...changedSettings }, flags);
     started.child.stderr?.pipe(process.stderr);
     await started.says(/^ordermill ready on /m);
     return started;
@@ -68,8 +68,8 @@ const start = async (program: string, settings: Environment, flags: readonly str
       running.child.kill('SIGTERM');
       await running.exited;
     },
-    comeBack: async () => {
-      running = await run();
+    comeBack: async (changedSettings) => {
+      running = await run(changedSettings);
     },
   };
 };

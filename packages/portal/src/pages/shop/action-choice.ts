@@ -57,7 +57,9 @@ export const chooseActions = (situation: Situation): ActionChoice => {
   const offered = actions.filter((action) => isPossible[action] && (situation.isAdmin || warehouseActions.has(action)));
   // Goods whose money has all gone back should leave only as a gift, so the page does not suggest it.
   const suggested = isNothingPaid(situation.order) ? offered.filter((action) => action !== 'send') : offered;
-  const main = nextSteps.find((action) => suggested.includes(action));
+  // While a payment is being processed, the next step is to wait.
+  const steps = situation.payment?.processingSince ? nextSteps.filter((action) => action !== 'recordPayment') : nextSteps;
+  const main = steps.find((action) => suggested.includes(action));
   return { main, more: offered.filter((action) => action !== main) };
 };
 

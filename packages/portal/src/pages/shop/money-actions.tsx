@@ -60,6 +60,7 @@ export const RecordPayment = ({ order, payment, opener }: PaymentProps): ReactNo
       }
     >
       Do this only when all of the {reduced === undefined ? money : 'corrected invoice'} is in your account. Cash counts too.
+      {payment.processingSince && ' Another payment is being processed, and will be refunded if it arrives.'}
       {isLate && ' The order stays cancelled, and a refund opens: return the money, then record it as paid.'}
       {reduced === undefined && ' For any other amount, use “Record money not due” under More actions.'}
     </FormDialog>
@@ -228,7 +229,7 @@ const RepeatOrDiscard = ({ order, refund }: RefundProps): ReactNode => {
         onAct={() => retrying.mutate({}, { onSuccess: close })}
         onClose={close}
       >
-        The payment gateway will try again to return {money} to the same card.
+        The payment gateway will try again to return {money} the way it was paid.
       </ConfirmDialog>
     </>
   );

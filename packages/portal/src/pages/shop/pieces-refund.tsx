@@ -95,7 +95,7 @@ const unpaidInvoice =
   'The invoice of this order is not paid, so nothing can be refunded. Send the customer a corrected invoice. When you record their transfer, you can enter the smaller amount.';
 
 const withdrawnPayment =
-  'The payment was withdrawn, so nothing can be refunded. The customer can then pay the smaller amount by transfer or in cash, but not by card.';
+  'The payment was withdrawn, so nothing can be refunded. The customer can then pay the smaller amount by transfer or in cash, but not online.';
 
 const warningsOf = (order: OrderResponse, payment: PaymentResponse | undefined): readonly string[] => {
   const earlier = otherRefundsOf(order, payment?.refunds);
