@@ -29,6 +29,8 @@ export interface AccessControl {
   readonly metrics: boolean;
   readonly middleware: readonly AppMiddleware[];
   readonly checks: Readonly<Record<string, () => Promise<string>>>;
+  /** Rejects with the server's reason unless sessions can be written. */
+  readonly checkDatabase?: () => Promise<unknown>;
 }
 
 export interface AccessControlOptions extends GatewayDatabaseOptions {
@@ -117,6 +119,7 @@ export const createAccessControl = (options: AccessControlOptions): RunningAcces
           (error: unknown) => (error instanceof DomainError ? 'no database' : 'unreachable'),
         ),
     },
+    checkDatabase: () => database.query({ text: 'delete from sessions where false' }),
     connected: database.connected,
     close: async () => {
       await Promise.all(stopCleanup.map((stop) => stop()));

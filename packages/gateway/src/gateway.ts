@@ -1,10 +1,12 @@
 import type { RequestListener } from 'node:http';
-import { serviceNames, servicePaths } from '@ordermill/contracts';
-import { type AppMiddleware, createApp, ExplainedError, hasDocsHeader, type Logger, runChecks } from '@ordermill/service-kit';
+import { forEveryService, serviceNames, servicePaths } from '@ordermill/contracts';
+import { type AppMiddleware, createApp, ExplainedError, hasDocsHeader, type Logger } from '@ordermill/service-kit';
 import helmet from 'helmet';
 import type { AccessControl } from './access-control.js';
 import { docsRoutes } from './docs/routes.js';
+import { linkProblems } from './link-problems.js';
 import { portal } from './portal.js';
+import { checkReadiness } from './readiness.js';
 import { refundNotes } from './refund-notes.js';
 import type { UpstreamName } from './settings.js';
 import type { Upstream } from './upstream.js';
@@ -31,10 +33,9 @@ export const createGateway = (options: GatewayOptions): RequestListener => {
     ctx.respond = false;
     return upstream.listener(ctx.req, ctx.res);
   };
-  // Customers need the shop's own services. The gateway stays ready while the operations process or an added service is down.
-  const services = serviceNames.map((name) => [name, () => check(upstreams[name])] as const);
-  const checks = { ...Object.fromEntries(services), ...accessControl.checks };
-  const ready = async () => (stopping.aborted ? { ok: false, checks: { gateway: 'draining' } } : runChecks(checks));
+  const services = { ...forEveryService((name) => upstreams[name]), ...options.extraUpstreams };
+  const ready = async () =>
+    stopping.aborted ? { ok: false, checks: { gateway: 'draining' } } : checkReadiness(upstreams, accessControl);
   const { https, metrics, middleware } = accessControl;
   // The documents and the portal are public, so they come before access control.
   const all = [
@@ -44,17 +45,12 @@ export const createGateway = (options: GatewayOptions): RequestListener => {
     removeUntrustedHeaders,
     announceDocs,
     refundNotes(upstreams),
+    linkProblems(upstreams.operations, services, accessControl),
     forward,
   ];
   const app = createApp({ service: 'gateway', log, ready, metrics, middleware: all });
   const setSecurityHeaders = securityHeaders(https);
   return (request, response) => setSecurityHeaders(request, response, () => app(request, response));
-};
-
-const check = async (upstream: Upstream): Promise<string> => {
-  const { ok, checks } = await upstream.ready();
-  const failed = Object.entries(checks).filter(([, result]) => result !== 'ok');
-  return ok ? 'ok' : failed.map(([name, result]) => `${name} ${result}`).join(', ');
 };
 
 const upstreamsByPath = ({ upstreams, extraUpstreams = {} }: GatewayOptions): ReadonlyMap<string, Upstream> => {

@@ -1,9 +1,6 @@
-import { once } from 'node:events';
-import { createServer, type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http';
-import { duplexPair } from 'node:stream';
-import { text } from 'node:stream/consumers';
 import { type HistoryEntry, type OrderHistory, type PaymentResponse, withNotes } from '@ordermill/contracts';
 import type { AppMiddleware } from '@ordermill/service-kit';
+import { askForClient, sendAnswer } from './own-requests.js';
 import type { Upstream } from './upstream.js';
 
 const historyPath = /^\/api\/orders\/([\dA-Fa-f-]{36})\/history\/?$/;
@@ -20,14 +17,11 @@ export const refundNotes =
   async (ctx, next) => {
     const orderId = ctx.method === 'GET' ? historyPath.exec(ctx.path)?.[1] : undefined;
     if (orderId === undefined) return void (await next());
-    const headers = only(ctx.req.headers, ['authorization', 'host', 'traceparent', 'tracestate', 'x-request-id']);
-    const ask = (name: keyof typeof timeoutsMs, path: string) => get(upstreams[name], path, headers, timeoutsMs[name]);
+    const ask = (name: keyof typeof timeoutsMs, path: string) => askForClient(ctx, upstreams[name], path, timeoutsMs[name]);
     const answer = await ask('order', ctx.url);
     // The ordinary way has further attempts, and the right error.
     if (!answer) return void (await next());
-    ctx.status = answer.status;
-    ctx.set(only(answer.headers, ['content-type', 'cache-control', 'retry-after', 'www-authenticate']));
-    ctx.body = answer.body;
+    sendAnswer(ctx, answer);
     if (answer.status !== 200) return;
     const { data, unavailable } = JSON.parse(answer.body) as OrderHistory;
     if (!unavailable?.includes('payment')) return;
@@ -48,36 +42,3 @@ const notesOf = ({ refunds, currency }: PaymentResponse): readonly HistoryEntry[
       causationId: null,
       data: { text: note, refundId: id, amount, currency },
     }));
-
-const only = (headers: IncomingHttpHeaders, names: readonly string[]): Record<string, string> =>
-  Object.fromEntries(names.flatMap((name) => (headers[name] === undefined ? [] : [[name, String(headers[name])]])));
-
-interface Answer {
-  readonly status: number;
-  readonly headers: IncomingHttpHeaders;
-  readonly body: string;
-}
-
-/** Sends a GET through a connection in memory, so it works for a service in this process and for a remote one. Undefined without a whole answer. */
-const get = async (
-  upstream: Upstream,
-  path: string,
-  headers: Record<string, string>,
-  timeoutMs: number,
-): Promise<Answer | undefined> => {
-  const [near, far] = duplexPair();
-  createServer(upstream.listener).emit('connection', far);
-  far.once('close', () => near.push(null));
-  const timer = setTimeout(() => near.destroy(), timeoutMs);
-  try {
-    const outgoing = request({ path, headers, createConnection: () => near }).end();
-    const [incoming] = (await once(outgoing, 'response')) as [IncomingMessage];
-    return { status: incoming.statusCode ?? 502, headers: incoming.headers, body: await text(incoming) };
-  } catch {
-    return undefined;
-  } finally {
-    clearTimeout(timer);
-    near.destroy();
-    far.destroy();
-  }
-};

@@ -1,8 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { readyResponse } from '@ordermill/contracts';
 import type { Readiness } from '@ordermill/service-kit';
+import { parseBody } from './own-requests.js';
 
-/** `unready`: the replica answers, but reports that it is not ready. */
-export type ReplicaState = 'ready' | 'unready' | 'unreachable';
+/** `unready`: the replica answers, but reports that it is not ready. `accepting`: the same, but only its events are held up. */
+export type ReplicaState = 'ready' | 'accepting' | 'unready' | 'unreachable';
+
+const neededForRequests = { database: 'ok', migrations: 'ok' };
+
+/** A service without its broker is not ready, but it still accepts requests, because their events wait in its database. */
+export const acceptsRequests = ({ ok, checks }: Readiness): boolean =>
+  ok || Object.keys(neededForRequests).every((name) => checks[name] === 'ok');
 
 const probeIntervalMs = 250;
 const probeTimeoutMs = 1_500;
@@ -45,7 +53,7 @@ export class Replicas {
   async ready(): Promise<Readiness> {
     const states = await Promise.all(this.urls.map((url) => this.probe(url)));
     const ok = states.includes('ready');
-    return { ok, checks: { replicas: ok ? 'ok' : 'none ready' } };
+    return { ok, checks: { replicas: ok ? 'ok' : 'none ready', ...(states.includes('accepting') && neededForRequests) } };
   }
 
   private async probeUntilReady(url: string): Promise<void> {
@@ -61,8 +69,9 @@ export class Replicas {
 const probeReplica = async (url: string): Promise<ReplicaState> => {
   try {
     const response = await fetch(new URL('/health/ready', url), { signal: AbortSignal.timeout(probeTimeoutMs) });
-    await response.body?.cancel();
-    return response.ok ? 'ready' : 'unready';
+    const checks = parseBody(readyResponse, await response.text())?.checks ?? {};
+    if (response.ok) return 'ready';
+    return acceptsRequests({ ok: false, checks }) ? 'accepting' : 'unready';
   } catch {
     return 'unreachable';
   }

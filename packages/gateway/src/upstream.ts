@@ -18,6 +18,8 @@ import { Replicas } from './replicas.js';
 /** A service behind the gateway: in this process, or reached over HTTP. */
 export interface Upstream {
   readonly listener: RequestListener;
+  /** The URL of each replica. Absent for a service in this process. */
+  readonly urls?: readonly string[];
   ready(): Promise<Readiness>;
 }
 
@@ -83,6 +85,7 @@ export const createHttpUpstream = (options: HttpUpstreamOptions): Upstream => {
       response.setMaxListeners(0); // the proxy adds listeners for every attempt
       forward(request, response, replicas.inOrder());
     },
+    urls,
     ready: () => replicas.ready(),
   };
 };

@@ -35,15 +35,17 @@ describe('Gateway', () => {
       });
     });
 
-  it('is always live, and ready when all services are ready', async () => {
-    const unready = service('payment', { database: 'ok', relay: '12 s behind' });
-    const { url } = await gatewayOf(service('order'), unready, service('voucher'));
-    expect((await fetch(`${url}/health/live`)).status).to.equal(200);
-    const ready = await fetch(`${url}/health/ready`);
-    expect(ready.status).to.equal(503);
-    expect(await ready.json()).to.nested.include({ 'checks.order': 'ok', 'checks.payment': 'relay 12 s behind' });
-    const all = await gatewayOf(service('order'));
-    expect((await fetch(`${all.url}/health/ready`)).status).to.equal(200);
+  it('is always live, and ready while the order service has its database', async () => {
+    const withoutBroker = service('order', { database: 'ok', migrations: 'ok', consumer: 'not attached' });
+    const silent = { ...service('event-store'), ready: () => new Promise<never>(() => undefined) };
+    const open = await gatewayOf(withoutBroker, service('payment', { relay: '12 s behind' }), service('voucher'), silent);
+    expect(await (await fetch(`${open.url}/health/ready`)).json()).to.deep.equal({
+      status: 'ready',
+      checks: { order: 'ok', payment: 'relay 12 s behind', voucher: 'ok', 'event-store': 'no answer' },
+    });
+    const closed = await gatewayOf(service('order', { database: 'read-only', migrations: 'ok' }));
+    expect((await fetch(`${closed.url}/health/live`)).status).to.equal(200);
+    expect((await fetch(`${closed.url}/health/ready`)).status).to.equal(503);
   });
 
   it('is not ready while it stops', async () => {

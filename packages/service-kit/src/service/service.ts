@@ -14,10 +14,11 @@ import { addPoolMetrics, apiRoutes, readEnvironment, type Readiness, unlessStopp
 import { Rebuilder } from '../views/rebuilder.js';
 import { topologyOf } from './bus.js';
 import { retryWhileUnavailable } from './database.js';
+import { checkReadiness, linkRoutes } from './health.js';
 import { MovableClock } from './kernel-ports.js';
 import { type ServiceAdapters, type ServiceModule, wireService } from './module.js';
 import { warnAboutHiddenRoutes } from './routers.js';
-import { authenticationOf, checkReadiness, createListener, type Service, type ServiceOptions } from './service-parts.js';
+import { authenticationOf, createListener, type Service, type ServiceOptions } from './service-parts.js';
 import { withoutRepeatedTimeouts } from './timeouts.js';
 import { readListenUrl, warnAboutBackground } from './wakeups.js';
 import { dayMs, idempotencySettings, retentionSettings } from '../config/settings.js';
@@ -52,6 +53,9 @@ export const assembleService = async (module: ServiceModule, database: Database,
       isAttached: () => Promise.resolve(runtime.attached),
       readLagSeconds: async () => (await runtime.relay.status()).lagSeconds,
     });
+  const links = linkRoutes(name, database, options, () =>
+    Promise.resolve({ attached: runtime.attached, problems: runtime.problems() }),
+  );
 
   const responses = new IdempotentResponses(unitOfWork);
   const secret = IDEMPOTENCY_SECRET ?? (await retryWhileUnavailable(() => responses.generatedSecret(), options));
@@ -69,7 +73,7 @@ export const assembleService = async (module: ServiceModule, database: Database,
     name,
     database,
     get,
-    listener: createListener(name, routes, ready, options),
+    listener: createListener(name, routes, { ready, links }, options),
     routes,
     ready,
     attach: async () => {

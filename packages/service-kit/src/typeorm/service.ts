@@ -19,13 +19,14 @@ import { approvalSettings } from '../config/service-names.js';
 import { dayMs, retentionSettings } from '../config/settings.js';
 import { checkKeys, checkNotAsync } from '../service/checks.js';
 import { retryWhileUnavailable } from '../service/database.js';
+import { checkReadiness, linkRoutes } from '../service/health.js';
 import { MovableClock } from '../service/kernel-ports.js';
 import { checkRoutes, type Routers } from '../service/routers.js';
-import { authenticationOf, checkReadiness, createListener, type Service, type ServiceOptions } from '../service/service-parts.js';
+import { authenticationOf, createListener, type Service, type ServiceOptions } from '../service/service-parts.js';
 import { defaultTimeoutMs } from '../service/timeouts.js';
 import { readListenUrl, warnAboutBackground } from '../service/wakeups.js';
 import { createContainer, type Wiring } from '../service/wiring.js';
-import { maxTransactionsOf, type TypeOrmService } from './definition.js';
+import { connectionLimitsOf, type TypeOrmService } from './definition.js';
 import { checkTables, prepareConsumers, warnAboutUndeclaredTypes } from './mistakes.js';
 import { AmbientUnitOfWork, TypeOrmUnitOfWork } from './unit-of-work.js';
 
@@ -67,7 +68,7 @@ export const assembleTypeOrmService = async (
     listen: readListenUrl(database, env),
     ...(broker && { broker, subscribers }),
     events: { ...shopEvents, ...definition.events },
-    maxTransactions: maxTransactionsOf(definition),
+    maxTransactions: connectionLimitsOf(definition, env).maxTransactions,
     retention: { inboxMs: Math.round(INBOX_RETENTION_DAYS * dayMs) },
     onError: (err, context) => warnAboutBackground(log, err, 'a handler or background task failed', context),
   });
@@ -108,13 +109,14 @@ export const assembleTypeOrmService = async (
       readLagSeconds: async () => (await readStatus()).lagSeconds,
     });
   };
+  const links = linkRoutes(name, database, options, () => eventing.status());
   const removeMetrics = addPoolMetrics(name, database.pool);
 
   return {
     name,
     database,
     get,
-    listener: createListener(name, routes, ready, options),
+    listener: createListener(name, routes, { ready, links }, options),
     routes,
     ready,
     attach: () => unlessStopping(attach(eventing, options), stopping),

@@ -67,10 +67,10 @@ describe('Docker Compose', function () {
   };
   // Docker accepts connections before the gateway does, and leaves them without an answer.
   const isReady = (): Promise<boolean> =>
-    fetch(`${url}/health/ready`, { signal: AbortSignal.timeout(2_000) }).then(
-      ({ ok }) => ok,
-      () => false,
-    );
+    fetch(`${url}/health/ready`, { signal: AbortSignal.timeout(2_000) })
+      .then((answer) => answer.json() as Promise<{ checks: Record<string, string> }>)
+      .then(({ checks }) => Object.values(checks).every((result) => result === 'ok'))
+      .catch(() => false);
   const bodyOf = async <Body>(answer: Response, status: number): Promise<Body> => {
     const text = await answer.text();
     expect(answer.status, `${answer.url}: ${text}`).to.equal(status);

@@ -1,0 +1,118 @@
+import { readyResponse, serviceNames, type SystemProblem, systemProblemList } from '@ordermill/contracts';
+import { messageOf, withDeadline } from '@ordermill/eventing/internal';
+import { DomainError } from '@ordermill/kernel';
+import type { AppMiddleware } from '@ordermill/service-kit';
+import { z } from 'zod';
+import type { AccessControl } from './access-control.js';
+import { type Answer, askForClient, get, parseBody, sendAnswer } from './own-requests.js';
+import { describeReadiness } from './readiness.js';
+import type { Upstream } from './upstream.js';
+
+/** The operations API has the gateway's own timeout first, and a service gives its database 10 seconds. */
+const timeoutsMs = { operations: 60_000, service: 15_000, database: 10_000 };
+
+/**
+ * Adds to the operators' list of problems what the console cannot see: whether the gateway reaches each service, and whether each replica can
+ * use its database and its broker right now. Nothing is checked or revealed until the operations API has accepted the caller as an admin.
+ */
+export const linkProblems =
+  (operations: Upstream, services: Readonly<Record<string, Upstream>>, accessControl: AccessControl): AppMiddleware =>
+  async (ctx, next) => {
+    if (ctx.method !== 'GET' || !/^\/api\/ops\/problems\/?$/.test(ctx.path)) return void (await next());
+    const answer = await askForClient(ctx, operations, ctx.url, timeoutsMs.operations);
+    if (!answer) throw new DomainError('unavailable', 'service_unavailable', 'The operations service did not answer.');
+    sendAnswer(ctx, answer);
+    if (answer.status !== 200) return;
+
+    const list = systemProblemList.parse(JSON.parse(answer.body));
+    const wanted = String(ctx.query['service'] ?? '').toLowerCase();
+    const chosen = Object.entries(services).filter(([service]) => wanted === '' || wanted === service);
+    const checks = chosen.map(([service, upstream]) => checkService(service, upstream));
+    if (wanted === '') checks.push(checkOwnDatabase(accessControl));
+    const found = (await Promise.all(checks)).flat();
+    const added = found.filter(
+      (problem, index) => ![...list.data, ...found.slice(0, index)].some((known) => isSameProblem(known, problem)),
+    );
+    ctx.body = { ...list, data: [...added, ...list.data] };
+  };
+
+const isSameProblem = (a: SystemProblem, b: SystemProblem): boolean => a.service === b.service && a.code === b.code;
+
+const checkOwnDatabase = async ({ checkDatabase }: AccessControl): Promise<readonly SystemProblem[]> => {
+  if (!checkDatabase) return [];
+  const checking = checkDatabase().then(() => undefined, messageOf);
+  const reason = await withDeadline(checking, timeoutsMs.database, () => 'no answer in time');
+  if (reason === undefined) return [];
+  const message = `It cannot write to its database, so users cannot sign in: ${reason.replace(/\.$/, '')}. Check PostgreSQL and DATABASE_URL.`;
+  return [{ service: 'gateway', code: 'database_unavailable', severity: 'error', message }];
+};
+
+const linksResponse = z.object({ service: z.string(), problems: z.array(z.object({ code: z.string(), message: z.string() })) });
+
+/** `absent`: the replica is down, starting or stopping, so the others take its work. */
+type Finding =
+  | { readonly type: 'running'; readonly problems: z.infer<typeof linksResponse>['problems'] }
+  | { readonly type: 'absent'; readonly message: string };
+
+interface Replica {
+  /** For messages, such as `at http://order:8080`. */
+  readonly place: string;
+  readonly ask: (path: string) => Promise<Pick<Answer, 'status' | 'body'>>;
+}
+
+/** An absent replica is only a warning while another one runs, because that is what every deploy looks like. */
+const checkService = async (service: string, upstream: Upstream): Promise<readonly SystemProblem[]> => {
+  const replicas = upstream.urls?.map(remoteReplica) ?? [localReplica(upstream)];
+  const findings = await Promise.all(replicas.map((replica) => checkReplica(service, replica)));
+  const severity = findings.some(({ type }) => type === 'running') ? 'warning' : 'error';
+  return findings.flatMap((finding): SystemProblem[] =>
+    finding.type === 'running'
+      ? finding.problems.map((problem) => ({ service, severity: 'error', ...problem }))
+      : [{ service, severity, code: 'service_unreachable', message: finding.message }],
+  );
+};
+
+const checkReplica = async (service: string, { place, ask }: Replica): Promise<Finding> => {
+  const setting = `${service.replaceAll('-', '_').toUpperCase()}_URL`;
+  try {
+    const answer = await ask('/health/links');
+    const links = answer.status === 200 ? parseBody(linksResponse, answer.body) : undefined;
+    if (!links) return judgeReadiness(service, place, await ask('/health/ready'));
+    if (links.service === service) return { type: 'running', problems: links.problems };
+    const message = `The gateway finds the ${links.service} service ${place} instead. Correct ${setting}.`;
+    return { type: 'running', problems: [{ code: 'wrong_service', message }] };
+  } catch (error) {
+    const message = `The gateway cannot reach it ${place}: ${messageOf(error)}. Check that it runs, and check ${setting}.`;
+    return { type: 'absent', message };
+  }
+};
+
+/** For a replica that does not check its links: it is starting or stopping, is of an earlier release, or was not built with Ordermill. */
+const judgeReadiness = (service: string, place: string, { status, body }: Pick<Answer, 'status' | 'body'>): Finding => {
+  const mayLackHealthRoutes = !serviceNames.some((name) => name === service);
+  if (status === 200 || (status < 500 && mayLackHealthRoutes)) return { type: 'running', problems: [] };
+  const checks = parseBody(readyResponse, body)?.checks ?? { answer: String(status) };
+  const message = `It is not ready ${place}: ${describeReadiness({ ok: false, checks })}. Check its log.`;
+  if (checks['service'] !== undefined) return { type: 'absent', message };
+  return { type: 'running', problems: [{ code: 'service_unready', message }] };
+};
+
+const remoteReplica = (url: string): Replica => {
+  const { origin } = new URL(url);
+  return {
+    place: `at ${origin}`,
+    ask: async (path) => {
+      const response = await fetch(origin + path, { redirect: 'manual', signal: AbortSignal.timeout(timeoutsMs.service) });
+      return { status: response.status, body: await response.text() };
+    },
+  };
+};
+
+const localReplica = (upstream: Upstream): Replica => ({
+  place: 'in its own process',
+  ask: async (path) => {
+    const answer = await get(upstream, path, {}, timeoutsMs.service);
+    if (!answer) throw new Error('no answer in time');
+    return answer;
+  },
+});

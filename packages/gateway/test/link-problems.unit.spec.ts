@@ -1,0 +1,60 @@
+import type { SystemProblem } from '@ordermill/contracts';
+import { createLogger } from '@ordermill/service-kit';
+import { expect } from 'chai';
+import { createHttpUpstream } from '../src/upstream.js';
+import { gatewayOf, listening, unusedUrl } from './support/servers.js';
+
+type Answers = Readonly<Record<string, readonly [status: number, body: object]>>;
+
+describe('The problems that the gateway adds', () => {
+  let requests: string[];
+  beforeEach(() => {
+    requests = [];
+  });
+
+  const startReplica = (answers: Answers | 'down'): Promise<string> => {
+    if (answers === 'down') return unusedUrl();
+    return listening(({ url = '' }, response) => {
+      requests.push(url);
+      const [status, body] = answers[url] ?? [404, {}];
+      response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(body));
+    });
+  };
+  const upstreamOf = async (...replicas: readonly (Answers | 'down')[]) =>
+    createHttpUpstream({ name: 'any', urls: await Promise.all(replicas.map(startReplica)), log: createLogger('silent') });
+
+  const ready: Answers = { '/health/ready': [200, {}] };
+  const unready = (checks: object): Answers => ({ '/health/ready': [503, { status: 'unavailable', checks }] });
+  const links = (service: string, ...codes: string[]): Answers => ({
+    '/health/links': [200, { service, problems: codes.map((code) => ({ code, message: 'Look.' })) }],
+  });
+  const broken = links('payment', 'database_unavailable');
+
+  const cases: Record<string, readonly [replicas: readonly (Answers | 'down')[], ...expected: string[]]> = {
+    'a working replica beside a ready one of 0.5.0': [[links('payment'), ready]],
+    'an unready replica of 0.5.0': [[links('payment'), unready({ database: 'unreachable' })], 'error service_unready'],
+    'a replica that is down beside one that runs': [[ready, 'down'], 'warning service_unreachable'],
+    'a replica that starts beside one that runs': [[ready, unready({ service: 'starting' })], 'warning service_unreachable'],
+    'no running replica': [['down', unready({ service: 'starting' })], 'error service_unreachable'],
+    'replicas that take requests but cannot write': [[ready, broken, broken], 'error database_unavailable'],
+    'the URL of another service': [[links('voucher')], 'error wrong_service'],
+    'the URL of an unknown server': [[{}], 'error service_unready'],
+  };
+
+  for (const [name, [replicas, ...expected]] of Object.entries(cases))
+    it(`are ${expected.join() || 'none'} for ${name}`, async () => {
+      const others = await upstreamOf({ ...ready, '/api/ops/problems': [200, { data: [] }] });
+      const extraUpstreams = { 'without-health-routes': await upstreamOf({}) };
+      const { url } = await gatewayOf(others, await upstreamOf(...replicas), others, others, { extraUpstreams });
+      const { data } = (await (await fetch(`${url}/api/ops/problems`)).json()) as { data: SystemProblem[] };
+      expect(data.map(({ severity, code }) => `${severity} ${code}`)).to.deep.equal(expected);
+    });
+
+  it('are neither checked nor shown for a caller who is no admin', async () => {
+    const { url } = await gatewayOf(await upstreamOf({ ...broken, '/api/ops/problems': [401, { code: 'unauthenticated' }] }));
+    const answer = await fetch(`${url}/api/ops/problems`);
+    expect([answer.status, await answer.json()]).to.deep.equal([401, { code: 'unauthenticated' }]);
+    expect((await fetch(`${url}/health/links`)).status).to.equal(404);
+    expect(requests).to.deep.equal(['/api/ops/problems']);
+  });
+});

@@ -1,0 +1,95 @@
+// A service answers two questions about its health. Readiness is for probes, so it is quick and gives no reasons of servers. The check of
+// its links is for `ordermill status`, so it is patient and says why. The gateway shows those reasons only to admins.
+import Router from '@koa/router';
+import type { Problem } from '@ordermill/eventing';
+import type { Database } from '@ordermill/eventing/event-sourcing';
+import { messageOf, withDeadline } from '@ordermill/eventing/internal';
+import { type AppMiddleware, type PrincipalState, type Readiness, runChecks } from '@ordermill/http-kit';
+
+interface HealthOptions {
+  readonly stopping: AbortSignal;
+  readonly longestLagSeconds?: number;
+}
+
+interface MessagingState {
+  readonly isAttached: () => Promise<boolean>;
+  /** The age of the oldest unpublished event. */
+  readonly readLagSeconds: () => Promise<number>;
+}
+
+export const checkReadiness = (
+  database: Database,
+  { stopping, longestLagSeconds = 10 }: HealthOptions,
+  { isAttached, readLagSeconds }: MessagingState,
+): Promise<Readiness> => {
+  if (stopping.aborted) return Promise.resolve({ ok: false, checks: { service: 'draining' } });
+  return runChecks({
+    database: async () => {
+      const rows = await database.query({ text: `select 1 where current_setting('transaction_read_only') = 'off'` });
+      return rows.length > 0 ? 'ok' : 'read-only';
+    },
+    migrations: async () => ((await database.hasPendingMigrations()) ? 'pending' : 'ok'),
+    consumer: async () => ((await isAttached()) ? 'ok' : 'not attached'),
+    relay: async () => {
+      const lagSeconds = await readLagSeconds();
+      return lagSeconds < longestLagSeconds ? 'ok' : `${Math.round(lagSeconds)} s behind`;
+    },
+  });
+};
+
+/** What an instance knows of its connection to the broker. */
+type ReadBrokerState = () => Promise<{ readonly attached: boolean; readonly problems: readonly Problem[] }>;
+
+const databaseTimeoutMs = 10_000;
+
+/** Serves `/health/links`. Requests share a running check, so that a database that hangs does not lose its whole pool to them. */
+export const linkRoutes = (
+  service: string,
+  database: Database,
+  { stopping }: HealthOptions,
+  readBrokerState: ReadBrokerState,
+): AppMiddleware => {
+  let running: Promise<readonly Problem[]> | undefined;
+  const check = async (): Promise<readonly Problem[]> => {
+    const problems = await checkDatabase(database);
+    return problems.length > 0 ? problems : checkBroker(readBrokerState);
+  };
+  return new Router<PrincipalState>({ sensitive: true })
+    .get('/health/links', async (ctx) => {
+      running ??= check().finally(() => (running = undefined));
+      const problems = await withDeadline(running, databaseTimeoutMs, () => [
+        cannotWrite(`no answer within ${databaseTimeoutMs / 1_000} seconds`),
+      ]);
+      ctx.set('Cache-Control', 'no-store');
+      // An instance that stops closes its links on purpose.
+      ctx.status = stopping.aborted ? 503 : 200;
+      ctx.body = { service, problems };
+    })
+    .routes();
+};
+
+const checkDatabase = async (database: Database): Promise<readonly Problem[]> => {
+  try {
+    // A row lock is written and committed like a change, but this one changes nothing and delays no heartbeat.
+    await database.query({ text: 'select id from eventing.instances limit 1 for key share skip locked' });
+    // Planning an insert needs the same right and the same table lock as running it.
+    await database.query({ text: 'explain insert into eventing.event_log default values' });
+    if (!(await database.hasPendingMigrations())) return [];
+    return [{ code: 'schema_incomplete', message: 'Its database lacks migrations. Restart the service, which runs them.' }];
+  } catch (error) {
+    return [cannotWrite(messageOf(error))];
+  }
+};
+
+const cannotWrite = (reason: string): Problem => ({
+  code: 'database_unavailable',
+  message: `It cannot write to its database: ${reason}. Check PostgreSQL and DATABASE_URL.`,
+});
+
+const checkBroker = async (readBrokerState: ReadBrokerState): Promise<readonly Problem[]> => {
+  const { attached, problems } = await readBrokerState();
+  const ofBroker = problems.filter(({ code }) => code.startsWith('broker_'));
+  if (ofBroker.length > 0 || attached) return ofBroker;
+  const explained = problems.find(({ code }) => code === 'consumer_detached');
+  return [explained ?? { code: 'consumer_detached', message: 'It is not attached to its queues. Check its log and RabbitMQ.' }];
+};
