@@ -36,6 +36,8 @@ export interface Application {
   checkEdit(consumer: string, original: Uint8Array, edited: Uint8Array): void;
   /** Whether the timers of a service must not be cancelled, or run before their time. */
   protectsTimers(service: string): boolean;
+  /** Whether every handler of a service has a timeout, so that a slow one needs no operator. */
+  readonly limitsHandlers?: boolean;
   problemsOf(database: ServiceDatabase): Promise<readonly SystemProblem[]>;
 }
 

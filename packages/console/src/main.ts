@@ -10,19 +10,22 @@ const serve = async (): Promise<never> => {
   const { ExplainedError, runProcess } = await import('@ordermill/http-kit');
   const { OperationsConsole } = await import('./operations-console.js');
   const { openConsole, readFlags, usageOf } = await import('./run.js');
-  const usage = `${usageOf(name)}
-
-While it runs, you can use commands such as status, journey and dead-letters. To list them, run: ${name} help`;
+  const usage = usageOf(name);
   return runProcess(async (stopping) => {
     const flags = readFlags(args, usage);
-    if (flags.help) return void process.stdout.write(`${usage}\n`);
+    if (flags.help) return void process.stdout.write(`${usage}\n\n${describeCommands()}\n`);
     if (flags.database.length === 0) throw new ExplainedError(`--database: name at least one service.\n\n${usage}`);
     return openConsole(flags, (options) => new OperationsConsole(options), stopping);
   });
 };
 
-/** Runs a command against a console that is already open. Resolves with the exit code. */
-const runCommand = (terminal: cli.Terminal): Promise<number> => {
+const describeCommands = (): string => {
+  const commands = createProgram(cli.processTerminal()).commands.map((command) => command.name());
+  return `While it runs, you can use these commands: ${commands.join(', ')}.\nFor details, run: ${name} help`;
+};
+
+/** The commands for a console that is already open. */
+const createProgram = (terminal: cli.Terminal): Command => {
   const program = new Command(name)
     .description('Operate services through a running console. To open one, pass --database and --broker instead of a command.')
     .version(cli.versionIn(new URL('../../package.json', import.meta.url)), '--version', 'print the version')
@@ -40,7 +43,7 @@ const runCommand = (terminal: cli.Terminal): Promise<number> => {
   cli.addTimerCommands(program, session);
   cli.addSagaCommands(program, session);
   cli.addReplayCommands(program, session);
-  return cli.runProgram(program, args, terminal);
+  return program;
 };
 
 // No command has these flags.
@@ -49,4 +52,7 @@ const hasFlagOfServer = args.some((arg) =>
 );
 
 if (hasFlagOfServer || ['', '--help', '-h'].includes(args.join(' '))) await serve();
-else process.exitCode = await runCommand(cli.processTerminal());
+else {
+  const terminal = cli.processTerminal();
+  process.exitCode = await cli.runProgram(createProgram(terminal), args, terminal);
+}

@@ -38,7 +38,7 @@ import { InMemoryResponses } from './in-memory-responses.js';
 import { InProcessBroker } from './in-process.js';
 import { findJourney } from './journey.js';
 import { onlyFromThisSite, pageRoutes } from './pages.js';
-import { readProblems } from './problems.js';
+import { listProblems } from './problems.js';
 import { listQueues, readQueues } from './queues.js';
 import { mountGuarded } from './read-only.js';
 import { RedriveJobs } from './redrive-jobs.js';
@@ -202,7 +202,7 @@ export class OperationsConsole {
         Promise.resolve({ services: this.databases.map(({ service }) => service), namespace: this.namespace, readOnly }),
       listQueues: ({ query }) => listQueues(broker, this.databasesOf(query.service)),
       listRelays: async ({ query }) => {
-        const { results, unavailable } = await readAll(this.databasesOf(query.service), (database) => database.relay());
+        const { results, unavailable } = await readAll(this.databasesOf(query.service), (database) => database.observeRelay());
         return { data: results, unavailable };
       },
       listActivity: async ({ query }) => {
@@ -300,11 +300,7 @@ export class OperationsConsole {
       { ...journeyOperations, ...problemOperations },
       {
         getJourney: ({ params }) => findJourney(params.orderId, sources, application),
-        listProblems: ({ query }) =>
-          this.list(query, async (database) => [
-            ...(await readProblems(database, this.namespace, sources)),
-            ...(await application.problemsOf(database)),
-          ]),
+        listProblems: ({ query }) => listProblems(this.databasesOf(query.service), this.namespace, sources, application),
       },
     );
   }

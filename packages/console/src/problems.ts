@@ -3,17 +3,47 @@ import type { Problem } from '@ordermill/eventing';
 import {
   countHeld,
   isRateLimited,
+  messageOf,
   MissingConsumers,
   readOldTransactionProblems,
   readRelayProblems,
   readReportedProblems,
 } from '@ordermill/eventing/internal';
-import type { Sources } from './application.js';
+import type { Application, Sources } from './application.js';
 import { InProcessBroker } from './in-process.js';
 import { type ServiceDatabase, withoutTable } from './service-database.js';
+import { readInTime } from './services.js';
 import { stalledQueues } from './stalled-queues.js';
 import { isJustSet } from './timers.js';
 import { unknownService } from './unknown-service.js';
+
+/** The problems of these services. Never rejects, because whatever cannot be checked is a problem too. */
+export const listProblems = async (
+  databases: readonly ServiceDatabase[],
+  namespace: string,
+  sources: Sources,
+  application: Application,
+): Promise<{ readonly data: readonly SystemProblem[]; readonly unavailable: readonly string[] }> => {
+  const read = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
+    const found = await Promise.all([readProblems(database, namespace, sources), application.problemsOf(database)]);
+    return found
+      .flat()
+      .map((problem) =>
+        problem.code === 'slow_handler' && application.limitsHandlers ? { ...problem, severity: 'warning' } : problem,
+      );
+  };
+  const check = async (database: ServiceDatabase) => {
+    const { service } = database;
+    try {
+      return { data: await readInTime(read(database)), unavailable: [] };
+    } catch (error) {
+      const message = `The console cannot read its database: ${messageOf(error)}. Check PostgreSQL and the console's URL for it.`;
+      return { data: [{ service, code: 'database_unavailable', severity: 'error', message } as const], unavailable: [service] };
+    }
+  };
+  const results = await Promise.all(databases.map(check));
+  return { data: results.flatMap(({ data }) => data), unavailable: results.flatMap(({ unavailable }) => unavailable) };
+};
 
 /** The problems that the schema `eventing` of a service shows. */
 export const readProblems = async (
@@ -28,8 +58,9 @@ export const readProblems = async (
       service,
       code,
       severity: 'error',
-      message,
+      message: withoutDiscardCommand(message),
     })),
+    ...(await readOnlyDatabase(database)),
     ...(await problemsOfConsumers(database, namespace)),
     ...(await stalledQueues(database, publishers)),
     ...(broker ? [] : await hiddenBroker(database)),
@@ -52,6 +83,18 @@ const problemsOfStatus = async (database: ServiceDatabase, namespace: string): P
   ];
 };
 
+/** An operator in a hurry runs the command that is printed. After this one, an order could stay without its payment for ever. */
+const withoutDiscardCommand = (message: string): string => message.replace(/ To lose the event instead, run: .*$/s, '');
+
+/** The console may have been given a read-only role or a replica on purpose. A relay that renews its lease shows that the service can write. */
+const readOnlyDatabase = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
+  const rows = await database.query({ text: `select 1 where current_setting('transaction_read_only') = 'on'` });
+  if (rows.length === 0 || (await database.relay()).leading) return [];
+  const message =
+    'Its database is read-only, and no instance writes to it. Check whether the disk is full or the server is a standby.';
+  return [{ service: database.service, code: 'database_unavailable', severity: 'error', message }];
+};
+
 const problemsOfConsumers = async (database: ServiceDatabase, namespace: string): Promise<readonly SystemProblem[]> => {
   const found: SystemProblem[] = [];
   const consumers = await database.consumers();
@@ -63,7 +106,7 @@ const problemsOfConsumers = async (database: ServiceDatabase, namespace: string)
   for (const { consumer } of consumers) {
     const { subjects, events, parked } = await countHeld(database, consumer);
     if (subjects === 0) continue;
-    const advice = parked > 0 ? `Redrive or discard ${counted(parked, 'dead letter')}.` : 'The consumer will retry.';
+    const advice = parked > 0 ? `Fix the cause, then redrive ${counted(parked, 'dead letter')}.` : 'The consumer will retry.';
     const message = `Failures hold back ${counted(subjects, 'subject')} with ${counted(events, 'event')}. ${advice}`;
     found.push({ service: consumer, code: 'subjects_held', severity: parked > 0 ? 'error' : 'warning', message });
   }

@@ -1,52 +1,39 @@
+// The work of a consumer can wait in two places: on the broker, and in the tables of its service. This file shows both as one list of queues.
 import type { QueueResponse } from '@ordermill/contracts/library';
-import { countQueues, countWaitingEvents, type QueueCounts } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import type { Broker, QueueStatus } from './dead-letters.js';
 import { InProcessBroker } from './in-process.js';
-import { isOfService, type ServiceDatabase } from './service-database.js';
-
-/** What the tables of a service know of one consumer. */
-interface Stored extends Pick<QueueCounts, 'waiting' | 'retrying' | 'postponed'> {
-  readonly letters: number;
-  /** Publishers fill its tables, as with `broker: 'postgres'`. */
-  readonly isFilled: boolean;
-  readonly instances: number;
-  /** The live instances that handle its events on RabbitMQ. */
-  readonly instancesOnBroker: number;
-  readonly isPaused: boolean;
-}
+import type { KnownConsumer, ServiceDatabase } from './service-database.js';
+import { readInTime } from './services.js';
+import { readStoredQueues, type StoredQueue } from './stored-queues.js';
 
 type Queue = Omit<QueueResponse, 'service'>;
 
+interface Consumer {
+  readonly name: string;
+  /** What it recorded at its last start, if anything. */
+  readonly record: KnownConsumer | undefined;
+  /** Undefined if its database cannot be read. */
+  readonly stored: StoredQueue | undefined;
+}
+
 /**
- * The queues of all consumers of these services, on the broker and in their tables. Their `service` is the consumer. An `unavailable`
- * service has only what RabbitMQ knows of the consumers that were read earlier, which leaves out pauses and busy instances.
+ * The queues of all consumers of these services. Their `service` is the consumer. An `unavailable` service has only what RabbitMQ knows of
+ * the consumers that were read earlier, which leaves out pauses and busy instances.
  */
 export const listQueues = async (
   broker: Broker | undefined,
   databases: readonly ServiceDatabase[],
 ): Promise<{ readonly data: readonly QueueResponse[]; readonly unavailable: readonly string[] }> => {
-  const services = await Promise.all(databases.map((database) => readService(database)));
-  const unavailable = services.filter(({ stored }) => !stored).map(({ service }) => service);
-  // The in-process bus counts dead letters in the database, so one that is down would fail the whole list.
-  const listed = broker instanceof InProcessBroker ? services.filter(({ stored }) => stored) : services;
-  const names = listed.flatMap(({ service, known, stored }) => [
-    ...new Set([service, ...known.map(({ consumer }) => consumer), ...(stored?.keys() ?? [])]),
-  ]);
-  // The retries of an ordered consumer wait in its database.
-  const delays = new Map(listed.flatMap(({ known }) => known).map((each) => [each.consumer, each.ordered ? [] : each.delays]));
-  const onBroker = await broker?.queues(names, delays);
-  const inTables = new Map(listed.flatMap(({ stored }) => [...(stored ?? [])]));
-  const data = names.flatMap((service) => {
-    const own = inTables.get(service);
-    const queues = combine(
-      service,
-      onBroker?.get(service),
-      own && broker instanceof InProcessBroker ? { ...own, letters: 0 } : own,
-    );
-    const isUnused = !delays.has(service) && names.some((other) => other.startsWith(`${service}.`));
-    const isEmpty = queues.every(({ ready, consumers }) => ready + consumers === 0);
-    return isUnused && isEmpty && !own?.isFilled ? [] : queues.map((queue) => ({ service, ...queue }));
+  const services = await Promise.all(databases.map(readService));
+  const unavailable = services.filter(({ isRead }) => !isRead).map(({ service }) => service);
+  const all = services.flatMap(({ consumers }) => consumers);
+  const consumers = broker instanceof InProcessBroker ? all.flatMap(forInProcessBus) : all;
+  const onBroker = broker && (await readBroker(broker, consumers));
+  const data = consumers.flatMap((consumer) => {
+    const queues = buildQueues(consumer, onBroker?.get(consumer.name));
+    if (isUnusedDefault(consumer, consumers) && !queues.some(isInUse)) return [];
+    return queues.map((queue) => ({ service: consumer.name, ...queue }));
   });
   return { data, unavailable };
 };
@@ -61,88 +48,69 @@ export const readQueues = async (
   throw new DomainError('unavailable', 'service_unavailable', `No answer from ${unavailable.join(', ')}. Try again in a moment.`);
 };
 
-/** `stored` is undefined if any read of the database fails. */
 const readService = async (database: ServiceDatabase) => {
   const { service } = database;
-  try {
-    const known = await database.consumers();
-    const recorded = known.map(({ consumer }) => consumer);
-    return { service, known, stored: await readStored(database, recorded) };
-  } catch {
-    return { service, known: database.lastReadConsumers(), stored: undefined };
-  }
+  // The list of problems says why a database cannot be read.
+  const stored = await readInTime(readStoredQueues(database)).catch(() => undefined);
+  const records = new Map(database.lastReadConsumers().map((record) => [record.consumer, record]));
+  const names = stored ? stored.keys() : new Set([service, ...records.keys()]);
+  const consumers = [...names].map((name): Consumer => ({ name, record: records.get(name), stored: stored?.get(name) }));
+  return { service, isRead: stored !== undefined, consumers };
 };
 
-/** `onBroker` is undefined for a console without a broker. Beside the queues of a broker, an empty table is left out. */
-const combine = (
-  consumer: string,
-  onBroker: readonly QueueStatus[] | undefined,
-  stored: Stored | undefined,
-): readonly Queue[] => {
+/** The in-process bus counts the dead letters in the database itself, so they must not count twice, and it fails for a database that is down. */
+const forInProcessBus = (consumer: Consumer): readonly Consumer[] =>
+  consumer.stored ? [{ ...consumer, stored: { ...consumer.stored, deadLetters: 0 } }] : [];
+
+const readBroker = (broker: Broker, consumers: readonly Consumer[]): ReturnType<Broker['queues']> => {
+  const names = consumers.map(({ name }) => name);
+  const records = consumers.flatMap(({ record }) => record ?? []);
+  // An ordered consumer has no retry queues, because its retries wait in its database.
+  const retryDelays = new Map(records.map(({ consumer, ordered, delays }) => [consumer, ordered ? [] : delays]));
+  return broker.queues(names, retryDelays);
+};
+
+/** Whether this is the default consumer of a service that has only named consumers. */
+const isUnusedDefault = ({ name, record, stored }: Consumer, all: readonly Consumer[]): boolean =>
+  !record && !stored?.isFilledByPublishers && all.some((other) => other.name.startsWith(`${name}.`));
+
+const isInUse = ({ ready, consumers }: Queue): boolean => ready > 0 || consumers > 0;
+
+/** `onBroker` is undefined for a console without a broker. */
+const buildQueues = ({ name, stored }: Consumer, onBroker: readonly QueueStatus[] | undefined): readonly Queue[] => {
   if (!stored) return onBroker ?? [];
-  const { waiting, retrying, postponed, letters, isFilled, instances, instancesOnBroker, isPaused } = stored;
-  const inTable = (suffix: string, role: Queue['role'], ready: number): Queue => {
-    return { queue: `${consumer}${suffix}`, role, ready, consumers: role === 'events' ? instances : 0, inDatabase: true };
-  };
+  const queues = chooseQueues(name, stored, onBroker);
+  return queues.map((queue) => (stored.isPaused && queue.role === 'events' ? { ...queue, paused: true } : queue));
+};
+
+/** The place through which a consumer gets its events is always shown, and the other place only while it holds something. */
+const chooseQueues = (name: string, stored: StoredQueue, onBroker: readonly QueueStatus[] | undefined): readonly Queue[] => {
+  const { events, retries, deadLetters } = describeTables(name, stored);
   // A publisher can have declared a queue on RabbitMQ for a consumer that has not changed to it.
-  const others = (onBroker ?? []).filter(({ ready, consumers }) => !isFilled || ready + consumers > 0);
-  const receives = !isFilled && others.some(({ role }) => role === 'events');
-  const hasTables = isFilled || !onBroker;
-  const tables = [
-    !receives && (hasTables || waiting > 0) && inTable('', 'events', waiting),
-    (isFilled || retrying + postponed > 0) && { ...inTable('.waiting', 'retry', retrying + postponed), postponed },
-    (hasTables || letters > 0) && inTable('.dlq', 'dead letters', letters),
-  ].filter((queue) => queue !== false);
-  // An instance that is busy or rate-limited cancels its subscription for a while, so RabbitMQ does not count it. One that has lost RabbitMQ reports that itself.
-  const withStored = (queue: Queue): Queue => ({
-    ...queue,
-    ready: queue.ready + waiting,
-    consumers: queue.consumers || instancesOnBroker,
-  });
-  return [...others.map((queue) => (receives && queue.role === 'events' ? withStored(queue) : queue)), ...tables].map((queue) =>
-    isPaused && queue.role === 'events' ? { ...queue, paused: true } : queue,
-  );
+  if (stored.isFilledByPublishers) return [...(onBroker ?? []).filter(isInUse), events, retries, deadLetters];
+  if (!onBroker) return [events, ...unlessEmpty(retries), deadLetters];
+  if (!onBroker.some(({ role }) => role === 'events')) return [...onBroker, ...unlessEmpty(events, retries, deadLetters)];
+  const merged = onBroker.map((queue) => (queue.role === 'events' ? addStoredEvents(queue, stored) : queue));
+  return [...merged, ...unlessEmpty(retries, deadLetters)];
 };
 
-const readStored = async (database: ServiceDatabase, recorded: readonly string[]): Promise<ReadonlyMap<string, Stored>> => {
-  const { service } = database;
-  const [hasJobs, letters, filled, instances, pauses] = await Promise.all([
-    database.hasJobs(),
-    database.query<{ consumer: string; count: number }>({
-      text: `select service as consumer, count(*)::int as count from eventing.dead_letters where ${isOfService('$1')} group by service order by service`,
-      values: [service],
-    }),
-    database.queryOptional<{ consumer: string }>({
-      text: `select consumer from eventing.queues where split_part(consumer, '.', 1) = $1 and not has_broker order by consumer`,
-      values: [service],
-    }),
-    database.instances(),
-    database.pauses(),
-  ]);
-  const names = [...new Set([service, ...recorded, ...[...filled, ...letters].map(({ consumer }) => consumer)])];
-  const counts = hasJobs
-    ? await countQueues(database, names)
-    : await Promise.all(recorded.map((name) => countOfVersion3(database, name)));
-  // Instances of earlier releases do not show. Without a broker, the process that publishes is the one that handles events.
-  const earlier = instances.length === 0 && (await database.relay()).leading;
-  const storedOf = (name: string): Stored => {
-    const isOwn = ({ consumer }: { readonly consumer: string }): boolean => consumer === name;
-    const isFilled = filled.some(isOwn);
-    // A service without handlers has no consumer to miss.
-    const running = instances.filter(({ consumers }) => Object.hasOwn(consumers, name) || (recorded.length === 0 && !isFilled));
-    return {
-      ...(counts.find(isOwn) ?? { waiting: 0, retrying: 0, postponed: 0 }),
-      letters: letters.find(isOwn)?.count ?? 0,
-      isFilled,
-      instances: earlier && !isFilled && (recorded.length === 0 || recorded.includes(name)) ? 1 : running.length,
-      instancesOnBroker: instances.filter(({ transport, consumers }) => transport === 'rabbitmq' && consumers[name]?.length)
-        .length,
-      isPaused: pauses.some(isOwn),
-    };
+const unlessEmpty = (...queues: readonly Queue[]): readonly Queue[] => queues.filter(({ ready }) => ready > 0);
+
+const describeTables = (name: string, stored: StoredQueue): Record<'events' | 'retries' | 'deadLetters', Queue> => {
+  const { waiting, retrying, postponed, deadLetters, instances } = stored;
+  return {
+    events: { queue: name, role: 'events', ready: waiting, consumers: instances, inDatabase: true },
+    retries: { queue: `${name}.waiting`, role: 'retry', ready: retrying + postponed, consumers: 0, inDatabase: true, postponed },
+    deadLetters: { queue: `${name}.dlq`, role: 'dead letters', ready: deadLetters, consumers: 0, inDatabase: true },
   };
-  return new Map(names.map((name) => [name, storedOf(name)]));
 };
 
-const countOfVersion3 = async (database: ServiceDatabase, consumer: string) => {
-  return { consumer, waiting: await countWaitingEvents(database, consumer), retrying: 0, postponed: 0 };
-};
+/**
+ * An instance that is busy or rate-limited cancels its subscription for a while, so RabbitMQ does not count it. An instance that has lost
+ * RabbitMQ reports that itself.
+ */
+const addStoredEvents = (queue: Queue, { waiting, instancesOnBroker }: StoredQueue): Queue => ({
+  ...queue,
+  ready: queue.ready + waiting,
+  consumers: queue.consumers || instancesOnBroker,
+});

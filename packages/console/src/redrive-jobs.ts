@@ -41,7 +41,8 @@ export class RedriveJobs {
       tooOld,
       error: null,
     });
-    this.jobs = [job, ...this.jobs].slice(0, maxJobs);
+    // A running job is never forgotten, because nobody could follow or stop it then.
+    this.jobs = [job, ...this.jobs].filter(({ state }, index) => index < maxJobs || state.status === 'running');
     job.start();
     return job.state;
   }

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { AuditEntry, ProjectionResponse, RelayResponse } from '@ordermill/contracts/library';
 import {
   listPauses,
@@ -6,10 +7,12 @@ import {
   readRelayStatus,
   type Statement,
   translateError,
+  unreachable,
 } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import pg from 'pg';
 import { v7 as uuid } from 'uuid';
+import { ConnectionPool } from './connection-pool.js';
 
 /** The next page of a list begins after this time and key. */
 export interface Cursor {
@@ -35,6 +38,9 @@ export interface KnownConsumer {
   readonly exchange: string | null;
 }
 
+const lateSeconds = 10;
+const observedSeconds = 3;
+
 const missingDatabase = '3D000';
 const missingTable = '42P01';
 const missingRight = '42501';
@@ -58,7 +64,7 @@ const toAuditRow = ({ target, ...row }: AuditColumns): AuditRow => ({ ...row, ..
  * the database cannot be reached or read.
  */
 export class ServiceDatabase implements Queryable {
-  private readonly pool: pg.Pool;
+  private readonly pool: ConnectionPool;
   private lastConsumers: readonly KnownConsumer[] = [];
   private handled: Promise<string> | undefined;
 
@@ -67,26 +73,26 @@ export class ServiceDatabase implements Queryable {
     url: string,
     poolSize = 3,
   ) {
-    this.pool = new pg.Pool({
-      connectionString: url,
-      max: poolSize,
-      connectionTimeoutMillis: 3_000,
-      idleTimeoutMillis: 30_000,
-      query_timeout: 30_000,
-      application_name: 'ordermill operations',
-    });
-    this.pool.on('error', () => undefined); // shows in the next query
+    this.pool = new ConnectionPool(url, poolSize);
   }
 
   async query<Row extends object>({ text, values = [] }: Omit<Statement, 'values'> & { readonly values?: readonly unknown[] }) {
-    return (await this.pool.query<Row>(text, [...values]).catch(throwExplained)).rows;
+    const client = await this.pool.connect().catch(throwUnreachable);
+    let isBroken = false;
+    try {
+      return (await client.query<Row>(text, [...values])).rows;
+    } catch (error) {
+      // Optional tables are often missing, which is no reason to connect again.
+      isBroken = codeOf(error) !== missingTable;
+      return throwExplained(error);
+    } finally {
+      client.release(isBroken);
+    }
   }
 
   /** `work` must use only the connection that it gets, because the pool is small. */
   async transaction<Result>(work: (tx: Pick<ServiceDatabase, 'query'>) => Promise<Result>): Promise<Result> {
-    const client = await this.pool.connect().catch(throwExplained);
-    const ignore = (): void => undefined; // shows in the next statement
-    client.on('error', ignore);
+    const client = await this.pool.connect().catch(throwUnreachable);
     const query = async <Row extends object>({ text, values = [] }: Parameters<ServiceDatabase['query']>[0]): Promise<Row[]> =>
       (await client.query<Row>(text, [...values]).catch(throwExplained)).rows;
     let isOpen = true;
@@ -99,7 +105,6 @@ export class ServiceDatabase implements Queryable {
     } finally {
       // Closing the connection rolls back.
       client.release(isOpen);
-      if (!isOpen) client.off('error', ignore);
     }
   }
 
@@ -160,7 +165,7 @@ export class ServiceDatabase implements Queryable {
   }
 
   close(): Promise<void> {
-    return this.pool.end();
+    return this.pool.close();
   }
 
   /** The table or view that has a row for each handled message. */
@@ -182,6 +187,17 @@ export class ServiceDatabase implements Queryable {
 
   async relay(): Promise<RelayResponse> {
     return { service: this.service, ...(await readRelayStatus(this, this.service)) };
+  }
+
+  /** As `relay`, but watches a late relay for a moment, to tell a backlog that moves from one that has stalled. */
+  async observeRelay(): Promise<RelayResponse> {
+    const before = await this.relay();
+    if (before.lagSeconds < lateSeconds || !before.leading) return before;
+    await sleep(observedSeconds * 1_000);
+    const after = await this.relay();
+    // If the oldest event were still the same, its age would have grown by the whole pause.
+    const moving = after.pending < before.pending || after.lagSeconds < before.lagSeconds + observedSeconds * 0.95;
+    return { ...after, moving };
   }
 
   /** Actions of operators, newest first. */
@@ -277,10 +293,15 @@ export class ServiceDatabase implements Queryable {
   }
 }
 
+/** Whatever prevents a connection is an outage, because servers and poolers refuse logins with all kinds of codes. */
+const throwUnreachable = (error: unknown): never => {
+  if (codeOf(error) === missingDatabase)
+    throw new DomainError('unavailable', 'store_unavailable', 'the service has not created its database', { cause: error });
+  throw unreachable(error);
+};
+
 const throwExplained = (error: unknown): never => {
   const code = codeOf(error);
-  if (code === missingDatabase)
-    throw new DomainError('unavailable', 'store_unavailable', 'the service has not created its database', { cause: error });
   if (code === missingTable || code === missingRight)
     throw new DomainError('unavailable', 'store_unavailable', (error as Error).message, { cause: error });
   throw translateError(error);

@@ -1,3 +1,4 @@
+import { messageOf, withDeadline } from '@ordermill/eventing/internal';
 import { DomainError, invalidField } from '@ordermill/kernel';
 import type { ServiceDatabase } from './service-database.js';
 
@@ -15,6 +16,14 @@ export const findByName = <Item>(items: readonly Item[], name: string, nameOf: (
   return similar.length === 1 ? similar[0] : similar.find((item) => nameOf(item) === name);
 };
 
+/** The gateway gives up after 30 seconds, and could not say which database is to blame. */
+const readTimeoutMs = 25_000;
+
+export const readInTime = <Result>(reading: Promise<Result>): Promise<Result> =>
+  withDeadline(reading, readTimeoutMs, () => {
+    throw new DomainError('unavailable', 'store_unavailable', `no answer within ${readTimeoutMs / 1_000} seconds`);
+  });
+
 /** Reads all databases in parallel. Throws `service_unavailable` when none can be reached. */
 export const readAll = async <Result>(
   databases: readonly ServiceDatabase[],
@@ -22,14 +31,14 @@ export const readAll = async <Result>(
 ): Promise<{ readonly results: readonly Result[]; readonly unavailable: readonly string[] }> => {
   const results: Result[] = [];
   const unavailable: string[] = [];
-  const outcomes = await Promise.allSettled(databases.map(read));
+  const outcomes = await Promise.allSettled(databases.map((database) => readInTime(read(database))));
   outcomes.forEach((outcome, index) => {
     if (outcome.status === 'fulfilled') results.push(outcome.value);
     else if (outcome.reason instanceof DomainError && outcome.reason.kind === 'unavailable')
       unavailable.push(databases[index]?.service ?? '');
     else throw outcome.reason;
   });
-  if (results.length === 0)
-    throw new DomainError('unavailable', 'service_unavailable', 'No service can be reached. Try again in a moment.');
-  return { results, unavailable };
+  if (results.length > 0) return { results, unavailable };
+  const reason = messageOf(outcomes.find((outcome) => outcome.status === 'rejected')?.reason ?? 'none is configured');
+  throw new DomainError('unavailable', 'service_unavailable', `No database can be read: ${reason}.`);
 };

@@ -2,7 +2,8 @@ import type { SystemProblem } from '@ordermill/contracts/library';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
 import sinon from 'sinon';
-import { readProblems } from '../src/problems.js';
+import { anyApplication } from '../src/application.js';
+import { listProblems, readProblems } from '../src/problems.js';
 import { ServiceDatabase } from '../src/service-database.js';
 import { stalledQueues } from '../src/stalled-queues.js';
 import type { TestConsole } from './support/console.js';
@@ -128,6 +129,23 @@ describe('The problems in the console', () => {
 
   for (const [name, statements] of Object.entries(healthy))
     it(`include no stall for ${name}`, async () => expect(await findStalls(statements)).to.deep.equal([]));
+
+  it('include a slow handler only as a warning if every handler has a timeout', async () => {
+    const reported = JSON.stringify({ 'status: problems': [{ code: 'slow_handler', message: 'Slow.' }] });
+    await store([added, `update eventing.instances set schedules = '${reported}' where id = 'one'`]);
+    const sources = { broker: undefined, databases: [database], letterStores: [], inboxMs: 0 };
+    const { data } = await listProblems([database], 'shop', sources, { ...anyApplication, limitsHandlers: true });
+    expect(data).to.containSubset([{ code: 'slow_handler', severity: 'warning' }]);
+  });
+
+  it('tell a late relay that moves from one that has stalled', async () => {
+    const late = { service: 'shipping', leading: true, pending: 5_000, lagSeconds: 20 };
+    const relay = sinon.stub(database, 'relay').resolves(late);
+    relay.onCall(2).resolves({ ...late, lagSeconds: 21 });
+    relay.onCall(3).resolves({ ...late, lagSeconds: 23 });
+    const observed = await Promise.all([database.observeRelay(), database.observeRelay()]);
+    expect(observed.map(({ moving }) => moving)).to.deep.equal([true, false]);
+  });
 
   const timers: Record<string, readonly [isLate: boolean, ...statements: string[]]> = {
     'a backlog that moves': [false, added, timer(600), fired(5)],

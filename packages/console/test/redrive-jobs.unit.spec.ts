@@ -53,6 +53,17 @@ describe('A redrive job', () => {
     expect(job).to.include({ status: 'failed', sent: 1, error: 'broken' });
   });
 
+  it('is kept while it runs, however many jobs follow it', async () => {
+    const redriveMany = sinon.stub().resolves(result(0, 0));
+    redriveMany.onSecondCall().returns(new Promise(() => undefined));
+    const jobs = new RedriveJobs({ redriveMany } as unknown as DeadLetterActions);
+    const start = () => jobs.start({ all: true, force: false } as never, 'admin');
+    const { id } = await start();
+    for (let count = 0; count < 30; count += 1) await start();
+    expect(await jobs.find(id)).to.include({ status: 'running' });
+    expect(jobs.list()).to.have.length(21);
+  });
+
   it('counts letters that fail again, and those that are sent while it stops', async () => {
     const letters = [{ eventId: 'one' }, { eventId: null, body: Buffer.from('no event') }];
     const redriveMany = async ({ dryRun }: { dryRun: boolean }, _actor: string, { onLetter, onChosen }: Observer = {}) => {

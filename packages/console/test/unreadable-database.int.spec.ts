@@ -39,6 +39,13 @@ describe('A database that the console cannot read', () => {
     expect(failure).to.have.property('code', 'service_unavailable');
   });
 
+  it('is not one whose only connection is busy for longer than the time to connect @long', async () => {
+    const database = new ServiceDatabase('billing', team.pool.options.connectionString ?? '', 1);
+    const reads = await Promise.allSettled([database.query({ text: 'select pg_sleep(10.5)' }), database.consumers()]);
+    await database.close();
+    expect(reads.map(({ status }) => status)).to.deep.equal(['fulfilled', 'fulfilled']);
+  });
+
   it('is no reason to say that a consumer or its dead letter does not exist', async () => {
     for (const path of ['/dead-letters?consumer=depot.stock', '/dead-letters/depot.stock.01a1fcaa-8b52-7417-a60b-52b7150fb667'])
       expect((await ops.call('GET', path)).body, path).to.include({ status: 503, code: 'store_unavailable' });

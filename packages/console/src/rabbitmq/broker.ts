@@ -1,13 +1,16 @@
+import type { Problem } from '@ordermill/eventing';
 import { defaultRetryPolicy, queuesOf } from '@ordermill/eventing/internal';
 import type { Broker, QueueStatus } from '../dead-letters.js';
 import { replyCodes, unlessReply, withConnection } from './connection.js';
 import { RabbitMqDeadLetters } from './dead-letters.js';
+import { PublishProbe } from './publish-probe.js';
 import { countsOf, hidden } from './queue-reader.js';
 
 const countedForMs = 30_000;
 
 export class RabbitMqBroker implements Broker {
   readonly deadLetters: RabbitMqDeadLetters;
+  private readonly probe: PublishProbe;
   private readonly counted = new Map<string, { readonly at: number; readonly count: number }>();
 
   /** The URLs of one cluster, tried in order. Each call opens a connection and closes it. */
@@ -16,6 +19,12 @@ export class RabbitMqBroker implements Broker {
     readonly namespace = 'ordermill',
   ) {
     this.deadLetters = new RabbitMqDeadLetters(urls, namespace);
+    this.probe = new PublishProbe(urls, namespace);
+  }
+
+  /** Resolves with the reason if RabbitMQ does not accept messages now. Abort `closing` at the end, because a connection may stay open. */
+  checkPublishing(closing: AbortSignal): Promise<Problem | undefined> {
+    return this.probe.check(closing);
   }
 
   /** Leaves out queues that do not exist. If the account may not ask for lengths, only dead letters are counted, by reading them. */

@@ -70,6 +70,7 @@ export const discardRefusedEvent = async (database: Queryable, service: string, 
 
 export const describeRefusal = (service: string, { id, type, subject, error }: Named): string =>
   `The event ${id} (${type}, subject ${JSON.stringify(subject)}) was refused: ${error.replace(/\.$/, '')}. ` +
-  'It is tried again, and later events of its subject wait. Remove the cause, or run: ' +
+  'It is tried again, and later events of its subject wait. Remove the cause: if a queue is full, start its consumer or raise its limit. ' +
+  'To lose the event instead, run: ' +
   // Events of other producers can have any id.
   `npx @ordermill/eventing discard --service ${service} --id ${/^\w[\w.:-]*$/.test(id) ? id : 'ID'}`;

@@ -1,4 +1,4 @@
-import { type ConsoleOptions, OperationsConsole } from '@ordermill/console';
+import { type ConsoleOptions, OperationsConsole, RabbitMqBroker } from '@ordermill/console';
 import { anyApplication, type Extend, mountGuarded, type Sources } from '@ordermill/console/internal';
 import { type CrashTest, crashTestOperations, userOperations } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
@@ -25,10 +25,17 @@ const shopExtension =
   ({ warnings = [], crashTest }: OperationsOptions): Extend =>
   ({ sources, namespace, expectWritable }) => {
     const isShop = namespace === shopNamespace;
+    const closing = new AbortController();
+    const { databases, broker } = sources;
+    const checkBroker = broker instanceof RabbitMqBroker ? () => broker.checkPublishing(closing.signal) : undefined;
+    const stopMeasuring = measurePayments(isShop ? databases : []);
     return {
-      application: isShop ? shopApplication(sources.databases, warnings) : anyApplication,
+      application: isShop ? shopApplication(databases, warnings, checkBroker) : anyApplication,
       routes: [...(isShop ? [userRoutes(sources, expectWritable)] : []), ...(crashTest ? [crashTestRoutes(crashTest)] : [])],
-      close: measurePayments(isShop ? sources.databases : []),
+      close: () => {
+        closing.abort();
+        stopMeasuring();
+      },
     };
   };
 

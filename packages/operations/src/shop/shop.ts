@@ -27,9 +27,14 @@ export const shopNamespace = 'ordermill';
 const statusAfter: Readonly<Record<string, OrderStatus>> = orderStatusAfter;
 
 /** `warnings` are about the settings of the shop. */
-export const shopApplication = (databases: readonly ServiceDatabase[], warnings: readonly string[]): Application => ({
+export const shopApplication = (
+  databases: readonly ServiceDatabase[],
+  warnings: readonly string[],
+  checkBroker?: () => Promise<Pick<SystemProblem, 'code' | 'message'> | undefined>,
+): Application => ({
   recipientsOf,
   checkEdit,
+  limitsHandlers: true,
   isInternal: (event) => !isPublished(event) && /^\/(?:order|payment|voucher)$/.test(event.source),
   remembersAll: (consumer) => consumer === archiveService,
   // Each sends an order, ends a payment or a voucher, or moves money. Nothing sets it again.
@@ -54,7 +59,10 @@ export const shopApplication = (databases: readonly ServiceDatabase[], warnings:
     if (service === 'payment') return paymentProblems(database);
     if (service !== 'order') return [];
     const unset = warnings.map((message): SystemProblem => ({ service, code: 'setting_unset', severity: 'warning', message }));
-    return [...(await orderProblems(database)), ...unset];
+    // All services share the broker, so it is checked once, for the service that needs it first.
+    const refusal = await checkBroker?.();
+    const ofBroker: SystemProblem[] = refusal ? [{ service, severity: 'error', ...refusal }] : [];
+    return [...ofBroker, ...(await orderProblems(database)), ...unset];
   },
 });
 

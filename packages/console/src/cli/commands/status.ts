@@ -1,13 +1,17 @@
 import {
   problemOperations,
   queueList,
+  type QueueResponse,
   relayList,
+  type RelayResponse,
   systemOperations,
   type SystemProblem,
   systemProblemList,
   timerPage,
+  type TimerTotals,
 } from '@ordermill/contracts/library';
 import { type Command, CommanderError } from 'commander';
+import { serviceOf } from '../../dead-letters.js';
 import { ApiFailure, type Session } from '../client.js';
 import { count, printResult, tableOf } from '../terminal.js';
 
@@ -20,7 +24,7 @@ export const addStatusCommand = (program: Command, connect: () => Session): void
     .command('status')
     .summary('Check the system for problems.')
     .description(
-      'Check the system for problems: unpublished events, queues, retries, dead letters, held subjects and timers of each service, ' +
+      'Check the system for problems: the links to services, databases and RabbitMQ, unpublished events, queues, retries, dead letters, held subjects and timers of each service, ' +
         'stopped refunds and disputes. ' +
         'Exits with 1 when something needs an operator.',
     )
@@ -73,86 +77,125 @@ interface Status {
   readonly warnings?: readonly string[];
 }
 
-/** Shows what can be read: the broker or the database of a service may be down. Rejects when nothing can be read. */
-const readStatus = async ({ client, programName }: Session): Promise<Status> => {
+/** What the API has answered. */
+interface Readings {
+  readonly relays: readonly RelayResponse[];
+  /** Undefined if they could not be read. */
+  readonly queues: readonly QueueResponse[] | undefined;
+  readonly timers: readonly TimerTotals[];
+  readonly reported: readonly SystemProblem[];
+  /** The services whose databases could not be read. */
+  readonly unavailable: readonly string[];
+  /** The messages of the requests that failed. */
+  readonly failures: readonly string[];
+}
+
+const readStatus = async (session: Session): Promise<Status> => judge(await readSystem(session), session.programName);
+
+/** Reads what it can, because the broker or the database of a service may be down. Rejects when nothing can be read. */
+const readSystem = async ({ client }: Session): Promise<Readings> => {
   const failures: ApiFailure[] = [];
-  const read = <Answer>(answer: Promise<Answer>): Promise<Answer | undefined> =>
-    answer.catch((error: unknown) => {
-      if (!(error instanceof ApiFailure)) throw error;
-      failures.push(error);
-      return undefined;
-    });
-  const [relays, queues, timers] = await Promise.all([
-    read(client.call(systemOperations.listRelays, relayList)),
-    read(client.call(systemOperations.listQueues, queueList)),
-    read(client.call(systemOperations.listTimers, timerPage, { query: { limit: '1' } })),
+  const noteFailure = (error: unknown): undefined => {
+    if (!(error instanceof ApiFailure)) throw error;
+    failures.push(error);
+  };
+  // The earliest releases have no list of problems.
+  const unlessMissing = (error: unknown): undefined => {
+    if (!(error instanceof ApiFailure && error.status === 404)) noteFailure(error);
+  };
+  const answers = await Promise.all([
+    client.call(systemOperations.listRelays, relayList).catch(noteFailure),
+    client.call(systemOperations.listQueues, queueList).catch(noteFailure),
+    client.call(systemOperations.listTimers, timerPage, { query: { limit: '1' } }).catch(noteFailure),
+    client.call(problemOperations.listProblems, systemProblemList).catch(unlessMissing),
   ]);
-  if (failures[0] && !relays && !queues && !timers) throw failures[0];
+  if (failures[0] && answers.every((answer) => answer === undefined)) throw failures[0];
+  const [relays, queues, timers, reported] = answers;
+  return {
+    relays: relays?.data ?? [],
+    queues: queues?.data,
+    timers: timers?.totals ?? [],
+    reported: reported?.data ?? [],
+    unavailable: answers.flatMap((answer) => answer?.unavailable ?? []),
+    failures: [...new Set(failures.map(({ message }) => message))],
+  };
+};
 
-  const reported = await read(
-    client.call(problemOperations.listProblems, systemProblemList).catch((error: unknown) => {
-      if (error instanceof ApiFailure && error.status === 404) return undefined; // a server of an earlier release
-      throw error;
-    }),
-  );
-  const messagesOf = (severity: SystemProblem['severity']): readonly string[] =>
-    (reported?.data ?? [])
-      .filter((problem) => problem.severity === severity && problem.code !== 'relay_behind') // the lag shows it earlier
-      .map(
-        ({ service, code, message }) =>
-          `${service}: ${message}${code === 'subjects_held' ? ` See: ${programName} consumers held` : ''}`,
-      );
-
-  const unavailable = new Set([relays, queues, timers, reported].flatMap((answer) => answer?.unavailable ?? []));
-  const known = [...(relays?.data ?? []), ...(queues?.data ?? []), ...(timers?.totals ?? [])];
-  const listed = [...known.map(({ service }) => service), ...unavailable];
+/** Causes come before their symptoms, so that the first line is the one to act on. */
+const judge = (readings: Readings, programName: string): Status => {
+  const { relays, queues = [], timers, unavailable, failures } = readings;
+  const listed = [...[...relays, ...queues, ...timers].map(({ service }) => service), ...unavailable];
   const names = new Set(listed.flatMap((service) => [service, ...listed.filter((name) => name.startsWith(`${service}.`))]));
-  // Without its database, a consumer that is paused, busy or not in use looks like one that has stopped.
-  const isUnknown = (consumer: string): boolean => unavailable.has(consumer.split('.')[0] ?? consumer);
-  const services = [...names].map((service): ServiceStatus => {
-    const relay = relays?.data.find((each) => each.service === service);
-    /** Null when it is not known, or when the service has no such queue because it handles no events. */
-    const sum = (role: string, field: 'ready' | 'consumers'): number | null => {
-      const own = queues?.data.filter((queue) => queue.service === service && queue.role === role) ?? [];
-      return own.length === 0 ? null : own.reduce((all, queue) => all + queue[field], 0);
-    };
-    const consumers = sum('events', 'consumers');
-    return {
-      service,
-      unpublished: relay?.pending ?? null,
-      lagSeconds: relay?.lagSeconds ?? null,
-      queued: sum('events', 'ready'),
-      consumers: consumers === 0 && isUnknown(service) ? null : consumers,
-      retrying: sum('retry', 'ready'),
-      deadLetters: sum('dead letters', 'ready'),
-      failingTimers: timers?.totals.find((each) => each.service === service)?.failing ?? null,
-      ...(queues?.data.some((queue) => queue.service === service && queue.paused) && { paused: true }),
-    };
-  });
-  // A service without a queue handles no events. It runs while a process publishes its events.
-  const hasQueue = (service: string): boolean | undefined =>
-    queues?.data.some((queue) => queue.service === service && queue.role === 'events');
-  const stopped =
-    relays?.data.filter(({ service, leading }) => !leading && !isUnknown(service) && hasQueue(service) === false) ?? [];
+  const services = [...names].map((service) => summarize(service, readings));
+  const stopped = relays.filter((relay) => hasStopped(relay, readings));
+
+  const describe = ({ service, code, message }: SystemProblem): string =>
+    `${service}: ${message}${code === 'subjects_held' ? ` See: ${programName} consumers held` : ''}`;
+  const reported = readings.reported.filter(({ code }) => code !== 'relay_behind'); // the lag shows it earlier
+  const errors = reported.filter(({ severity }) => severity === 'error');
   const problems = [
-    ...new Set(failures.map(({ message }) => message)),
+    ...errors.filter(isBrokenLink).map(describe),
+    ...failures.filter((failure) => !errors.some(({ message }) => failure.startsWith(message))),
     ...stopped.map(({ service }) => `${service}: not running. Start the service.`),
-    ...services.flatMap((service) => problemsOf(service, unavailable.has(service.service), programName)),
-    ...messagesOf('error'),
+    ...services.flatMap((service) => findSymptoms(service, readings, programName)),
+    ...errors.filter((problem) => !isBrokenLink(problem)).map(describe),
   ];
-  const warnings = messagesOf('warning');
+  const warnings = reported.filter(({ severity }) => severity === 'warning').map(describe);
   return { ok: problems.length === 0, services, problems, ...(warnings.length > 0 && { warnings }) };
+};
+
+const summarize = (service: string, { relays, queues = [], timers, unavailable }: Readings): ServiceStatus => {
+  const relay = relays.find((each) => each.service === service);
+  const own = queues.filter((queue) => queue.service === service);
+  /** Null when it is not known, or when the service has no such queue because it handles no events. */
+  const sum = (role: QueueResponse['role'], field: 'ready' | 'consumers'): number | null => {
+    const chosen = own.filter((queue) => queue.role === role);
+    return chosen.length === 0 ? null : chosen.reduce((all, queue) => all + queue[field], 0);
+  };
+  const consumers = sum('events', 'consumers');
+  return {
+    service,
+    unpublished: relay?.pending ?? null,
+    lagSeconds: relay?.lagSeconds ?? null,
+    queued: sum('events', 'ready'),
+    // Without its database, a consumer that is paused, busy or not in use looks like one that has stopped.
+    consumers: consumers === 0 && unavailable.includes(serviceOf(service)) ? null : consumers,
+    retrying: sum('retry', 'ready'),
+    deadLetters: sum('dead letters', 'ready'),
+    failingTimers: timers.find((each) => each.service === service)?.failing ?? null,
+    ...(own.some(({ paused }) => paused) && { paused: true }),
+  };
+};
+
+const isBrokenLink = ({ code }: SystemProblem): boolean =>
+  /^(?:database|broker|service)_|^(?:wrong_service|consumer_detached)$/.test(code);
+
+const hasError = ({ reported }: Readings, consumer: string, ...codes: readonly string[]): boolean =>
+  reported.some(({ service, code, severity }) => service === serviceOf(consumer) && severity === 'error' && codes.includes(code));
+
+/** A service that has lost a server looks as if it had stopped, but starting it would not help. */
+const isCutOff = (readings: Readings, consumer: string): boolean =>
+  hasError(readings, consumer, 'database_unavailable', 'broker_disconnected', 'consumer_detached', 'service_unready');
+
+/** A service without a queue handles no events. It runs while a process publishes its events. */
+const hasStopped = ({ service, leading }: RelayResponse, readings: Readings): boolean => {
+  const { queues, unavailable } = readings;
+  if (leading || !queues || unavailable.includes(service) || isCutOff(readings, service)) return false;
+  return !queues.some((queue) => queue.service === service && queue.role === 'events');
 };
 
 // As in the portal. An event is usually published within 50 ms.
 const longestLagSeconds = 10;
 
-const problemsOf = (status: ServiceStatus, isUnavailable: boolean, programName: string): readonly string[] => {
+const findSymptoms = (status: ServiceStatus, readings: Readings, programName: string): readonly string[] => {
   const { service, consumers, lagSeconds, deadLetters, failingTimers } = status;
+  const isMoving = readings.relays.some((relay) => relay.service === service && relay.moving);
   const found: string[] = [];
-  if (isUnavailable) found.push('its database cannot be reached.');
-  if (consumers === 0 && !status.paused) found.push('no instance is receiving events. Start the service.');
-  if (lagSeconds !== null && lagSeconds >= longestLagSeconds)
+  if (readings.unavailable.includes(service) && !hasError(readings, service, 'database_unavailable'))
+    found.push('its database cannot be reached.');
+  if (consumers === 0 && !status.paused && !isCutOff(readings, service))
+    found.push('no instance is receiving events. Start the service.');
+  if (lagSeconds !== null && lagSeconds >= longestLagSeconds && !isMoving)
     found.push(`an event has waited ${Math.round(lagSeconds)} s to be published. Check the service and RabbitMQ.`);
   if (deadLetters)
     found.push(`${count(deadLetters, 'dead letter')}. See: ${programName} dead-letters groups --service ${service}`);

@@ -39,6 +39,11 @@ describe('ordermill status', () => {
     ]);
   });
 
+  it('takes a backlog that moves for load', async () => {
+    answers({ ...well, relay: [200, { data: [{ ...relay('order', 5_000, 42), moving: true }] }] });
+    expect(await api.ordermill(['status'])).to.include({ code: 0 });
+  });
+
   it('lists the problems, and exits with 1', async () => {
     answers({
       relay: [
@@ -142,8 +147,8 @@ describe('ordermill status', () => {
   it('refreshes with --watch until it is interrupted, also while the API restarts', async () => {
     const interrupt = new AbortController();
     api.answer = ({ line }) => {
-      if (api.requests.length <= 3) return [503, { detail: 'Starting.' }];
-      if (api.requests.length > 7) interrupt.abort();
+      if (api.requests.length <= 4) return [503, { detail: 'Starting.' }];
+      if (api.requests.length > 8) interrupt.abort();
       if (line.includes('problems')) return [200, { data: [] }];
       return line.includes('relay') ? well.relay : line.includes('queues') ? well.queues : well.timers;
     };

@@ -35,6 +35,10 @@ export const relayResponse = z.object({
   leading: z.boolean().meta({ description: 'Whether a process publishes the events of the service.' }),
   pending,
   lagSeconds,
+  moving: z
+    .boolean()
+    .optional()
+    .meta({ description: 'Only for a relay that is late: whether it is working through its backlog.' }),
 });
 export const relayList = z.object({ data: z.array(relayResponse), unavailable });
 
@@ -328,7 +332,7 @@ export const problemOperations = {
     path: '/api/ops/problems',
     summary: 'List problems that the lengths of queues do not show',
     description:
-      'Problems that instances report, stalled queues, problems of relays, held subjects, paused consumers, unrouted events, stopped refunds, open disputes and unset settings.',
+      'Services, databases and brokers that fail a check now, problems that instances report, stalled queues, problems of relays, held subjects, paused consumers, unrouted events, stopped refunds, open disputes and unset settings.',
     query: systemQuery,
     responses: { 200: { description: 'The problems.', body: systemProblemList } },
     examples,

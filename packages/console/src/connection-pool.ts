@@ -1,0 +1,52 @@
+import pg from 'pg';
+
+const milliseconds = { connect: 10_000, busy: 30_000, afterSilence: 5_000, idle: 30_000, query: 30_000 };
+
+/** The console's few connections to one database. It is patient with a busy pool, and gives up quickly on a server that is known to be silent. */
+export class ConnectionPool {
+  private readonly pool: pg.Pool;
+  private inUse = 0;
+  private silence: { readonly until: number; readonly error: unknown } | undefined;
+
+  constructor(url: string, size: number) {
+    this.pool = new pg.Pool({
+      connectionString: url,
+      max: size,
+      connectionTimeoutMillis: milliseconds.connect,
+      idleTimeoutMillis: milliseconds.idle,
+      query_timeout: milliseconds.query,
+      application_name: 'ordermill operations',
+    });
+    // A lost connection shows in its next statement.
+    this.pool.on('error', () => undefined);
+    this.pool.on('connect', (client) => client.on('error', () => undefined));
+    this.pool.on('acquire', () => (this.inUse += 1));
+    this.pool.on('release', () => (this.inUse -= 1));
+  }
+
+  /** The timeout of `pg` includes the wait for a free connection, which says nothing about the server, so that wait is repeated. */
+  async connect(): Promise<pg.PoolClient> {
+    // One page needs several statements in a row, and must not wait out the timeout for each.
+    if (this.silence && performance.now() < this.silence.until) throw this.silence.error;
+    const deadline = performance.now() + milliseconds.busy;
+    for (;;) {
+      try {
+        return await this.pool.connect();
+      } catch (error) {
+        if (!isTimeout(error)) throw error;
+        if (this.inUse > 0 && performance.now() < deadline) continue;
+        // Without its cause, which claims that the connection ended unexpectedly.
+        const timeout = new Error('timed out waiting for a connection');
+        this.silence = { until: performance.now() + milliseconds.afterSilence, error: timeout };
+        throw timeout;
+      }
+    }
+  }
+
+  close(): Promise<void> {
+    return this.pool.end();
+  }
+}
+
+const isTimeout = (error: unknown): boolean =>
+  error instanceof Error && !(error instanceof pg.DatabaseError) && error.message.includes('timeout');

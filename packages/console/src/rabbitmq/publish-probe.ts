@@ -1,0 +1,65 @@
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { withDeadline } from '@ordermill/eventing/internal';
+import type { Problem } from '@ordermill/eventing';
+import type { ChannelModel } from 'amqplib';
+import { withConnection } from './connection.js';
+
+const timeoutMs = 15_000;
+
+/**
+ * Shows that RabbitMQ accepts messages. It tells only those connections that publish that it is short of memory or disk space, so idle services
+ * do not know. The probe sends one byte to a temporary queue of its own, which no service sees.
+ */
+export class PublishProbe {
+  private running: Promise<Problem | undefined> | undefined;
+
+  constructor(
+    private readonly urls: readonly string[],
+    private readonly namespace: string,
+  ) {}
+
+  /**
+   * RabbitMQ does not notice when a blocked connection closes, so new ones would pile up. A blocked probe therefore stays open, and answers
+   * all checks until RabbitMQ recovers or `closing` is aborted.
+   */
+  check(closing: AbortSignal): Promise<Problem | undefined> {
+    this.running ??= new Promise((resolve) => {
+      void withConnection(this.urls, (model) => {
+        model.on('blocked', (reason: string) => resolve(blocked(reason)));
+        return this.publish(model, closing);
+      })
+        .then(() => undefined, failed)
+        .then((problem) => {
+          this.running = undefined;
+          resolve(problem);
+        });
+    });
+    return withDeadline(this.running, timeoutMs, () =>
+      failed(`RabbitMQ confirmed no message within ${timeoutMs / 1_000} seconds.`),
+    );
+  }
+
+  private async publish(model: ChannelModel, closing: AbortSignal): Promise<void> {
+    const queue = `${this.namespace}.probe.${randomUUID()}`;
+    const declaring = (await model.createChannel()).on('error', () => undefined);
+    // The probe also works if the account may not create the queue. RabbitMQ then counts its message as unroutable.
+    await Promise.allSettled([declaring.assertQueue(queue, { exclusive: true, durable: false })]);
+    const channel = await model.createConfirmChannel();
+    // This rejects with the reason if RabbitMQ closes the channel.
+    const answered = once(channel, 'ack', { signal: closing });
+    channel.on('nack', () => channel.emit('error', new Error('RabbitMQ refused a message. Check its log and its policies.')));
+    channel.on('error', () => undefined).sendToQueue(queue, Buffer.alloc(1));
+    await answered;
+  }
+}
+
+const blocked = (reason: string): Problem => ({
+  code: 'broker_blocked',
+  message: `RabbitMQ accepts no events: ${reason}. They wait in PostgreSQL until you give it more memory or disk space.`,
+});
+
+const failed = (error: unknown): Problem => ({
+  code: 'broker_unavailable',
+  message: error instanceof Error ? error.message : String(error),
+});
