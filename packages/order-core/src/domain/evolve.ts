@@ -3,6 +3,7 @@ import { afterItemsCancelled } from './cancellation.js';
 import { afterHoldStep } from './legacy/holds.js';
 import type { Milestones, Order, OrderEvent, OrderState } from './order.js';
 import { created } from './placement.js';
+import { keptAfter } from './refunds.js';
 import { afterReturnStep } from './returns.js';
 import { afterParcelStep } from './shipping.js';
 
@@ -43,13 +44,13 @@ const changeBy = (event: Exclude<OrderEvent, { type: 'order.created' }>, order: 
     case 'order.delivered':
       return { status: orderStatusAfter[type] };
     case 'order.items-cancelled':
-      return { ...afterItemsCancelled(event, order), kept: data.kept };
+      return { ...afterItemsCancelled(event, order), ...keptAfter(data, order) };
     case 'order.parcel-sent':
     case 'order.parcel-tracking-changed':
     case 'order.parcel-delivered':
       return afterParcelStep(event, order);
     case 'order.return-received':
-      return { ...afterReturnStep(event, order), kept: data.kept };
+      return { ...afterReturnStep(event, order), ...keptAfter(data, order) };
     case 'order.return-opened':
     case 'order.return-cancelled':
       return afterReturnStep(event, order);

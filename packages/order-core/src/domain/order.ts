@@ -55,7 +55,7 @@ export interface Order extends Readonly<OrderDetails>, Milestones {
   readonly parcels?: readonly Parcel[];
   readonly cancellations?: readonly Cancellation[];
   readonly returns?: readonly Return[];
-  /** The `kept` of the newest cancellation of items or return. Only decisions see it, because the view does not store it. */
+  /** What is left of the charge, if pieces went without their refund. Like `disputeVersions`, it serves decisions and is not in the view. */
   readonly kept?: string;
   readonly createdAt: string;
   readonly updatedAt: string;

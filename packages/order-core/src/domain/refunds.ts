@@ -70,11 +70,17 @@ export const outcomeOf = (pieces: Lines, { refund = null, isPaid, isCovered = fa
   };
 };
 
-/** A team's own repository may not store `kept`, so the refunds count by themselves too. */
+/** An order needs `kept` only once its refunds no longer tell what is left. */
+export const keptAfter = ({ kept, refund }: Outcome, order: Order): Pick<Order, 'kept'> => {
+  const isBelowRefunds = parseMoney(kept, order.currency).minor < keptOf(order) - parseMoney(refund, order.currency).minor;
+  return isBelowRefunds || order.kept !== undefined ? { kept } : {};
+};
+
 const keptOf = (order: Order): number => {
-  const { currency, cancellations = [], returns = [], kept = order.amount } = order;
+  const { currency, cancellations = [], returns = [], kept } = order;
+  if (kept !== undefined) return parseMoney(kept, currency).minor;
   const refunds = sumOf([...cancellations, ...returns].map((each) => parseMoney(each.refund ?? 0, currency).minor));
-  return Math.min(chargeOf(order) - refunds, parseMoney(kept, currency).minor);
+  return chargeOf(order) - refunds;
 };
 
 /**
