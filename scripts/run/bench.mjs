@@ -38,12 +38,13 @@ const SUITES = {
 
 const usage = `Measures Ordermill against hand-written code and other libraries, side by side.
 
-Usage: npm run bench -- [SUITE...] [--rounds N] [--size N] [--long] [--last-release] [--json FILE] [--write]
+Usage: npm run bench -- [SUITE...] [--rounds N] [--size N] [--long] [--last-release] [--pooler] [--json FILE] [--write]
 
   --rounds N      rounds of each suite (default 5)
   --size N        orders or messages per round (default: each suite has its own)
   --long          growth: also measure after ten times as many orders
   --last-release  shop, replicas: also run the last release, and compare
+  --pooler        shop, replicas: also run behind PgBouncer, and compare
   --json FILE     write the results to FILE
   --write         replace the results of these suites in docs/benchmarks.md or packages/bench/README.md
   --help          show this
@@ -68,6 +69,7 @@ const readOptions = () => {
       size: { type: 'string' },
       long: { type: 'boolean', default: false },
       'last-release': { type: 'boolean', default: false },
+      pooler: { type: 'boolean', default: false },
       json: { type: 'string' },
       write: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
@@ -77,8 +79,8 @@ const readOptions = () => {
     if (!Object.hasOwn(SUITES, name)) throw new Error(`"${name}" is not a suite. Suites: ${Object.keys(SUITES).join(', ')}`);
   const names = positionals.length > 0 ? positionals : Object.keys(SUITES);
   const lastRelease = values['last-release'];
-  if (lastRelease && values.write)
-    throw new Error('--write publishes only current figures. To save a run with --last-release, use --json');
+  if ((lastRelease || values.pooler) && values.write)
+    throw new Error('--write publishes only current figures. To save a run with --last-release or --pooler, use --json');
   return { ...values, names, lastRelease, rounds: whole('rounds', values.rounds), size: whole('size', values.size) };
 };
 

@@ -15,6 +15,8 @@ export interface BenchOptions {
   readonly long?: boolean;
   /** Also run `shop` and `replicas` on the last release. */
   readonly lastRelease?: boolean;
+  /** Also run `shop` and `replicas` behind PgBouncer. */
+  readonly pooler?: boolean;
   readonly print: (line: string) => void;
   readonly signal: AbortSignal;
 }

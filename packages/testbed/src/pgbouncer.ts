@@ -13,29 +13,35 @@ type PoolMode = 'transaction' | 'session';
 export interface PrivatePgbouncer {
   /** The URL of the database in this mode. Its path is the name of the mode. */
   readonly urlOf: (mode: PoolMode) => string;
-  /** The URL of the database under its own name, in the default mode. */
+  /** The URL of the database under its own name, in the default mode. Any other database of the server can take its place. */
   readonly url: string;
+  readonly pid: number;
   readonly stop: () => Promise<void>;
 }
 
-/** Starts PgBouncer in front of one database. */
-export const startPgbouncer = async (databaseUrl: string, defaultMode: PoolMode = 'transaction'): Promise<PrivatePgbouncer> => {
+/** Starts PgBouncer in front of the server of this database. It keeps its defaults, except for the lines in `settings`. */
+export const startPgbouncer = async (
+  databaseUrl: string,
+  defaultMode: PoolMode = 'transaction',
+  settings = '',
+): Promise<PrivatePgbouncer> => {
   const { hostname, port: target, pathname, username, password } = new URL(databaseUrl);
   const database = pathname.slice(1);
   const directory = await temporaryDirectory('ordermill-pgbouncer-');
   const port = await freePort();
-  const server = `host=${hostname} port=${target} dbname=${database} user=${username}${password && ` password=${password}`}`;
+  const server = `host=${hostname} port=${target} user=${username}${password && ` password=${password}`}`;
   const configuration = `
 [databases]
-transaction = ${server} pool_mode=transaction
-session = ${server} pool_mode=session
-${database} = ${server} pool_mode=${defaultMode}
+transaction = ${server} dbname=${database} pool_mode=transaction
+session = ${server} dbname=${database} pool_mode=session
+* = ${server}
 [pgbouncer]
+pool_mode = ${defaultMode}
 listen_addr = 127.0.0.1
 listen_port = ${port}
 unix_socket_dir =
 auth_type = any
-ignore_startup_parameters = options
+${settings}
 `;
   const file = join(directory, 'pgbouncer.ini');
   await chmod(directory, 0o755);
@@ -54,7 +60,7 @@ ignore_startup_parameters = options
     await exited;
     await rm(directory, { recursive: true, force: true });
   };
-  return { urlOf, url: urlOf(database), stop };
+  return { urlOf, url: urlOf(database), pid: child.pid ?? 0, stop };
 };
 
 const accepts = async (url: string): Promise<boolean> => {

@@ -1,6 +1,6 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import { type Environment, freePort, ServiceProcess, startRabbitmq, System } from '@ordermill/testbed';
+import { type Environment, freePort, ServiceProcess, startPgbouncer, startRabbitmq, System } from '@ordermill/testbed';
 import type { Bench } from '../run.js';
 import { apiKeys, ShopClients } from './clients.js';
 import { CountingPostgres } from './counting-postgres.js';
@@ -11,6 +11,8 @@ export interface ShopSetup {
   readonly mode: 'separate processes' | 'one process';
   /** Processes of each service, if they are separate. Default 1. */
   readonly replicas?: number;
+  /** Connects through PgBouncer in transaction mode, whose CPU time and memory count as PostgreSQL's. */
+  readonly isPooled?: boolean;
 }
 
 export interface RunningShop {
@@ -43,10 +45,12 @@ export const withShop = async <Result>(
   try {
     const postgres = await CountingPostgres.start(join(bench.directory, randomUUID()));
     stops.push(() => postgres.stop());
+    const pooler = setup.isPooled ? await startPgbouncer(postgres.url) : undefined;
+    if (pooler) stops.push(pooler.stop);
     const broker = setup.mode === 'separate processes' ? await startRabbitmq() : undefined;
     if (broker) stops.push(() => broker.kill());
 
-    const env = { ...settings, DATABASE_URL: postgres.url };
+    const env = { ...settings, DATABASE_URL: (pooler ?? postgres).url };
     const { gateway, processes } = broker
       ? await System.start({ ...setup, env: { ...env, AMQP_URL: broker.url }, signal: bench.signal })
       : await startOneProcess(setup.checkout, env, bench.signal);
@@ -56,7 +60,7 @@ export const withShop = async <Result>(
 
     const pids = {
       ordermill: processes.map(({ pid }) => pid),
-      postgres: [await postgres.readPid()],
+      postgres: [await postgres.readPid(), ...(pooler ? [pooler.pid] : [])],
       rabbitmq: broker ? [Number(await broker.rabbitmqctl('eval', 'list_to_integer(os:getpid()).'))] : [],
     };
     return await use({ clients, postgres, pids });

@@ -17,8 +17,14 @@ export const shop = async (bench: Bench): Promise<readonly Check[]> => {
   const orders = bench.size ?? defaultOrders;
   const checks: Check[] = [];
   for (const mode of ['separate processes', 'one process'] as const) {
-    const { current, released } = await measureShops(bench, { mode }, 3 * orders, (running) => measureLoad(running, orders));
+    const { current, released, pooled } = await measureShops(bench, { mode }, 3 * orders, (running) =>
+      measureLoad(running, orders),
+    );
     checks.push(...figuresOf(mode, current));
+    if (pooled) {
+      const share = ratios(pooled['orders/s'], current['orders/s']);
+      checks.push(...figuresOf(`${mode}, behind PgBouncer`, { ...pooled, '× the direct rate': share }));
+    }
     if (!released) continue;
     const rates = ratios(current['orders/s'], released['orders/s']);
     const delays = ratios(current['ms to confirm a single order'], released['ms to confirm a single order']);
@@ -39,28 +45,40 @@ export const replicas = async (bench: Bench): Promise<readonly Check[]> => {
     ['two replicas', 2],
   ] as const) {
     const setup = { mode: 'separate processes', replicas: count } as const;
-    const { current, released } = await measureShops(bench, setup, bench.size ?? 400, measureQuietShop);
+    const { current, released, pooled } = await measureShops(bench, setup, bench.size ?? 400, measureQuietShop);
     checks.push(...figuresOf(name, current));
+    if (pooled) checks.push(...figuresOf(`${name}, behind PgBouncer`, pooled));
     if (released) checks.push(...figuresOf(`${name}, ${release}`, released));
   }
   return checks;
 };
 
-/** Starts this version, and the last release if asked to, lets V8 compile their code during `warmUpOrders`, and measures them in turns. */
+type ByShop<Value> = Record<'current', Value> & Partial<Record<'released' | 'pooled', Value>>;
+
+/** Starts this version and the shops to compare it with, lets V8 compile their code during `warmUpOrders`, and measures them in turns. */
 const measureShops = <Figure extends string>(
   bench: Bench,
   setup: Omit<ShopSetup, 'checkout'>,
   warmUpOrders: number,
   measure: (running: RunningShop) => Promise<Record<Figure, number>>,
-): Promise<{ current: Record<Figure, number[]>; released?: Record<Figure, number[]> }> =>
-  withShop(bench, { ...setup, checkout: repository }, async (current) => {
-    await warmUp(current, warmUpOrders);
-    if (!bench.lastRelease) return compare(bench, { current: () => measure(current) });
-    return withShop(bench, { ...setup, checkout: unpackRelease(release) }, async (released) => {
-      await warmUp(released, warmUpOrders);
-      return compare(bench, { current: () => measure(current), released: () => measure(released) });
+): Promise<ByShop<Record<Figure, number[]>>> => {
+  const setups: ByShop<ShopSetup> = {
+    current: { ...setup, checkout: repository },
+    ...(bench.lastRelease && { released: { ...setup, checkout: unpackRelease(release) } }),
+    ...(bench.pooler && { pooled: { ...setup, checkout: repository, isPooled: true } }),
+  };
+  const turns: Record<string, () => Promise<Record<Figure, number>>> = {};
+  const startAndCompare = ([next, ...rest]: readonly [string, ShopSetup][]): Promise<object> => {
+    if (!next) return compare(bench, turns);
+    const [name, shopSetup] = next;
+    return withShop(bench, shopSetup, async (running) => {
+      await warmUp(running, warmUpOrders);
+      turns[name] = () => measure(running);
+      return startAndCompare(rest);
     });
-  });
+  };
+  return startAndCompare(Object.entries(setups)) as Promise<ByShop<Record<Figure, number[]>>>;
+};
 
 const warmUp = async (running: RunningShop, orders: number): Promise<void> => {
   await running.clients.completeOrders(orders, clients, pollMs.storefront);

@@ -1,22 +1,28 @@
 import { createHash } from 'node:crypto';
-import type { Client, Connection, QueryResult, Submittable } from 'pg';
+import type { Client, Connection, QueryConfig, QueryResult } from 'pg';
 import { settingsForKeptPlans, type Statement } from '../core/database-client.js';
 
 // PostgreSQL takes longer to plan the library's frequent statements than to run them, so a direct connection keeps their plans.
 
-/** A pooler invents the process id that it sends at login, and may run the next statement on a connection that lacks the plan. */
 const readBackend: Statement = { text: 'select pg_backend_pid() as pid' };
 
-// If a table was analyzed just after its queue had drained, sorting all due rows looks cheaper than reading the first ones in index order.
-// Event-sourced services do not share this setting, because theirs last for the session and so reach the application's queries too.
-const planSettings = [...settingsForKeptPlans, ['enable_sort', 'off']].map(
-  ([name, value]) => `set_config('${name}', '${value}', true)`,
-);
+/** A pooler invents the process id that it sends at login, and may run the next statement on a connection that lacks the plan. */
+export const isDirectConnection = (client: object, backendPid: unknown): boolean =>
+  Number(backendPid) === (client as { processID?: number }).processID;
 
-/** The settings end with the statement that they are sent with. */
+export type Settings = typeof settingsForKeptPlans;
+
+/** SQL without rows. The settings end with the statement that they are sent with. */
+export const setLocally = (settings: Settings): string => {
+  const calls = settings.map(([name, value]) => `set_config('${name}', '${value}', true)`);
+  return `select where concat(${calls.join(', ')}) is null`;
+};
+
+// If a table was analyzed just after its queue had drained, sorting all due rows looks cheaper than reading the first ones in index order.
+// Event-sourced services do not share this setting, because theirs reach the application's queries too.
 export const planForLargeTables: Statement = {
   name: 'plan-for-large-tables',
-  text: `select where concat(${planSettings.join(', ')}) is null`,
+  text: setLocally([...settingsForKeptPlans, ['enable_sort', 'off']]),
 };
 
 export const beginStatement: Statement = { text: 'begin' };
@@ -25,11 +31,13 @@ export const beginStatement: Statement = { text: 'begin' };
 const mostPlans = 64;
 
 type Result = QueryResult<{ readonly pid?: unknown }>;
-type Answer = (error: Error | null, results: Result | readonly Result[]) => void;
-type QueryClass = new (text: string, values: unknown, answer: Answer) => Query;
+export type Answer = (error: Error | null, results: Result | readonly Result[]) => void;
+export type QueryClass = new (text: string | QueryConfig, values: unknown, answer: Answer) => Query;
 
 /** The `Query` of `pg` calls `prepare` to write its messages if `requiresPreparation` returns true. */
-interface Query extends Submittable {
+interface Query {
+  submit(connection: Connection): void;
+  handleCommandComplete(message: unknown, connection: Connection): void;
   requiresPreparation(): boolean;
   prepare(connection: Connection): void;
 }
@@ -117,7 +125,7 @@ export class PgPlans {
       this.isBypassed = true;
       if (shown !== statement) results = [await client.query(statement.text, statement.values as unknown[])];
     } else if (isCheckDue) {
-      this.isDirect = Number(results.at(-2)?.rows[0]?.pid) === (client as { processID?: number }).processID;
+      this.isDirect = isDirectConnection(client, results.at(-2)?.rows[0]?.pid);
     }
     return (results.at(-1)?.rows ?? []) as never[];
   }

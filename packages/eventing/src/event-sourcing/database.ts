@@ -1,5 +1,6 @@
 import pg from 'pg';
 import { DataSource, type EntitySchema, type FindOptionsWhere } from 'typeorm';
+import { isDirectConnection, type Settings } from '../clients/pg-plans.js';
 import { isReadOnly, settingsForKeptPlans, type Statement } from '../core/database-client.js';
 import { migrateSchema, readSchemaVersion, type Execute, schemaVersions } from '../postgres/schema.js';
 import { longestQuery, translateError, unreachable } from './database-errors.js';
@@ -13,6 +14,7 @@ import {
   Streams1764000000021,
   upgradeFromOneService,
 } from './migrations.js';
+import { PoolerClient } from './pooler-client.js';
 
 export interface DatabaseOptions {
   /** URL of the server, such as `postgres://user:password@host:5432/postgres`. The database in the URL is used only to create `name`. */
@@ -44,7 +46,7 @@ export interface DatabaseStatement {
 /** With these, a connection notices within seconds that its server no longer answers. */
 const connectionLimits = { connectionTimeoutMillis: 5_000, keepAlive: true, keepAliveInitialDelayMillis: 5_000 };
 // A change that waits for a lock delays the other changes in its statement, so it waits for at most 2 seconds.
-const sessionSettings = [...settingsForKeptPlans, ['lock_timeout', '2s']].map(([name, value]) => `-c ${name}=${value}`).join(' ');
+const tunedSettings: Settings = [...settingsForKeptPlans, ['lock_timeout', '2s']];
 // An application that embeds a service may have changed the parsers of the whole process.
 const { INT8, NUMERIC, TIMESTAMPTZ } = pg.types.builtins;
 const parsers = new Map<number, (text: string) => unknown>([
@@ -68,12 +70,15 @@ export class Database {
   /** Creates the database when it is missing and connects; rejects with DomainError `store_unavailable` when the server cannot be reached. */
   static async open(options: DatabaseOptions): Promise<Database> {
     try {
-      await createIfMissing(options.url, options.name);
+      const { isDirect } = await createIfMissing(options.url, options.name);
       const url = withDatabase(options.url, options.name);
       const server = new URL(url);
-      // The `options` of a URL would replace these.
-      const ownSettings = options.tuneSessions === false ? '' : sessionSettings;
-      const settings = `${ownSettings} ${server.searchParams.get('options') ?? ''}`.trim();
+      const settings = options.tuneSessions === false ? [] : tunedSettings;
+      // The `options` of a URL would replace the settings.
+      const ofUrl = server.searchParams.get('options') ?? '';
+      const session = isDirect
+        ? { options: [...settings.map(([name, value]) => `-c ${name}=${value}`), ofUrl].join(' ').trim() }
+        : { options: ofUrl, Client: PoolerClient, localSettings: settings };
       server.searchParams.delete('options');
       const dataSource = new DataSource({
         type: 'postgres',
@@ -88,7 +93,7 @@ export class Database {
         ],
         migrationsTransactionMode: 'each',
         poolErrorHandler: options.onError ?? (() => undefined),
-        extra: { max: options.poolSize ?? 8, options: settings, types, ...connectionLimits },
+        extra: { max: options.poolSize ?? 8, types, ...session, ...connectionLimits },
       });
       await dataSource.initialize();
       return new Database(url, options.service ?? options.name, dataSource, poolOf(dataSource));
@@ -98,7 +103,7 @@ export class Database {
   }
 
   /**
-   * Runs one statement on the pool. A named statement is prepared once per connection. Rejects with a DomainError
+   * Runs one statement on the pool. A named statement is prepared once per direct connection. Rejects with a DomainError
    * `store_unavailable` or `unstorable_text`, with `ConcurrencyConflict`, or else with the driver's error.
    */
   async query<Row extends object>(statement: DatabaseStatement): Promise<Row[]> {
@@ -150,7 +155,21 @@ export class Database {
   }
 
   private locked(options: MigrationWaitOptions, work: () => Promise<unknown>): Promise<void> {
-    return this.withClient((client) => withMigrationLock(this.pool, client, options, work));
+    return this.withClient((client) =>
+      withMigrationLock(this.pool, client, options, async () => {
+        if (client instanceof PoolerClient) await this.expectSecondConnection();
+        await work();
+      }),
+    );
+  }
+
+  /** If the lock has taken a pooler's last server connection, the migration would wait for minutes without a word. */
+  private async expectSecondConnection(): Promise<void> {
+    const probe = { text: 'select', query_timeout: connectionLimits.connectionTimeoutMillis };
+    await this.pool.query(probe).catch((cause: unknown) => {
+      const advice = 'Allow at least two server connections for each database, with default_pool_size in PgBouncer';
+      throw unreachable(new Error(`the pooler gave the migration no second connection. ${advice}`, { cause }));
+    });
   }
 
   /** Closes the connection after an error, which ends its transaction. */
@@ -200,15 +219,19 @@ const withDatabase = (serverUrl: string, name: string): string => {
   return url.href;
 };
 
-const createIfMissing = async (url: string, name: string): Promise<void> => {
+/** Also finds out whether the URL leads to PostgreSQL itself or to a pooler. */
+const createIfMissing = async (url: string, name: string): Promise<{ readonly isDirect: boolean }> => {
   const client = new pg.Client({ connectionString: url, connectionTimeoutMillis: 5_000 });
   client.on('error', ignore);
   await client.connect();
   try {
-    const { rowCount } = await client.query('select 1 from pg_database where datname = $1', [name]);
-    if (rowCount === 0) await client.query(`create database ${client.escapeIdentifier(name)}`);
-  } catch (error) {
-    if (!isAlreadyThere(error)) throw error;
+    const text = 'select pg_backend_pid() as pid, exists (select from pg_database where datname = $1) as found';
+    const [server] = (await client.query<{ pid: number; found: boolean }>(text, [name])).rows;
+    if (!server?.found)
+      await client.query(`create database ${client.escapeIdentifier(name)}`).catch((error: unknown) => {
+        if (!isAlreadyThere(error)) throw error;
+      });
+    return { isDirect: isDirectConnection(client, server?.pid) };
   } finally {
     await client.end();
   }

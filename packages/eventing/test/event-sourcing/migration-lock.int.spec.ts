@@ -29,7 +29,7 @@ describe('The migration lock', () => {
     }
   }
 
-  const openReplica = async (url: string): Promise<Database> => {
+  const openReplica = async (url: string, poolSize = 4): Promise<Database> => {
     const name = new URL(url).pathname.slice(1);
     const database = await Database.open({
       url,
@@ -38,6 +38,7 @@ describe('The migration lock', () => {
       entities: [],
       migrations: [IndexStock1770000000000],
       tuneSessions: false,
+      poolSize,
     });
     closing.push(() => database.close());
     return database;
@@ -52,7 +53,7 @@ describe('The migration lock', () => {
   };
 
   const migrateTogether = async (url: string): Promise<void> => {
-    const [first, second] = [await openReplica(url), await openReplica(url)];
+    const [first, second] = [await openReplica(url, 2), await openReplica(url, 2)];
     const migrating = first.migrate();
     await untilStep('migrating');
     await Promise.all([migrating, second.migrate({ onWait: () => steps.add('waiting') })]);
@@ -64,15 +65,20 @@ describe('The migration lock', () => {
 
   it('does so behind PgBouncer in transaction mode @long', async function () {
     programOrSkip(this, 'pgbouncer');
-    // Database.open looks for a database with the name of the pooler's entry.
-    const direct = new pg.Client(await createEmptyDatabase());
-    await direct.connect();
-    await direct.query('create database transaction');
-    closing.push(() => direct.end());
-    closing.push(() => direct.query('drop database transaction with (force)'));
     const pooler = await startPgbouncer(await createEmptyDatabase());
     closing.push(pooler.stop);
-    await migrateTogether(pooler.urlOf('transaction'));
+    await migrateTogether(pooler.url);
+  });
+
+  it('is released with an explanation if it takes the only connection of a pooler @long', async function () {
+    programOrSkip(this, 'pgbouncer');
+    const url = await createEmptyDatabase();
+    const pooler = await startPgbouncer(url, 'transaction', 'default_pool_size = 1');
+    closing.push(pooler.stop);
+    const outcome = await (await openReplica(pooler.url)).migrate().catch((error: unknown) => error);
+    expect(outcome).to.include({ code: 'store_unavailable' });
+    expect(outcome).to.have.nested.property('cause.message').that.includes('default_pool_size');
+    await (await connectEarlierRelease(url)).lock();
   });
 
   it('waits for an instance of 0.4.0, and stops waiting when asked to', async () => {

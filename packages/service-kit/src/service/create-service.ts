@@ -3,7 +3,7 @@ import { LocalBus } from '@ordermill/eventing/internal';
 import { checkEnvironment, ExplainedError } from '@ordermill/http-kit';
 import { retentionSettings } from '../config/settings.js';
 import { withShopQueues } from '../config/subscribers.js';
-import { isTypeOrmService, type TypeOrmService } from '../typeorm/definition.js';
+import { connectionLimitsOf, isTypeOrmService, type TypeOrmService } from '../typeorm/definition.js';
 import { assembleTypeOrmService, type TypeOrmServiceOptions } from '../typeorm/service.js';
 import { type DatabaseSchema, openDatabase } from './database.js';
 import type { ServiceModule } from './module.js';
@@ -23,11 +23,14 @@ export const createService = async <Settings>(
 };
 
 /** Like `createService`, for a process that has no bus of the shop. */
-export const createTypeOrmService = (module: TypeOrmService, options: TypeOrmServiceOptions): Promise<Service> =>
-  withDatabase(module, options, (database) => {
+export const createTypeOrmService = (module: TypeOrmService, options: TypeOrmServiceOptions): Promise<Service> => {
+  const { poolSize } = connectionLimitsOf(module.definition, options.env);
+  const ordinary = { entities: module.definition.entities ?? [], poolSize };
+  return withDatabase({ ...module, ordinary }, options, (database) => {
     const subscribers = withShopQueues(module.name, options.env, options.subscribers);
     return assembleTypeOrmService(module, database, { ...options, subscribers });
   });
+};
 
 /** Closes the database if the service cannot be assembled, so that a mistake in the wiring does not keep the process alive. */
 const withDatabase = async (

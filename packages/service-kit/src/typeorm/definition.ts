@@ -1,9 +1,10 @@
 import type { catalog } from '@ordermill/contracts';
 import type { Eventing, EventingOptions, EventSchemas, HandlingOptions } from '@ordermill/eventing';
 import type { Migration } from '@ordermill/eventing/event-sourcing';
-import { ExplainedError } from '@ordermill/http-kit';
+import { type Environment, ExplainedError, readEnvironment } from '@ordermill/http-kit';
 import type { EntityManager } from 'typeorm';
 import { z } from 'zod';
+import { shopDatabaseSettings } from '../config/databases.js';
 import { findNameFault } from '../config/service-names.js';
 import { checkKeys, checkMigrations } from '../service/checks.js';
 import type { DatabaseSchema, Entity } from '../service/database.js';
@@ -46,6 +47,7 @@ export interface TypeOrmServiceDefinition<Settings = unknown, Events extends Eve
   /**
    * Options of `createEventing`. By default, `timeoutMs` is 60,000 and `maxTransactions` is 8, and the pool has four more
    * connections. At most `maxTransactions` handlers hold a transaction at once, whatever their `concurrency` is.
+   * DATABASE_POOL_SIZE lowers that default, down to 1, but the pool always has at least three more connections.
    *
    * After a timeout, `ordermill status` names the service for 150 seconds, or until the same instance has handled the retry. When
    * the service stops, handlers have two seconds to finish before they are aborted and their events are delivered again.
@@ -70,9 +72,20 @@ export interface TypeOrmService extends DatabaseSchema {
 const defaultMaxTransactions = 8;
 /** Two for the library's own statements, and two for requests while all handlers are busy. */
 const spareConnections = 4;
+/** With DATABASE_POOL_SIZE, requests may be left with one. */
+const minSpareConnections = 3;
 
-export const maxTransactionsOf = ({ eventingOptions }: Pick<TypeOrmServiceDefinition, 'eventingOptions'>): number =>
-  eventingOptions?.maxTransactions ?? defaultMaxTransactions;
+/** Fits a service into DATABASE_POOL_SIZE. The pool exceeds that size only if the service's handlers would otherwise block its other work. */
+export const connectionLimitsOf = (
+  { eventingOptions }: Pick<TypeOrmServiceDefinition, 'eventingOptions'>,
+  env: Environment,
+): { readonly maxTransactions: number; readonly poolSize: number } => {
+  const { DATABASE_POOL_SIZE: size } = readEnvironment(env, shopDatabaseSettings);
+  const fitting = Math.max(1, (size ?? Infinity) - minSpareConnections);
+  const maxTransactions = eventingOptions?.maxTransactions ?? Math.min(defaultMaxTransactions, fitting);
+  if (size === undefined) return { maxTransactions, poolSize: maxTransactions + spareConnections };
+  return { maxTransactions, poolSize: Math.max(size, maxTransactions + minSpareConnections) };
+};
 
 /**
  * Defines a service that runs beside the shop's services, with its own database, queues and routes.
@@ -106,7 +119,7 @@ export const defineTypeOrmService = <Settings, Events extends EventSchemas = NoE
     settings,
     projections: [],
     migrations,
-    ordinary: { entities, poolSize: maxTransactionsOf(definition) + spareConnections },
+    ordinary: { entities, poolSize: connectionLimitsOf(definition, {}).poolSize },
     definition: definition as unknown as TypeOrmService['definition'],
   };
 };

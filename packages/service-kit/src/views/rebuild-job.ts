@@ -1,4 +1,4 @@
-import type pg from 'pg';
+import type { RebuildConnection } from './rebuild-connection.js';
 
 /** SQL: rebuilds that have neither ended nor been cancelled. */
 const wanted = `finished_at is null and status <> 'cancelling'`;
@@ -13,7 +13,7 @@ export interface RebuildJob {
   readonly followed: string | null;
 }
 
-export const readRebuildJob = async (client: pg.Client): Promise<RebuildJob | undefined> => {
+export const readRebuildJob = async (client: RebuildConnection): Promise<RebuildJob | undefined> => {
   const { rows } = await client.query<RebuildJob>(`
     select projection, id, status, built_to as "builtTo", followed::text as followed
     from eventing.rebuilds where finished_at is null order by requested_at, projection limit 1`);
@@ -38,7 +38,7 @@ export class RebuildRecord {
   private since = performance.now();
 
   constructor(
-    private readonly client: pg.Client,
+    private readonly client: RebuildConnection,
     readonly job: RebuildJob,
   ) {}
 

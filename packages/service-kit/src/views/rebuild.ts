@@ -2,11 +2,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Catalog, type Projection, toDomainEvent, type StoredEvent } from '@ordermill/eventing/event-sourcing';
 import { groupBy, longestQuery, pauseBefore, storedColumns } from '@ordermill/eventing/internal';
 import pg from 'pg';
+import type { RebuildConnection } from './rebuild-connection.js';
 import type { FoldedPage, RebuildRecord } from './rebuild-job.js';
 import type { ShadowTable } from './shadow-table.js';
 
 export interface RebuildOptions {
-  readonly client: pg.Client;
+  readonly client: RebuildConnection;
   readonly catalog: Catalog;
   readonly projection: Projection;
   readonly shadow: ShadowTable;
@@ -68,7 +69,7 @@ export class Rebuild {
       [`${projection.category}-`],
     );
     this.followed = await currentSnapshot(client);
-    await this.transaction(async () => {
+    await client.transaction(async () => {
       await shadow.create();
       await record.write(
         `status = 'building', started_at = coalesce(started_at, now()), built_to = '', followed = $3::pg_snapshot,
@@ -114,7 +115,7 @@ export class Rebuild {
   private async swap(): Promise<boolean> {
     const { client, projection, shadow, record } = this.options;
     try {
-      return await this.transaction(async () => {
+      return await client.transaction(async () => {
         await shadow.lockLive();
         if (!(await shadow.fits())) throw new Error(`a migration has changed ${shadow.live} meanwhile: rebuild it again`);
         const { names, hasMore } = await changedStreams(client, projection.category, this.followed, '', 10 * fewChanges);
@@ -129,26 +130,13 @@ export class Rebuild {
       throw error;
     }
   }
-
-  private async transaction<T>(work: () => Promise<T>): Promise<T> {
-    const { client } = this.options;
-    await client.query('begin');
-    try {
-      const result = await work();
-      await client.query('commit');
-      return result;
-    } catch (error) {
-      await client.query('rollback').catch(() => undefined); // a lost session has rolled back
-      throw error;
-    }
-  }
 }
 
 class TooManyChanges extends Error {}
 
 const isLockTimeout = (error: unknown): boolean => error instanceof pg.DatabaseError && error.code === '55P03';
 
-const currentSnapshot = async (client: pg.Client): Promise<string> => {
+const currentSnapshot = async (client: RebuildConnection): Promise<string> => {
   const { rows } = await client.query<{ snapshot: string }>('select pg_current_snapshot()::text as snapshot');
   return rows[0]?.snapshot ?? '';
 };
@@ -157,7 +145,7 @@ const currentSnapshot = async (client: pg.Client): Promise<string> => {
  * Streams of a category with events that the snapshot `since` does not show, in the order of their names. Ids that this server has not reached
  * came from another cluster.
  */
-const changedStreams = async (client: pg.Client, category: string, since: string, after: string, limit: number) => {
+const changedStreams = async (client: RebuildConnection, category: string, since: string, after: string, limit: number) => {
   const { rows } = await client.query<{ stream: string }>({
     text: `select distinct stream from eventing.event_log
            where transaction_id >= pg_snapshot_xmin($1::pg_snapshot) and not pg_visible_in_snapshot(transaction_id, $1::pg_snapshot)
@@ -190,7 +178,7 @@ const pageOf = (condition: string): string => `
 /** Reads whole streams, a limited part of the log at a time, and turns each into a row of the view. */
 class Folding {
   constructor(
-    private readonly client: pg.Client,
+    private readonly client: RebuildConnection,
     private readonly catalog: Catalog,
     private readonly projection: Projection,
   ) {}

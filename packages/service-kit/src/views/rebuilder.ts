@@ -3,6 +3,7 @@ import { ConcurrencyConflict, keepRunning, Signal, translateError } from '@order
 import { DomainError } from '@ordermill/kernel';
 import pg from 'pg';
 import { Rebuild } from './rebuild.js';
+import { RebuildConnection, RebuildLockTaken } from './rebuild-connection.js';
 import { readRebuildJob, RebuildCancelled, type RebuildJob, RebuildRecord } from './rebuild-job.js';
 import { ShadowTable } from './shadow-table.js';
 
@@ -15,9 +16,6 @@ export interface RebuilderOptions {
 }
 
 const pollMs = 2_000;
-
-// Any constant: it only has to be the same for every replica of a service.
-const rebuildLock = 1_868_000_003;
 
 /**
  * Rebuilds views on request. A request is a row in `eventing.rebuilds`. One replica works at a time, and another one continues where a lost
@@ -52,23 +50,17 @@ export class Rebuilder {
 
   /** Runs all waiting rebuilds, unless another replica does this. */
   private async work(): Promise<void> {
-    const client = await openSession(this.options.database.url);
-    const end = (): void => void client.end();
-    this.stopping.signal.addEventListener('abort', end);
+    const client = new RebuildConnection(this.options.database.url);
     try {
-      // Does not wait for the lock: the snapshot of a waiting statement would keep VACUUM from deleting rows.
-      const { rows } = await client.query<{ locked: boolean }>('select pg_try_advisory_lock($1) as locked', [rebuildLock]);
-      if (!rows[0]?.locked) return;
-      for (let job = await readRebuildJob(client); job; job = await readRebuildJob(client)) await this.rebuild(client, job);
+      await client.whileLocked(this.stopping.signal, async () => {
+        for (let job = await readRebuildJob(client); job; job = await readRebuildJob(client)) await this.rebuild(client, job);
+      });
     } catch (error) {
       throw translateError(error);
-    } finally {
-      this.stopping.signal.removeEventListener('abort', end);
-      await client.end();
     }
   }
 
-  private async rebuild(client: pg.Client, job: RebuildJob): Promise<void> {
+  private async rebuild(client: RebuildConnection, job: RebuildJob): Promise<void> {
     const { catalog, projections, database } = this.options;
     const record = new RebuildRecord(client, job);
     const projection = projections.find(({ view }) => view.options.name === job.projection);
@@ -78,33 +70,13 @@ export class Rebuilder {
       if (job.status === 'cancelling') throw new RebuildCancelled();
       await new Rebuild({ client, catalog, projection, shadow, record, stopping: this.stopping.signal }).run();
     } catch (error) {
-      if (this.stopping.signal.aborted || isTemporary(error)) throw error;
+      if (this.stopping.signal.aborted || error instanceof RebuildLockTaken || isTemporary(error)) throw error;
       await shadow.drop();
       if (error instanceof RebuildCancelled) await record.close('cancelled');
       else await record.close('failed', explain(error));
     }
   }
 }
-
-/**
- * The connection of the rebuilding process. PostgreSQL frees its advisory lock when the connection ends, also after a crash. A process that
- * lost the lock can write nothing, because it writes on this connection.
- */
-const openSession = async (url: string): Promise<pg.Client> => {
-  const client = new pg.Client({
-    connectionString: url,
-    connectionTimeoutMillis: 5_000,
-    keepAlive: true,
-    keepAliveInitialDelayMillis: 5_000,
-  });
-  client.on('error', () => undefined); // shows in the next query
-  await client.connect();
-  // A lost commit only repeats some work. PostgreSQL detects within seconds that the host of a process is gone. A frozen process must not keep
-  // the live view locked.
-  await client.query(`set synchronous_commit = off; set tcp_keepalives_idle = 5; set tcp_keepalives_interval = 2;
-    set tcp_keepalives_count = 3; set idle_in_transaction_session_timeout = '5s'; set statement_timeout = 0`);
-  return client;
-};
 
 /** Whether another attempt may succeed. A duplicate key fails every time. */
 const isTemporary = (error: unknown): boolean => {

@@ -1,6 +1,7 @@
 import { toRecords, upsertRows } from '@ordermill/eventing/internal';
-import type pg from 'pg';
+import pg from 'pg';
 import type { EntityMetadata } from 'typeorm';
+import type { RebuildConnection } from './rebuild-connection.js';
 
 /** A copy of the table of a view, filled by a rebuild until it replaces the live table. */
 export class ShadowTable {
@@ -8,12 +9,12 @@ export class ShadowTable {
   readonly name: string;
 
   constructor(
-    private readonly client: pg.Client,
+    private readonly client: RebuildConnection,
     private readonly view: EntityMetadata,
   ) {
-    const schema = view.schema === undefined ? '' : `${client.escapeIdentifier(view.schema)}.`;
-    this.live = schema + client.escapeIdentifier(view.tableName);
-    this.name = schema + client.escapeIdentifier(`${view.tableName}_rebuild`);
+    const schema = view.schema === undefined ? '' : `${pg.escapeIdentifier(view.schema)}.`;
+    this.live = schema + pg.escapeIdentifier(view.tableName);
+    this.name = schema + pg.escapeIdentifier(`${view.tableName}_rebuild`);
   }
 
   /** Triggers, foreign keys and other objects that a copy of the live table would lose. */
@@ -59,13 +60,12 @@ export class ShadowTable {
   /** Needs the lock of `lockLive`. */
   async replaceLive(): Promise<void> {
     const { rows } = await this.client.query<{ name: string; other: string }>(pairedIndexes('$1', '$2'), [this.live, this.name]);
-    const schema = this.view.schema === undefined ? '' : `${this.client.escapeIdentifier(this.view.schema)}.`;
+    const schema = this.view.schema === undefined ? '' : `${pg.escapeIdentifier(this.view.schema)}.`;
     const renames = rows.map(
-      ({ name, other }) =>
-        `alter index ${schema}${this.client.escapeIdentifier(other)} rename to ${this.client.escapeIdentifier(name)}`,
+      ({ name, other }) => `alter index ${schema}${pg.escapeIdentifier(other)} rename to ${pg.escapeIdentifier(name)}`,
     );
     const { live, name } = this;
-    const rename = `alter table ${name} rename to ${this.client.escapeIdentifier(this.view.tableName)}`;
+    const rename = `alter table ${name} rename to ${pg.escapeIdentifier(this.view.tableName)}`;
     await this.client.query([`drop table ${live}`, rename, ...renames].join('; '));
   }
 }
