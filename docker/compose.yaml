@@ -64,6 +64,7 @@ services:
       <<: *settings
       PAYMENT_POLICY:
       PAYMENT_EXPIRY_MS:
+      PAYMENT_PROCESSING_MS:
       PAYMENT_WAIVER_LIMITS:
       PAYMENT_GATEWAY:
       PAYMENT_PROVIDERS:

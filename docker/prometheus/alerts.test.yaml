@@ -38,6 +38,7 @@ tests:
       - { series: 'ordermill_payment_cases{kind="dispute"}', values: '0x10 1x10' }
       - { series: 'ordermill_payment_cases{kind="payment"}', values: '0x10 1x10' }
       - { series: 'ordermill_payment_cases{kind="unbalanced"}', values: '0x10 1x10' }
+      - { series: 'ordermill_payment_cases{kind="undecided"}', values: '0x10 1x10' }
       - { series: 'ordermill_relay_lag_seconds{service="webhook"}', values: '0x20' }
     promql_expr_test:
       - expr: count by (alertname, service, instance) (ALERTS{alertstate="firing"})
@@ -60,7 +61,8 @@ tests:
           - { labels: '{alertname="DisputesOpen"}', value: 1 }
           - { labels: '{alertname="GoodsSentUnpaid"}', value: 1 }
           - { labels: '{alertname="PaymentsUnbalanced"}', value: 1 }
-      - expr: count by (alertname) (ALERTS{alertname=~"RefundsStopped|DisputesOpen|GoodsSentUnpaid|PaymentsUnbalanced"})
+          - { labels: '{alertname="PaymentsUndecided"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertname=~"RefundsStopped|DisputesOpen|GoodsSentUnpaid|PaymentsUnbalanced|PaymentsUndecided"})
         eval_time: 3m
         exp_samples: []
 

@@ -129,6 +129,14 @@ groups:
           description: The shop holds more or less for these orders than it should. The portal lists them under Shop, Today.
           runbook: docs/guides/shop/refunds.md#payments-that-do-not-balance
 
+      - alert: PaymentsUndecided
+        expr: max(ordermill_payment_cases{kind="undecided"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'Payments that have neither arrived nor failed: {{ $value }}'
+          description: The portal lists the orders under Shop, Today. Look each payment up at the payment gateway.
+          runbook: docs/guides/extending/add-a-payment-provider.md#payments-that-take-days
+
       - alert: TimersLate
         expr: max by (service) (ordermill_timers_late_seconds) > 60 unless on (service) ordermill_consumer_paused{consumer=""} == 1
         for: 1m

@@ -23,7 +23,8 @@ const messagesOf = async (
 };
 
 describe('The problems of payments', () => {
-  it('name goods that have left unpaid', async () => {
+  it('tell undecided money from goods that have left unpaid', async () => {
+    expect(await messagesOf([], [{ kind: 'payment', reason: 'undecided' }])).to.include('neither arrived nor failed');
     expect(await messagesOf([], [{ kind: 'payment', reason: 'sent_unpaid' }])).to.include('was withdrawn after goods had left');
   });
 

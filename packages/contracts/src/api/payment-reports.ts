@@ -94,6 +94,9 @@ export const sentUnpaidCase = 'sent_unpaid';
 /** The `id` and the `reason` of the case that opens if the shop holds more or less for an order than it should. */
 export const unbalancedCase = 'unbalanced';
 
+/** The `id` and the `reason` of the case that opens if a payment is still processing after `PAYMENT_PROCESSING_MS`. */
+export const undecidedCase = 'undecided';
+
 /** What waits for an admin: a stopped or held refund, an open dispute, what a dispute has left after its end, or a problem of the payment itself. */
 export const paymentCase = z.object({
   kind: z.enum(['refund', 'dispute', 'payment']),
@@ -105,7 +108,7 @@ export const paymentCase = z.object({
   currency,
   reason: textLike('fraudulent').nullable().meta({
     description:
-      'The `failureReason` or `pendingReason` of a refund, or the `reason` of an open dispute. After a dispute has ended: `paid_twice` if the customer may have got `amount` both as a refund and as a chargeback, `won_after_loss` if a late win has left the customer without goods and money, or `dispute_lost` for any other loss. For the kind `payment`: `sent_unpaid` if goods had left when the payment was withdrawn, or `unbalanced` if the shop holds `amount` more or less than it should.',
+      'The `failureReason` or `pendingReason` of a refund, or the `reason` of an open dispute. After a dispute has ended: `paid_twice` if the customer may have got `amount` both as a refund and as a chargeback, `won_after_loss` if a late win has left the customer without goods and money, or `dispute_lost` for any other loss. For the kind `payment`: `sent_unpaid` if goods had left when the payment was withdrawn, `undecided` if its provider is still processing it after `PAYMENT_PROCESSING_MS`, or `unbalanced` if the shop holds `amount` more or less than it should.',
   }),
   direction: z
     .enum(['holds_too_much', 'holds_too_little'])
@@ -202,7 +205,7 @@ export const paymentReportOperations = {
     tag: 'Payments',
     summary: 'Close a case',
     description:
-      'For the cases `paid_twice`, `won_after_loss`, `dispute_lost`, `sent_unpaid` and `unbalanced`, whose difference it accepts. With `outcome`, it ends an open dispute that its payment provider no longer reports. Moves no money, and changes nothing at the payment gateway. Repeating it changes nothing.',
+      'For the cases `paid_twice`, `won_after_loss`, `dispute_lost`, `sent_unpaid`, `undecided` and `unbalanced`, whose difference it accepts. With `outcome`, it ends an open dispute that its payment provider no longer reports. Moves no money, and changes nothing at the payment gateway. Repeating it changes nothing.',
     access: 'admin',
     params: z.object({
       orderId: orderIdParam,
@@ -217,12 +220,9 @@ export const paymentReportOperations = {
         .enum(['won', 'lost'], 'must be won or lost')
         .optional()
         .meta({ description: 'How the open dispute has ended. It is booked as if the provider had reported it.' }),
-      amount: decimal
-        .optional()
-        .meta({
-          description:
-            'For `unbalanced`: the `amount` that you accept. The request is refused if the case has another one by now.',
-        }),
+      amount: decimal.optional().meta({
+        description: 'For `unbalanced`: the `amount` that you accept. The request is refused if the case has another one by now.',
+      }),
     }),
     bodyOptional: true,
     responses: { 200: { description: 'The payment.', body: paymentResponse } },

@@ -6,6 +6,7 @@ import {
   type SystemProblem,
   orderNumberOf,
   unbalancedCase,
+  undecidedCase,
 } from '@ordermill/contracts';
 import {
   type KeyRefusal,
@@ -23,11 +24,12 @@ const problemCodes = {
   dispute: 'dispute_open',
   payment: 'sent_unpaid',
   unbalanced: 'payment_unbalanced',
+  undecided: 'payment_undecided',
 } as const;
 
 /** Each group has its own problem code, and its own alert. */
 const groupOf = ({ kind, reason }: PaymentCase): keyof typeof problemCodes =>
-  kind === 'payment' && reason === unbalancedCase ? reason : kind;
+  kind === 'payment' && (reason === unbalancedCase || reason === undecidedCase) ? reason : kind;
 
 /** A refused key of Stripe, money without an order, stopped refunds and open disputes, the most urgent first. */
 export const paymentProblems = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
@@ -76,6 +78,8 @@ const explainCase = (found: PaymentCase): string => {
     return `The shop holds ${money} that should have gone back to the customer. On the page of the order, refund it or close the case.`;
   if (direction === 'holds_too_little')
     return `The shop is short of ${money}, because more has gone back than was meant. Check the refunds at the payment gateway, and settle it with the customer. Then close the case on the page of the order.`;
+  if (groupOf(found) === undecidedCase)
+    return `The payment of ${money} has neither arrived nor failed in time. Look it up at the payment gateway. If you no longer expect it, close the case on the page of the order.`;
   if (kind === 'payment')
     return `The payment of ${money} was withdrawn after goods had left. Ask the customer for the money. On the page of the order, record it or close the case.`;
   if (reason === endedDisputeCases.paidTwice)
@@ -110,7 +114,7 @@ const measured = new Set<ServiceDatabase>();
 register.registerMetric(
   new Gauge({
     name: 'ordermill_payment_cases',
-    help: 'Cases that wait for an admin, by kind: refund, dispute, payment (goods have left unpaid) or unbalanced',
+    help: 'Cases that wait for an admin, by kind: refund, dispute, payment (goods have left unpaid), unbalanced or undecided',
     labelNames: ['kind'],
     registers: [],
     async collect() {

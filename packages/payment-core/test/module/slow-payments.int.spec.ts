@@ -1,4 +1,4 @@
-import type { PaymentResponse } from '@ordermill/contracts';
+import { paymentCaseList, type PaymentResponse } from '@ordermill/contracts';
 import { Clock } from '@ordermill/kernel';
 import { extendService } from '@ordermill/service-kit';
 import { expect } from 'chai';
@@ -65,6 +65,11 @@ describe('A payment that takes days', () => {
   };
   const refundsOf = ({ refunds }: PaymentResponse): readonly string[] =>
     refunds.map(({ reason, status }) => `${reason} ${status}`);
+  const casesOf = async (orderId: string): Promise<readonly string[]> => {
+    const { body } = await service.call('GET', '/cases', undefined, { authorization: 'admin' });
+    const own = paymentCaseList.parse(body).data.filter((each) => each.orderId === orderId);
+    return own.map(({ id, amount }) => `${id} ${amount}`);
+  };
 
   it('outlasts the deadline, takes no second payment, and then pays the order', async () => {
     const { orderId, pageId } = await startDebit();
@@ -115,6 +120,29 @@ describe('A payment that takes days', () => {
     await onDay(3, orderId);
     bank.provider.pay(pageId);
     expect(refundsOf(await onDay(5, orderId))).to.deep.equal(['paid_elsewhere succeeded']);
+  });
+
+  it('is a case after the wait, until its money arrives and goes back', async () => {
+    const { orderId, pageId } = await startDebit();
+    expect(await onDay(10, orderId)).to.include({ status: 'pending' });
+    expect(await casesOf(orderId)).to.deep.equal([]);
+    expect(await onDay(10.2, orderId)).to.include({ status: 'voided', reason: 'payment_expired' });
+    await onDay(30, orderId);
+    expect(await casesOf(orderId)).to.deep.equal(['undecided 20.00']);
+    bank.provider.pay(pageId);
+    expect(refundsOf(await onDay(31, orderId))).to.deep.equal(['order_cancelled succeeded']);
+    expect(await casesOf(orderId)).to.deep.equal([]);
+  });
+
+  it('is a case for a cancelled order too, and is no longer read once an admin has closed that case', async () => {
+    const { orderId } = await startDebit();
+    await service.cancel(orderId);
+    await onDay(11, orderId);
+    expect(await casesOf(orderId)).to.deep.equal(['undecided 20.00']);
+    await service.asAdmin(`/${orderId}/disputes/undecided/close-case`);
+    const read = sinon.spy(bank, 'read');
+    await onDay(12, orderId);
+    expect([read.callCount, await casesOf(orderId)]).to.deep.equal([0, []]);
   });
 
   it('is not assumed for a page that merely cannot be closed', async () => {

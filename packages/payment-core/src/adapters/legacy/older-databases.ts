@@ -9,7 +9,7 @@ export const hasTable = async (database: OperatedDatabase, table: string): Promi
 /** What waits for an admin, such as stopped refunds and open disputes: the nearest deadline first, then the oldest. */
 export const listOpenCases = async (database: OperatedDatabase): Promise<readonly PaymentCase[]> => {
   const columns = await database.columnsOf('payments');
-  if (columns.includes('imbalance')) return readOpenCases(database);
+  if (columns.includes('undecided_since')) return readOpenCases(database);
   if (!columns.includes('disputes')) return [];
   const unpaid = columns.includes('withdrawal') ? await readUnpaidCases(database) : [];
   return sortByUrgency([...(await readRefundAndDisputeCases(database)), ...unpaid]);

@@ -1,4 +1,4 @@
-import { endedDisputeCases, type PaymentCase, sentUnpaidCase, unbalancedCase } from '@ordermill/contracts';
+import { endedDisputeCases, type PaymentCase, sentUnpaidCase, unbalancedCase, undecidedCase } from '@ordermill/contracts';
 import type { OperatedDatabase } from '@ordermill/service-kit';
 
 /** What waits for an admin: the nearest deadline first, then the oldest. Answered disputes come last. */
@@ -7,6 +7,7 @@ export const readOpenCases = async (database: Pick<OperatedDatabase, 'query'>): 
     ...(await readRefundAndDisputeCases(database)),
     ...(await readUnpaidCases(database)),
     ...(await readUnbalancedCases(database)),
+    ...(await readUndecidedCases(database)),
   ]);
 
 export const sortByUrgency = (cases: readonly PaymentCase[]): readonly PaymentCase[] => {
@@ -60,6 +61,15 @@ const readUnbalancedCases = (database: Pick<OperatedDatabase, 'query'>): Promise
              to_char(updated_at at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') as "createdAt"
            from payments where imbalance is not null order by created_at`,
     values: [unbalancedCase],
+  });
+
+const readUndecidedCases = (database: Pick<OperatedDatabase, 'query'>): Promise<readonly PaymentCase[]> =>
+  database.query<PaymentCase>({
+    text: `select 'payment' as kind, $1::text as id, order_id::text as "orderId", amount::text, currency, $1::text as reason,
+             null as "dueBy", false as answered, false as pending, false as refundable,
+             to_char(undecided_since at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') as "createdAt"
+           from payments where undecided_since is not null order by undecided_since`,
+    values: [undecidedCase],
   });
 
 /** A cancellation of the order voids its payment, and so ends the case. */

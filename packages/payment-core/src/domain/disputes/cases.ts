@@ -1,5 +1,6 @@
-import { sentUnpaidCase } from '@ordermill/contracts';
+import { sentUnpaidCase, undecidedCase } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
+import { closeUndecidedCase } from '../collecting/processing.js';
 import { closeUnpaidCase } from '../collecting/withdrawal.js';
 import type { EventMetadata, PaymentEvent } from '../events.js';
 import { capturesOf, conflict, isSameCharge, type StoredCapture, type StoredDispute, type StoredPayment } from '../payment.js';
@@ -9,9 +10,10 @@ import { reconcile } from '../reports/reconcile.js';
 import { type ChargeReport, type GatewayReport, type ReportedRefund, withUniqueIds } from '../reports/report.js';
 import { findDispute, mayHavePaidTwice } from './stored-disputes.js';
 
-/** Closes the case of unpaid goods, or the one that a dispute has left after its end. Throws DomainError if there is no such dispute, or if it is still open. */
+/** Closes the case of unpaid goods or undecided money, or the one that a dispute has left after its end. Throws DomainError if there is no such dispute, or if it is still open. */
 export const closeCase = (payment: StoredPayment, caseId: string, metadata: EventMetadata): readonly PaymentEvent[] => {
   if (caseId === sentUnpaidCase) return closeUnpaidCase(payment, metadata);
+  if (caseId === undecidedCase) return closeUndecidedCase(payment, metadata);
   const dispute = getDispute(payment, caseId);
   if (dispute.status === 'open')
     throw conflict(

@@ -60,6 +60,14 @@ const closableCases: ReadonlyMap<string | null, CaseWords> = new Map([
     },
   ],
   [
+    'undecided',
+    {
+      title: 'A payment has neither arrived nor failed',
+      explain: (money: string) =>
+        `The payment gateway is still processing ${money}, and the order no longer waits for it. Look the payment up there. If it arrives for a cancelled or paid order, it is refunded. If you no longer expect it, close the case.`,
+    },
+  ],
+  [
     'sent_unpaid',
     {
       title: 'Goods have left unpaid',
