@@ -8,6 +8,8 @@ export interface GatewayDatabaseOptions {
   readonly databaseUrl: string;
   readonly log: Logger;
   readonly stopping: AbortSignal;
+  /** Makes `connected` reject, instead of logging an error, if waiting cannot open the database. */
+  readonly requireDatabase?: boolean;
 }
 
 /** The gateway's own database. It connects in the background, because requests with a bearer token do not need it. */
@@ -17,12 +19,12 @@ export class GatewayDatabase {
   private database: Database | undefined;
   private readonly closing = new AbortController();
 
-  constructor({ env, databaseUrl, log, stopping }: GatewayDatabaseOptions) {
+  constructor({ env, databaseUrl, log, stopping, requireDatabase = false }: GatewayDatabaseOptions) {
     const ending = AbortSignal.any([stopping, this.closing.signal]);
     this.connected = openDatabase(gatewaySchema, { env, databaseUrl, log, stopping: ending }).then(
       (database) => void (this.database = database),
       (err: unknown) => {
-        if (err instanceof OtherShop) throw err;
+        if (requireDatabase || err instanceof OtherShop) throw err;
         if (!ending.aborted) log.error({ err }, 'the database of the gateway cannot be opened, so users cannot sign in');
       },
     );

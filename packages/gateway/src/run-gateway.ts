@@ -9,6 +9,7 @@ import {
   shopDatabaseSettings,
   shopSettings,
   unlessStopping,
+  warnAboutProvider,
   warnAboutStaticTokens,
 } from '@ordermill/service-kit';
 import { createAccessControl, type RunningAccessControl } from './access-control.js';
@@ -41,14 +42,16 @@ const run = async (env: Environment, stopping: AbortSignal): Promise<void> => {
   ]);
   const { HOST: host, PORT: port, LOG_LEVEL, DATABASE_URL } = readEnvironment(env, gatewaySettings);
   const log = createLogger(LOG_LEVEL, { service: 'gateway' });
-  warnAboutStaticTokens(readEnvironment(env, authSettings), log);
+  const auth = readEnvironment(env, authSettings);
+  warnAboutStaticTokens(auth, log);
+  warnAboutProvider(auth, log, stopping);
   const upstreamsOf = (settings: typeof upstreamSettings): Record<string, Upstream> =>
     Object.fromEntries(readEnvironment(env, settings).map(([name, urls]) => [name, createHttpUpstream({ name, urls, log })]));
   const upstreams = upstreamsOf(upstreamSettings) as Record<UpstreamName, Upstream>;
   const extraUpstreams = upstreamsOf(extraUrlSettings);
   let accessControl: RunningAccessControl | undefined;
   await serve({ host, port, log, stopping, steps: [['sessions', () => accessControl?.close()]] }, (answerWith) => {
-    accessControl = createAccessControl({ env, databaseUrl: DATABASE_URL, log, stopping });
+    accessControl = createAccessControl({ env, databaseUrl: DATABASE_URL, log, stopping, requireDatabase: true });
     answerWith(
       createGateway({ upstreams, extraUpstreams, paymentGateway: env['PAYMENT_GATEWAY'], log, stopping, accessControl }),
     );

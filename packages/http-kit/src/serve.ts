@@ -68,9 +68,10 @@ export const serve = async (
   const port = await server.listen(host, options.port);
   log.info({ host, port }, 'starting');
   try {
-    await start((next) => {
+    const starting = start((next) => {
       listener = next;
     }, port);
+    await untilStarted(starting, stopping);
     log.info('ready');
     if (!stopping.aborted) await once(stopping, 'abort');
   } finally {
@@ -80,6 +81,21 @@ export const serve = async (
     const requests: DrainStep = ['requests', () => server.drain(drainMs.requests)];
     await drainInOrder([...(listener === waiting ? [] : [announce(server)]), requests, ...steps, traces], drainMs.all, log);
     log.info('stopped');
+  }
+};
+
+const startGraceMs = 2_000;
+
+/** Any step of a start can hang on a silent server. So after a request to stop, the start gets a moment to end, and is then abandoned. */
+const untilStarted = async (starting: Promise<void>, stopping: AbortSignal): Promise<void> => {
+  try {
+    await unlessStopping(starting, stopping);
+  } catch (error) {
+    const ended = new AbortController();
+    const outcome = await Promise.race([starting, sleep(startGraceMs, 'late', { signal: ended.signal })]).finally(() =>
+      ended.abort(),
+    );
+    if (outcome === 'late') throw error;
   }
 };
 

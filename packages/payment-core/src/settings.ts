@@ -109,7 +109,8 @@ export const paymentSettings = z
   })
   .refine(({ NODE_ENV, PAYMENT_GATEWAY }) => NODE_ENV !== 'production' || PAYMENT_GATEWAY !== 'simulated', {
     path: ['PAYMENT_GATEWAY'],
-    message: 'must be stripe while NODE_ENV is production, or custom if you bind your own PaymentGateway',
+    message:
+      'must be stripe while NODE_ENV is production, with STRIPE_SECRET_KEY and STRIPE_WEBHOOK_SECRET, or custom if you bind your own PaymentGateway',
   })
   .transform(({ NODE_ENV, PAYMENT_POLICY = NODE_ENV === 'production' ? 'card' : 'description', ...env }) => {
     const credit = { amount: env.CREDIT_LIMIT, currency: env.CREDIT_CURRENCY };

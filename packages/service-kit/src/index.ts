@@ -51,7 +51,7 @@ export {
   unlessStopping,
 } from '@ordermill/http-kit';
 export { IssuerMismatch } from './auth/oidc.js';
-export { authSettings, createAuthenticator, type StaticAuth, warnAboutStaticTokens } from './auth/settings.js';
+export { authSettings, createAuthenticator, type StaticAuth, warnAboutProvider, warnAboutStaticTokens } from './auth/settings.js';
 export {
   brokerSettings,
   databaseSettings,
@@ -72,7 +72,7 @@ export { sendTable } from './http/export.js';
 export type { Cell, Table } from './http/spreadsheets.js';
 export { inProcessBus, rabbitMqBus, topologyOf } from './service/bus.js';
 export { checkTimeout } from './service/checks.js';
-export { checkShop, claimShop, type DatabaseSchema, openDatabase } from './service/database.js';
+export { checkShop, claimShop, type DatabaseSchema, failIfStopped, openDatabase } from './service/database.js';
 export { OtherShop } from './service/database-origin.js';
 export { VirtualHostGuard } from './service/virtual-host.js';
 export { type BaseAdapters, extendService, type ExtensionAdapters, type ServiceExtension } from './service/extend-service.js';

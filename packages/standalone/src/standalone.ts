@@ -18,6 +18,7 @@ import {
   databaseSettings,
   type Environment,
   ExplainedError,
+  failIfStopped,
   idempotencySettings,
   inProcessBus,
   listenSettings,
@@ -33,6 +34,7 @@ import {
   shopSettings,
   subscribersOf,
   VirtualHostGuard,
+  warnAboutProvider,
 } from '@ordermill/service-kit';
 import { z } from 'zod';
 import { CrashTestRunner } from './crash-test.js';
@@ -110,7 +112,7 @@ const migrate = async (stopping: AbortSignal, env: Environment, chosen: readonly
   const log = createLogger(LOG_LEVEL);
   const lost = new AbortController();
   const server = await provideServer(DATABASE_URL, DATA_DIR, stopping, (error) => lost.abort(error));
-  try {
+  const migrateAll = async (): Promise<void> => {
     for (const schema of [...chosen, gatewaySchema]) {
       const database = await openDatabase(schema, {
         env: withExtraServices(env, chosen),
@@ -121,6 +123,9 @@ const migrate = async (stopping: AbortSignal, env: Environment, chosen: readonly
       await database.close();
       print(`migrated the database of ${schema.name}, ${databaseNameOf(schema.name, env)}`);
     }
+  };
+  try {
+    await failIfStopped(migrateAll(), stopping);
   } finally {
     await server.stop();
   }
@@ -155,8 +160,9 @@ export const runUntil = async (
   if (!AMQP_URL) checkApproversAreHere(env, chosen);
   const auth = readEnvironment(env, authSettings);
   const log = createLogger(LOG_LEVEL);
+  warnAboutProvider(auth, log, stopping);
 
-  let postgres: Pick<EmbeddedPostgres, 'stop'> | undefined;
+  let postgres: ReturnType<typeof provideServer> | undefined;
   let services: Services | undefined;
   let operations: Operations | undefined;
   let accessControl: RunningAccessControl | undefined;
@@ -198,9 +204,9 @@ export const runUntil = async (
   } as const;
   try {
     await serve(options, async (answerWith, port) => {
-      const server = await provideServer(DATABASE_URL, DATA_DIR, stopping, (error) => lost.abort(error));
-      postgres = server;
-      const databaseUrl = server.url;
+      postgres = provideServer(DATABASE_URL, DATA_DIR, stopping, (error) => lost.abort(error));
+      const { url: databaseUrl } = await postgres;
+      ending.throwIfAborted();
       await beforeServices?.(databaseUrl);
       const databaseNames = [...chosen, gatewaySchema].map(({ name }) => databaseNameOf(name, env));
       print(`starting the services on the databases ${databaseNames.join(', ')}`);
@@ -222,7 +228,7 @@ export const runUntil = async (
         ...operationsOptions(shopEnv),
       });
       const gatewayLog = log.child({ service: 'gateway' });
-      accessControl = createAccessControl({ env, databaseUrl, log: gatewayLog, stopping: ending });
+      accessControl = createAccessControl({ env, databaseUrl, log: gatewayLog, stopping: ending, requireDatabase: true });
       await accessControl.connected;
       const upstreams = { ...services, operations };
       const extraUpstreams = Object.fromEntries(Object.entries(services).filter(([name]) => extraNames.includes(name)));
@@ -242,7 +248,9 @@ export const runUntil = async (
     lost.signal.throwIfAborted();
     guard?.refused.throwIfAborted();
   } finally {
-    await postgres?.stop();
+    // After an early stop, embedded PostgreSQL may still be starting, and must not outlive this process.
+    const [server] = await Promise.allSettled([postgres]);
+    if (server.status === 'fulfilled') await server.value?.stop();
   }
 };
 

@@ -27,6 +27,7 @@ import {
   subscribersOf,
   topologyOf,
   VirtualHostGuard,
+  warnAboutProvider,
   warnAboutStaticTokens,
 } from '@ordermill/service-kit';
 import { z } from 'zod';
@@ -45,6 +46,7 @@ export const runService = async (env: Environment, stopping: AbortSignal): Promi
   const log = createLogger(LOG_LEVEL, { service: 'operations' });
   const auth = readEnvironment(env, authSettings);
   warnAboutStaticTokens(auth, log);
+  warnAboutProvider(auth, log, stopping);
   const databases = databasesOn(DATABASE_URL, env);
   log.info({ databases: Object.keys(databases).map((name) => databaseNameOf(name, env)) }, 'reading the databases');
   const operations = new Operations({

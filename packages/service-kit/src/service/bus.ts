@@ -42,7 +42,7 @@ export const rabbitMqBus = (
     onConnect: guard?.check,
     onError: (err) => {
       if (err instanceof OtherShop) log.error(err.message);
-      else log.warn({ err }, 'the connection to RabbitMQ failed and will be restored');
+      else log.warn({ setting: 'AMQP_URL', err }, 'the connection to RabbitMQ failed and will be restored');
     },
   });
 

@@ -1,11 +1,18 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Database, type Migration, type Projection } from '@ordermill/eventing/event-sourcing';
 import { DatabaseOfOtherService, DatabaseUnavailable, pauseBefore } from '@ordermill/eventing/internal';
-import { createLogger, type Environment, ExplainedError, readEnvironment } from '@ordermill/http-kit';
+import {
+  createLogger,
+  type Environment,
+  ExplainedError,
+  explainFailure,
+  readEnvironment,
+  unlessStopping,
+} from '@ordermill/http-kit';
 import { DomainError } from '@ordermill/kernel';
 import pg from 'pg';
 import type { Logger } from 'pino';
-import type { EntitySchema } from 'typeorm';
+import { type EntitySchema, QueryFailedError, TypeORMError } from 'typeorm';
 import { databaseNameOf, listDatabases, shopDatabaseSettings } from '../config/databases.js';
 import { runnerSettings } from '../config/settings.js';
 import { checkOrigin, claimOrigin, OtherShop, readOrigin } from './database-origin.js';
@@ -63,6 +70,16 @@ export const changeSchema = async (
   }
 };
 
+/** For `--migrate` and `--revert`. A stop counts as a failure, because a deploy would take the exit code 0 for a migrated database. */
+export const failIfStopped = async (change: Promise<void>, stopping: AbortSignal): Promise<void> => {
+  try {
+    await unlessStopping(change, stopping);
+  } catch (cause) {
+    if (!stopping.aborted) throw cause;
+    throw new ExplainedError('The program was stopped before it had finished changing the database.', { cause });
+  }
+};
+
 type ShopOptions = Required<Omit<OpenDatabaseOptions, 'databaseName'>>;
 
 /**
@@ -87,7 +104,10 @@ export const checkShop = async (options: Omit<ShopOptions, 'stopping'>): Promise
     return origin.type !== 'empty';
   } catch (err) {
     if (err instanceof OtherShop) throw err;
-    options.log.debug({ err }, 'the origin of the databases cannot be read yet');
+    // At the first start, the order service has yet to create its database and grant access to it.
+    const isEarly = err instanceof pg.DatabaseError && (err.code === '3D000' || err.severity === 'ERROR');
+    if (isEarly) options.log.debug({ err }, 'the origin of the databases cannot be read yet');
+    else options.log.warn({ setting: 'DATABASE_URL', reason: explainFailure(err) }, 'waiting for the database');
     return false;
   }
 };
@@ -103,7 +123,7 @@ const migrate = async (database: Database, schema: DatabaseSchema, options: Wait
   try {
     await database.migrate(waitOptions(schema, options));
   } catch (error) {
-    if (!(error instanceof DatabaseOfOtherService)) throw error;
+    if (!(error instanceof DatabaseOfOtherService)) throw explainMissingRights(error, schema);
     const advice =
       'If you have renamed that service, these steps keep its data: docs/guides/extending/add-your-own-service.md#rename-a-service';
     throw new ExplainedError(schema.ordinary ? `${error.message}. ${advice}` : error.message, { cause: error });
@@ -118,7 +138,7 @@ const connectDatabase = async (schema: DatabaseSchema, options: OpenDatabaseOpti
     if (databaseName === undefined) await retryWhileUnavailable(() => claimOrigin(database, { ...options, env }), options);
   } catch (error) {
     await database.close();
-    throw error;
+    throw explainMissingRights(error, schema);
   }
   log.info({ database: databaseName ?? databaseNameOf(schema.name, env) }, 'connected to the database');
   return database;
@@ -143,14 +163,23 @@ const openPool = async (
       const needed = databaseName === databaseNameOf(name, env) ? listDatabases(env, name) : [databaseName];
       throw new ExplainedError(await explainMissingDatabases(databaseUrl, needed), { cause: error });
     }
-    if (error instanceof Error && 'code' in error && isRefusal(String(error.code)))
-      throw new ExplainedError(`DATABASE_URL: the server refused the connection: ${error.message}`, { cause: error });
-    throw error;
+    // Apart from mistakes in entities, whatever fails in this phase is about the server, whichever code it has.
+    const isAboutEntities = error instanceof TypeError || (error instanceof TypeORMError && !(error instanceof QueryFailedError));
+    if (stopping.aborted || isAboutEntities) throw error;
+    throw new ExplainedError(`DATABASE_URL: cannot open the database ${databaseName}: ${explainFailure(error)}`, {
+      cause: error,
+    });
   }
 };
 
-// Classes 28 (authorization) and 3D (no such database), and insufficient_privilege.
-const isRefusal = (code: string): boolean => /^(28|3D|42501)/.test(code);
+/** Other errors keep their stack, which leads to the migration that failed. */
+const explainMissingRights = (error: unknown, { name }: DatabaseSchema): unknown => {
+  if (!(error instanceof Error && 'code' in error && error.code === '42501')) return error;
+  const advice = 'Make that user the owner of the database and of what it contains';
+  return new ExplainedError(`DATABASE_URL: the user cannot migrate the database of ${name}: ${error.message}. ${advice}`, {
+    cause: error,
+  });
+};
 
 const explainMissingDatabases = async (serverUrl: string, needed: readonly string[]): Promise<string> => {
   const rows = await withConnection(serverUrl, (server) =>
@@ -199,9 +228,8 @@ export const retryWhileUnavailable = async <T>(
     } catch (error) {
       stopping.throwIfAborted();
       if (!(error instanceof DatabaseUnavailable || (error instanceof DomainError && error.kind === 'unavailable'))) throw error;
-      const reason = error.cause instanceof Error ? error.cause.message : error.message;
       const pause = pauseBefore(attempt, 1, pauseMs);
-      log.warn({ reason, pause }, 'waiting for the database');
+      log.warn({ setting: 'DATABASE_URL', reason: explainFailure(error), pause }, 'waiting for the database');
       await sleep(pause, undefined, { signal: stopping });
     }
   }

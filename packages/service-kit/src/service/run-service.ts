@@ -12,7 +12,7 @@ import {
   serve,
 } from '@ordermill/http-kit';
 import { rabbitMqBus } from './bus.js';
-import { changeSchema, type DatabaseSchema } from './database.js';
+import { changeSchema, type DatabaseSchema, failIfStopped } from './database.js';
 import type { ServiceModule } from './module.js';
 import { createService, createTypeOrmService } from './create-service.js';
 import type { Service } from './service-parts.js';
@@ -20,10 +20,10 @@ import { VirtualHostGuard } from './virtual-host.js';
 import { isTypeOrmService, type TypeOrmService } from '../typeorm/definition.js';
 import { shopDatabaseSettings } from '../config/databases.js';
 import { approvalSettings } from '../config/service-names.js';
-import { authSettings, warnAboutStaticTokens } from '../auth/settings.js';
+import { authSettings, warnAboutProvider, warnAboutStaticTokens } from '../auth/settings.js';
 import { idempotencySettings, retentionSettings, runnerSettings } from '../config/settings.js';
 import { subscribersOf } from '../config/subscribers.js';
-import { readShopSettings, warnAboutShopSettings } from '../config/shop.js';
+import { readShopSettings, shopSettings, warnAboutShopSettings } from '../config/shop.js';
 
 export interface RunServiceOptions {
   /** Queues of other services to create before this one publishes, beyond those for WEBHOOK_URL and ORDER_APPROVALS. */
@@ -55,9 +55,9 @@ export const runProgram = (
       case '':
         return run(env, stopping);
       case '--migrate':
-        return changeSchema(schema, 'migrate', env, stopping);
+        return failIfStopped(changeSchema(schema, 'migrate', env, stopping), stopping);
       case '--revert':
-        return changeSchema(schema, 'revert', env, stopping);
+        return failIfStopped(changeSchema(schema, 'revert', env, stopping), stopping);
       default:
         throw new ExplainedError('Pass no options to run the program, or one to change only its database: --migrate or --revert');
     }
@@ -82,11 +82,12 @@ const runUntil = async (
   options: RunServiceOptions,
 ): Promise<void> => {
   // An added service stores no responses, and needs the settings for authentication only if it has routes.
-  const shopSettings = isTypeOrmService(module) ? [] : [authSettings, idempotencySettings];
+  const coreSettings = isTypeOrmService(module) ? [] : [authSettings, idempotencySettings];
   checkEnvironment(env, [
     runnerSettings,
     shopDatabaseSettings,
-    ...shopSettings,
+    ...coreSettings,
+    shopSettings,
     retentionSettings,
     approvalSettings,
     module.settings,
@@ -101,7 +102,9 @@ const runUntil = async (
   let service: Service | undefined;
   const create = (): Promise<Service> => {
     if (isTypeOrmService(module)) return createTypeOrmService(module, common);
-    warnAboutStaticTokens(readEnvironment(env, authSettings), log);
+    const auth = readEnvironment(env, authSettings);
+    warnAboutStaticTokens(auth, log);
+    warnAboutProvider(auth, log, stopping);
     bus = rabbitMqBus(module.name, module.catalog, AMQP_URL, log, subscribers, guard);
     return createService(module, { ...common, bus });
   };

@@ -4,6 +4,7 @@ import { parseBrokerUrls } from '@ordermill/eventing/internal';
 import {
   type AppMiddleware,
   type Authenticate,
+  checkEnvironment,
   createLogger,
   drainInOrder,
   type Environment,
@@ -12,6 +13,7 @@ import {
 } from '@ordermill/http-kit';
 import type { Logger } from 'pino';
 import { approvalSettings } from '../config/service-names.js';
+import { idempotencySettings, retentionSettings } from '../config/settings.js';
 import { subscribersOf } from '../config/subscribers.js';
 import { isTypeOrmService, type TypeOrmService } from '../typeorm/definition.js';
 import { inProcessBus, rabbitMqBus } from './bus.js';
@@ -56,7 +58,10 @@ export interface EmbeddedServices {
  */
 export const startServices = async (options: StartServicesOptions): Promise<EmbeddedServices> => {
   const { authenticate, broker, env = process.env, log = createLogger('warn') } = options;
-  checkDistinctNames(options.services.map(({ module }) => module));
+  const modules = options.services.map(({ module }) => module);
+  checkDistinctNames(modules);
+  const coreSettings = modules.every(isTypeOrmService) ? [] : [idempotencySettings];
+  checkEnvironment(env, [...coreSettings, retentionSettings, approvalSettings, ...modules.map(({ settings }) => settings)]);
   const stopping = new AbortController();
   const services: Service[] = [];
   const findService = (name: string): Service => {

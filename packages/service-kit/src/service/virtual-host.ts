@@ -40,7 +40,7 @@ export class VirtualHostGuard {
     const givenUp = new AbortController();
     const onError = (err: unknown): void => {
       if (!waitForBroker) givenUp.abort();
-      else if (!(err instanceof OtherShop)) this.options.log.warn({ err }, 'waiting for RabbitMQ');
+      else if (!(err instanceof OtherShop)) this.options.log.warn({ setting: 'AMQP_URL', err }, 'waiting for RabbitMQ');
     };
     const connection = new Connection({ urls: this.urls, name: 'ordermill start', prepare: this.check, onError });
     await Promise.allSettled([connection.open(AbortSignal.any([stopping, this.refused, givenUp.signal]))]);
