@@ -19,7 +19,6 @@ import type {
   Page,
   ProjectionResponse,
   QueueResponse,
-  ReadyResponse,
   RedriveJob,
   RedriveManyResponse,
   RedriveOneBody,
@@ -62,12 +61,6 @@ const deadLettersEvery = 10_000;
 export const consoleQuery = queryOptions({
   ...queryOf<ConsoleResponse>([...opsKey, 'console'], '/api/ops'),
   staleTime: Infinity,
-});
-
-export const readyQuery = queryOptions({
-  queryKey: [...opsKey, 'ready'],
-  queryFn: ({ signal }) => request<ReadyResponse>('/health/ready', { signal, alsoAnswers: 503 }),
-  refetchInterval: 3_000,
 });
 
 export const queuesQuery = read<Answers<QueueResponse>>('/api/ops/queues');

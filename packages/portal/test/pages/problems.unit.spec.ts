@@ -11,7 +11,6 @@ const queue = (service: string, role: QueueResponse['role'], ready: number, cons
 });
 
 const healthy: SystemState = {
-  ready: { status: 'ready', checks: { order: 'ok', payment: 'ok' } },
   queues: [queue('order', 'events', 4, 1), queue('order', 'dead letters', 0), queue('payment', 'events', 0, 2)],
   relays: [{ service: 'order', leading: true, pending: 7, lagSeconds: 9.9 }],
   timers: [{ service: 'order', waiting: 3, overdue: 1, failing: 0, nextDue: null }],
@@ -67,12 +66,15 @@ describe('What needs the attention of operators', () => {
     expect(titles({ relays, queues: undefined })).to.deep.equal([]);
   });
 
-  it('names a failed health check only when its cause is not named', () => {
-    const ready = { status: 'unavailable', checks: { order: 'relay 12 s behind', payment: 'no database' } } as const;
-    const relays = [{ service: 'order', leading: true, pending: 7, lagSeconds: 12 }];
-    expect(titles({ ready, relays })).to.deep.equal([
-      'The health check of payment failed',
-      'The order service publishes its events late',
-    ]);
+  it('is whatever could not be checked, once and with its reason', () => {
+    const reported = [
+      { service: 'order', code: 'database_unavailable', severity: 'error', message: 'Too many connections.' },
+    ] as const;
+    const problems = problemsOf({ ...healthy, reported, unavailable: ['order'], failures: ['No answer.'] });
+    expect(problems.map(({ text }) => text)).to.deep.equal(['No answer.', 'Too many connections.']);
+  });
+
+  it('is not a backlog that moves', () => {
+    expect(titles({ relays: [{ service: 'order', leading: true, pending: 7, lagSeconds: 12, moving: true }] })).to.deep.equal([]);
   });
 });

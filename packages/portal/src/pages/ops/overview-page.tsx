@@ -1,5 +1,5 @@
 import { Anchor, Button, Group, Progress, Stack, Table, Text } from '@mantine/core';
-import type { CrashTest, QueueResponse } from '@ordermill/contracts';
+import type { CrashTest, QueueResponse, SystemProblem } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import { Link } from 'react-router';
 import {
@@ -8,7 +8,6 @@ import {
   problemsQuery,
   projectionsQuery,
   queuesQuery,
-  readyQuery,
   relaysQuery,
   startCrashTest,
   timersQuery,
@@ -18,28 +17,29 @@ import { useSession } from '../../api/session.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { StatusBadge } from '../../components/values.js';
 import type { Badge as Status } from '../../format/words.js';
-import { describeShopWork, isStopped, longestLagSeconds, type Problem, problemsOf } from './problems.js';
+import { describeShopWork, isLate, isStopped, type Problem, problemsOf } from './problems.js';
 import { Loaded, Notice, TextLink } from './parts.js';
 import { duration, numeral, serviceTitle } from './words.js';
 
 /** The state of each service, and then what needs attention. */
 export const OverviewPage = () => {
-  const ready = useQuery(readyQuery).data;
   const queues = useQuery(queuesQuery);
   const relays = useQuery(relaysQuery);
   const timers = useQuery(timersQuery({ limit: '1' }));
   const projections = useQuery(projectionsQuery);
   const reported = useQuery(problemsQuery);
-  const isComplete = [reported, queues, relays, timers, projections].every(({ isSuccess }) => isSuccess);
+  const readings = [reported, queues, relays, timers, projections];
+  const isComplete = readings.every(({ isSuccess }) => isSuccess);
   const state = {
-    ready,
+    // The table of services shows why the queues could not be read.
+    failures: [...new Set([reported, relays, timers, projections].flatMap(({ error }) => error?.message ?? []))],
     queues: queues.data?.data,
     relays: relays.data?.data ?? [],
     timers: timers.data?.totals ?? [],
     projections: projections.data?.data ?? [],
     reported: reported.data?.data ?? [],
     isShop: useSession().mode !== 'none',
-    unavailable: [...new Set([queues, relays, reported].flatMap(({ data }) => data?.unavailable ?? []))],
+    unavailable: [...new Set(readings.flatMap(({ data }) => data?.unavailable ?? []))],
   };
   const problems = problemsOf(state);
   const shopWork = describeShopWork(state);
@@ -95,7 +95,8 @@ interface ServicesProps {
 
 const Services = ({ queues, unavailable }: ServicesProps) => {
   const { data } = useQuery(consoleQuery);
-  const { checks } = useQuery(readyQuery).data ?? {};
+  const reported = useQuery(problemsQuery);
+  const errors = (reported.data?.data ?? []).filter((problem) => problem.severity === 'error' && !isAboutWork(problem));
   const relays = useQuery(relaysQuery).data?.data;
   const timers = useQuery(timersQuery({ limit: '1' })).data?.totals;
   const rows = data?.services.flatMap((owner) => {
@@ -130,11 +131,12 @@ const Services = ({ queues, unavailable }: ServicesProps) => {
                 <Table.Td>
                   <StatusBadge
                     badge={stateOf({
-                      check: checks?.[service],
+                      isChecked: reported.isSuccess && relay !== undefined,
+                      hasErrors: errors.some((problem) => problem.service === service || problem.service === owner),
                       isUnavailable: unavailable.includes(owner),
                       consumers: own.find(({ role }) => role === 'events')?.consumers,
                       isPaused: own.some(({ paused }) => paused),
-                      lagSeconds: relay && (isService ? relay.lagSeconds : 0),
+                      isBehind: isService && relay !== undefined && isLate(relay),
                       hasStopped: isService && relay !== undefined && isStopped(relay, queues),
                     })}
                   />
@@ -166,24 +168,29 @@ const Services = ({ queues, unavailable }: ServicesProps) => {
   );
 };
 
+/** These problems concern single orders or subjects, or a lag that is judged separately, so the service itself may be working. */
+const isAboutWork = ({ code, orderId }: SystemProblem): boolean =>
+  orderId !== undefined || ['more_payments', 'subjects_held', 'relay_behind'].includes(code);
+
 interface ServiceState {
-  /** The result of the health check, where there is one. */
-  readonly check: string | undefined;
+  readonly isChecked: boolean;
+  readonly hasErrors: boolean;
   /** Undefined when the service has no queue, because it handles no events. */
   readonly consumers: number | undefined;
-  readonly lagSeconds: number | undefined;
+  readonly isBehind: boolean;
   readonly isUnavailable: boolean;
   readonly hasStopped: boolean;
   readonly isPaused: boolean;
 }
 
-const stateOf = ({ check = 'ok', consumers, lagSeconds, isUnavailable, hasStopped, isPaused }: ServiceState): Status => {
+const stateOf = ({ isChecked, hasErrors, consumers, isBehind, isUnavailable, hasStopped, isPaused }: ServiceState): Status => {
   if (isPaused) return { text: 'Paused', tone: 'waiting' };
   if (consumers === 0 && !isUnavailable) return { text: 'Not connected', tone: 'bad' };
-  if (isUnavailable || lagSeconds === undefined) return { text: 'No database', tone: 'bad' };
+  if (isUnavailable) return { text: 'No database', tone: 'bad' };
   if (hasStopped) return { text: 'Not running', tone: 'bad' };
-  if (lagSeconds >= longestLagSeconds) return { text: 'Late', tone: 'bad' };
-  return check === 'ok' ? { text: 'Running', tone: 'good' } : { text: 'Not ready', tone: 'bad' };
+  if (isBehind) return { text: 'Late', tone: 'bad' };
+  if (hasErrors) return { text: 'Has problems', tone: 'bad' };
+  return isChecked ? { text: 'Running', tone: 'good' } : { text: 'Not checked', tone: 'waiting' };
 };
 
 /** Shown in development only. */

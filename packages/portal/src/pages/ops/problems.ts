@@ -41,11 +41,11 @@ export const isUnknown = (consumer: string, unavailable: readonly string[]): boo
 /** What needs an operator, the most urgent first. */
 export const problemsOf = (state: SystemState): readonly Problem[] => {
   const { relays, queues = [], timers, projections, unavailable, reported = [], failures = [] } = state;
-  const explained = reported.filter(({ code }) => code === 'database_unavailable').map(({ service }) => service);
+  const explained = new Set(reported.filter(({ code }) => code === 'database_unavailable').map(({ service }) => service));
   const problems = [
     ...failures.map((text) => ({ isUrgent: true, title: 'A part of the system could not be checked', text })),
     ...unavailable
-      .filter((service) => !explained.includes(service))
+      .filter((service) => !explained.has(service))
       .map((service) =>
         urgent(
           `The database of the ${namedServices(service)} cannot be read`,
