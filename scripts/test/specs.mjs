@@ -102,6 +102,7 @@ const slowJobs = new Map([
   ['long eventing/consumers', 230],
   ['long eventing/transports', 160],
   ['long payment-core/module', 190],
+  ['long standalone/status', 180],
   ['long standalone', 130],
   ['int eventing/transports @long', 130],
   ['int testbed @long', 100],
@@ -117,6 +118,7 @@ const heavyJobs = new Set([
   'long chaos',
   'long chaos/library',
   'long standalone/services',
+  'long standalone/status',
   'long testbed/deployments',
 ]);
 

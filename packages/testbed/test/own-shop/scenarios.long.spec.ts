@@ -122,11 +122,10 @@ describe('A shop of your own', function () {
     try {
       await running.printed('ready on');
       expect(await portalScript(`http://127.0.0.1:${port}`)).to.not.be.empty;
-      // The console allows three seconds for a connection, and a busy machine can need longer for the first ones. Any other problem
-      // fails at once.
+      // On a starved machine, the first connections to eight databases can time out. Any other problem fails at once.
       const status = await until(
         () => new ShellCommand('npx ordermill status', { cwd, env }).succeeded().then(() => 'healthy', String),
-        (outcome) => !outcome.includes('be reached'),
+        (outcome) => !/be reached|timed out waiting for a connection/.test(outcome),
       );
       expect(status).to.equal('healthy');
 

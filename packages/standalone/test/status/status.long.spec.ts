@@ -1,0 +1,231 @@
+import { fileURLToPath } from 'node:url';
+import { serviceNames } from '@ordermill/contracts';
+import {
+  eventually,
+  type PrivateRabbitmq,
+  programOrSkip,
+  skipWithoutRabbitmq,
+  startPgbouncer,
+  startProgram,
+  startRabbitmq,
+  stopPrograms,
+  until,
+} from '@ordermill/testbed';
+import { expect } from 'chai';
+import { atEnd, cleanUp } from '../support/clean-up.js';
+import { clientOf } from '../support/client.js';
+import { ownPostgres } from '../support/system.js';
+import { ordermill, runSql, shopSettings, startPrograms } from './support.js';
+
+interface Fault {
+  readonly name: string;
+  readonly begin: () => unknown;
+  readonly repair: () => unknown;
+  /** What `status` must say. */
+  readonly cause: RegExp;
+  /** Whether the gateway stays ready and accepts an order. Absent if that depends on connections that are already open. */
+  readonly isOpen?: boolean;
+  readonly stopsService?: true;
+}
+
+describe('ordermill status', () => {
+  let rabbitmq: PrivateRabbitmq;
+  let stopBroker: (() => Promise<void>) | undefined;
+  let serverUrl: string;
+  let url: string;
+  let program: Awaited<ReturnType<typeof startPrograms>>;
+  let undelivered: string[] = [];
+
+  before(async function () {
+    skipWithoutRabbitmq(this);
+    rabbitmq = await startRabbitmq();
+    stopBroker = rabbitmq.kill;
+  });
+  after(() => stopBroker?.());
+
+  const patiently = { pauseMs: 500 };
+  const place = async (): Promise<void> => {
+    const { id } = await clientOf(url).place({ amount: '207.00', description: 'test' });
+    undelivered.push(id);
+  };
+  const expectDeliveries = async (): Promise<void> => {
+    const ids = undelivered;
+    undelivered = [];
+    for (const id of ids) expect(await clientOf(url).reaching(id)).to.include({ status: 'delivered' });
+  };
+  const expectNoProblems = async (): Promise<void> => {
+    const { code, output } = await ordermill(url, 'status');
+    expect(code, output).to.equal(0);
+    expect(output).to.include('No problems.');
+  };
+
+  const sql = (...statements: readonly string[]) => runSql(serverUrl, 'postgres', ...statements);
+  const disconnect = (condition: string): string => `select pg_terminate_backend(pid) from pg_stat_activity where ${condition}`;
+  const limitQueue = (length: number) =>
+    rabbitmq.rabbitmqctl('set_policy', 'plan', '^ordermill\\.payment$', `{"max-length":${length}}`);
+  const takesOrders = (name: string): boolean => name === 'order' || name === 'gateway';
+
+  const cut = (name: string, link: 'database' | 'broker' | 'http', cause: string): Fault => ({
+    name: `${name} loses its ${link} link`,
+    begin: () => {
+      program(name)[link].refuse();
+      program(name)[link].cut();
+    },
+    repair: () => program(name)[link].accept(),
+    cause: new RegExp(cause),
+    isOpen: link === 'broker' || !takesOrders(name),
+  });
+
+  const refuseLogins = (name: string, change: string, cause: RegExp): Fault => ({
+    name,
+    begin: () => sql(`alter role shop ${change}`, disconnect(`usename = 'shop'`)),
+    repair: () => sql('alter role shop login connection limit -1'),
+    cause,
+    isOpen: false,
+  });
+
+  const readOnly: Fault = {
+    name: 'PostgreSQL is read-only',
+    begin: () => sql('alter system set default_transaction_read_only = on', 'select pg_reload_conf()'),
+    repair: () => sql('alter system reset default_transaction_read_only', 'select pg_reload_conf()'),
+    cause: new RegExp(`^${[...serviceNames, 'gateway'].map((name) => `(?=[^]*\\n${name}: .*read-only)`).join('')}`),
+    isOpen: false,
+  };
+
+  const faults: readonly Fault[] = [
+    ...serviceNames.flatMap((name) => [
+      cut(name, 'http', `${name}: The gateway cannot reach it at http`),
+      cut(name, 'database', `${name}: It cannot write to its database: .*(ECONNRESET|EPIPE|terminated)`),
+      cut(name, 'broker', `${name}: .*RabbitMQ`),
+    ]),
+    cut('operations', 'http', 'The operations service cannot be reached'),
+    cut('operations', 'database', 'order: The console cannot read its database: .*(ECONNRESET|EPIPE|terminated)'),
+    cut('operations', 'broker', 'RabbitMQ cannot be reached'),
+    cut('gateway', 'database', 'gateway: It cannot write to its database'),
+    readOnly,
+    refuseLogins('the role may not log in', 'nologin', /order: .*not permitted to log in/),
+    refuseLogins('no connection is free', 'connection limit 0', /order: .*too many connections/),
+    {
+      name: 'one database refuses connections',
+      begin: () => sql('alter database ordermill_voucher allow_connections false', disconnect(`datname = 'ordermill_voucher'`)),
+      repair: () => sql('alter database ordermill_voucher allow_connections true'),
+      cause: /\n\nvoucher: .*not currently accepting connections.*\n$/,
+      isOpen: true,
+    },
+    {
+      name: 'a service may not append to its log',
+      begin: () => runSql(serverUrl, 'ordermill_order', 'revoke insert on eventing.event_log from shop'),
+      repair: () => runSql(serverUrl, 'ordermill_order', 'grant insert on eventing.event_log to shop'),
+      cause: /order: .*permission denied for table event_log/,
+    },
+    {
+      name: 'the database of the archive is silent',
+      begin: () => program('event-store').database.freeze(),
+      repair: () => {
+        program('event-store').database.thaw();
+        program('event-store').database.cut();
+      },
+      cause: /event-store: It cannot write to its database/,
+      isOpen: true,
+    },
+    {
+      name: 'RabbitMQ is short of memory while the shop is idle',
+      begin: () => rabbitmq.rabbitmqctl('set_vm_memory_high_watermark', '0'),
+      repair: () => rabbitmq.rabbitmqctl('set_vm_memory_high_watermark', '0.4'),
+      cause: /RabbitMQ accepts no events: low on memory/,
+      isOpen: true,
+    },
+    {
+      name: 'the queue of a stopped service is full',
+      begin: async () => {
+        await Promise.all([limitQueue(1), program('payment').process.end('SIGTERM')]);
+        await until(async () => {
+          await place();
+          return (await ordermill(url, 'refused')).output.includes('order.created');
+        }, patiently);
+      },
+      repair: () => Promise.all([limitQueue(100_000), program('payment').process.restart()]),
+      cause: /\n\npayment: The gateway cannot reach it[^]*was refused.*start its consumer or raise its limit/,
+      isOpen: true,
+      stopsService: true,
+    },
+  ];
+
+  const expectReadiness = async (isOpen: boolean): Promise<void> => {
+    const answer = await fetch(`${url}/health/ready`);
+    const body = await answer.text();
+    expect(answer.ok, body).to.equal(isOpen);
+    expect(body).not.to.match(/127\.0\.0\.1|ECONN|ordermill_|role/);
+  };
+
+  const itNames = ({ name, begin, repair, cause, isOpen, stopsService }: Fault): void => {
+    it(`names the cause, and is clean after the repair, when ${name}`, async () => {
+      try {
+        await begin();
+        await eventually(async () => {
+          const { code, output } = await ordermill(url, 'status');
+          expect(output, output).to.match(cause);
+          expect(output, output).not.to.match(/discard|\(500\)|No problems/);
+          if (!stopsService) expect(output, output).not.to.include('Start the service');
+          expect(code).to.equal(1);
+        }, patiently);
+        if (isOpen !== undefined) await eventually(() => expectReadiness(isOpen), patiently);
+        if (isOpen) await place();
+      } finally {
+        await repair();
+      }
+      await eventually(expectNoProblems, patiently);
+      await eventually(place, patiently);
+      await expectDeliveries();
+    });
+  };
+
+  /** In each of these situations, every single run of `status` must be clean. */
+  const healthy: Readonly<Record<string, () => Promise<unknown>>> = {
+    'under load': async () => {
+      for (let round = 0; round < 6; round += 1) await Promise.all(Array.from({ length: 50 }, place));
+      await expectDeliveries();
+    },
+    'while several operators ask at once': () => Promise.all(Array.from({ length: 4 }, expectNoProblems)),
+  };
+
+  const itRaisesNoAlarm = (): void => {
+    for (const [name, act] of Object.entries(healthy))
+      it(`raises no alarm ${name}`, async () => {
+        let hasEnded = false;
+        const watch = () => expectNoProblems().then(() => hasEnded);
+        await Promise.all([act().finally(() => (hasEnded = true)), until(watch, patiently)]);
+      });
+  };
+
+  describe('for separate programs', () => {
+    before(async () => {
+      serverUrl = await ownPostgres();
+      program = await startPrograms(serverUrl, rabbitmq);
+      url = program('gateway').process.url;
+      await eventually(expectNoProblems, patiently);
+    });
+    after(cleanUp);
+
+    itRaisesNoAlarm();
+    for (const fault of faults) itNames(fault);
+  });
+
+  describe('for one process with unusual services, behind a transaction pooler', () => {
+    before(async function () {
+      programOrSkip(this, 'pgbouncer');
+      serverUrl = await ownPostgres();
+      const pooler = await startPgbouncer(serverUrl);
+      atEnd(pooler.stop);
+      atEnd(stopPrograms);
+      const main = fileURLToPath(new URL('../support/unusual-shop-program.js', import.meta.url));
+      const shop = startProgram(main, { ...shopSettings, PORT: '0', DATABASE_URL: pooler.url, AMQP_URL: rabbitmq.url });
+      url = await shop.says(/^ordermill ready on (\S+)\n/m);
+      await eventually(expectNoProblems, patiently);
+    });
+    after(cleanUp);
+
+    itRaisesNoAlarm();
+    itNames(readOnly);
+  });
+});

@@ -1,0 +1,74 @@
+import { PassThrough } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { pathToFileURL } from 'node:url';
+import type { TcpProxy } from '@ordermill/eventing/testing';
+import { freePorts, mainOf, planProcesses, type PrivateRabbitmq, ServiceProcess } from '@ordermill/testbed';
+import pg from 'pg';
+import { atEnd } from '../support/clean-up.js';
+import { startProxy, tokens } from '../support/system.js';
+
+interface CommandLine {
+  readonly run: (args: readonly string[], terminal: object) => Promise<number>;
+}
+
+/** Runs the command line in this process, because the tests call it hundreds of times. */
+export const ordermill = async (url: string, ...args: readonly string[]): Promise<{ code: number; output: string }> => {
+  const { run } = (await import(new URL('program.js', pathToFileURL(mainOf('cli'))).href)) as CommandLine;
+  const output = new PassThrough();
+  const env = { ORDERMILL_URL: url, ORDERMILL_TOKEN: tokens.admin };
+  const code = await run(args, { env, stdout: output, stderr: output, interrupted: new AbortController().signal });
+  return { code, output: await text(output.end()) };
+};
+
+export const runSql = async (serverUrl: string, database: string, ...statements: readonly string[]): Promise<void> => {
+  const connectionString = new URL(`/${database}`, serverUrl).href;
+  const client = new pg.Client({ connectionString, options: '-c default_transaction_read_only=off' });
+  await client.connect();
+  try {
+    for (const statement of statements) await client.query(statement);
+  } finally {
+    await client.end();
+  }
+};
+
+export const shopSettings = {
+  AUTH_STATIC_TOKENS: `${tokens.user}=demo,${tokens.admin}=admin:admin`,
+  DATABASE_POOL_SIZE: '2',
+  RATE_LIMIT_PER_MINUTE: '0',
+  DISPATCH_DELAY_MS: '0',
+  DELIVERY_DELAY_MS: '0',
+  LOG_LEVEL: 'error',
+};
+
+/** A program with a proxy on each of its links. `http` is the link from the gateway. */
+interface Program extends Record<'database' | 'broker' | 'http', TcpProxy> {
+  readonly process: ServiceProcess;
+}
+
+/** Starts every program of a shop as the role `shop`, which is no superuser. Resolves with a function that finds a program by name. */
+export const startPrograms = async (serverUrl: string, rabbitmq: PrivateRabbitmq): Promise<(name: string) => Program> => {
+  await runSql(serverUrl, 'postgres', `create role shop login createdb password 'secret'`);
+  const databaseUrl = Object.assign(new URL(serverUrl), { username: 'shop', password: 'secret' }).href;
+  const ports = await freePorts(6);
+  const portOf = (): number => ports.pop() ?? 0;
+  const plan = planProcesses({ replicas: 1, portOf, hasWebhook: false, gateway: { host: '127.0.0.1', port: portOf() } });
+  const programs = new Map<string, Program>();
+  const urls: Record<string, string> = {};
+  for (const planned of plan) {
+    const database = await startProxy(databaseUrl);
+    const broker = await startProxy(rabbitmq.url);
+    const http = await startProxy(`http://127.0.0.1:${planned.port}`);
+    const env = { ...shopSettings, ...planned.env, ...urls, DATABASE_URL: database.url, AMQP_URL: broker.url };
+    const process = new ServiceProcess({ ...planned, env });
+    process.start();
+    atEnd(() => process.end('SIGKILL'));
+    programs.set(planned.name, { process, database: database.proxy, broker: broker.proxy, http: http.proxy });
+    urls[`${planned.name.replace('-', '_').toUpperCase()}_URL`] = new URL(http.url).origin;
+  }
+  await Promise.all([...programs.values()].map(({ process }) => process.ready()));
+  return (name) => {
+    const found = programs.get(name);
+    if (!found) throw new RangeError(`there is no program ${name}`);
+    return found;
+  };
+};
