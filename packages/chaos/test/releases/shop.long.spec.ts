@@ -52,6 +52,15 @@ describe('The shop after an update', () => {
     );
   };
 
+  /** A rebuild judges the balance of every stored payment. It ends by replacing the table. */
+  const expectNoCaseAfterRebuild = async (shop: Shop): Promise<void> => {
+    const readTableId = () => query(servers, 'payment', `select 'payments'::regclass::oid`);
+    const before = await readTableId();
+    expect((await shop.call('/api/ops/projections/payment/rebuild', {})).status).to.be.below(300);
+    await eventually(async () => expect(await readTableId()).to.not.deep.equal(before));
+    expect((await shop.call('/api/payments/cases')).body.data).to.deep.equal([]);
+  };
+
   for (const release of unfinishedOrders.releases)
     for (const transport of ['in process', 'on RabbitMQ']) {
       const tag = transport === 'on RabbitMQ' && release !== previousRelease ? ' @release' : '';
@@ -75,6 +84,7 @@ describe('The shop after an update', () => {
         const deliveredUnsubscribed = release === 'c1d40ef' ? delivered : [];
         await untilDelivered([...delivered, sent, unpaid, parked, retried, repeated.body.id], deliveredUnsubscribed);
         await expectReturn(shop, ...delivered);
+        await expectNoCaseAfterRebuild(shop);
       });
     }
 

@@ -331,8 +331,9 @@ describe('The money of random orders', () => {
       expect(sumOf(surplusRefunds), 'refunds of surpluses').to.equal(surplus);
       expect(sumOf(entries.filter(({ kind }) => kind.startsWith('payment')))).to.equal(sale.paid + surplus);
       expect(-sumOf(entries.filter(({ kind }) => kind.startsWith('refund'))) - surplusReturned).to.be.at.most(sale.paid);
+      const cases = paymentCaseList.parse(await read('/cases?limit=500')).data.filter(({ orderId }) => orderId === sale.id);
+      expect(cases.filter(({ reason }) => reason === 'unbalanced')).to.deep.equal([]);
       if (sumOf(entries) + surplusReturned < surplus && sale.disputeStatus === 'lost') {
-        const cases = paymentCaseList.parse(await read('/cases?limit=500')).data.filter(({ orderId }) => orderId === sale.id);
         expect(
           cases.map(({ reason }) => reason),
           'more has left than came in',

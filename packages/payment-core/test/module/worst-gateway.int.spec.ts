@@ -1,13 +1,16 @@
-import type { LedgerEntry, Refund } from '@ordermill/contracts';
+import { type LedgerEntry, type PaymentCase, paymentCaseList, type Refund } from '@ordermill/contracts';
 import { extendService } from '@ordermill/service-kit';
 import { until } from '@ordermill/testbed';
 import { expect } from 'chai';
-import { PaymentGateway, paymentModule, PaymentProviders, SyncPayment } from '../../src/index.js';
-import { type PaymentService, startPaymentService } from '../support/payment-service.js';
+import { PaymentGateway, paymentModule, PaymentProviders, type ReportedRefund, SyncPayment } from '../../src/index.js';
+import { newDatabaseName, type PaymentService, startPaymentService } from '../support/payment-service.js';
 import { Account, Dice, type Page, returnedOf, sum, WorstGateway, WorstReportingGateway } from '../support/worst-provider.js';
 
 const price = 100;
+const itemPrice = 20;
 const maxCallsPerOrder = 400;
+
+type Step = keyof Story['steps'];
 
 /** One order, and all that its customer, an admin and the providers can do to it. */
 class Story {
@@ -16,9 +19,19 @@ class Story {
   /** What admins have asked to pay out. */
   private requested = 0;
   private isCancelled = false;
+  /** What the merchant has received outside the providers, less what they have returned by hand. */
+  private cash = 0;
+  /** The refunds that admins have asked for and not discarded, by the id of the refund or the number of the cancellation. */
+  private readonly meant = new Map<string | number, number>();
+  private wasPaidByTransfer = false;
+  private cancellations = 0;
+  private removedUnpaid = 0;
+  private readonly dashboardRefunds: { readonly id: string; readonly page: Page; isMeant?: boolean }[] = [];
+  private readonly deleted = new Map<ReportedRefund, Page>();
+  private readonly revived = new Set<ReportedRefund>();
 
   constructor(
-    private readonly service: PaymentService,
+    public service: PaymentService,
     gateways: Readonly<Record<string, WorstGateway>>,
     private readonly orderId: string,
     private readonly dice: Dice,
@@ -38,21 +51,60 @@ class Story {
       return this.service.cancel(this.orderId);
     },
     refund: async () => {
-      const { status } = await this.service.asAdmin(`/${this.orderId}/refunds`, { amount: '30.00' });
-      if (status === 201) this.requested += 30;
+      const { status, body } = await this.service.asAdmin(`/${this.orderId}/refunds`, { amount: '30.00' });
+      if (status !== 201) return;
+      const { id, provider } = body as unknown as Refund;
+      this.requested += 30;
+      this.meant.set(id, 30);
+      if (provider === null) this.cash -= 30;
     },
-    repeat: () => this.repeatStoppedRefunds(),
+    cancelItem: () => this.cancelItem(),
+    repeat: () => this.resolveStoppedRefunds('retry'),
+    recordAsPaid: () => this.resolveStoppedRefunds('confirm'),
+    discard: async () => {
+      // The books cannot tell whether a discarded refund was the one for the items that were removed while unpaid.
+      if (this.removedUnpaid === 0) await this.resolveStoppedRefunds('discard');
+    },
+    recordTransfer: async () => {
+      const amount = price - this.removedUnpaid;
+      if (!(await this.succeeds('confirm', { reference: `transfer ${this.history.length}`, amount, late: amount === price })))
+        return;
+      this.cash += amount;
+      this.wasPaidByTransfer = true;
+    },
+    withdraw: async () => {
+      const before = await this.service.paymentOf(this.orderId);
+      if (!before.withdrawal && (await this.succeeds('confirm/withdraw'))) this.cash -= price - this.removedUnpaid;
+    },
+    recordSurplus: async () => {
+      if (await this.succeeds('surplus', { reference: `transfer ${this.history.length}`, amount: 5 })) this.cash += 5;
+    },
     poll: () => this.fireTimers(),
     forgetKeys: () => this.accounts.forEach(({ keys }) => keys.clear()),
     dashboardRefund: () =>
       this.onPage('paid', (page, account) => {
-        if (account.hasReports && returnedOf(page) + 10 <= price)
-          page.refunds.push({ id: account.nextId(), amount: '10', status: 'pending', request: null, code: '' });
+        if (!account.hasReports || returnedOf(page) + 10 > price) return;
+        const id = account.nextId();
+        page.refunds.push({ id, amount: '10', status: 'pending', request: null, code: '' });
+        this.dashboardRefunds.push({ id, page });
       }),
     payRefunds: () => this.onPage('paid', (page) => endRefunds(page, 'succeeded')),
     rejectRefunds: () => this.onPage('paid', (page) => endRefunds(page, 'failed')),
     deleteRefunds: () =>
-      this.onPage('paid', (page) => (page.refunds = page.refunds.filter(({ status }) => status !== 'pending'))),
+      this.onPage('paid', (page) => {
+        for (const refund of page.refunds) if (refund.status === 'pending') this.deleted.set(refund, page);
+        page.refunds = page.refunds.filter(({ status }) => status !== 'pending');
+      }),
+    payDeletedRefunds: () =>
+      this.onPage('paid', (page, account) => {
+        for (const [refund, itsPage] of this.deleted) {
+          if (itsPage !== page || !account.hasReports || returnedOf(page) + Number(refund.amount) > price) continue;
+          const paid = { ...refund, status: 'succeeded' } as const;
+          page.refunds.splice(this.dice.pick([0, page.refunds.length]), 0, paid);
+          this.revived.add(paid);
+          this.deleted.delete(refund);
+        }
+      }),
     dispute: () =>
       this.onPage('paid', (page, account) => {
         if (account.hasReports && returnedOf(page) + 40 <= price)
@@ -61,17 +113,35 @@ class Story {
     endDisputes: () => this.onPage('paid', (page) => endDisputes(page, this.dice.pick(['won', 'lost'] as const))),
   };
 
-  async play(): Promise<void> {
-    type Step = keyof Story['steps'];
-    const all = Object.keys(this.steps) as Step[];
-    const draw = (length: number, steps: readonly Step[]): Step[] => Array.from({ length }, () => this.dice.pick(steps));
-    const start: Step[] = [
+  async begin(): Promise<void> {
+    const detour = this.dice.pick<readonly Step[]>([[], [], [], ['recordTransfer', 'withdraw', 'checkout', 'cancelItem']]);
+    const checkouts = this.draw(3, [
       'checkout',
-      ...draw(3, ['checkout', 'checkout', 'checkout', 'checkout', 'poll', 'cancel']),
-      'pay',
-      'pay',
-    ];
-    for (const step of [...start, ...draw(14, [...all, 'refund', 'poll', 'dashboardRefund', 'forgetKeys'])]) {
+      'checkout',
+      'checkout',
+      'checkout',
+      'checkout',
+      'checkout',
+      'poll',
+      'recordTransfer',
+      'cancel',
+    ]);
+    await this.take(['checkout', ...checkouts, ...detour, 'pay', 'pay']);
+    await this.play(6, ['refund', 'dashboardRefund']);
+  }
+
+  /** Takes random steps, and ends with one of `last`, which makes wrong money likely enough. */
+  async play(length: number, last: readonly Step[]): Promise<void> {
+    const all = Object.keys(this.steps) as Step[];
+    await this.take([...this.draw(length, [...all, 'refund', 'poll', 'dashboardRefund', 'forgetKeys']), this.dice.pick(last)]);
+  }
+
+  private draw(length: number, steps: readonly Step[]): readonly Step[] {
+    return Array.from({ length }, () => this.dice.pick(steps));
+  }
+
+  private async take(steps: readonly Step[]): Promise<void> {
+    for (const step of steps) {
       this.history.push(step);
       await this.steps[step]();
       await this.waitForTimers();
@@ -96,37 +166,112 @@ class Story {
   }
 
   expectLedger(ledger: readonly LedgerEntry[]): void {
-    const entries = ledger.filter(({ orderId }) => orderId === this.orderId);
+    const entries = ledger.filter(({ orderId, gatewayId }) => orderId === this.orderId && gatewayId !== null);
     for (const [name, account] of this.accounts) {
       const own = entries.filter(({ provider }) => this.accounts.size === 1 || provider === name);
       expect(sum(own), `the ledger of ${name}`).to.equal(account.balance);
     }
   }
 
-  /** Without a case, the merchant keeps at most one payment, and nothing of a cancelled order. */
-  async expectNothingKept(): Promise<void> {
+  /** Pays the stopped refunds by hand, so that they explain nothing. Then the case must be exactly what the merchant's money is off by. */
+  async expectCaseForWrongMoney(): Promise<number> {
+    await this.steps.recordAsPaid();
     const { refunds } = await this.service.paymentOf(this.orderId);
-    expect(refunds.filter(({ status }) => status === 'pending')).to.deep.equal([]);
-    const kept = [...this.accounts.values()].reduce((total, { balance }) => total + balance, 0);
-    const inCases = sum(refunds.filter(({ status }) => status === 'failed'));
-    expect(kept - inCases, 'kept without a case').to.be.at.most(this.isCancelled ? 0 : price);
+    expect(refunds.filter(({ status }) => status !== 'succeeded')).to.deep.equal([]);
+    const held = [...this.accounts.values()].reduce((total, { balance }) => total + balance, this.cash);
+    const difference = held - (await this.computeRightfulMoney());
+
+    const cases = await this.readCases();
+    const found = cases.find(({ reason }) => reason === 'unbalanced');
+    const reported = Number(found?.amount ?? 0) * (found?.direction === 'holds_too_little' ? -1 : 1);
+    const paidTwice = sum(cases.filter(({ reason }) => reason === 'paid_twice'));
+    expect(reported, 'the case').to.be.within(difference, difference < 0 ? Math.min(0, difference + paidTwice) : difference);
+    const losses = this.pagesWith('paid').flatMap(({ page }) => page.disputes.filter(({ status }) => status === 'lost'));
+    expect(
+      cases.filter(({ kind }) => kind === 'dispute'),
+      'cases of chargebacks',
+    ).to.have.length(losses.length);
+
+    for (const { id, amount } of cases) await this.succeeds(`disputes/${encodeURIComponent(id)}/close-case`, { amount });
+    expect(await this.readCases(), 'cases after closing').to.deep.equal([]);
+    return reported;
+  }
+
+  /** What the merchant should hold. The shop is asked only which money paid the order. */
+  private async computeRightfulMoney(): Promise<number> {
+    const { body } = await this.service.call('GET', `/${this.orderId}`, undefined, { authorization: 'admin' });
+    if (this.isCancelled || body.policy === null) return 0;
+    const page = this.accounts.get(body.provider ?? '')?.pages.find(({ pageId }) => pageId === body.gatewayId);
+    const isPaid = (id: string) => page?.refunds.some((refund) => refund.id === id && refund.status === 'succeeded');
+    const inDashboard =
+      10 * this.dashboardRefunds.filter((each) => each.page === page && (each.isMeant ?? isPaid(each.id))).length;
+    const asked = [...this.meant.values()].reduce((total, amount) => total + amount, 0);
+    const lost = sum(page?.disputes.filter(({ status }) => status === 'lost') ?? []);
+    // Refunds without items go towards what a provider has charged for removed items.
+    const forItems = itemPrice * [...this.meant.keys()].filter((key) => typeof key === 'number').length;
+    const others = asked - forItems + inDashboard;
+    return Math.max(0, price - lost - forItems - (page ? Math.max(others, this.removedUnpaid) : others + this.removedUnpaid));
+  }
+
+  private async readCases(): Promise<readonly PaymentCase[]> {
+    const { body } = await this.service.call('GET', '/cases?limit=500', undefined, { authorization: 'admin' });
+    return paymentCaseList.parse(body).data.filter(({ orderId }) => orderId === this.orderId);
   }
 
   private expectNoPayoutWithoutRequest(): void {
     const paid = this.pagesWith('paid').map(({ page }) => page);
-    const payouts = paid.flatMap(({ refunds }) => refunds).filter(({ request, status }) => request && status !== 'failed');
-    const notDue = Math.max(0, paid.length - (this.isCancelled ? 0 : 1)) * price;
+    const payouts = paid
+      .flatMap(({ refunds }) => refunds)
+      .filter((each) => each.request && each.status !== 'failed' && !this.revived.has(each));
+    const notDue = Math.max(0, paid.length - (this.isCancelled || this.wasPaidByTransfer ? 0 : 1)) * price;
     expect(sum(payouts), 'paid out').to.be.at.most(this.requested + notDue);
     const ids = payouts.map(({ request }) => request?.refundId);
     expect(ids, 'the refunds that are paid').to.deep.equal([...new Set(ids)]);
   }
 
-  private async repeatStoppedRefunds(): Promise<void> {
-    const isStopped = ({ status }: Refund): boolean => status === 'failed';
-    for (const { id, amount, reason } of (await this.service.paymentOf(this.orderId)).refunds.filter(isStopped)) {
-      if (reason === 'refunded_at_gateway') this.requested += Number(amount);
-      await this.service.asAdmin(`/${this.orderId}/refunds/${encodeURIComponent(id)}/retry`);
+  /** As the order service does, it asks for no refund while the payment is withdrawn. */
+  private async cancelItem(): Promise<void> {
+    const { policy, withdrawal } = await this.service.paymentOf(this.orderId);
+    if (this.isCancelled || this.cancellations === 4 || (policy === null && !withdrawal)) return;
+    this.cancellations += 1;
+    const number = this.cancellations;
+    const refund = withdrawal ? 0 : itemPrice;
+    this.requested += refund;
+    if (withdrawal) this.removedUnpaid += itemPrice;
+    else this.meant.set(number, refund);
+    const money = { amount: `${price}.00`, currency: 'EUR', refund: `${refund}.00`, kept: `${price - number * itemPrice}.00` };
+    const data = {
+      userId: 'demo',
+      discount: '0.00',
+      voucherCode: null,
+      ...money,
+      number,
+      lines: [{ line: 0, quantity: 1 }],
+      noGoodsLeft: false,
+    };
+    await this.service.publish('order.items-cancelled', this.orderId, data, 1);
+  }
+
+  private async resolveStoppedRefunds(action: 'retry' | 'confirm' | 'discard'): Promise<void> {
+    const stopped = (await this.service.paymentOf(this.orderId)).refunds.filter(({ status }) => status === 'failed');
+    for (const { id, amount, reason, number, provider } of stopped) {
+      if (action === 'retry' && reason === 'refunded_at_gateway') this.requested += Number(amount);
+      const path = `/${this.orderId}/refunds/${encodeURIComponent(id)}/${action}`;
+      const { status, body } = await this.service.asAdmin(path, action === 'confirm' ? { reference: 'cash' } : {});
+      if (status >= 300) continue;
+      if (action === 'confirm') this.cash -= Number(body.amount);
+      if (action === 'discard') this.meant.delete(number ?? id);
+      const pages = this.accounts.get(provider ?? '')?.pages;
+      const inDashboard = this.dashboardRefunds.find((each) => id.endsWith(each.id) && pages?.includes(each.page));
+      if (inDashboard) inDashboard.isMeant = action !== 'discard';
     }
+  }
+
+  private async succeeds(action: string, body?: object): Promise<boolean> {
+    const { status } = await this.service.asAdmin(`/${this.orderId}/${action}`, body);
+    // The last two pass on a fault of the provider or its adapter.
+    expect(status, action).to.be.oneOf([200, 201, 409, 500, 503]);
+    return status < 300;
   }
 
   /** Changes one page at its provider, whose webhook may get lost. */
@@ -189,11 +334,9 @@ const readLedger = async (service: PaymentService): Promise<readonly LedgerEntry
   return entries;
 };
 
-const expectSafeMoney = async (
-  gateways: Readonly<Record<string, WorstGateway>>,
-  firstSeed: number,
-  orders: number,
-): Promise<void> => {
+type Gateways = Readonly<Record<string, WorstGateway>>;
+
+const startWith = (gateways: Gateways, databaseName: string): Promise<PaymentService> => {
   const { custom, ...further } = gateways;
   const list = Object.entries(further).map(([name, gateway]) => ({ name, label: name, gateway }));
   const module = extendService(paymentModule, {
@@ -203,32 +346,57 @@ const expectSafeMoney = async (
     },
   });
   const settings = { PAYMENT_GATEWAY: 'custom', CARD_ENTRY: 'hosted', PAYMENT_GATEWAY_TIMEOUT_MS: '50' };
-  const service = await startPaymentService(settings, module);
-  const tell = async (seed: number): Promise<string | undefined> => {
-    const story = new Story(service, gateways, await service.place({ amount: `${price}.00` }), new Dice(seed));
-    try {
-      await story.play();
-      await story.finish();
-      story.expectLedger(await readLedger(service));
-      await story.expectNothingKept();
-      return undefined;
-    } catch (error) {
-      return `seed ${seed}, after ${story.history.join(' ')}: ${String(error)}`;
-    }
+  return startPaymentService(settings, module, databaseName);
+};
+
+/** The provider `second` is removed for a while. */
+const expectSafeMoney = async (gateways: Gateways, firstSeed: number, orders: number): Promise<void> => {
+  const databaseName = newDatabaseName();
+  let service = await startWith(gateways, databaseName);
+  const stories: Story[] = [];
+  const restartWith = async (bound: Gateways): Promise<void> => {
+    await service.close();
+    service = await startWith(bound, databaseName);
+    for (const story of stories) story.service = service;
+  };
+  const inAllStories = async (work: (story: Story) => Promise<unknown>): Promise<void> => {
+    const failures: string[] = [];
+    const tell = (story: Story, index: number) =>
+      work(story).catch((error: unknown) =>
+        failures.push(`seed ${firstSeed + index}, after ${story.history.join(' ')}: ${String(error)}`),
+      );
+    await Promise.all(stories.map(tell));
+    expect(failures.join('\n')).to.equal('');
   };
   try {
-    const failures = await Promise.all(Array.from({ length: orders }, (_, index) => tell(firstSeed + index)));
-    expect(failures.filter(Boolean).join('\n')).to.equal('');
+    for (let seed = firstSeed; seed < firstSeed + orders; seed += 1)
+      stories.push(new Story(service, gateways, await service.place({ amount: `${price}.00` }), new Dice(seed)));
+    const { second, ...remaining } = gateways;
+    await inAllStories((story) => story.begin());
+    if (second) await restartWith(remaining);
+    await inAllStories(async (story) => {
+      await story.play(1, ['deleteRefunds', 'deleteRefunds', 'poll']);
+      await story.play(2, ['repeat', 'recordAsPaid', 'discard']);
+    });
+    if (second) await restartWith(gateways);
+    const directions = new Set<number>();
+    await inAllStories(async (story) => {
+      await story.play(5, ['payDeletedRefunds']);
+      await story.finish();
+      story.expectLedger(await readLedger(service));
+      directions.add(Math.sign(await story.expectCaseForWrongMoney()));
+    });
+    expect([...directions], 'wrong and right money').to.include.members([-1, 0]);
     expect(Object.values(gateways).flatMap(({ strayCalls }) => strayCalls)).to.deep.equal([]);
   } finally {
     await service.close();
   }
 };
 
-describe('With the worst adapter that the port permits, no money leaves without a request, and the ledger equals the balance', () => {
+describe('With the worst adapter that the port permits, no money leaves without a request, the ledger equals the balance, and only wrong money is a case', () => {
   it('at one provider @long', () => expectSafeMoney({ custom: new WorstReportingGateway() }, 1, 60));
 
-  it('at three providers, of which one gives no reports @long', () =>
+  it('at three providers, of which one gives no reports and one is removed for a while @long', () =>
     expectSafeMoney(
       { custom: new WorstReportingGateway(), second: new WorstReportingGateway(), mute: new WorstGateway() },
       1_001,

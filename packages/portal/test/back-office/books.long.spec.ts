@@ -16,7 +16,7 @@ describe('The books in the back office', () => {
     skipWithoutBrowser(this);
   });
 
-  it('show an answered dispute, a late win, a late transfer, the ledger of the day, a pending refund and a forgotten dispute', async () => {
+  it('show an answered dispute, a late win, a late transfer, the ledger of the day, a pending refund, a forgotten dispute and wrong money', async () => {
     stripe = await startStripe();
     const { url } = await openShop({ FULFILMENT: 'manual', ...stripe.settings });
     const api = apiOf(url, 'thisisanadmintoken');
@@ -105,6 +105,22 @@ describe('The books in the back office', () => {
     stripe.forgetDispute(abandoned.id);
     await confirm(page, 'Record outcome');
     await panel(page, 'Payment').getByRole('listitem').getByText('Charged back').waitFor();
+
+    const overpaid = await place('50.00');
+    await api.call(`/api/payments/pay/${overpaid.id}`, { creditCardDetails });
+    await api.call(`/api/payments/${overpaid.id}/refunds`, { amount: '15.00' });
+    await openTab(page, 'Today');
+    await panel(page, 'Open refunds')
+      .getByRole('link', { name: orderName(overpaid) })
+      .waitFor();
+    stripe.payRefundsTwice(overpaid.id);
+    await stripe.dispute(url, overpaid.id, { status: 'won', amount: 5_000 });
+    await panel(page, 'Payments to check').getByText('You hold too little for this order').waitFor();
+    await panel(page, 'Payments to check').getByRole('link').click();
+    await page.getByText('€15.00 more has gone back').waitFor();
+    await press(page, 'Close case…');
+    await confirm(page, 'Close case');
+    await page.getByText('more has gone back').waitFor({ state: 'hidden' });
     expect(complaints).toEqual([]);
   });
 

@@ -22,7 +22,7 @@ interface Dispute {
 export const startStripe = async () => {
   const intents = new Map<string, Intent>();
   const disputes = new Map<string, object>();
-  const refunds: { readonly payment_intent: string | null }[] = [];
+  const refunds: { readonly id: string; readonly payment_intent: string | null; status: string }[] = [];
   const holdRefund = (form: URLSearchParams): object => {
     const refund = {
       id: `re_${randomUUID().slice(-12)}`,
@@ -88,6 +88,13 @@ export const startStripe = async () => {
       const headers = { 'Content-Type': 'application/json', 'Stripe-Signature': `t=${now},v1=${signature}` };
       const response = await fetch(`${shopUrl}/api/payments/stripe/webhook`, { method: 'POST', headers, body });
       if (!response.ok) throw new Error(`The webhook answered ${await response.text()}`);
+    },
+    /** Pays each refund of an order twice. The shop learns of it with the next webhook. */
+    payRefundsTwice: (orderId: string): void => {
+      for (const refund of refunds.filter(({ payment_intent: intent }) => intent === intentOf(orderId))) {
+        refund.status = 'succeeded';
+        refunds.unshift({ ...refund, id: `${refund.id}_again` });
+      }
     },
     /** No longer lists the dispute of an order, as another account would not. */
     forgetDispute: (orderId: string): void => void disputes.delete(intentOf(orderId)),

@@ -265,7 +265,7 @@ describe('The books of a merchant @long', () => {
       await dispute(id, 'needs_response');
       await service.cancel(id);
       await dispute(id, 'lost');
-      expect(await casesOf(id)).to.deep.equal([]);
+      expect(await casesOf(id)).to.deep.equal(['dispute dispute_lost 100.00']);
       expect(await dispute(id, 'appeal_needs_response')).to.nested.include({ status: 'refunded', 'disputes[0].status': 'open' });
       expect(await casesOf(id)).to.deep.equal([`dispute fraudulent 100.00 ${disputeDeadline}`]);
       expect((await closeCase(id)).body.code).to.equal('payment_disputed');
@@ -325,6 +325,15 @@ describe('The books of a merchant @long', () => {
         expect(await casesOf(id)).to.deep.equal([]);
       });
 
+    it('is a case although it was never open, until an admin closes it', async () => {
+      const id = await paid();
+      await lose(id);
+      expect(await casesOf(id)).to.deep.equal(['dispute dispute_lost 100.00']);
+      await closeCase(id);
+      await lose(id);
+      expect(await casesOf(id)).to.deep.equal([]);
+    });
+
     it('is refunded if the cancellation arrives only after the late win', async () => {
       const id = await paid();
       for (const status of ['lost', 'won'] as const) await dispute(id, status);
@@ -363,7 +372,10 @@ describe('The books of a merchant @long', () => {
       for (const returned of [500, 800]) {
         stripe.objects.winPartOfDispute(stripe.objects.chargesFor(id)[0]?.id ?? '', returned);
         await stripe.webhooks.deliver('doubled');
-        expect([await casesOf(id), stripe.objects.balanceFor(id)]).to.deep.equal([[], 0]);
+        expect([await casesOf(id), stripe.objects.balanceFor(id)]).to.deep.equal([
+          [`dispute dispute_lost ${20 - returned / 100}.00`],
+          0,
+        ]);
       }
       await dispute(id, 'won');
       expect(await refundsOf(id)).to.deep.equal(['5.00', '3.00', '12.00'].map((amount) => `${amount} succeeded dispute_won`));
@@ -383,8 +395,9 @@ describe('The books of a merchant @long', () => {
         expect(await ledgerOf(id)).to.deep.equal(['payment 100.00', `refund -${amount}`, 'chargeback -100.00']);
         expect(await casesOf(id)).to.deep.equal([`dispute paid_twice ${amount}`]);
         await closeCase(id);
-        for (const status of ['appeal_under_review', 'lost'] as const) await dispute(id, status);
         expect(await casesOf(id)).to.deep.equal([]);
+        for (const status of ['appeal_under_review', 'lost'] as const) await dispute(id, status);
+        expect(await casesOf(id)).to.deep.equal(['dispute dispute_lost 100.00']);
         expect(await ledgerOf(id)).to.have.length(3);
       });
   });
@@ -409,14 +422,14 @@ describe('The books of a merchant @long', () => {
     };
 
     for (const before of ['needs_response', 'lost'] as const)
-      it(`leaves no case if Stripe returns the refunded part of a dispute that was ${before}, also after an appeal`, async () => {
+      it(`is only a loss if Stripe returns the refunded part of a dispute that was ${before}, also after an appeal`, async () => {
         const id = await refunded('30.00');
         await dispute(id, before);
         expect((await winPart(id, 3_000)).disputes?.[0]).to.include({ status: 'lost', amount: '100.00', returned: '30.00' });
         const ledger = ['payment 100.00', 'refund -30.00', 'chargeback -100.00', 'chargeback_reversal 30.00'];
-        expect([await ledgerOf(id), await casesOf(id)]).to.deep.equal([ledger, []]);
+        expect([await ledgerOf(id), await casesOf(id)]).to.deep.equal([ledger, ['dispute dispute_lost 70.00']]);
         for (const status of ['appeal_under_review', 'lost'] as const) await dispute(id, status);
-        expect([await ledgerOf(id), await casesOf(id)]).to.deep.equal([ledger, []]);
+        expect([await ledgerOf(id), await casesOf(id)]).to.deep.equal([ledger, ['dispute dispute_lost 70.00']]);
         await dispute(id, 'won');
         expect(await ledgerOf(id)).to.deep.equal([...ledger, 'chargeback_reversal 70.00']);
       });
@@ -437,12 +450,15 @@ describe('The books of a merchant @long', () => {
       [0.08713, 0.08689],
       [0.00251, 0.00249],
     ] as const)
-      it(`leaves no case and no rest if the refunded part comes back in another currency, at the rate ${rates[1]}`, async () => {
+      it(`is only a loss, and leaves no rest, if the refunded part comes back in another currency, at the rate ${rates[1]}`, async () => {
         const id = await refunded('30.00');
         await dispute(id, 'needs_response');
         stripe.objects.winPartOfDispute(stripe.objects.chargesFor(id)[0]?.id ?? '', 3_000, rates);
         await stripe.webhooks.deliver();
-        expect([await casesOf(id), (await ledgerOf(id)).at(-1)]).to.deep.equal([[], 'chargeback_reversal 30.00']);
+        expect([await casesOf(id), (await ledgerOf(id)).at(-1)]).to.deep.equal([
+          ['dispute dispute_lost 70.00'],
+          'chargeback_reversal 30.00',
+        ]);
         expect(await service.settled(id)).to.include({ status: 'refunded' });
       });
 
@@ -460,7 +476,7 @@ describe('The books of a merchant @long', () => {
       await winPart(id, 4_000);
       expect(await casesOf(id)).to.deep.equal(['dispute won_after_loss 40.00']);
       await service.asAdmin(`/${id}/refunds`);
-      expect([await casesOf(id), stripe.objects.balanceFor(id)]).to.deep.equal([[], 0]);
+      expect([await casesOf(id), stripe.objects.balanceFor(id)]).to.deep.equal([['dispute dispute_lost 60.00'], 0]);
     });
 
     it('is a case even if both fit into the payment, until the bank rejects the refund', async () => {
@@ -469,21 +485,21 @@ describe('The books of a merchant @long', () => {
       expect(await casesOf(id)).to.deep.equal(['dispute paid_twice 30.00']);
       stripe.objects.failRefunds(id, { status: 'failed' });
       await stripe.webhooks.deliver();
-      expect(await casesOf(id)).to.deep.equal(['refund refund_failed 30.00']);
+      expect(await casesOf(id)).to.deep.equal(['refund refund_failed 30.00', 'dispute dispute_lost 30.00']);
     });
 
-    it('is no case if the refund came after the loss, or if an earlier release recorded the loss', async () => {
+    it('is only a loss if the refund came later, and no case if an earlier release recorded the loss', async () => {
       const [later, earlier] = [await paid(), await refunded('30.00')];
       for (const id of [later, earlier]) await dispute(id, 'lost', 3_000);
       await service.database.query({
-        text: `update eventing.event_log set data = data - 'refundedBefore' where subject = $1`,
+        text: `update eventing.event_log set data = data - 'refundedBefore' - 'opensCase' where subject = $1`,
         values: [earlier],
       });
       await service.asAdmin(`/${earlier}/refunds/none/discard`);
       for (const id of [later, earlier]) {
         await service.asAdmin(`/${id}/refunds`, { amount: '10.00' });
         await dispute(id, 'lost');
-        expect(await casesOf(id)).to.deep.equal([]);
+        expect(await casesOf(id)).to.deep.equal(id === later ? ['dispute dispute_lost 30.00'] : []);
       }
     });
 
@@ -495,10 +511,13 @@ describe('The books of a merchant @long', () => {
       it(`over ${disputed / 100} stops a waiting refund of ${refund}, which an admin can discard and is owed after a late win`, async () => {
         const id = await returnWaits(refund, disputed);
         const { refunds } = await dispute(id, 'lost');
-        expect([await casesOf(id), stripe.objects.refundsFor(id)]).to.deep.equal([[`refund charged_back ${stopped}`], []]);
+        expect([await casesOf(id), stripe.objects.refundsFor(id)]).to.deep.equal([
+          [`dispute dispute_lost ${disputed / 100}.00`, `refund charged_back ${stopped}`],
+          [],
+        ]);
         expect((await service.asAdmin(`/${id}/refunds/${refunds[0]?.id}/discard`)).status).to.equal(200);
         expect((await service.published(id)).at(-1)?.data).to.include({ reason: 'items_returned', number: 1, discarded: true });
-        expect(await casesOf(id)).to.deep.equal([]);
+        expect(await casesOf(id)).to.deep.equal([`dispute dispute_lost ${disputed / 100}.00`]);
         await dispute(id, 'won');
         expect(await casesOf(id)).to.deep.equal([`dispute won_after_loss ${refund}`]);
       });
@@ -511,7 +530,10 @@ describe('The books of a merchant @long', () => {
       await dispute(id, 'lost', 3_000);
       stripe.objects.failRefunds(id, { status: 'failed', failure_reason: 'charge_for_pending_refund_disputed' });
       await stripe.webhooks.deliver('doubled');
-      expect([await casesOf(id), stripe.objects.balanceFor(id)]).to.deep.equal([['refund charged_back 30.00'], 7_000]);
+      expect([await casesOf(id), stripe.objects.balanceFor(id)]).to.deep.equal([
+        ['refund charged_back 30.00', 'dispute dispute_lost 30.00'],
+        7_000,
+      ]);
     });
 
     it('lets an admin repeat the stopped refund, which completes a full refund', async () => {
@@ -522,7 +544,7 @@ describe('The books of a merchant @long', () => {
       expect((await service.published(id)).find(({ type }) => type === 'payment.reversed')?.data).to.include({
         reason: 'dispute_lost',
       });
-      expect(await casesOf(id)).to.deep.equal([]);
+      expect(await casesOf(id)).to.deep.equal(['dispute dispute_lost 70.00']);
     });
 
     it('sends a waiting refund if the order is cancelled, or if Stripe has returned its amount', async () => {
@@ -530,7 +552,11 @@ describe('The books of a merchant @long', () => {
       await service.cancel(cancelled);
       await dispute(cancelled, 'lost');
       await winPart(partlyWon, 3_000);
-      for (const id of [cancelled, partlyWon]) expect([await casesOf(id), stripe.objects.balanceFor(id)]).to.deep.equal([[], 0]);
+      for (const [id, lost] of [
+        [cancelled, '30.00'],
+        [partlyWon, '70.00'],
+      ] as const)
+        expect([await casesOf(id), stripe.objects.balanceFor(id)]).to.deep.equal([[`dispute dispute_lost ${lost}`], 0]);
     });
   });
 
