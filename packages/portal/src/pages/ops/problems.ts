@@ -138,6 +138,7 @@ const fromApi = ({ service, code, severity, message, orderId }: SystemProblem, {
     refund_stopped: { title: 'A refund has stopped' },
     dispute_open: { title: 'A payment is disputed' },
     sent_unpaid: { title: 'Goods have left unpaid' },
+    payment_undecided: { title: 'A payment has neither arrived nor failed' },
     payment_unbalanced: { title: 'A payment does not balance' },
     approval_overdue: { title: 'An order waits for an approval' },
     setting_unset: { title: 'A setting of the shop is not set' },
