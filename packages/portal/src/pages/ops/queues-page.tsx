@@ -5,7 +5,7 @@ import { queuesQuery, relaysQuery } from '../../api/operations.js';
 import { PageHeader, Panel } from '../../components/page.js';
 import { StatusBadge } from '../../components/values.js';
 import type { Badge } from '../../format/words.js';
-import { isUnknown, longestLagSeconds } from './problems.js';
+import { isLate, isUnknown } from './problems.js';
 import { Loaded, TextLink } from './parts.js';
 import { RefusedEvents } from './refused-events.js';
 import { duration, numeral, serviceTitle } from './words.js';
@@ -107,8 +107,9 @@ const Relays = ({ relays }: { readonly relays: readonly RelayResponse[] }) => (
   </Table>
 );
 
-const relayBadge = ({ leading, pending, lagSeconds }: RelayResponse): Badge => {
-  if (lagSeconds >= longestLagSeconds) return { text: `${duration(lagSeconds * 1_000)} late`, tone: 'bad' };
+const relayBadge = (relay: RelayResponse): Badge => {
+  const { leading, pending, lagSeconds } = relay;
+  if (isLate(relay)) return { text: `${duration(lagSeconds * 1_000)} late`, tone: 'bad' };
   if (!leading) return { text: 'Not running', tone: 'waiting' };
   return pending > 0 ? { text: 'Publishing', tone: 'active' } : { text: 'Up to date', tone: 'good' };
 };
