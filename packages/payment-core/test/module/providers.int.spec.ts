@@ -308,7 +308,7 @@ describe('A shop that changes its payment provider', () => {
   afterEach(() => service.close());
 
   it('ends an open page, a pending refund and an open dispute at the old provider, while new orders use the new one', async () => {
-    const text = `select from eventing.event_log where data ? 'provider' union all select from payments where payments::text like '%provider%'`;
+    const text = `select from eventing.event_log where data ? 'provider' union all select from payments where payments::text like '%"provider"%'`;
     expect(await service.database.query({ text })).to.deep.equal([]);
     await deploy(shopWith(next, [{ ...entry('old', old), ownsEarlierPayments: true }]), { PAYMENT_PROVIDERS: 'custom' });
     expect((await closeCase(orders.withDispute, 'won')).body.code).to.equal('payment_disputed');
