@@ -40,7 +40,9 @@ describe('StripeGateway', () => {
   let stripe: FakeStripe;
 
   const createGateway = () =>
-    new StripeGateway(stripeClient({ secretKey, url: stripe.url, timeoutMs: 1_000 }), new SystemClock());
+    new StripeGateway(stripeClient({ secretKey, url: stripe.url, timeoutMs: 1_000 }), new SystemClock(), {
+      methods: ['card', 'sepa_debit'],
+    });
   const chargesOf = (orderId: string): readonly string[] => stripe.objects.chargesFor(orderId).map(inEuros);
   const refundsOf = (reference: string): readonly string[] =>
     [...stripe.objects.refunds.values()]
@@ -59,6 +61,14 @@ describe('StripeGateway', () => {
     refundsOf,
     cards,
     payOnPage: ({ url }) => fetch(url, { method: 'POST', body: new URLSearchParams(cards.accepted), redirect: 'manual' }),
+    declineOnPage: ({ pageId }) => stripe.sessions.pay(pageId, {}, cards.declined.number),
+    slowPayment: {
+      start: ({ pageId }) => stripe.sessions.startDebit(pageId),
+      end: (pageId, outcome) => {
+        const orderId = stripe.sessions.forms.get(pageId)?.['client_reference_id'] ?? '';
+        stripe.sessions.endDebit(orderId, outcome === 'paid' ? 'succeeded' : 'failed');
+      },
+    },
     refundInDashboard: ({ reference }, amount) =>
       stripe.objects.createRefund({ payment_intent: reference, amount: String(stripeAmount(amount, 'EUR')) }),
     openDispute: ({ reference }) =>
