@@ -159,12 +159,9 @@ export const paymentEvents = {
       refundedBefore: decimal
         .exactOptional()
         .meta({ description: 'Only when a dispute is first lost: what had been refunded of the same charge, if anything.' }),
-      opensCase: z
-        .boolean()
-        .exactOptional()
-        .meta({
-          description: 'True when the payment gateway reports a new loss or a lost appeal, which then is a case for an admin.',
-        }),
+      opensCase: z.boolean().exactOptional().meta({
+        description: 'True when the payment gateway reports a new loss or a lost appeal, which then is a case for an admin.',
+      }),
     }),
     { description: 'A dispute has ended. What a lost dispute took counts as refunded.', consumers: ['order'] },
   ),
