@@ -46,6 +46,13 @@ class Story {
   private readonly steps = {
     checkout: () => this.service.checkout(this.orderId, this.providerFrom(this.dice.pick([...this.accounts.keys()]))),
     pay: () => this.onPage('open', (page) => (page.status = 'paid')),
+    startDebit: () => this.onPage('open', (page) => (page.status = 'processing')),
+    endDebit: () =>
+      this.onPage('processing', (page) => (page.status = this.dice.pick(['paid', 'paid', 'paid', 'open', 'expired'] as const))),
+    chargeAgain: () =>
+      this.onPage('paid', (page, account) =>
+        account.pages.push({ ...page, pageId: account.nextId(), refunds: [], disputes: [] }),
+      ),
     cancel: () => {
       this.isCancelled = true;
       return this.service.cancel(this.orderId);
@@ -126,7 +133,7 @@ class Story {
       'recordTransfer',
       'cancel',
     ]);
-    await this.take(['checkout', ...checkouts, ...detour, 'pay', 'pay']);
+    await this.take(['checkout', ...checkouts, ...detour, ...this.draw(1, ['pay', 'startDebit']), 'endDebit', 'pay']);
     await this.play(6, ['refund', 'dashboardRefund']);
   }
 

@@ -38,7 +38,7 @@ export class Dice {
 export interface Page {
   readonly pageId: string;
   readonly checkout: GatewayCheckout;
-  status: 'open' | 'paid' | 'expired';
+  status: 'open' | 'processing' | 'paid' | 'expired';
   refunds: ReportedRefund[];
   disputes: ReportedDispute[];
 }
@@ -112,7 +112,8 @@ export class WorstGateway extends PaymentGateway {
       const account = this.accountOf(checkout.orderId);
       return account.answer(() => {
         const known = account.pages.find((page) => page.checkout.checkoutId === checkout.checkoutId);
-        const page: Page = known ?? { pageId: account.nextId(), checkout, status: 'open', refunds: [], disputes: [] };
+        const status = account.dice.pick(['open', 'open', 'open', 'open', 'processing'] as const);
+        const page: Page = known ?? { pageId: account.nextId(), checkout, status, refunds: [], disputes: [] };
         if (!known) account.pages.push(page);
         return stateOf(page);
       });
@@ -177,5 +178,6 @@ const outcomeOf = ({ status, code }: ReportedRefund): RefundOutcome => (status =
 
 const stateOf = ({ status, pageId, checkout: { amount, currency } }: Page): PageState => {
   if (status === 'open') return { status, pageId, url: `https://pay.example/${pageId}` };
+  if (status === 'processing') return { status, pageId };
   return status === 'paid' ? { status, capture: { reference: pageId, amount, currency } } : { status };
 };
