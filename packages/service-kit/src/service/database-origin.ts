@@ -70,12 +70,17 @@ export const readOrigin = async (database: Queries): Promise<Origin> => {
   return row ? { type: 'recorded', ...row } : { type: 'earlier-release' };
 };
 
-/** One statement creates the table and its row, so of several programs that start together, the first one wins without a lock. */
+/**
+ * One transaction creates the table and its row, so of several programs that start together, the first one wins without a lock. Any role may
+ * read the table, because the migration job, the service and the console can each have their own. The key is for logical replication.
+ */
 const recordOrigin = async (database: Queries, urlDatabase: string, isEnforced: boolean): Promise<void> => {
   try {
     await database.query({
-      text: `create table if not exists ordermill_origin as
-             select ${pg.escapeLiteral(urlDatabase)}::text as url_database, ${isEnforced} as is_enforced`,
+      text: `create table ordermill_origin as
+             select ${pg.escapeLiteral(urlDatabase)}::text as url_database, ${isEnforced} as is_enforced;
+             alter table ordermill_origin add primary key (url_database);
+             grant select on ordermill_origin to public`,
     });
   } catch (error) {
     // duplicate_table, or duplicate_object for the type of its rows.

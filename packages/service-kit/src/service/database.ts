@@ -104,7 +104,7 @@ export const checkShop = async (options: Omit<ShopOptions, 'stopping'>): Promise
     return origin.type !== 'empty';
   } catch (err) {
     if (err instanceof OtherShop) throw err;
-    // At the first start, the order service has yet to create its database and grant access to it.
+    // At the first start, the order service has yet to create its database.
     const isEarly = err instanceof pg.DatabaseError && (err.code === '3D000' || err.severity === 'ERROR');
     if (isEarly) options.log.debug({ err }, 'the origin of the databases cannot be read yet');
     else options.log.warn({ setting: 'DATABASE_URL', reason: explainFailure(err) }, 'waiting for the database');

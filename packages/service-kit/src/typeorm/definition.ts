@@ -24,8 +24,8 @@ export type ShopEventing<Events extends EventSchemas = NoEvents> = Eventing<
 /** A service of your own, with ordinary TypeORM entities. */
 export interface TypeOrmServiceDefinition<Settings = unknown, Events extends EventSchemas = NoEvents> {
   /**
-   * Names the database `ordermill_NAME`, the path `/api/NAME`, the queues `ordermill.NAME…` and the event source `/NAME`. It has
-   * up to 30 lower-case letters, digits and hyphens.
+   * Names the database `PREFIX_NAME`, the path `/api/NAME`, the queues `ordermill.NAME…` and the event source `/NAME`. It has
+   * up to 30 lower-case letters, digits and hyphens. PREFIX is the setting DATABASE_PREFIX, by default `ordermill`.
    */
   readonly name: string;
   /** A missing table or column stops the start. */

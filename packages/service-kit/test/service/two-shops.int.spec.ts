@@ -80,6 +80,21 @@ describe('Two shops on one PostgreSQL server', () => {
     expect(warnings.join()).to.include('For a second shop');
   });
 
+  it('lets a role read the origin that another role has recorded, such as that of a migration job', async () => {
+    await run(`create role ${name} login password 'secret'`);
+    const options = { databaseUrl: live, env: { DATABASE_PREFIX: name }, log, stopping };
+    await claimShop(options);
+    const databaseUrl = Object.assign(new URL(live), { username: name, password: 'secret' }).href;
+    await claimShop({ ...options, databaseUrl });
+    expect(await checkShop({ ...options, databaseUrl })).to.equal(true);
+  });
+
+  it('ends the warning also in a database whose tables are all replicated', async () => {
+    const own = await start(live);
+    await run('create publication everything for all tables', own);
+    await run(`update ordermill_origin set url_database = 'moved'`, own);
+  });
+
   it('gives a user without CREATEDB the statements for all missing databases', async () => {
     await run(`create role "Shop ${name}" login password 'secret'`);
     await run(`create database ${name}_order`);
