@@ -5,6 +5,9 @@ import { z } from 'zod';
 /** The provider has answered, and refuses the sign-in or the refresh. */
 export class ProviderRefusal extends Error {}
 
+/** The provider refused one method of sending the secret, and then the grant. If the secret is right, a new grant will work. */
+export class GrantUsedUp extends ProviderRefusal {}
+
 /** A failed request to the provider, with as much of its answer as there is. */
 export interface Failure {
   readonly cause: unknown;
@@ -51,6 +54,11 @@ export const toError = (failure: Failure, secrets: readonly string[]): Error => 
   return new DomainError('unavailable', 'identity_provider_unavailable', detail, {
     cause: answer === undefined ? cause : new Error(answer, { cause }),
   });
+};
+
+export const toGrantUsedUp = (first: Failure, second: Failure, secrets: readonly string[]): GrantUsedUp => {
+  const answers = [first, second].map((failure) => describeAnswer(failure, secrets));
+  return new GrantUsedUp(answers.join('. With the other method of sending the secret, '), { cause: second.cause });
 };
 
 const maxAnswerLength = 400;

@@ -1,6 +1,6 @@
 import { isSafeUrl, IssuerMismatch } from '@ordermill/service-kit';
 import * as client from 'openid-client';
-import { type Failure, isRefusal, readFailure, refusesClient, toError } from './failures.js';
+import { type Failure, isRefusal, readFailure, refusesClient, toError, toGrantUsedUp } from './failures.js';
 
 export interface ProviderOptions {
   readonly issuer: string;
@@ -72,10 +72,12 @@ export class Provider {
 
   /** Revokes a refresh token, if the provider supports it (RFC 7009). */
   async revoke(refreshToken: string): Promise<void> {
-    await this.request([refreshToken], async (configuration) => {
+    const send = async (configuration: client.Configuration): Promise<void> => {
       if (configuration.serverMetadata().revocation_endpoint === undefined) return;
       await client.tokenRevocation(configuration, refreshToken, { token_type_hint: 'refresh_token' });
-    });
+    };
+    // This endpoint may accept other methods than the one for tokens.
+    await this.request([refreshToken], send, { keepsMethod: false });
   }
 
   /** Returns the URL where the browser signs out of the provider, if there is one. */
@@ -92,7 +94,11 @@ export class Provider {
    * Sends a request with the client's secret. Discovery lists the methods that the provider supports, but not the one for which this client
    * is registered. So if the provider refuses the client, this tries the other method, and keeps it if it works.
    */
-  private async request<T>(secrets: readonly string[], send: (configuration: client.Configuration) => Promise<T>): Promise<T> {
+  private async request<T>(
+    secrets: readonly string[],
+    send: (configuration: client.Configuration) => Promise<T>,
+    { keepsMethod = true } = {},
+  ): Promise<T> {
     const { preferred, other } = await this.configurations();
     const attempt = (configuration: client.Configuration): Promise<{ result: T } | Failure> =>
       send(configuration).then((result) => ({ result }), readFailure);
@@ -103,11 +109,12 @@ export class Provider {
     if (!other || !refusesClient(first)) throw toError(first, hidden);
 
     const second = await attempt(other);
-    // With invalid_grant, the provider accepted the client, but the first attempt may have used up the code.
+    // With invalid_grant, the first attempt may have used up the code. Some providers check the code first, so the secret may still be wrong.
     const isAccepted = 'result' in second || second.code === 'invalid_grant';
-    if (isAccepted) this.discovered = Promise.resolve({ preferred: other, other: preferred });
+    if (isAccepted && keepsMethod) this.discovered = Promise.resolve({ preferred: other, other: preferred });
     if ('result' in second) return second.result;
-    throw toError(isAccepted || !isRefusal(second) ? second : first, hidden);
+    if (!isRefusal(second)) throw toError(second, hidden);
+    throw isAccepted ? toGrantUsedUp(first, second, hidden) : toError(first, hidden);
   }
 
   private configurations(): Promise<Configurations> {

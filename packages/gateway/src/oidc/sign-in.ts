@@ -6,7 +6,7 @@ import { digestOf, newSecret, SecretCookie } from '../sessions/secrets.js';
 import type { Sessions } from '../sessions/sessions.js';
 import type { BeginSession, SignInMethod } from '../sessions/sign-in.js';
 import type { AccessSettings } from '../settings.js';
-import { ProviderRefusal } from './failures.js';
+import { GrantUsedUp, ProviderRefusal } from './failures.js';
 import { type Checks, Provider } from './provider.js';
 import { readUser, TokenRefresher } from './tokens.js';
 
@@ -58,11 +58,20 @@ export const openIdSignIn = (options: OpenIdSignInOptions): SignInMethod => {
     maxAgeMs: maxSignInMs,
   });
 
+  // A process learns how to send its secret only once. With a wrong secret, more restarts would send the browser in circles.
+  let mayRestart = true;
+
   /** If the provider or the database fails, redirects to a page of the portal that shows the problem. */
   const redirectOnFailure = async (ctx: Context, returnTo: string | undefined, work: () => Promise<void>): Promise<void> => {
     try {
       await work();
     } catch (err) {
+      if (err instanceof GrantUsedUp && mayRestart) {
+        mayRestart = false;
+        log.info({ reason: err.message }, 'a sign-in begins again');
+        ctx.redirect(`/auth/sign-in?returnTo=${encodeURIComponent(returnTo ?? '/')}`);
+        return;
+      }
       const isUnavailable = err instanceof DomainError && err.kind === 'unavailable';
       if (!isUnavailable && !(err instanceof ProviderRefusal)) throw err;
       const problem = isUnavailable ? 'unavailable' : 'refused';

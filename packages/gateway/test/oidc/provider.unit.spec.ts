@@ -11,19 +11,23 @@ const granted: Answer = [200, { token_type: 'Bearer', access_token: 'new' }];
 const invalidClient: Answer = [401, { error: 'invalid_client' }];
 
 /** A provider that lists both methods, and gives each its own answer. */
-const start = async (answers: Readonly<Record<Method, Answer>>) => {
+const start = async (answers: Readonly<Record<Method, Answer>>, ofRevocation = answers) => {
   const methods: Method[] = [];
   const issuer: string = await listening((request, response) => {
     const send = ([status, body, headers]: Answer): void =>
       void response.writeHead(status, { 'Content-Type': 'application/json', ...headers }).end(JSON.stringify(body));
-    if (request.url !== '/token') {
-      const endpoints = { token_endpoint: `${issuer}/token`, end_session_endpoint: `${issuer}/logout` };
+    if (request.method === 'GET') {
+      const endpoints = {
+        token_endpoint: `${issuer}/token`,
+        revocation_endpoint: `${issuer}/revoke`,
+        end_session_endpoint: `${issuer}/logout`,
+      };
       send([200, { issuer, ...endpoints, token_endpoint_auth_methods_supported: ['client_secret_basic', 'client_secret_post'] }]);
       return;
     }
     const method = request.headers.authorization === `Basic ${btoa('my-shop:hunter_2%2B')}` ? 'basic' : 'post';
     methods.push(method);
-    void text(request).then(() => send(answers[method]));
+    void text(request).then(() => send(request.url === '/token' ? answers[method] : ofRevocation[method]));
   });
   const options = { issuer, clientId: 'my-shop', clientSecret: 'hunter_2+', scope: 'openid', parameters: '' };
   const provider = new Provider({ ...options, callbackUrl: 'http://localhost:8000/auth/callback' });
@@ -51,11 +55,18 @@ describe('The client at an OpenID provider', () => {
       expect(methods).to.deep.equal(['post', 'basic', 'basic']);
     });
 
-  it('stays with Basic if the first attempt used up the grant', async () => {
+  it('stays with Basic if the first attempt used up the grant, and gives both answers because the secret may be wrong', async () => {
     const { refresh, methods } = await start({ post: invalidClient, basic: [400, { error: 'invalid_grant' }] });
-    await refresh();
+    expect(String(await refresh())).to.match(/invalid_client; check .*OIDC_CLIENT_SECRET.*invalid_grant/);
     await refresh();
     expect(methods).to.deep.equal(['post', 'basic', 'basic']);
+  });
+
+  it('keeps its method for tokens if only a revocation needs the other', async () => {
+    const ofTokens = { post: granted, basic: [400, { error: 'invalid_request' }] } as const;
+    const { provider, refresh } = await start(ofTokens, { post: invalidClient, basic: [200, {}] });
+    await provider.revoke('old-token');
+    expect(await refresh()).to.include({ access_token: 'new' });
   });
 
   it('reports an outage during the second attempt as an outage, so that the session stays', async () => {

@@ -102,6 +102,15 @@ describe('Sign-in at an OpenID provider @long', () => {
     expect(started.browser.session).to.equal(undefined);
   });
 
+  it('begins again, but only once, if the wrong way to send the secret has used up the code', async () => {
+    const started = await start();
+    started.provider.tokenErrors.push('invalid_client', 'invalid_grant');
+    expect(await signIn(started)).to.equal('/auth/sign-in?returnTo=%2Forders%3Fx%3D1');
+    expect(await signIn(started)).to.equal('/orders?x=1');
+    started.provider.tokenErrors.push('invalid_client', 'invalid_grant');
+    expect(await signIn(started)).to.match(/^\/sign-in\?problem=refused/);
+  });
+
   it('gives the session a new id', async () => {
     const started = await start();
     await signIn(started);

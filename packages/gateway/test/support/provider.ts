@@ -52,12 +52,16 @@ export const startProvider = async (publicUrl: string) => {
   provider.on('grant.revoked', (_ctx, grantId) => revoked.push(grantId));
   const handle = provider.callback();
   let isBusy = false;
+  /** The OAuth errors with which the next requests for tokens are answered. */
+  const tokenErrors: string[] = [];
   server.on('request', (request, response) => {
+    const error = request.url === '/token' ? tokenErrors.shift() : undefined;
+    if (error) return void response.writeHead(400, { 'Content-Type': 'application/json' }).end(JSON.stringify({ error }));
     if (!isBusy) return void handle(request, response);
     response.writeHead(429, { 'Content-Type': 'application/json' }).end('{"error":"too_many_requests"}');
   });
   const rejectRequests = (): void => void (isBusy = true);
-  return { issuer, refreshed, revoked, close, rejectRequests };
+  return { issuer, refreshed, revoked, tokenErrors, close, rejectRequests };
 };
 
 /** Signs in and consents at the provider. Returns the URL to which the provider sends the browser back. */
