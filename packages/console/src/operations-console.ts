@@ -48,7 +48,7 @@ import { type Cursor, projectionNotFound, ServiceDatabase } from './service-data
 import { databasesOf, readAll } from './services.js';
 import { TableDeadLetters } from './stored-letters.js';
 import { readTimers, readTimerTotals, timerName } from './timers.js';
-import { unknownService } from './unknown-service.js';
+import { listStartWarnings } from './unknown-service.js';
 
 /** As in `createEventing`. */
 export const defaultNamespace = 'ordermill';
@@ -147,11 +147,9 @@ export class OperationsConsole {
     return runChecks({ operations: () => Promise.resolve('ok') });
   }
 
-  /** A warning for each service that has no rows in its database. Skips databases that cannot be reached, because the overview reports them. */
-  async checkServices(): Promise<readonly string[]> {
-    const checks = await Promise.allSettled(this.databases.map(unknownService));
-    const problems = checks.flatMap((check) => (check.status === 'fulfilled' ? check.value : []));
-    return problems.map(({ service, message }) => `${service}: ${message}`);
+  /** A warning for each service that has no rows in its database, and for each server that cannot be reached. Never rejects. */
+  checkServices(): Promise<readonly string[]> {
+    return listStartWarnings(this.databases, this.broker);
   }
 
   async close(): Promise<void> {

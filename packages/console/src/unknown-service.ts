@@ -1,8 +1,33 @@
 import type { SystemProblem } from '@ordermill/contracts/library';
+import { messageOf } from '@ordermill/eventing/internal';
+import type { Broker } from './dead-letters.js';
 import { isOfService, type ServiceDatabase } from './service-database.js';
 
 /** The log and the inbox have no index on the service, so only their newest rows are searched. */
 const mostSearched = 10_000;
+
+/** Finds names and URLs that lead nowhere. Never rejects. */
+export const listStartWarnings = async (
+  databases: readonly ServiceDatabase[],
+  broker: Broker | undefined,
+): Promise<readonly string[]> => {
+  const checkDatabase = async (database: ServiceDatabase): Promise<readonly string[]> => {
+    try {
+      return (await unknownService(database)).map(({ service, message }) => `${service}: ${message}`);
+    } catch (error) {
+      return [`${database.service}: Check the URL of its database: ${messageOf(error)}`];
+    }
+  };
+  const checkBroker = async (): Promise<readonly string[]> => {
+    try {
+      await broker?.queues([]);
+      return [];
+    } catch (error) {
+      return [`Check the URL of the broker: ${messageOf(error)}`];
+    }
+  };
+  return (await Promise.all([...databases.map(checkDatabase), checkBroker()])).flat();
+};
 
 /** Warns when the database has no rows of the service, which usually means that its name or its URL has a typo. */
 export const unknownService = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {

@@ -2,7 +2,9 @@ import type { QueueResponse } from '@ordermill/contracts/library';
 import { DomainError } from '@ordermill/kernel';
 import { expect } from 'chai';
 import sinon from 'sinon';
+import { OperationsConsole } from '../src/operations-console.js';
 import { readQueues } from '../src/queues.js';
+import { RabbitMqBroker } from '../src/rabbitmq/broker.js';
 import { ServiceDatabase } from '../src/service-database.js';
 import { brokenServer } from './support/broken-server.js';
 import type { TestConsole } from './support/console.js';
@@ -24,6 +26,17 @@ describe('A database that the console cannot read', () => {
     const { body } = await ops.call<{ data: QueueResponse[]; unavailable: string[] }>('GET', '/queues');
     expect(body.unavailable).to.deep.equal(['depot']);
     expect(body.data.map(({ queue }) => queue)).to.include('billing.mail');
+  });
+
+  it('is named at the start, and so is a broker that cannot be reached', async () => {
+    const operations = new OperationsConsole({
+      databases: { depot: `postgres://${brokenServer}/none` },
+      broker: new RabbitMqBroker([`amqp://${brokenServer}`]),
+      authenticate: () => undefined,
+    });
+    const warnings = await operations.checkServices();
+    await operations.close();
+    expect(warnings.join()).to.match(/^depot: Check the URL of its database.*Check the URL of the broker/);
   });
 
   for (const part of ['consumers', 'instances'] as const)
