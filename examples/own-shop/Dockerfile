@@ -26,4 +26,7 @@ USER 1000:1000
 EXPOSE 8000
 HEALTHCHECK --interval=15s --timeout=5s --start-period=60s CMD ["node", "-e", \
   "require('http').get({ port: process.env.PORT, path: '/health/ready' }, ({ statusCode }) => process.exit(statusCode === 200 ? 0 : 1)).on('error', () => process.exit(1))"]
-ENTRYPOINT ["node", "--enable-source-maps", "dist/src/run.js"]
+# Process 1 ignores a signal for which it has no handler, so the import handles SIGTERM until the program has loaded.
+ENTRYPOINT ["node", "--enable-source-maps", "--import", \
+  "data:text/javascript,process.on('SIGTERM', () => process.listenerCount('SIGTERM') > 1 || process.exit(143))", \
+  "dist/src/run.js"]
