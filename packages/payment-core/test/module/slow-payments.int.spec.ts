@@ -3,6 +3,7 @@ import { Clock } from '@ordermill/kernel';
 import { extendService } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import sinon from 'sinon';
+import { paymentData } from '../../src/adapters/postgres/personal-data.js';
 import {
   gatewayUnavailable,
   type PageState,
@@ -143,6 +144,22 @@ describe('A payment that takes days', () => {
     const read = sinon.spy(bank, 'read');
     await onDay(12, orderId);
     expect([read.callCount, await casesOf(orderId)]).to.deep.equal([0, []]);
+  });
+
+  it('keeps the customer of a cancelled order from being erased until it has ended', async () => {
+    const { orderId, page } = await startDebit();
+    const isOpenOn = async (number: number): Promise<boolean | undefined> => {
+      await onDay(number, orderId);
+      const rows = await service.database.query<{ id: string; open: boolean }>({
+        text: paymentData.orders,
+        values: ['demo'],
+      });
+      return rows.find(({ id }) => id === orderId)?.open;
+    };
+    await service.cancel(orderId);
+    expect([await isOpenOn(3), await isOpenOn(11)]).to.deep.equal([true, true]);
+    page.state = { status: 'expired' };
+    expect(await isOpenOn(12)).to.equal(false);
   });
 
   it('is not assumed for a page that merely cannot be closed', async () => {

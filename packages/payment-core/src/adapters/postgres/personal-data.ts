@@ -10,10 +10,13 @@ export const gatewayIdSql = `(
 export const paymentData: PersonalData = {
   rows: `select *, ${gatewayIdSql} as gateway_id from payments where user_id = $1 order by created_at`,
   // An order on credit is confirmed before it is paid. A withdrawn payment never expires, so it ends when an admin closes its case.
+  // Money that is still on its way for a cancelled order will need a refund.
   // `to_jsonb(payments)` reads a column that may be missing: see `legacy/older-databases.ts`.
   orders: `select order_id::text as id, (status = 'pending' and not to_jsonb(payments) @> '{"withdrawal":{"case":"closed"}}')
              or (status = 'confirmed' and policy = 'credit-limit')
              or to_jsonb(payments) @> '{"imbalance":{}}'
+             or to_jsonb(payments) ->> 'undecided_since' is not null
+             or to_jsonb(payments) ->> 'processing_since' is not null
              or jsonb_path_exists(refunds, '$[*] ? (@.status == "pending" || @.status == "failed")')
              or jsonb_path_exists(to_jsonb(payments), '$.disputes[*] ? (@.status == "open" || exists(@.owed))') as open
            from payments where user_id = $1`,
