@@ -17,7 +17,7 @@ import {
   TestProvider,
   unlessUnavailable,
 } from './test-provider.js';
-import { unpaidPageChecks } from './unpaid-page-checks.js';
+import { debitChecks, unpaidPageChecks } from './unpaid-page-checks.js';
 
 /**
  * Returns the checks of what the payment service relies on in a gateway. They need no particular test runner.
@@ -37,6 +37,7 @@ export const gatewaySuite = (options: GatewaySuiteOptions): readonly GatewayChec
     coverageCheck(provider),
     ...pageChecks(provider),
     ...unpaidPageChecks(provider),
+    ...debitChecks(provider),
     ...cardChecks(provider),
     ...refundChecks(provider),
     ...reportChecks(provider),
@@ -50,8 +51,9 @@ const moments = ['before', 'after'] as const;
 const coverageCheck = (provider: TestProvider): GatewayCheck =>
   check('is checked in all that it implements', async () => {
     const gateway = provider.options.createGateway();
-    const { payOnPage, cards, refundInDashboard } = provider.options;
-    if (gateway.pages) assert.ok(payOnPage, 'The gateway has pages, so give the suite payOnPage.');
+    const { payOnPage, endDebit, cards, refundInDashboard } = provider.options;
+    if (gateway.pages) assert.ok(payOnPage ?? endDebit, 'The gateway has pages, so give the suite payOnPage or endDebit.');
+    assert.ok(!payOnPage || !endDebit, 'Run the suite once with payOnPage and once with endDebit, not with both.');
     if (gateway.charge !== PaymentGateway.prototype.charge)
       assert.ok(cards, 'The gateway has charge(), so give the suite cards.');
     if (gateway.report) assert.ok(refundInDashboard, 'The gateway has report(), so give the suite refundInDashboard.');

@@ -40,7 +40,7 @@ const expectOwnRefunds = async (provider: TestProvider, orders: readonly PaidOrd
 const expectNoAnswers = async (provider: TestProvider, failAtProxy: (isFailing: boolean) => unknown): Promise<void> => {
   const order = await provider.payOrder();
   const { reference, amount, currency } = order;
-  const page = provider.options.payOnPage && (await provider.openPage(provider.newCheckout()));
+  const page = await openUnpaidPage(provider);
   const calls: Readonly<Record<string, () => Promise<unknown> | undefined>> = {
     'pages.open()': () => page && provider.pages().open(provider.newCheckout()),
     'pages.read()': () => page && provider.pages().read(page.pageId),
@@ -57,4 +57,10 @@ const expectNoAnswers = async (provider: TestProvider, failAtProxy: (isFailing: 
   } finally {
     await failAtProxy(false);
   }
+};
+
+const openUnpaidPage = async (provider: TestProvider): Promise<{ readonly pageId: string } | undefined> => {
+  const { payOnPage, endDebit } = provider.options;
+  if (endDebit) return { pageId: await provider.startDebit(provider.newCheckout()) };
+  return payOnPage && provider.openPage(provider.newCheckout());
 };

@@ -26,8 +26,8 @@ export interface GatewaySuiteOptions {
   /** The amounts of a charge's refunds at the provider, without those that failed. */
   readonly refundsOf: (reference: string) => Awaitable<readonly string[]>;
   /**
-   * Required with `pages`. Does only what a customer does to pay: if the merchant must capture the money, leave that to your gateway.
-   * It is also called for a closed page, and must then resolve too.
+   * Required if customers pay on a page. Does only what a customer does: if the merchant must capture the money, leave that to your
+   * gateway. It is also called for a closed page, and must then resolve too.
    */
   readonly payOnPage?: (page: { readonly pageId: string; readonly url: string }) => Awaitable<unknown>;
   /** As `payOnPage`, but the provider declines the payment or its capture. */
@@ -37,6 +37,8 @@ export interface GatewaySuiteOptions {
     readonly start: (page: { readonly pageId: string; readonly url: string }) => Awaitable<unknown>;
     readonly end: (pageId: string, outcome: 'paid' | 'failed') => Awaitable<unknown>;
   };
+  /** Instead of `payOnPage`, if `pages.open` itself starts a debit under a stored mandate. Does what the bank does days later. */
+  readonly endDebit?: (pageId: string, outcome: 'paid' | 'failed') => Awaitable<unknown>;
   /** Required with `charge`. */
   readonly cards?: { readonly accepted: CardInput; readonly declined: CardInput };
   /** Required with `report`. Refunds an amount at the provider, without your gateway. */
@@ -94,7 +96,7 @@ export class TestProvider {
   }
 
   pages(): PaymentPages {
-    return this.gateway().pages ?? assert.fail('The suite was given payOnPage, but the gateway has no pages.');
+    return this.gateway().pages ?? assert.fail('The suite was given payOnPage or endDebit, but the gateway has no pages.');
   }
 
   newCharge(orderId: string = randomUUID()): GatewayCharge {
@@ -125,17 +127,21 @@ export class TestProvider {
     return expectStatus(await this.pages().open(checkout), 'open', 'pages.open()');
   }
 
+  /** Resolves with the `pageId` of a debit that needs no customer. */
+  async startDebit(checkout: GatewayCheckout): Promise<string> {
+    return expectDebit(await this.pages().open(checkout));
+  }
+
   /** Pays an order, by card if the gateway takes cards. */
   async payOrder(orderId: string = randomUUID()): Promise<PaidOrder> {
-    const { cards, payOnPage } = this.options;
+    const { cards } = this.options;
     if (cards) {
       const outcome = await this.gateway().charge(this.newCharge(orderId), new Card(cards.accepted));
       const { reference } = expectStatus(outcome, 'captured', 'charge()');
       return { orderId, reference, amount: this.price, currency: this.currency };
     }
-    const page = await this.openPage(this.newCheckout(orderId));
-    await payOnPage?.(page);
-    const { capture } = expectStatus(await this.pages().read(page.pageId), 'paid', 'pages.read() after the payment');
+    const pageId = await this.payCheckout(this.newCheckout(orderId));
+    const { capture } = expectStatus(await this.pages().read(pageId), 'paid', 'pages.read() after the payment');
     return { orderId, ...capture };
   }
 
@@ -151,6 +157,18 @@ export class TestProvider {
   expectAmounts(actual: readonly string[], expected: readonly string[], what: string): void {
     const normalized = actual.map((amount) => formatMoney(parseMoney(amount, this.currency)));
     expectEqual(normalized.toSorted(), expected.toSorted(), what);
+  }
+
+  private async payCheckout(checkout: GatewayCheckout): Promise<string> {
+    const { payOnPage, endDebit } = this.options;
+    if (endDebit) {
+      const pageId = await this.startDebit(checkout);
+      await endDebit(pageId, 'paid');
+      return pageId;
+    }
+    const page = await this.openPage(checkout);
+    await payOnPage?.(page);
+    return page.pageId;
   }
 }
 
@@ -169,6 +187,10 @@ export const expectStatus = <Answer extends { readonly status: string }, Status 
   assert.ok(answer.status === status, `${call} must resolve with the status ${status}, not with ${inspect(answer)}.`);
   return answer as Extract<Answer, { status: Status }>;
 };
+
+export const expectDebit = (opened: PageState): string =>
+  expectStatus(opened, 'processing', 'pages.open()').pageId ??
+  assert.fail('pages.open() must give the status processing a pageId, or it is repeated and may debit the customer again.');
 
 const isUnavailable = (error: unknown): boolean => error instanceof DomainError && error.kind === 'unavailable';
 

@@ -1,7 +1,16 @@
 // Checks of pages on which the customer has finished although no money has arrived. A wrong `paid` would send the goods.
 import assert from 'node:assert/strict';
 import { inspect } from 'node:util';
-import { check, expectEqual, expectStatus, type GatewayCheck, type TestProvider } from './test-provider.js';
+import {
+  check,
+  expectDebit,
+  expectEqual,
+  expectStatus,
+  type GatewayCheck,
+  sendConcurrently,
+  type TestProvider,
+  unlessUnavailable,
+} from './test-provider.js';
 
 export const unpaidPageChecks = (provider: TestProvider): readonly GatewayCheck[] => {
   const { declineOnPage, slowPayment } = provider.options;
@@ -30,11 +39,52 @@ export const unpaidPageChecks = (provider: TestProvider): readonly GatewayCheck[
 
           await slowPayment.end(page.pageId, outcome);
           if (outcome === 'failed') return expectFailed(provider, checkout.orderId, page.pageId);
-          expectStatus(await provider.pages().read(page.pageId), 'paid', 'pages.read() after the money has arrived');
-          return provider.expectCharges(checkout.orderId, [provider.price]);
+          return expectArrived(provider, checkout.orderId, page.pageId);
         }),
       );
   return checks;
+};
+
+/** Here `pages.open` itself takes the money, so each repeat that the provider does not recognize is another debit. */
+export const debitChecks = (provider: TestProvider): readonly GatewayCheck[] => {
+  const { endDebit, failNext, forgetKeys } = provider.options;
+  if (!endDebit) return [];
+
+  const checks = (['paid', 'failed'] as const).map((outcome) =>
+    check(`starts one debit for a checkout, and reports it as processing until it ends as ${outcome}`, async () => {
+      const checkout = provider.newCheckout();
+      const answers = await sendConcurrently(() => provider.pages().open(checkout));
+      await forgetKeys?.();
+      const pageId = await provider.startDebit(checkout);
+      for (const answer of answers) expectEqual(expectDebit(answer), pageId, 'The pageId from a repeated pages.open()');
+      expectStatus(await provider.pages().read(pageId), 'processing', 'pages.read() before the money has arrived');
+
+      await endDebit(pageId, outcome);
+      if (outcome === 'failed') return expectFailed(provider, checkout.orderId, pageId);
+      return expectArrived(provider, checkout.orderId, pageId);
+    }),
+  );
+
+  if (failNext)
+    checks.push(
+      check('finds a debit whose answer was lost', async () => {
+        const checkout = provider.newCheckout();
+        await failNext('after');
+        const first = await unlessUnavailable(provider.pages().open(checkout));
+        if (first) expectStatus(first, 'processing', 'pages.open() without an answer must reject with gatewayUnavailable(), or');
+        await provider.startDebit(checkout);
+      }),
+    );
+  return checks;
+};
+
+const expectArrived = async (provider: TestProvider, orderId: string, pageId: string): Promise<void> => {
+  const { capture } = expectStatus(await provider.pages().read(pageId), 'paid', 'pages.read() after the money has arrived');
+  provider.expectAmounts([capture.amount], [provider.price], 'The amount from pages.read()');
+  expectEqual(capture.currency, provider.currency, 'The currency from pages.read()');
+  const again = expectStatus(await provider.pages().read(pageId), 'paid', 'A repeated pages.read()');
+  expectEqual(again.capture.reference, capture.reference, 'The reference from a repeated pages.read()');
+  await provider.expectCharges(orderId, [provider.price]);
 };
 
 const expectFailed = async (provider: TestProvider, orderId: string, pageId: string): Promise<void> => {

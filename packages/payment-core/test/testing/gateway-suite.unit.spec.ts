@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { expect } from 'chai';
-import { gatewayUnavailable, type PageState } from '../../src/index.js';
+import { gatewayUnavailable, type PageState, type PaymentGateway } from '../../src/index.js';
 import { gatewaySuite, type GatewaySuiteOptions } from '../../src/testing/index.js';
-import { MemoryGateway, MemoryProvider } from '../support/memory-gateway.js';
+import { MemoryGateway, MemoryProvider, PagesOnlyGateway } from '../support/memory-gateway.js';
 import { cards } from '../support/test-cards.js';
 
 /** The methods that replace those of a correct gateway, which they may call. */
@@ -61,6 +61,35 @@ const optionsWithApproval = ({ captures = true, canClose = false }): GatewaySuit
       canClose ? correct.close(pageId) : correct.read(pageId).then(replaceState('open', { status: 'processing' })),
   }));
   return { ...options, payOnPage: ({ pageId }) => approved.add(pageId) };
+};
+
+/** A provider without a page, at which `open` starts a debit under a stored mandate. */
+const optionsWithMandate = (defect: Defect): GatewaySuiteOptions => {
+  const asDebit = (state: PageState): PageState =>
+    state.status === 'open' ? { status: 'processing', pageId: state.pageId } : state;
+  const {
+    payOnPage: _pay,
+    declineOnPage: _decline,
+    cards: _cards,
+    slowPayment,
+    ...options
+  } = optionsFor((withPage, provider) => {
+    const debits: Partial<MemoryGateway> = {
+      open: (checkout) => withPage.open(checkout).then(asDebit),
+      read: (pageId) => withPage.read(pageId).then(asDebit),
+    };
+    return { ...debits, ...defect(Object.assign(new MemoryGateway(provider), debits), provider) };
+  });
+  // With charge(), the suite would pay its orders by card.
+  const createGateway = (): PaymentGateway => {
+    const gateway = options.createGateway() as MemoryGateway;
+    return Object.assign(new PagesOnlyGateway(new MemoryProvider()), {
+      pages: gateway.pages,
+      refund: gateway.refund.bind(gateway),
+      report: gateway.report.bind(gateway),
+    });
+  };
+  return { ...options, createGateway, endDebit: (pageId, outcome) => slowPayment?.end(pageId, outcome) };
 };
 
 /** A provider that turns away a refund with the amount of an earlier one, to which the gateway reacts with `answer`. */
@@ -268,6 +297,31 @@ const defects: readonly (readonly [name: string, failure: RegExp, defect: Defect
   ],
 ];
 
+const debitDefects: typeof defects = [
+  [
+    'does not name its debit',
+    /a pageId/,
+    (correct) => ({ open: (checkout) => correct.open(checkout).then(() => ({ status: 'processing' })) }),
+  ],
+  [
+    'relies on a key that the provider forgets',
+    /^starts one debit.*repeated pages.open/,
+    (correct, provider) => ({
+      open: (checkout) => correct.open(provider.hasForgottenKeys ? { ...checkout, checkoutId: randomUUID() } : checkout),
+    }),
+  ],
+  [
+    'takes a lost answer for a refusal',
+    /^finds a debit/,
+    (correct) => ({ open: (checkout) => correct.open(checkout).catch(() => ({ status: 'refused', code: 'error' })) }),
+  ],
+  [
+    "takes a proxy's error for a failed debit",
+    /^does not take a proxy's error/,
+    (correct) => ({ read: (pageId) => correct.read(pageId).catch(() => ({ status: 'expired' })) }),
+  ],
+];
+
 describe('gatewaySuite', () => {
   it('passes a correct gateway, in any currency', async () => {
     for (const currency of ['EUR', 'JPY', 'KWD'])
@@ -298,6 +352,15 @@ describe('gatewaySuite', () => {
     });
     expect(await runSuite(optionsFor(lowerCase))).to.deep.equal([]);
   });
+
+  it('passes a gateway without a page', async () => {
+    expect(await runSuite(optionsWithMandate(() => ({})))).to.deep.equal([]);
+  });
+
+  for (const [name, failure, defect] of debitDefects)
+    it(`fails a gateway without a page that ${name}`, async () => {
+      expect((await runSuite(optionsWithMandate(defect))).join('\n')).to.match(failure);
+    });
 
   for (const [name, failure, defect] of defects)
     it(`fails a gateway that ${name}`, async () => {
