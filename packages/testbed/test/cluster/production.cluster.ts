@@ -6,15 +6,14 @@ import { parseDocument } from 'yaml';
 import { succeeds } from '../../src/commands.js';
 import { repository, until } from '../../src/index.js';
 import { clusterDirectory } from '../../src/kubernetes.js';
+import { oidcClient, signInWithOpenId } from '../support/providers.js';
 import { fromGuide, shell } from './guide.js';
 import { kubectl, patiently, pods, restartedPods, untilSettled, useNamespace } from './kubectl.js';
 import { expectNoFailedRequest } from './load.js';
 import { databases, query, startPostgresPod, startRabbitmqPod } from './servers.js';
 import { digestOf, gatewayUrl, type List, newKey, type Order, ShopClient } from './shop.js';
-import { signInWithOpenId } from './sign-in.js';
 import {
   certificateFile,
-  oidcClient,
   startFakeStripe,
   startOpenIdProvider,
   startWebhookReceiver,
@@ -109,10 +108,10 @@ describe('A shop with values-production.yaml', function () {
   });
 
   it('signs in through the OpenID provider, and shows operations only to the admin', async () => {
-    const admin = await signInWithOpenId(shopUrl, gateway, owner);
+    const admin = new ShopClient(gateway, await signInWithOpenId(shopUrl, gateway, owner));
     const { data } = await admin.get<List<{ readonly service: string }>>('/api/ops/queues');
     expect(data.map(({ service }) => service)).to.include.members([...serviceNames, 'webhook.deliveries']);
-    const customer = await signInWithOpenId(shopUrl, gateway, 'customer@shop.test');
+    const customer = new ShopClient(gateway, await signInWithOpenId(shopUrl, gateway, 'customer@shop.test'));
     expect(await customer.get('/api/ops/queues').catch(String)).to.include('expected 403');
   });
 

@@ -5,11 +5,9 @@ import { connect, createServer as createTcpServer, type Server } from 'node:net'
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { json, text } from 'node:stream/consumers';
-import { pathToFileURL } from 'node:url';
-import { Provider } from 'oidc-provider';
 import { SMTPServer } from 'smtp-server';
-import { repository } from '../../src/index.js';
 import { clusterDirectory, nodeAddress } from '../../src/kubernetes.js';
+import { loadStripeSupport, serveOpenId } from '../support/providers.js';
 
 // The servers outside a production shop. They listen on the node's address, with HTTPS because production accepts nothing else.
 
@@ -27,45 +25,16 @@ const listen = async (server: Server, port: number): Promise<string> => {
   return `https://${nodeAddress}:${port}`;
 };
 
-export const oidcClient = { id: 'portal', secret: 'secret-of-the-portal' };
-
-/** Starts an OpenID provider that accepts every login. As at Google, the ID token names the user by a verified email address. */
 export const startOpenIdProvider = async (shopUrl: string): Promise<string> => {
   const server = createServer(tls);
   const issuer = await listen(server, 8443);
-  const handle = new Provider(issuer, {
-    clients: [{ client_id: oidcClient.id, client_secret: oidcClient.secret, redirect_uris: [`${shopUrl}/auth/callback`] }],
-    cookies: { keys: ['for tests'] },
-    claims: { openid: ['sub'], email: ['email', 'email_verified'] },
-    conformIdTokenClaims: false,
-    findAccount: (_ctx, id) => ({ accountId: id, claims: () => ({ sub: id, email: id, email_verified: true }) }),
-  }).callback();
-  server.on('request', (request, response) => void handle(request, response));
+  serveOpenId(server, issuer, shopUrl);
   return issuer;
 };
 
-interface FakeStripe {
-  readonly url: URL;
-  readonly webhooks: { shopUrl: string; readonly deliver: () => Promise<void> };
-  readonly close: () => Promise<void>;
-}
-
-interface StripeSupport {
-  readonly FakeStripe: { readonly listen: (options: typeof tls) => Promise<FakeStripe> };
-  readonly secretKey: string;
-  readonly webhookSecret: string;
-}
-
-// Loaded late, because the tests of payment-core use this package.
-const loadStripeSupport = (name: string): Promise<object> =>
-  import(pathToFileURL(join(repository, `packages/payment-core/dist/test/support/${name}.js`)).href) as Promise<object>;
-
 /** Starts the fake Stripe of the payment tests. It listens on loopback, so a relay passes on the connections of pods. */
 export const startFakeStripe = async () => {
-  const support = {
-    ...(await loadStripeSupport('fake-stripe')),
-    ...(await loadStripeSupport('stripe-webhooks')),
-  } as StripeSupport;
+  const support = await loadStripeSupport();
   const stripe = await support.FakeStripe.listen(tls);
   closers.push(() => stripe.close());
   const relay = createTcpServer((socket) => {
