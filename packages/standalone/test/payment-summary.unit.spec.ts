@@ -137,9 +137,9 @@ class History {
   }
 
   /** The dispute keeps its first amount, and a win is final. */
-  reportDispute(amount: string, change: Pick<ReportedDispute, 'status' | 'returned' | 'withdrawn'>): readonly PaymentEvent[] {
+  reportDispute(amount: string, change: Partial<ReportedDispute>): readonly PaymentEvent[] {
     if (this.dispute?.status === 'won') return [];
-    this.dispute = { id: 'dispute', amount, reason: 'fraudulent', withdrawn: true, ...this.dispute, ...change };
+    this.dispute = { id: 'dispute', amount, status: 'open', reason: 'fraudulent', withdrawn: true, ...this.dispute, ...change };
     return this.readReport();
   }
 
@@ -216,18 +216,21 @@ describe("the order's summary of a payment", () => {
     expectAgreement([byCard], [...orderActions, ...providerActions]);
   });
 
-  it('agrees about the chargeback of an open dispute whose report drops `returned`', () => {
-    for (const [withdrawn, expected] of [
-      [false, 70],
-      [true, 100],
-    ] as const) {
+  for (const [first, next, expected] of [
+    [{ withdrawn: false, returned: '30.00' }, { returned: null }, 70],
+    [{ withdrawn: false, returned: '30.00' }, { returned: '0.00' }, 70],
+    [{ returned: '30.00' }, { returned: null }, 100],
+    [{ withdrawn: true }, { withdrawn: false }, 100],
+    [{ status: 'open' }, { amount: '60.00' }, 60],
+    [{ status: 'lost' }, { amount: '60.00' }, 60],
+  ] as const)
+    it(`agrees about the chargeback of a dispute with ${JSON.stringify(first)}, and then ${JSON.stringify(next)}`, () => {
       const history = new History(byCard);
-      for (const returned of ['30.00', null])
-        history.store(history.reportDispute('100.00', { status: 'open', withdrawn, returned }));
+      for (const change of [first, next]) history.store(history.reportDispute('100.00', change));
       expect(summaryOf(history)).to.nested.include({ 'ledger.chargebacks': expected.toFixed(2) });
       expect(chargedBackBy(history.payment, history.payment.disputes?.[0])).to.equal(expected * 100);
-    }
-  });
+      expect(history.reportDispute('100.00', next)).to.deep.equal([]);
+    });
 
   it('counts a loss until the refund that replaces it is paid, and again if that refund fails', () => {
     const history = new History(byCard);

@@ -154,6 +154,8 @@ export interface Intent {
   readonly ids: readonly string[];
   /** Whether it has had more than one refund. */
   readonly isRepeated?: boolean;
+  /** What its refund pays beyond `minor`, because that was due already. */
+  readonly forEarlier?: number;
 }
 
 interface Claim {

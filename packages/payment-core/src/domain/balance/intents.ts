@@ -1,9 +1,9 @@
 // What was meant to be refunded of the order's money. It is kept apart from the refunds, which follow whatever the provider does: a refund
 // that is paid twice, or with another amount, leaves its intent as it was. Numbers are in minor units.
-import { lossOf, owedOf } from '../disputes/stored-disputes.js';
+import { owedOf } from '../disputes/stored-disputes.js';
 import type { PaymentEvent, PaymentEventOf } from '../events.js';
 import { inMinorUnits, type Intent, leftOf, type StoredPayment } from '../payment.js';
-import { hasRequest, isStopped } from '../refunds/refund.js';
+import { hasRequest, isStopped, type Refund } from '../refunds/refund.js';
 import { findRefund, kindOf } from '../refunds/stored-refunds.js';
 import { paidAfterAllSuffix } from '../reports/report.js';
 import { balanceOf, orderAccountOf } from './balance.js';
@@ -25,9 +25,8 @@ export const findIntent = ({ intents }: StoredPayment, id: string): Intent | und
 
 /** The refund that follows a claim adds its own amount, so this adds only the part for which no money is left. */
 const addClaim = (payment: StoredPayment, { data }: PaymentEventOf<'payment.refund-claimed'>): Change => {
-  const beyondPayment = inMinorUnits(payment, data.amount) - Math.max(0, leftOf(payment).minor);
-  // `late-wins.ts` keeps track of what a loss has covered.
-  if (beyondPayment <= 0 || lossOf(payment)) return undefined;
+  const beyondPayment = inMinorUnits(payment, data.amount) - leftOf(payment).minor;
+  if (beyondPayment <= 0) return undefined;
   return replace(payment, [], { ids: [claimIdOf(data)], minor: beyondPayment });
 };
 
@@ -46,7 +45,8 @@ const addRefund = (payment: StoredPayment, { data }: PaymentEventOf<'payment.ref
     return replace(payment, [claim], { ids: [refundId], minor: minor + (claim?.minor ?? 0) });
   }
   // A refund first pays what the customer was due already, so that an admin can end a difference by refunding it.
-  return replace(payment, [], { ids: [refundId], minor: Math.max(0, minor - dueWithoutRefund(payment)) });
+  const forEarlier = Math.min(minor, dueWithoutRefund(payment));
+  return replace(payment, [], { ids: [refundId], minor: minor - forEarlier, ...(forEarlier > 0 && { forEarlier }) });
 };
 
 /** An admin repeats a refund that was made at the gateway, under a new id. */
@@ -68,14 +68,22 @@ const followResize = (payment: StoredPayment, { actor, data }: PaymentEventOf<'p
   const hasOtherRefund = intent.ids.some((id) => id !== refund.id && findRefund(payment, id));
   if (hasOtherRefund) return undefined;
   const isDiscarded = actor !== 'payment';
-  if (isDiscarded) return replace(payment, [intent], { ...intent, minor: 0 });
+  if (isDiscarded) return replace(payment, [intent], { ...intent, minor: takenOver(payment, intent, refund), forEarlier: 0 });
 
   const growth = inMinorUnits(payment, data.amount) - inMinorUnits(payment, refund.amount);
-  const isCoveredByLoss = leftOf(payment).minor < 0 && lossOf(payment) !== undefined;
   // Only the provider knows what was meant in its dashboard. But after a full refund, the order has counted on all the money.
   const isCorrection = !hasRequest(refund) && !isStopped(refund) && !payment.owesAll;
-  if (!isCoveredByLoss && !isCorrection) return undefined;
+  if (!isCorrection) return undefined;
   return replace(payment, [intent], { ...intent, minor: Math.max(0, intent.minor + growth) });
+};
+
+/** The part of an intent that its reduced refund lacks, and that later refunds pay instead. It stays meant if that refund is discarded. */
+const takenOver = (payment: StoredPayment, intent: Intent, refund: Refund): number => {
+  const { intents = [] } = payment;
+  const lacking = Math.max(0, intent.minor - inMinorUnits(payment, refund.amount));
+  const later = intents.slice(intents.indexOf(intent) + 1);
+  const paidLater = later.reduce((total, { forEarlier = 0 }) => total + forEarlier, 0);
+  return Math.min(lacking, paidLater);
 };
 
 /** An admin closes the case `won_after_loss` without a refund. */

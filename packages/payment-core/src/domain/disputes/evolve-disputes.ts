@@ -35,11 +35,12 @@ const withoutProgress = ({ answered: _answered, returnedWhileOpen: _returned, ..
 
 /** The bank keeps the money, except for what it has `returned`. The events before this one have booked the loss. */
 export const loseDispute = (payment: StoredPayment, { data }: PaymentEventOf<'payment.dispute-closed'>): StoredPayment => {
-  const { disputeId, returned, refundedBefore, surplus, opensCase } = data;
+  const { disputeId, amount, returned, refundedBefore, surplus, opensCase } = data;
   const known = findDispute(payment, disputeId);
   const lost = changeDispute(noteEarlierLoss(payment, known), disputeId, ({ returned: _earlier, ...dispute }) => ({
     ...dispute,
     status: 'lost',
+    amount,
     ...(returned !== undefined && { returned }),
     ...(refundedBefore !== undefined && { refundedBefore }),
     ...(opensCase && { isNewLoss: true }),

@@ -27,8 +27,7 @@ export const refundOnRequest = (
     throw conflict('payment_not_captured', 'The order is on credit and not paid yet. Only received money can be refunded.');
   if (status !== 'confirmed' && status !== 'refunded')
     throw conflict('payment_not_captured', `The payment is ${status}. Only captured money can be refunded.`);
-  // More than the payment has gone back if a refund was paid both by hand and by the provider.
-  const left = { minor: Math.max(0, leftOf(payment).minor), currency };
+  const left = leftOf(payment);
   const amount = request.amount === undefined ? left : parseMoney(request.amount, currency);
   if (left.minor === 0 || compareMoney(amount, left) > 0) {
     const message = `Only ${formatMoney(left)} ${currency} of the payment can still be refunded.`;
@@ -59,7 +58,7 @@ export const refundCancelled = (
   ];
 
   const left = leftOf(payment);
-  if (left.minor <= 0) {
+  if (left.minor === 0) {
     const reversal = payment.status === 'confirmed' && !isReversed(payment) ? [reversed(payment, request.reason, metadata)] : [];
     const loss = lossOf(payment);
     if (loss && !payment.isCancelled) return [...reversal, ...coveredRefund(loss.amount)];

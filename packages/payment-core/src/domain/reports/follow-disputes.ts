@@ -7,7 +7,7 @@ import { isReversed } from '../refunds/reversal.js';
 import type { Reconciliation } from './reconciliation.js';
 import type { ReportedDispute } from './report.js';
 
-/** The end of a dispute that the payment does not know yet. A loss is repeated after an appeal, or if the bank returns a part of it. */
+/** The end of a dispute that the payment does not know yet. A loss is repeated after an appeal, if its amount changes, or if the bank returns a part of it. */
 export interface DisputeOutcome {
   readonly type: 'win' | 'first-loss' | 'repeated-loss';
   readonly dispute: ReportedDispute;
@@ -35,8 +35,9 @@ const newOutcomeOf = (run: Reconciliation, dispute: ReportedDispute): DisputeOut
   const known = findDispute(run.payment, dispute.id);
   if (dispute.status === 'open') return undefined;
   if (dispute.status === 'won') return known?.status === 'won' ? undefined : 'win';
-  if (known?.status === 'lost') return returnedOf(run, dispute) === run.minor(known.returned) ? undefined : 'repeated-loss';
-  return findLoss(run, dispute) ? 'repeated-loss' : 'first-loss';
+  if (known?.status !== 'lost') return findLoss(run, dispute) ? 'repeated-loss' : 'first-loss';
+  const isSame = Number(dispute.amount) === Number(known.amount) && returnedOf(run, dispute) === run.minor(known.returned);
+  return isSame ? undefined : 'repeated-loss';
 };
 
 /** An open dispute is announced again when its terms change, as when it is answered or an inquiry becomes a chargeback. */
@@ -51,18 +52,19 @@ export const announceDisputes = (run: Reconciliation, outcomes: readonly Dispute
 };
 
 const describeOpening = (run: Reconciliation, dispute: ReportedDispute): EventData<'payment.disputed'> => {
-  const { id, status, reason, refundable = false, dueBy = null, withdrawn = false, answered } = dispute;
+  const { id, status, reason, refundable = false, dueBy = null, withdrawn, answered } = dispute;
   const known = findDispute(run.payment, id);
   // A report with neither `withdrawn` nor `returned` says nothing about money, so what was known stays, as it does in the ledger.
-  const returnedBefore = known?.status === 'open' && !withdrawn ? known.returnedWhileOpen : undefined;
-  const returnedWhileOpen = status === 'open' ? (dispute.returned ?? returnedBefore) : undefined;
+  const isUnchanged = known?.status === 'open' && !withdrawn && run.minor(dispute.returned) === 0;
+  const money = isUnchanged ? { withdrawn: known.withdrawn, returned: known.returnedWhileOpen } : dispute;
+  const returnedWhileOpen = status === 'open' ? money.returned : undefined;
   // The merchant keeps a returned part during an appeal, even if the gateway does not repeat it.
   const returned = run.minor(returnedWhileOpen ?? known?.returned);
   return {
     ...describeDispute(run, dispute),
     reason,
     refundable,
-    withdrawn,
+    withdrawn: money.withdrawn ?? false,
     ...(dueBy !== null && { dueBy }),
     ...(status === 'open' && answered && { answered }),
     ...(returned > 0 && { returned: run.format(returned) }),
@@ -73,6 +75,7 @@ const isOpenOnTerms = (run: Reconciliation, terms: EventData<'payment.disputed'>
   const known = findDispute(run.payment, terms.disputeId);
   return (
     known?.status === 'open' &&
+    Number(known.amount) === Number(terms.amount) &&
     known.refundable === terms.refundable &&
     known.dueBy === (terms.dueBy ?? null) &&
     (known.withdrawn ?? false) === terms.withdrawn &&
@@ -112,7 +115,8 @@ const resizeLoss = (run: Reconciliation, loss: Refund, size: number): void => {
 export const closeDispute = (run: Reconciliation, { type, dispute }: DisputeOutcome): void => {
   const returned = type === 'win' ? 0 : returnedOf(run, dispute);
   const refundedBefore = type === 'first-loss' ? refundedBeside(run, dispute) : 0;
-  const opensCase = type !== 'win' && findDispute(run.payment, dispute.id)?.status !== 'lost';
+  const known = findDispute(run.payment, dispute.id);
+  const opensCase = type !== 'win' && (known?.status !== 'lost' || Number(dispute.amount) > Number(known.amount));
   const data: EventData<'payment.dispute-closed'> = {
     ...describeDispute(run, dispute),
     outcome: type === 'win' ? 'won' : 'lost',

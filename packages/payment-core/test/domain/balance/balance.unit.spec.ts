@@ -110,6 +110,24 @@ describe('The balance of a payment', () => {
     ['a loss covers a refund, and is won later', 0, [items(1, '30'), dispute('lost'), dispute('won'), closeDisputeCase]],
     ['a late win has its own case', 0, wonLate],
     ['the case of a late win is closed', 0, [...wonLate, closeDisputeCase]],
+    ['a dispute is lost with less than it began with', 0, [dispute('open'), dispute('lost', '60')]],
+    ['a loss grows', 0, [dispute('lost', '60'), dispute('lost')]],
+    ['a loss covers later items, and is won', 0, [dispute('lost'), items(1, '30'), dispute('won'), closeDisputeCase]],
+    [
+      'a second loss ends the case of a late win, but leaves money for its items',
+      20,
+      [
+        dispute('lost'),
+        items(1, '30'),
+        dispute('won'),
+        report({ disputes: [{ id: 'du_2', amount: '80', status: 'lost', reason: 'general' }] }),
+      ],
+    ],
+    [
+      'a new refund replaces one that a loss had reduced',
+      0,
+      [items(2, '30'), dispute('lost', '80'), dispute('won', '80'), adminRefund('30'), discard('r2')],
+    ],
     ['a surplus is going back', 0, [chargeAgain]],
     [
       'a surplus goes back twice',
@@ -142,6 +160,12 @@ describe('The balance of a payment', () => {
     expect(accept(play(...paidTwice, accept))).to.deep.equal([]);
     expect(() => acceptImbalance(play(...paidTwice), '20', byAdmin)).to.throw();
     expect(acceptImbalance(play(...paidTwice), '30', byAdmin)).to.have.length(1);
+  });
+
+  it('tells of a loss again only if it grows', () => {
+    const isCase = (amount: string) =>
+      play(dispute('lost', '60'), closeDisputeCase, dispute('lost', amount)).disputes?.[0]?.isNewLoss;
+    expect(['50', '60', '70'].map(isCase)).to.deep.equal([undefined, undefined, true]);
   });
 
   it('allows no refund once more has left than came in', () => {
