@@ -72,8 +72,11 @@ export const outcomeOf = (pieces: Lines, { refund = null, isPaid, isCovered = fa
 
 /** An order needs `kept` only once its refunds no longer tell what is left. */
 export const keptAfter = ({ kept, refund }: Outcome, order: Order): Pick<Order, 'kept'> => {
-  const isBelowRefunds = parseMoney(kept, order.currency).minor < keptOf(order) - parseMoney(refund, order.currency).minor;
-  return isBelowRefunds || order.kept !== undefined ? { kept } : {};
+  const { currency } = order;
+  const afterRefund = Math.max(0, keptOf(order) - parseMoney(refund, currency).minor);
+  if (parseMoney(kept, currency).minor < afterRefund) return { kept };
+  // An event of 0.5.0 may state more, because it counts only refunds.
+  return order.kept === undefined ? {} : { kept: formatMoney({ minor: afterRefund, currency }) };
 };
 
 const keptOf = (order: Order): number => {

@@ -1,4 +1,6 @@
 import { expect } from 'chai';
+import { evolve } from '../../src/domain/evolve.js';
+import type { OrderState } from '../../src/domain/order.js';
 import { created } from '../../src/domain/placement.js';
 import type { PriceInput } from '../../src/domain/pricing.js';
 import { pricedLinesOf } from '../../src/domain/refunds.js';
@@ -155,6 +157,16 @@ describe('Cancelling items', () => {
       expect(dataOf(order, receive(1, { refund: 0, ...money }))).to.include({ refund: '0.00', kept: '30.91' });
       expect(dataOf(order, receive(2))).to.include({ refund: '8.68', kept: '22.23' });
     });
+
+  it('remembers unpaid pieces after an event of 0.5.0, whose `kept` ignores them', () => {
+    const { events } = after(cancel(oneMug, { refund: 0, isPaid: false }), cancel(oneMug, { refund: 8 }));
+    const mixed = events.map((event) =>
+      event.type === 'order.items-cancelled' && event.data.number === 2
+        ? { ...event, data: { ...event.data, kept: '40.23' } }
+        : event,
+    );
+    expect(mixed.reduce<OrderState>((order, event) => evolve(order, event, 'o1'), undefined)).to.include({ kept: '31.57' });
+  });
 
   it('takes the refund that an admin names, and can remove postage', () => {
     expect(dataOf(after(), cancel(oneMug, { refund: 0 }))).to.include({ refund: '0.00', kept: '48.23' });
