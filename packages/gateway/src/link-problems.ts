@@ -1,4 +1,4 @@
-import { readyResponse, serviceNames, type SystemProblem, systemProblemList } from '@ordermill/contracts';
+import { readyResponse, serviceNames, servicePaths, type SystemProblem, systemProblemList } from '@ordermill/contracts';
 import { messageOf, withDeadline } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
 import type { AppMiddleware } from '@ordermill/service-kit';
@@ -6,6 +6,7 @@ import { z } from 'zod';
 import type { AccessControl } from './access-control.js';
 import { type Answer, askForClient, get, parseBody, sendAnswer } from './own-requests.js';
 import { describeReadiness } from './readiness.js';
+import { variableOf } from './settings.js';
 import type { Upstream } from './upstream.js';
 
 /** The operations API has the gateway's own timeout first, and a service gives its database 10 seconds. */
@@ -27,7 +28,7 @@ export const linkProblems =
     const list = systemProblemList.parse(JSON.parse(answer.body));
     const wanted = String(ctx.query['service'] ?? '').toLowerCase();
     const chosen = Object.entries(services).filter(([service]) => wanted === '' || wanted === service);
-    const checks = chosen.map(([service, upstream]) => checkService(service, upstream));
+    const checks = chosen.map(([service, upstream]) => checkService(service, upstream, ctx.get('Authorization')));
     if (wanted === '') checks.push(checkOwnDatabase(accessControl));
     const found = (await Promise.all(checks)).flat();
     const added = found.filter(
@@ -54,15 +55,20 @@ type Finding =
   | { readonly type: 'running'; readonly problems: z.infer<typeof linksResponse>['problems'] }
   | { readonly type: 'absent'; readonly message: string };
 
+const working: Finding = { type: 'running', problems: [] };
+const faulty = (code: string, message: string): Finding => ({ type: 'running', problems: [{ code, message }] });
+
 interface Replica {
   /** For messages, such as `at http://order:8080`. */
   readonly place: string;
   readonly ask: (path: string) => Promise<Pick<Answer, 'status' | 'body'>>;
+  /** Absent in the gateway's own process, where all services have the same sign-in settings. */
+  readonly askAsAdmin?: Replica['ask'];
 }
 
 /** An absent replica is only a warning while another one runs, because that is what every deploy looks like. */
-const checkService = async (service: string, upstream: Upstream): Promise<readonly SystemProblem[]> => {
-  const replicas = upstream.urls?.map(remoteReplica) ?? [localReplica(upstream)];
+const checkService = async (service: string, upstream: Upstream, authorization: string): Promise<readonly SystemProblem[]> => {
+  const replicas = upstream.urls?.map((url) => remoteReplica(url, authorization)) ?? [localReplica(upstream)];
   const findings = await Promise.all(replicas.map((replica) => checkReplica(service, replica)));
   const severity = findings.some(({ type }) => type === 'running') ? 'warning' : 'error';
   return findings.flatMap((finding): SystemProblem[] =>
@@ -72,40 +78,54 @@ const checkService = async (service: string, upstream: Upstream): Promise<readon
   );
 };
 
-const checkReplica = async (service: string, { place, ask }: Replica): Promise<Finding> => {
-  const setting = `${service.replaceAll('-', '_').toUpperCase()}_URL`;
+const checkReplica = async (service: string, replica: Replica): Promise<Finding> => {
+  const { place, ask } = replica;
+  const setting = variableOf(service);
   try {
     const answer = await ask('/health/links');
     const links = answer.status === 200 ? parseBody(linksResponse, answer.body) : undefined;
     if (!links) return judgeReadiness(service, place, await ask('/health/ready'));
-    if (links.service === service) return { type: 'running', problems: links.problems };
-    const message = `The gateway finds the ${links.service} service ${place} instead. Correct ${setting}.`;
-    return { type: 'running', problems: [{ code: 'wrong_service', message }] };
+    if (links.service !== service)
+      return faulty('wrong_service', `The gateway finds the ${links.service} service ${place} instead. Correct ${setting}.`);
+    return links.problems.length > 0 ? { type: 'running', problems: links.problems } : await checkSignIn(service, replica);
   } catch (error) {
+    // A connection that cannot be made fails earlier, so this replica takes requests and leaves them without an answer.
+    if (error instanceof Error && error.name === 'TimeoutError')
+      return faulty('service_unready', `It accepts connections ${place}, but does not answer. Check its log, and restart it.`);
     const message = `The gateway cannot reach it ${place}: ${messageOf(error)}. Check that it runs, and check ${setting}.`;
     return { type: 'absent', message };
   }
 };
 
+/** Each service checks tokens itself, so one with wrong settings refuses every customer although all its links work. */
+const checkSignIn = async (service: string, { place, askAsAdmin }: Replica): Promise<Finding> => {
+  if (!askAsAdmin || (service !== 'order' && service !== 'payment')) return working;
+  const { status } = await askAsAdmin(`${servicePaths[service]}?limit=1`);
+  if (status !== 401 && status !== 421 && status < 500) return working;
+  const advice = status === 401 ? 'Give every program the same API_KEYS and sign-in settings.' : 'Check its log.';
+  return faulty('service_unready', `It answers a request with your token ${place} with ${status}. ${advice}`);
+};
+
 /** For a replica that does not check its links: it is starting or stopping, is of an earlier release, or was not built with Ordermill. */
 const judgeReadiness = (service: string, place: string, { status, body }: Pick<Answer, 'status' | 'body'>): Finding => {
   const mayLackHealthRoutes = !serviceNames.some((name) => name === service);
-  if (status === 200 || (status < 500 && mayLackHealthRoutes)) return { type: 'running', problems: [] };
+  if (status < 500 && mayLackHealthRoutes) return working;
   const checks = parseBody(readyResponse, body)?.checks ?? { answer: String(status) };
+  if (status === 200 && checks['migrations'] === 'ok') return working;
+  if (status === 200)
+    return faulty('wrong_service', `The gateway finds another program ${place}. Correct ${variableOf(service)}.`);
   const message = `It is not ready ${place}: ${describeReadiness({ ok: false, checks })}. Check its log.`;
   if (checks['service'] !== undefined) return { type: 'absent', message };
-  return { type: 'running', problems: [{ code: 'service_unready', message }] };
+  return faulty('service_unready', message);
 };
 
-const remoteReplica = (url: string): Replica => {
+const remoteReplica = (url: string, authorization: string): Replica => {
   const { origin } = new URL(url);
-  return {
-    place: `at ${origin}`,
-    ask: async (path) => {
-      const response = await fetch(origin + path, { redirect: 'manual', signal: AbortSignal.timeout(timeoutsMs.service) });
-      return { status: response.status, body: await response.text() };
-    },
+  const ask = async (path: string, headers: Record<string, string> = {}) => {
+    const response = await fetch(origin + path, { headers, redirect: 'manual', signal: AbortSignal.timeout(timeoutsMs.service) });
+    return { status: response.status, body: await response.text() };
   };
+  return { place: `at ${origin}`, ask, askAsAdmin: (path) => ask(path, { authorization }) };
 };
 
 const localReplica = (upstream: Upstream): Replica => ({

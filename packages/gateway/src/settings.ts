@@ -22,7 +22,7 @@ const serviceUrls = z
 export type UpstreamName = ServiceName | 'operations';
 
 /** `ORDER_URL`, `EVENT_STORE_URL`, … */
-const variableOf = (name: string): string => `${name.replaceAll('-', '_').toUpperCase()}_URL`;
+export const variableOf = (name: string): string => `${name.replaceAll('-', '_').toUpperCase()}_URL`;
 
 const upstreamNames: readonly UpstreamName[] = [...serviceNames, 'operations'];
 

@@ -66,7 +66,7 @@ export const createHttpUpstream = (options: HttpUpstreamOptions): Upstream => {
     proxy.web(request, response, { target, agent, buffer: body }, (error) => {
       if (response.headersSent || response.destroyed) return;
       if (body.connectTimedOut) replicas.markUnreachable(target);
-      else if (!body.connected) replicas.markUnready(target);
+      else if (!body.connected || body.responseTimedOut) replicas.markUnready(target);
       log.warn({ err: error, requestId: request.headers['x-request-id'], target }, `the ${name} service failed to answer`);
       // A retry is safe if the replica has not received the request, or if the request only reads.
       const isRetryable = !body.connected || request.method === 'GET' || request.method === 'HEAD';

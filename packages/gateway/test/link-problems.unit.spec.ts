@@ -1,8 +1,9 @@
 import type { SystemProblem } from '@ordermill/contracts';
 import { createLogger } from '@ordermill/service-kit';
 import { expect } from 'chai';
+import sinon from 'sinon';
 import { createHttpUpstream } from '../src/upstream.js';
-import { gatewayOf, listening, unusedUrl } from './support/servers.js';
+import { endAfterTest, gatewayOf, listening, unusedUrl } from './support/servers.js';
 
 type Answers = Readonly<Record<string, readonly [status: number, body: object]>>;
 
@@ -23,7 +24,8 @@ describe('The problems that the gateway adds', () => {
   const upstreamOf = async (...replicas: readonly (Answers | 'down')[]) =>
     createHttpUpstream({ name: 'any', urls: await Promise.all(replicas.map(startReplica)), log: createLogger('silent') });
 
-  const ready: Answers = { '/health/ready': [200, {}] };
+  const readyWith = (checks: object): Answers => ({ '/health/ready': [200, { status: 'ready', checks }] });
+  const ready = readyWith({ database: 'ok', migrations: 'ok', consumer: 'ok', relay: 'ok' });
   const unready = (checks: object): Answers => ({ '/health/ready': [503, { status: 'unavailable', checks }] });
   const links = (service: string, ...codes: string[]): Answers => ({
     '/health/links': [200, { service, problems: codes.map((code) => ({ code, message: 'Look.' })) }],
@@ -37,7 +39,13 @@ describe('The problems that the gateway adds', () => {
     'a replica that starts beside one that runs': [[ready, unready({ service: 'starting' })], 'warning service_unreachable'],
     'no running replica': [['down', unready({ service: 'starting' })], 'error service_unreachable'],
     'replicas that take requests but cannot write': [[ready, broken, broken], 'error database_unavailable'],
+    'a replica that refuses the token': [
+      [ready, { ...links('payment'), '/api/payments?limit=1': [401, {}] }],
+      'error service_unready',
+    ],
     'the URL of another service': [[links('voucher')], 'error wrong_service'],
+    'the URL of the operations service': [[readyWith({ operations: 'ok' })], 'error wrong_service'],
+    'the URL of a server that answers everything': [[{ '/health/ready': [200, {}] }], 'error wrong_service'],
     'the URL of an unknown server': [[{}], 'error service_unready'],
   };
 
@@ -49,6 +57,17 @@ describe('The problems that the gateway adds', () => {
       const { data } = (await (await fetch(`${url}/api/ops/problems`)).json()) as { data: SystemProblem[] };
       expect(data.map(({ severity, code }) => `${severity} ${code}`)).to.deep.equal(expected);
     });
+
+  it('are an error for a frozen replica beside one that runs, because it still accepts connections', async () => {
+    const timeout = new AbortController();
+    const frozen = await listening(() => timeout.abort(new DOMException('late', 'TimeoutError')));
+    const payment = createHttpUpstream({ name: 'any', urls: [frozen, await startReplica(ready)], log: createLogger('silent') });
+    const { url } = await gatewayOf(await upstreamOf({ '/api/ops/problems?service=payment': [200, { data: [] }] }), payment);
+    endAfterTest(() => sinon.restore());
+    sinon.stub(AbortSignal, 'timeout').callThrough().onFirstCall().returns(timeout.signal);
+    const { data } = (await (await fetch(`${url}/api/ops/problems?service=payment`)).json()) as { data: SystemProblem[] };
+    expect(data.map(({ severity, code }) => `${severity} ${code}`)).to.deep.equal(['error service_unready']);
+  });
 
   it('are neither checked nor shown for a caller who is no admin', async () => {
     const { url } = await gatewayOf(await upstreamOf({ ...broken, '/api/ops/problems': [401, { code: 'unauthenticated' }] }));

@@ -243,6 +243,15 @@ describe('HTTP upstream with several replicas', () => {
     expect(await response.json()).to.include({ code: 'gateway_timeout', status: 504 });
   });
 
+  it('avoids a frozen replica after its first timeout', async () => {
+    const { url } = await gatewayTo([await listening(() => undefined), await listening(respondWith('fine'))], {
+      timeoutMs: 2_000,
+    });
+    const statuses: number[] = [];
+    for (let round = 0; round < 4; round += 1) statuses.push((await fetch(`${url}/api/orders`)).status);
+    expect(statuses).to.have.members([200, 200, 200, 504]);
+  });
+
   it('returns 503 at once after a connection has timed out', async () => {
     const { url } = await gatewayTo([await blockedUrl()], { connectMs: 1_000 });
     const ask = async () => {

@@ -112,6 +112,8 @@ export const startingListener = (log: Logger): RequestListener =>
     middleware: [
       (ctx) => {
         ctx.respond = false;
+        // This tells the gateway to prefer another replica until this one is ready.
+        ctx.set('Connection', 'close');
         // Not thrown, because that would write a warning to the log.
         sendProblem(ctx.res, new DomainError('unavailable', 'starting', 'The service is starting. Try again in a moment.'));
       },

@@ -5,6 +5,7 @@ import type { Problem } from '@ordermill/eventing';
 import type { Database } from '@ordermill/eventing/event-sourcing';
 import { messageOf, withDeadline } from '@ordermill/eventing/internal';
 import { type AppMiddleware, type PrincipalState, type Readiness, runChecks } from '@ordermill/http-kit';
+import pg from 'pg';
 
 interface HealthOptions {
   readonly stopping: AbortSignal;
@@ -40,6 +41,12 @@ export const checkReadiness = (
 /** What an instance knows of its connection to the broker. */
 type ReadBrokerState = () => Promise<{ readonly attached: boolean; readonly problems: readonly Problem[] }>;
 
+/** The tables that a request writes to. */
+interface WrittenTables {
+  readonly appended: readonly string[];
+  readonly updated: readonly string[];
+}
+
 const databaseTimeoutMs = 10_000;
 
 /** Serves `/health/links`. Requests share a running check, so that a database that hangs does not lose its whole pool to them. */
@@ -48,10 +55,11 @@ export const linkRoutes = (
   database: Database,
   { stopping }: HealthOptions,
   readBrokerState: ReadBrokerState,
+  tables: WrittenTables = { appended: ['eventing.event_log'], updated: [] },
 ): AppMiddleware => {
   let running: Promise<readonly Problem[]> | undefined;
   const check = async (): Promise<readonly Problem[]> => {
-    const problems = await checkDatabase(database);
+    const problems = await checkDatabase(database, tables);
     return problems.length > 0 ? problems : checkBroker(readBrokerState);
   };
   return new Router<PrincipalState>({ sensitive: true })
@@ -68,18 +76,23 @@ export const linkRoutes = (
     .routes();
 };
 
-const checkDatabase = async (database: Database): Promise<readonly Problem[]> => {
+const checkDatabase = async (database: Database, { appended, updated }: WrittenTables): Promise<readonly Problem[]> => {
   try {
     // A row lock is written and committed like a change, but this one changes nothing and delays no heartbeat.
     await database.query({ text: 'select id from eventing.instances limit 1 for key share skip locked' });
-    // Planning an insert needs the same right and the same table lock as running it.
-    await database.query({ text: 'explain insert into eventing.event_log default values' });
-    if (!(await database.hasPendingMigrations())) return [];
-    return [{ code: 'schema_incomplete', message: 'Its database lacks migrations. Restart the service, which runs them.' }];
+    if (await database.hasPendingMigrations())
+      return [{ code: 'schema_incomplete', message: 'Its database lacks migrations. Restart the service, which runs them.' }];
+    // Planning a statement needs the same rights and table locks as running it. A single one waits only once for a busy pool.
+    const inserts = [...appended, ...updated].map((table, index) => `i${index} as (insert into ${quote(table)} default values)`);
+    const updates = updated.map((table) => `(select 1 from ${quote(table)} for update)`);
+    await database.query({ text: `explain with ${inserts.join(', ')} select ${updates.join(', ')}` });
+    return [];
   } catch (error) {
     return [cannotWrite(messageOf(error))];
   }
 };
+
+const quote = (tablePath: string): string => tablePath.split('.').map(pg.escapeIdentifier).join('.');
 
 const cannotWrite = (reason: string): Problem => ({
   code: 'database_unavailable',

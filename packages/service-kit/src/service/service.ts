@@ -53,9 +53,11 @@ export const assembleService = async (module: ServiceModule, database: Database,
       isAttached: () => Promise.resolve(runtime.attached),
       readLagSeconds: async () => (await runtime.relay.status()).lagSeconds,
     });
-  const links = linkRoutes(name, database, options, () =>
-    Promise.resolve({ attached: runtime.attached, problems: runtime.problems() }),
-  );
+  const readBrokerState = () => Promise.resolve({ attached: runtime.attached, problems: runtime.problems() });
+  const links = linkRoutes(name, database, options, readBrokerState, {
+    appended: ['eventing.inbox', 'eventing.event_log', 'eventing.answers', 'eventing.timers'],
+    updated: projections.map(({ view }) => database.dataSource.getMetadata(view).tablePath),
+  });
 
   const responses = new IdempotentResponses(unitOfWork);
   const secret = IDEMPOTENCY_SECRET ?? (await retryWhileUnavailable(() => responses.generatedSecret(), options));

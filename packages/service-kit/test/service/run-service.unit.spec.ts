@@ -21,6 +21,7 @@ describe('A runner @long', function () {
     for (const path of ['/api/orders', '/metrics']) {
       const answer = await fetch(url + path);
       expect([answer.status, answer.headers.has('retry-after')]).to.deep.equal([503, true]);
+      expect(answer.headers.get('connection')).to.equal('close');
     }
     child.kill('SIGTERM');
     child.kill('SIGINT');

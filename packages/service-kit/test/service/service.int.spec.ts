@@ -180,6 +180,24 @@ describe('A service', () => {
     expect(statuses).to.deep.equal([200, 421]);
   });
 
+  it('reports a lock on a table that requests write to', async () => {
+    await service.attach();
+    const server = new HttpServer(service.listener);
+    const port = await server.listen('127.0.0.1', 0);
+    const readLinks = async (): Promise<unknown> => (await fetch(`http://127.0.0.1:${port}/health/links`)).json();
+    const client = await service.database.pool.connect();
+    try {
+      expect(await readLinks()).to.deep.equal({ service: 'order', problems: [] });
+      await client.query('begin; lock table eventing.answers in share mode');
+      expect(await readLinks())
+        .to.have.nested.property('problems[0].message')
+        .that.includes('lock timeout');
+    } finally {
+      client.release(true);
+      await server.drain(0);
+    }
+  });
+
   it('is not ready while a migration is missing', async () => {
     await service.attach();
     await service.database.revert();

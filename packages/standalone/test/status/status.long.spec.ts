@@ -84,6 +84,13 @@ describe('ordermill status', () => {
     isOpen: false,
   });
 
+  const revoke = (right: string, schema: string, table: string): Fault => ({
+    name: `a service lacks the right to ${right} in ${table}`,
+    begin: () => runSql(serverUrl, 'ordermill_order', `revoke ${right} on ${schema}.${table} from shop`),
+    repair: () => runSql(serverUrl, 'ordermill_order', `grant ${right} on ${schema}.${table} to shop`),
+    cause: new RegExp(`order: .*permission denied for table ${table}`),
+  });
+
   const readOnly: Fault = {
     name: 'PostgreSQL is read-only',
     begin: () => sql('alter system set default_transaction_read_only = on', 'select pg_reload_conf()'),
@@ -112,12 +119,9 @@ describe('ordermill status', () => {
       cause: /\n\nvoucher: .*not currently accepting connections.*\n$/,
       isOpen: true,
     },
-    {
-      name: 'a service may not append to its log',
-      begin: () => runSql(serverUrl, 'ordermill_order', 'revoke insert on eventing.event_log from shop'),
-      repair: () => runSql(serverUrl, 'ordermill_order', 'grant insert on eventing.event_log to shop'),
-      cause: /order: .*permission denied for table event_log/,
-    },
+    revoke('insert', 'eventing', 'event_log'),
+    revoke('insert', 'public', 'orders'),
+    revoke('update', 'public', 'orders'),
     {
       name: 'the database of the archive is silent',
       begin: () => program('event-store').database.freeze(),
