@@ -44,7 +44,7 @@ export const expectNoRefusedEvents = async (
   const orders = new Set(orderIds);
   const refused = (await Promise.all(databases.map((database) => readRefusedEvents(database)))).flat();
   const found = refused.filter(({ subject }) => orders.has(subject)).map(({ service, eventId }) => `${eventId} of ${service}`);
-  if (found.length > 0) throw blocked(`RabbitMQ refuses these events. Fix the cause or discard them first: ${listOf(found)}.`);
+  if (found.length > 0) throw blocked(`RabbitMQ refuses these events. Fix the cause first: ${listOf(found)}.`);
 };
 
 // After a write, a service keeps the stream in memory for up to a minute. It could write the old data again.

@@ -387,7 +387,7 @@ describe("Personal data in a merchant's shop", () => {
       `insert into eventing.refused_subjects (service, subject, error, attempts, due) values ('event-store', '${id}', 'full', 1, now() + interval '1 day');
        insert into eventing.refused_events (service, subject, position) select service, subject, position from eventing.event_log where id = 'signed'`,
     );
-    expect(await erase()).to.include('discard them first: signed of event-store');
+    expect(await erase()).to.include('Fix the cause first: signed of event-store');
     await admin.call('/api/ops/refused-events/event-store/signed', { method: 'DELETE' });
     expect(await until(erase, (answer) => !answer.includes('Try again'))).to.equal('{"orders":1}');
     const rows = await dump();

@@ -58,7 +58,7 @@ const DiscardDialog = ({ event, onClose }: { readonly event: RefusedEventRespons
       onAct={() => discard.mutate(event, { onSuccess: onClose })}
       onClose={onClose}
     >
-      {`${event.type} of ${event.subject} is not tried again. Later events of the subject are published without it.`}
+      {`${event.type} of ${event.subject} is not tried again. Later events of the subject are published without it, and whatever waits for it, such as an order, stays stuck.`}
     </ConfirmDialog>
   );
 };
