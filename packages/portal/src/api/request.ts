@@ -39,13 +39,11 @@ interface RequestOptions {
   /** The version of the order that the user has seen. */
   readonly ifVersion?: number;
   readonly signal?: AbortSignal;
-  /** An error status that is a valid answer if its body is plain JSON. */
-  readonly alsoAnswers?: number;
 }
 
 /** Calls the gateway. Rejects with ApiProblem if it refuses, and with NetworkError if it does not answer. */
 export const request = async <Body>(path: string, options: RequestOptions = {}): Promise<Body> => {
-  const { method = 'GET', body, signal, alsoAnswers } = options;
+  const { method = 'GET', body, signal } = options;
   const init = {
     method,
     headers: headersOf(options),
@@ -56,8 +54,7 @@ export const request = async <Body>(path: string, options: RequestOptions = {}):
     if (signal?.aborted) throw cause;
     throw new NetworkError('Ordermill cannot be reached. Check your connection.', { cause });
   });
-  const isAnswer = response.ok || (response.status === alsoAnswers && contentType(response).startsWith('application/json'));
-  if (!isAnswer) throw await problemIn(response);
+  if (!response.ok) throw await problemIn(response);
   return (response.status === 204 ? undefined : await response.json()) as Body;
 };
 
