@@ -22,7 +22,7 @@ export class VirtualHostGuard {
   private isAccepted = false;
   private readonly refusal = new AbortController();
   /** Aborted with `OtherShop`. That can be long after the start, because the shop's services start without their broker. */
-  readonly refused = this.refusal.signal;
+  readonly refused: AbortSignal = this.refusal.signal;
 
   constructor(
     private readonly urls: readonly string[],
