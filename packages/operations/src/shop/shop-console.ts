@@ -1,8 +1,9 @@
 import { type ConsoleOptions, OperationsConsole, RabbitMqBroker } from '@ordermill/console';
-import { anyApplication, type Extend, mountGuarded, type Sources } from '@ordermill/console/internal';
-import { type CrashTest, crashTestOperations, userOperations } from '@ordermill/contracts';
+import { anyApplication, type Extend, mountGuarded, type ServiceDatabase, type Sources } from '@ordermill/console/internal';
+import { type CrashTest, crashTestOperations, type SystemProblem, userOperations } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
 import { type AppMiddleware, mount } from '@ordermill/service-kit';
+import { lostEventProblems } from './lost-events.js';
 import { measurePayments } from './payment-problems.js';
 import { shopApplication, shopNamespace } from './shop.js';
 import { eraseUser, exportUser } from './user-data.js';
@@ -27,7 +28,11 @@ const shopExtension =
     const isShop = namespace === shopNamespace;
     const closing = new AbortController();
     const { databases, broker } = sources;
-    const checkBroker = broker instanceof RabbitMqBroker ? () => broker.checkPublishing(closing.signal) : undefined;
+    const checkBroker = async (orders: ServiceDatabase): Promise<readonly SystemProblem[]> => {
+      if (!(broker instanceof RabbitMqBroker)) return [];
+      const refusal = await broker.checkPublishing(closing.signal);
+      return refusal ? [{ service: orders.service, severity: 'error', ...refusal }] : lostEventProblems(orders, sources);
+    };
     const stopMeasuring = measurePayments(isShop ? databases : []);
     return {
       application: isShop ? shopApplication(databases, warnings, checkBroker) : anyApplication,

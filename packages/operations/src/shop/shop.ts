@@ -30,7 +30,7 @@ const statusAfter: Readonly<Record<string, OrderStatus>> = orderStatusAfter;
 export const shopApplication = (
   databases: readonly ServiceDatabase[],
   warnings: readonly string[],
-  checkBroker?: () => Promise<Pick<SystemProblem, 'code' | 'message'> | undefined>,
+  checkBroker?: (orders: ServiceDatabase) => Promise<readonly SystemProblem[]>,
 ): Application => ({
   recipientsOf,
   checkEdit,
@@ -60,8 +60,7 @@ export const shopApplication = (
     if (service !== 'order') return [];
     const unset = warnings.map((message): SystemProblem => ({ service, code: 'setting_unset', severity: 'warning', message }));
     // All services share the broker, so it is checked once, for the service that needs it first.
-    const refusal = await checkBroker?.();
-    const ofBroker: SystemProblem[] = refusal ? [{ service, severity: 'error', ...refusal }] : [];
+    const ofBroker = (await checkBroker?.(database)) ?? [];
     return [...ofBroker, ...(await orderProblems(database)), ...unset];
   },
 });

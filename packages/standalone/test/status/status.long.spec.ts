@@ -28,6 +28,8 @@ interface Fault {
   readonly stopsService?: true;
 }
 
+type ServiceRow = { readonly service: string } & Readonly<Record<'consumers' | 'queued' | 'unpublished', number | null>>;
+
 describe('ordermill status', () => {
   let rabbitmq: PrivateRabbitmq;
   let stopBroker: (() => Promise<void>) | undefined;
@@ -213,6 +215,55 @@ describe('ordermill status', () => {
 
     itRaisesNoAlarm();
     for (const fault of faults) itNames(fault);
+
+    /** Makes the events of an order five minutes old, and removes the traces of recent starts and backlogs. */
+    const letTimePass = async (orderId: string): Promise<void> => {
+      for (const service of ['order', 'payment'])
+        await runSql(
+          serverUrl,
+          `ordermill_${service}`,
+          `update eventing.event_log set appended_at = now() - interval '5 minutes' where subject = '${orderId}'`,
+          `update eventing.consumers set started_at = now() - interval '4 minutes'`,
+          'update eventing.inbox set event_time = handled_at',
+          'delete from eventing.samples',
+        );
+    };
+    const readRow = async (service: string) => {
+      const { services } = JSON.parse((await ordermill(url, 'status', '--json')).output) as { services: ServiceRow[] };
+      return services.find((row) => row.service === service);
+    };
+
+    for (const [service, type] of [
+      ['payment', 'order.created'],
+      ['order', 'payment.confirmed'],
+    ] as const)
+      it(`prints a command that recovers an order whose ${type} was purged`, async () => {
+        await ordermill(url, 'consumers', 'pause', service);
+        await until(async () => (await readRow(service))?.consumers === 0, patiently);
+        await place();
+        const [orderId = ''] = undelivered;
+        await until(async () => (await ordermill(url, 'journey', orderId)).output.includes(type), patiently);
+        await until(
+          async () => (await readRow('payment'))?.unpublished === 0 && Boolean((await readRow(service))?.queued),
+          patiently,
+        );
+        await letTimePass(orderId);
+        await eventually(expectNoProblems, patiently);
+
+        await rabbitmq.rabbitmqctl('purge_queue', `ordermill.${service}`);
+        await ordermill(url, 'consumers', 'resume', service);
+        let advice = '';
+        await eventually(async () => {
+          await letTimePass(orderId);
+          const { code, output } = await ordermill(url, 'status');
+          advice = /safe to run: ordermill (.*)/.exec(output)?.[1] ?? '';
+          expect(advice, output).to.include(`--type ${type}`);
+          expect(code).to.equal(1);
+        }, patiently);
+        expect(await ordermill(url, ...advice.split(' '))).to.include({ code: 0 });
+        await expectDeliveries();
+        await eventually(expectNoProblems, patiently);
+      });
   });
 
   describe('for one process with unusual services, behind a transaction pooler', () => {

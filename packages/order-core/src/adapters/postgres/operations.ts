@@ -120,3 +120,17 @@ export const listUnapprovedOrders = async (
     total: rows[0]?.total ?? 0,
   };
 };
+
+/** The ids of the `limit` newest and the `limit` oldest orders that are still `created`. A stuck order ends up among the oldest. */
+export const listWaitingOrders = async (
+  database: OperatedDatabase,
+  { maxAgeMs, limit }: { readonly maxAgeMs: number; readonly limit: number },
+): Promise<readonly string[]> => {
+  const rows = await database.query<{ id: string }>({
+    text: `(select id from orders where status = 'created' order by created_at desc limit $2)
+           union
+           (select id from orders where status = 'created' and created_at > now() - $1 * interval '1 ms' order by created_at limit $2)`,
+    values: [maxAgeMs, limit],
+  });
+  return rows.map(({ id }) => id);
+};

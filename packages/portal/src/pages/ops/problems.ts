@@ -130,6 +130,7 @@ const fromApi = ({ service, code, severity, message, orderId }: SystemProblem, {
     subjects_held: { title: `The ${name} holds back events`, to: '/ops/consumers', act: 'Open held subjects' },
     consumer_paused: { title: `The ${name} is paused`, to: '/ops/consumers', act: 'Open consumers' },
     events_unrouted: { title: `Events of the ${name} reached no queue`, to: '/ops/activity', act: 'Open activity' },
+    events_lost: { title: `The ${name} has missed events`, to: '/ops/consumers', act: 'Open consumers' },
     timers_late: { title: `A timer of the ${name} is late`, to: '/ops/timers', act: 'Open timers' },
     queue_stalled: { title: `The queue of the ${name} does not move`, to: '/ops/queues', act: 'Open queues' },
     slow_handler: { title: `A handler of the ${name} is slow` },
