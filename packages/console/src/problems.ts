@@ -26,11 +26,7 @@ export const listProblems = async (
 ): Promise<{ readonly data: readonly SystemProblem[]; readonly unavailable: readonly string[] }> => {
   const read = async (database: ServiceDatabase): Promise<readonly SystemProblem[]> => {
     const found = await Promise.all([readProblems(database, namespace, sources), application.problemsOf(database)]);
-    return found
-      .flat()
-      .map((problem) =>
-        problem.code === 'slow_handler' && application.limitsHandlers ? { ...problem, severity: 'warning' } : problem,
-      );
+    return application.limitsHandlers ? tolerateSlowHandlers(found.flat()) : found.flat();
   };
   const check = async (database: ServiceDatabase) => {
     const { service } = database;
@@ -43,6 +39,16 @@ export const listProblems = async (
   };
   const results = await Promise.all(databases.map(check));
   return { data: results.flatMap(({ data }) => data), unavailable: results.flatMap(({ unavailable }) => unavailable) };
+};
+
+/** A handler within its timeout, and the work behind it, are only warnings. If it hangs, `handler_timeout` follows. */
+const tolerateSlowHandlers = (problems: readonly SystemProblem[]): readonly SystemProblem[] => {
+  const hasSlowHandler = (consumer: string): boolean =>
+    problems.some(({ code, message }) => code === 'slow_handler' && message.startsWith(`A handler of ${consumer} `));
+  return problems.map((problem) => {
+    const isTolerated = problem.code === 'slow_handler' || (problem.code === 'queue_stalled' && hasSlowHandler(problem.service));
+    return isTolerated ? { ...problem, severity: 'warning' } : problem;
+  });
 };
 
 /** The problems that the schema `eventing` of a service shows. */
@@ -76,11 +82,31 @@ const problemsOfStatus = async (database: ServiceDatabase, namespace: string): P
   const { service } = database;
   return [
     ...(await readRelayProblems(database, service).catch(withoutTable)),
-    ...(await readReportedProblems(database, service).catch(withoutTable)),
+    ...(await problemsOfInstances(database)),
     // As in `status()`, a failure is left out: earlier schemas lack the functions, and a role may lack the right to call them.
     ...(await new MissingConsumers({ database, service }, namespace).problems().catch(() => [])),
     ...(await readOldTransactionProblems(database).catch(withoutTable)),
   ];
+};
+
+const problemsOfInstances = async (database: ServiceDatabase): Promise<readonly Problem[]> => {
+  const current: Problem[] = [];
+  for (const problem of await readReportedProblems(database, database.service).catch(withoutTable))
+    if (!(await isHandledTimeout(database, problem))) current.push(problem);
+  return current;
+};
+
+/** An instance reports a timeout for 150 seconds, because it does not learn that another instance has handled the retry. */
+const isHandledTimeout = async (database: ServiceDatabase, { code, message }: Problem): Promise<boolean> => {
+  if (code !== 'handler_timeout') return false;
+  const [, consumer, eventId] = /^A handler of (\S+) was given up on \S+ (\S+) \(subject /.exec(message) ?? [];
+  const rows = await database.queryOptional({
+    text: `select 1 from ${await database.handledMessages()} where service = $1 and id = $2 and handled_at > now() - interval '3 minutes'
+           union all
+           select 1 from eventing.fired_timers where consumer = $1 and id::text = $2 and fired_at > now() - interval '3 minutes'`,
+    values: [consumer, eventId],
+  });
+  return rows.length > 0;
 };
 
 /** An operator in a hurry runs the command that is printed. After this one, an order could stay without its payment for ever. */

@@ -130,13 +130,26 @@ describe('The problems in the console', () => {
   for (const [name, statements] of Object.entries(healthy))
     it(`include no stall for ${name}`, async () => expect(await findStalls(statements)).to.deep.equal([]));
 
-  it('include a slow handler only as a warning if every handler has a timeout', async () => {
-    const reported = JSON.stringify({ 'status: problems': [{ code: 'slow_handler', message: 'Slow.' }] });
-    await store([added, `update eventing.instances set schedules = '${reported}' where id = 'one'`]);
-    const sources = { broker: undefined, databases: [database], letterStores: [], inboxMs: 0 };
-    const { data } = await listProblems([database], 'shop', sources, { ...anyApplication, limitsHandlers: true });
-    expect(data).to.containSubset([{ code: 'slow_handler', severity: 'warning' }]);
-  });
+  const reports = (code: string, message: string): string =>
+    `update eventing.instances set schedules = '${JSON.stringify({ 'status: problems': [{ code, message }] })}' where id = 'one'`;
+  const slow = (consumer: string): string => reports('slow_handler', `A handler of ${consumer} has run for 70 seconds.`);
+  const timedOut = (id: string): string =>
+    reports('handler_timeout', `A handler of shipping was given up on order.sent ${id} (subject A-1): too slow.`);
+  const withTimeouts: Record<string, readonly [expected: string, ...statements: string[]]> = {
+    'work behind a slow handler': ['warning slow_handler, warning queue_stalled', slow('shipping'), job(70)],
+    'a stall beside a slow consumer': ['warning slow_handler, error queue_stalled', slow('shipping.labels'), job(70)],
+    'a timeout whose retry waits': ['error handler_timeout', timedOut('second'), handled(5)],
+    'a timeout whose retry another instance handled': ['', timedOut('first'), handled(5)],
+  };
+
+  for (const [name, [expected, ...statements]] of Object.entries(withTimeouts))
+    it(`are ${expected || 'none'} for ${name}, if every handler has a timeout`, async () => {
+      await store([added, ...statements]);
+      const sources = { broker: undefined, databases: [database], letterStores: [], inboxMs: 0 };
+      const { data } = await listProblems([database], 'shop', sources, { ...anyApplication, limitsHandlers: true });
+      const ofHandlers = data.filter(({ code }) => /handler|stalled/.test(code));
+      expect(ofHandlers.map(({ severity, code }) => `${severity} ${code}`).join(', ')).to.equal(expected);
+    });
 
   it('tell a late relay that moves from one that has stalled', async () => {
     const late = { service: 'shipping', leading: true, pending: 5_000, lagSeconds: 20 };

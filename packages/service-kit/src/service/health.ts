@@ -1,5 +1,6 @@
 // A service answers two questions about its health. Readiness is for probes, so it is quick and gives no reasons of servers. The check of
 // its links is for `ordermill status`, so it is patient and says why. The gateway shows those reasons only to admins.
+import { setTimeout as sleep } from 'node:timers/promises';
 import Router from '@koa/router';
 import type { Problem } from '@ordermill/eventing';
 import type { Database } from '@ordermill/eventing/event-sourcing';
@@ -48,6 +49,8 @@ interface WrittenTables {
 }
 
 const databaseTimeoutMs = 10_000;
+/** A new instance answers requests a moment before it has attached to its queues, so an early check waits for that. */
+const attachMs = { afterStart: 30_000, wait: 5_000, poll: 250 };
 
 /** Serves `/health/links`. Requests share a running check, so that a database that hangs does not lose its whole pool to them. */
 export const linkRoutes = (
@@ -57,10 +60,14 @@ export const linkRoutes = (
   readBrokerState: ReadBrokerState,
   tables: WrittenTables = { appended: ['eventing.event_log'], updated: [] },
 ): AppMiddleware => {
+  const startedAt = performance.now();
   let running: Promise<readonly Problem[]> | undefined;
   const check = async (): Promise<readonly Problem[]> => {
+    const attachDeadline = Math.min(performance.now() + attachMs.wait, startedAt + attachMs.afterStart);
     const problems = await checkDatabase(database, tables);
-    return problems.length > 0 ? problems : checkBroker(readBrokerState);
+    if (problems.length > 0) return problems;
+    while (performance.now() < attachDeadline && !(await readBrokerState()).attached) await sleep(attachMs.poll);
+    return checkBroker(readBrokerState);
   };
   return new Router<PrincipalState>({ sensitive: true })
     .get('/health/links', async (ctx) => {
@@ -82,7 +89,8 @@ const checkDatabase = async (database: Database, { appended, updated }: WrittenT
     await database.query({ text: 'select id from eventing.instances limit 1 for key share skip locked' });
     if (await database.hasPendingMigrations())
       return [{ code: 'schema_incomplete', message: 'Its database lacks migrations. Restart the service, which runs them.' }];
-    // Planning a statement needs the same rights and table locks as running it. A single one waits only once for a busy pool.
+    // Planning a statement needs the same rights and table locks as running it. One statement covers all tables, so that it waits
+    // only once for a busy pool.
     const inserts = [...appended, ...updated].map((table, index) => `i${index} as (insert into ${quote(table)} default values)`);
     const updates = updated.map((table) => `(select 1 from ${quote(table)} for update)`);
     await database.query({ text: `explain with ${inserts.join(', ')} select ${updates.join(', ')}` });
