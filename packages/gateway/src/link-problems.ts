@@ -9,7 +9,7 @@ import { describeReadiness } from './readiness.js';
 import { variableOf } from './settings.js';
 import type { Upstream } from './upstream.js';
 
-/** The operations API has the gateway's own timeout first, and a service gives its database 10 seconds. */
+/** The first two outlast the timeouts behind them, which give better reasons: the proxy's, and the 10 seconds of a service's own check. */
 const timeoutsMs = { operations: 60_000, service: 15_000, database: 10_000 };
 
 /**
@@ -31,9 +31,11 @@ export const linkProblems =
     const checks = chosen.map(([service, upstream]) => checkService(service, upstream, ctx.get('Authorization')));
     if (wanted === '') checks.push(checkOwnDatabase(accessControl));
     const found = (await Promise.all(checks)).flat();
-    const added = found.filter(
-      (problem, index) => ![...list.data, ...found.slice(0, index)].some((known) => isSameProblem(known, problem)),
-    );
+    const added: SystemProblem[] = [];
+    for (const problem of found) {
+      const isListed = [...list.data, ...added].some((listed) => isSameProblem(listed, problem));
+      if (!isListed) added.push(problem);
+    }
     ctx.body = { ...list, data: [...added, ...list.data] };
   };
 
@@ -115,8 +117,8 @@ const judgeReadiness = (service: string, place: string, { status, body }: Pick<A
   if (status === 200)
     return faulty('wrong_service', `The gateway finds another program ${place}. Correct ${variableOf(service)}.`);
   const message = `It is not ready ${place}: ${describeReadiness({ ok: false, checks })}. Check its log.`;
-  if (checks['service'] !== undefined) return { type: 'absent', message };
-  return faulty('service_unready', message);
+  const isStartingOrStopping = checks['service'] !== undefined;
+  return isStartingOrStopping ? { type: 'absent', message } : faulty('service_unready', message);
 };
 
 const remoteReplica = (url: string, authorization: string): Replica => {

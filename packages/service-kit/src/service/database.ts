@@ -17,6 +17,9 @@ import { databaseNameOf, listDatabases, shopDatabaseSettings } from '../config/d
 import { runnerSettings } from '../config/settings.js';
 import { checkOrigin, claimOrigin, OtherShop, readOrigin } from './database-origin.js';
 
+const missingDatabase = '3D000';
+const missingRight = '42501';
+
 /** The schema of a service's database. Every ServiceModule has these properties. */
 export interface DatabaseSchema {
   readonly name: string;
@@ -105,7 +108,7 @@ export const checkShop = async (options: Omit<ShopOptions, 'stopping'>): Promise
   } catch (err) {
     if (err instanceof OtherShop) throw err;
     // At the first start, the order service has yet to create its database.
-    const isEarly = err instanceof pg.DatabaseError && (err.code === '3D000' || err.severity === 'ERROR');
+    const isEarly = err instanceof pg.DatabaseError && (err.code === missingDatabase || err.severity === 'ERROR');
     if (isEarly) options.log.debug({ err }, 'the origin of the databases cannot be read yet');
     else options.log.warn({ setting: 'DATABASE_URL', reason: explainFailure(err) }, 'waiting for the database');
     return false;
@@ -159,7 +162,7 @@ const openPool = async (
   try {
     return await retryWhileUnavailable(open, { log, stopping });
   } catch (error) {
-    if (error instanceof pg.DatabaseError && error.routine === 'createdb' && error.code === '42501') {
+    if (error instanceof pg.DatabaseError && error.routine === 'createdb' && error.code === missingRight) {
       const needed = databaseName === databaseNameOf(name, env) ? listDatabases(env, name) : [databaseName];
       throw new ExplainedError(await explainMissingDatabases(databaseUrl, needed), { cause: error });
     }
@@ -174,7 +177,7 @@ const openPool = async (
 
 /** Other errors keep their stack, which leads to the migration that failed. */
 const explainMissingRights = (error: unknown, { name }: DatabaseSchema): unknown => {
-  if (!(error instanceof Error && 'code' in error && error.code === '42501')) return error;
+  if (!(error instanceof Error && 'code' in error && error.code === missingRight)) return error;
   const advice = 'Make that user the owner of the database and of what it contains';
   return new ExplainedError(`DATABASE_URL: the user cannot migrate the database of ${name}: ${error.message}. ${advice}`, {
     cause: error,

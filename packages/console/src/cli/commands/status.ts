@@ -123,10 +123,8 @@ const readSystem = async ({ client }: Session): Promise<Readings> => {
 
 /** Causes come before their symptoms, so that the first line is the one to act on. */
 const judge = (readings: Readings, programName: string): Status => {
-  const { relays, queues = [], timers, unavailable, failures } = readings;
-  const listed = [...[...relays, ...queues, ...timers].map(({ service }) => service), ...unavailable];
-  const names = new Set(listed.flatMap((service) => [service, ...listed.filter((name) => name.startsWith(`${service}.`))]));
-  const services = [...names].map((service) => summarize(service, readings));
+  const { relays, failures } = readings;
+  const services = listNames(readings).map((service) => summarize(service, readings));
   const stopped = relays.filter((relay) => hasStopped(relay, readings));
 
   const describe = ({ service, code, message }: SystemProblem): string =>
@@ -142,6 +140,13 @@ const judge = (readings: Readings, programName: string): Status => {
   ];
   const warnings = reported.filter(({ severity }) => severity === 'warning').map(describe);
   return { ok: problems.length === 0, services, problems, ...(warnings.length > 0 && { warnings }) };
+};
+
+/** Each service, followed by its named consumers. */
+const listNames = ({ relays, queues = [], timers, unavailable }: Readings): readonly string[] => {
+  const names = [...relays, ...queues, ...timers].map(({ service }) => service).concat(unavailable);
+  const consumersOf = (service: string) => names.filter((name) => name.startsWith(`${service}.`));
+  return [...new Set(names.flatMap((service) => [service, ...consumersOf(service)]))];
 };
 
 const summarize = (service: string, { relays, queues = [], timers, unavailable }: Readings): ServiceStatus => {
