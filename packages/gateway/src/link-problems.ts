@@ -1,7 +1,6 @@
 import { readyResponse, serviceNames, servicePaths, type SystemProblem, systemProblemList } from '@ordermill/contracts';
-import { messageOf, withDeadline } from '@ordermill/eventing/internal';
 import { DomainError } from '@ordermill/kernel';
-import type { AppMiddleware } from '@ordermill/service-kit';
+import { type AppMiddleware, explainFailure, runChecks } from '@ordermill/service-kit';
 import { z } from 'zod';
 import type { AccessControl } from './access-control.js';
 import { type Answer, askForClient, get, parseBody, sendAnswer } from './own-requests.js';
@@ -43,9 +42,10 @@ const isSameProblem = (a: SystemProblem, b: SystemProblem): boolean => a.service
 
 const checkOwnDatabase = async ({ checkDatabase }: AccessControl): Promise<readonly SystemProblem[]> => {
   if (!checkDatabase) return [];
-  const checking = checkDatabase().then(() => undefined, messageOf);
-  const reason = await withDeadline(checking, timeoutsMs.database, () => 'no answer in time');
-  if (reason === undefined) return [];
+  const database = (): Promise<string> => checkDatabase().then(() => 'ok', explainFailure);
+  const { ok, checks } = await runChecks({ database }, { timeoutMs: timeoutsMs.database });
+  if (ok) return [];
+  const reason = String(checks['database']);
   const message = `It cannot write to its database, so users cannot sign in: ${reason.replace(/\.$/, '')}. Check PostgreSQL and DATABASE_URL.`;
   return [{ service: 'gateway', code: 'database_unavailable', severity: 'error', message }];
 };
@@ -94,7 +94,7 @@ const checkReplica = async (service: string, replica: Replica): Promise<Finding>
     // A connection that cannot be made fails earlier, so this replica takes requests and leaves them without an answer.
     if (error instanceof Error && error.name === 'TimeoutError')
       return faulty('service_unready', `It accepts connections ${place}, but does not answer. Check its log, and restart it.`);
-    const message = `The gateway cannot reach it ${place}: ${messageOf(error)}. Check that it runs, and check ${setting}.`;
+    const message = `The gateway cannot reach it ${place}: ${explainFailure(error)}. Check that it runs, and check ${setting}.`;
     return { type: 'absent', message };
   }
 };

@@ -1,5 +1,4 @@
 import { serviceNames } from '@ordermill/contracts';
-import { withDeadline } from '@ordermill/eventing/internal';
 import { type Readiness, runChecks } from '@ordermill/service-kit';
 import type { AccessControl } from './access-control.js';
 import { acceptsRequests } from './replicas.js';
@@ -21,12 +20,11 @@ export const checkReadiness = async (
     const readiness = await upstreams.order.ready();
     return acceptsRequests(readiness) ? 'ok' : describeReadiness(readiness);
   };
-  const checkOther = (name: UpstreamName) => () =>
-    withDeadline(upstreams[name].ready().then(describeReadiness), othersTimeoutMs, () => 'no answer');
+  const checkOther = (name: UpstreamName) => () => upstreams[name].ready().then(describeReadiness);
   const otherNames = serviceNames.filter((name) => name !== 'order');
   const [needed, others] = await Promise.all([
     runChecks({ order: checkOrders, ...accessControl.checks }),
-    runChecks(Object.fromEntries(otherNames.map((name) => [name, checkOther(name)]))),
+    runChecks(Object.fromEntries(otherNames.map((name) => [name, checkOther(name)])), { timeoutMs: othersTimeoutMs }),
   ]);
   return { ok: needed.ok, checks: { ...needed.checks, ...others.checks } };
 };

@@ -10,15 +10,17 @@ export interface Readiness {
 /** Resolves with `ok` or a short description of the fault. */
 export type Check = () => Promise<string>;
 
-/** Runs all checks at the same time, each for at most 2 s. */
-export const runChecks = async (checks: Readonly<Record<string, Check>>): Promise<Readiness> => {
-  const results = await Promise.all(Object.entries(checks).map(async ([name, check]) => [name, await run(check)] as const));
+/** Runs all checks at the same time, each for at most `timeoutMs`. */
+export const runChecks = async (checks: Readonly<Record<string, Check>>, { timeoutMs = 2_000 } = {}): Promise<Readiness> => {
+  const results = await Promise.all(
+    Object.entries(checks).map(async ([name, check]) => [name, await run(check, timeoutMs)] as const),
+  );
   return { ok: results.every(([, result]) => result === 'ok'), checks: Object.fromEntries(results) };
 };
 
-const run = (check: Check): Promise<string> =>
+const run = (check: Check, timeoutMs: number): Promise<string> =>
   new Promise((resolve) => {
-    const timeout = setTimeout(resolve, 2_000, 'no answer');
+    const timeout = setTimeout(resolve, timeoutMs, 'no answer');
     void check()
       .catch(() => 'unreachable')
       .then(resolve)

@@ -17,6 +17,7 @@ export {
   drainInOrder,
   type Environment,
   ExplainedError,
+  explainFailure,
   hasDocsHeader,
   hasRole,
   hostedRoutes,
