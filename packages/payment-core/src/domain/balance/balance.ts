@@ -21,15 +21,22 @@ interface Account {
   readonly inOtherCases: number;
 }
 
-/** What the shop holds beyond what it should hold. Negative if it holds too little. */
+/**
+ * What the shop holds beyond what it should hold. Negative if it holds too little. Unpaid refunds may or may not be paid, so each
+ * direction counts only the difference that they cannot explain.
+ */
 export const balanceOf = ({ received, meant, paidBack, unpaid, unpaidRepeats, inOtherCases }: Account): number => {
-  const due = Math.min(meant, received);
-  const tooMuch = due - paidBack - unpaid - inOtherCases;
-  if (tooMuch > 0) return tooMuch;
+  const stillDue = Math.min(meant, received) - paidBack;
 
+  // The shop holds too much if money is due that neither an unpaid refund nor another case accounts for.
+  const unaccounted = stillDue - unpaid - inOtherCases;
+  if (unaccounted > 0) return unaccounted;
+
+  // It holds too little if more has left, or is about to leave, than is due. Unpaid refunds count here too, because they are in
+  // `meant` and would otherwise hide an earlier overpayment. They cannot take more than the shop still holds.
   const stillHeld = Math.max(0, received - paidBack);
-  const leaving = Math.min(unpaid - unpaidRepeats, stillHeld);
-  return Math.min(0, due - paidBack - leaving);
+  const aboutToLeave = Math.min(unpaid - unpaidRepeats, stillHeld);
+  return Math.min(0, stillDue - aboutToLeave);
 };
 
 /** The balances of a payment that are not zero. There is one per currency, because a surplus can be in any currency. */
@@ -80,16 +87,23 @@ const lostInDisputes = (payment: StoredPayment): number => {
   return sum(lost.map((dispute) => chargedBackBy(payment, { ...dispute, status: 'lost' })));
 };
 
-/** Items that leave an unpaid order get no refund, but a payment page that was open by then still takes the whole price. */
+/**
+ * Items that leave an unpaid order get no refund, but a payment page that was open by then still takes the whole price. If it takes
+ * 100, the order keeps items for 60, and refunds for items ask for 15, then the customer was charged 25 too much.
+ */
 const chargedForRemovedItems = (payment: StoredPayment): number => {
   const { reference, amount, claims = [] } = payment;
-  if (reference === null) return 0;
-  const priced = claims.filter(({ kept }) => kept !== undefined);
-  if (priced.length === 0) return 0;
-  const price = Math.min(...priced.map(({ kept }) => inMinorUnits(payment, kept)));
-  const claimsInPrice = claims.slice(0, claims.findLastIndex(({ kept }) => kept !== undefined) + 1);
-  const asked = sum(claimsInPrice.map((claim) => inMinorUnits(payment, claim.amount)));
-  return Math.max(0, inMinorUnits(payment, amount) - price - asked);
+  const isPaidAtProvider = reference !== null;
+  const withPrice = claims.filter(({ kept }) => kept !== undefined);
+  if (!isPaidAtProvider || withPrice.length === 0) return 0;
+
+  // Claims can arrive out of order, but the price only falls, so the lowest is the newest.
+  const keptPrice = Math.min(...withPrice.map(({ kept }) => inMinorUnits(payment, kept)));
+  const removedValue = inMinorUnits(payment, amount) - keptPrice;
+  // What claims have asked for is among the intents already. Claims after the last known price are not part of `removedValue`.
+  const lastWithPrice = claims.findLastIndex(({ kept }) => kept !== undefined);
+  const claimed = sum(claims.slice(0, lastWithPrice + 1).map((claim) => inMinorUnits(payment, claim.amount)));
+  return Math.max(0, removedValue - claimed);
 };
 
 const sumRefunds = ({ intents = [] }: StoredPayment, refunds: readonly Refund[]) => {

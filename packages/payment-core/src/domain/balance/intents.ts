@@ -61,10 +61,12 @@ const followResize = (payment: StoredPayment, { actor, data }: PaymentEventOf<'p
   const intent = findIntent(payment, data.refundId);
   if (!refund || !intent) return undefined;
 
+  // The refund has turned out to repeat another one, so both share the intent of the original.
   const original = data.repeats === undefined ? undefined : findIntent(payment, data.repeats);
   if (original)
     return replace(payment, [original, intent], { ...original, ids: [...original.ids, ...intent.ids], isRepeated: true });
 
+  // The amount stays meant while another refund stands for it. Otherwise an admin can end the intent by discarding its refund.
   const hasOtherRefund = intent.ids.some((id) => id !== refund.id && findRefund(payment, id));
   if (hasOtherRefund) return undefined;
   const isDiscarded = actor !== 'payment';

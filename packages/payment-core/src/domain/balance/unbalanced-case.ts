@@ -26,10 +26,13 @@ export const acceptImbalance = (
   metadata: EventMetadata,
 ): readonly PaymentEvent[] => {
   const imbalance = imbalanceOf(payment);
-  // Otherwise the event is stored even without a difference, because an instance of 0.5.0 that ends a difference leaves its case in the view.
-  if (!imbalance && payment.accepted?.version === payment.version) return [];
+  // An instance of 0.5.0 that ends a difference leaves its case in the view, and only a new event rewrites that row. So the event
+  // is stored even without a difference, unless the request is a repeat.
+  const isRepeat = !imbalance && payment.accepted?.version === payment.version;
+  if (isRepeat) return [];
   if (imbalance && seenAmount !== undefined && Number(seenAmount) !== Number(imbalance.amount))
     throw invalidField('amount', `has changed to ${imbalance.amount} ${imbalance.currency}. Look at the case again`);
+  // The admin has seen one currency, so the others keep what was accepted before.
   const accepted = differencesOf(payment).map((each) =>
     each.currency === imbalance?.currency ? each : acceptedPartOf(payment, each),
   );
