@@ -223,6 +223,7 @@ describe("the order's summary of a payment", () => {
     [{ withdrawn: true }, { withdrawn: false }, 100],
     [{ status: 'open' }, { amount: '60.00' }, 60],
     [{ status: 'lost' }, { amount: '60.00' }, 60],
+    [{ status: 'lost', returned: '30.00' }, { status: 'open', withdrawn: true, returned: '0.00' }, 100],
   ] as const)
     it(`agrees about the chargeback of a dispute with ${JSON.stringify(first)}, and then ${JSON.stringify(next)}`, () => {
       const history = new History(byCard);

@@ -39,6 +39,9 @@ const number = z
 const dispute = payment.extend({
   disputeId: codeLike('du_1MtJUT2eZvKYlo2C'),
   surplus,
+  gatewayId: codeLike('pi_3MtwBwLkdIwHu7ix')
+    .exactOptional()
+    .meta({ description: "With `surplus`: the gateway's id of the disputed charge." }),
   provider,
   returned: decimal
     .exactOptional()

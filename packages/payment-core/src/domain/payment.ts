@@ -169,6 +169,8 @@ interface Claim {
 }
 
 export interface StoredDispute extends Dispute {
+  /** The reference of the disputed charge, if that is a surplus. Earlier releases did not record it. */
+  readonly gatewayId?: string;
   /** Whether the gateway has taken the money, if that was recorded. */
   readonly withdrawn?: boolean;
   /** What the customer is still owed since this dispute was won, or partly won, after a loss. While it is set, the dispute is a case. */

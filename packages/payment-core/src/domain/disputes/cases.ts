@@ -10,7 +10,10 @@ import { reconcile } from '../reports/reconcile.js';
 import { type ChargeReport, type GatewayReport, type ReportedRefund, withUniqueIds } from '../reports/report.js';
 import { findDispute, mayHavePaidTwice } from './stored-disputes.js';
 
-/** Closes the case of unpaid goods or undecided money, or the one that a dispute has left after its end. Throws DomainError if there is no such dispute, or if it is still open. */
+/**
+ * Closes the case of unpaid goods or undecided money, or the one that a dispute has left after its end. Throws DomainError if
+ * there is no such dispute, or if it is still open.
+ */
 export const closeCase = (payment: StoredPayment, caseId: string, metadata: EventMetadata): readonly PaymentEvent[] => {
   if (caseId === sentUnpaidCase) return closeUnpaidCase(payment, metadata);
   if (caseId === undecidedCase) return closeUndecidedCase(payment, metadata);
@@ -87,10 +90,11 @@ const getDispute = (payment: StoredPayment, disputeId: string): StoredDispute =>
   return dispute;
 };
 
-/** A dispute over a surplus does not name its charge, so the surplus with the same amount is preferred, as in the ledger. */
-const findDisputedCharge = (payment: StoredPayment, { id, provider, amount }: StoredDispute): StoredCapture => {
+/** If a dispute over a surplus does not name its charge, the surplus with the same amount is preferred, as in the ledger. */
+const findDisputedCharge = (payment: StoredPayment, { id, provider, amount, gatewayId }: StoredDispute): StoredCapture => {
   const surpluses = (payment.surpluses ?? []).filter((each) => each.provider === provider);
-  const surplus = surpluses.find((each) => Number(each.amount) === Number(amount)) ?? surpluses[0];
+  const named = surpluses.find(({ reference }) => reference === gatewayId);
+  const surplus = named ?? surpluses.find((each) => Number(each.amount) === Number(amount)) ?? surpluses[0];
   const capture = payment.surplusDisputes?.includes(id) ? surplus : capturesOf(payment)[0];
   if (!capture) throw new TypeError(`The dispute ${id} has no charge`);
   return capture;

@@ -8,7 +8,7 @@ import { changeDispute, findDispute, mayHavePaidTwice } from './stored-disputes.
 
 /** A dispute opens, its terms change, or a lost one is appealed. */
 export const openDispute = (payment: StoredPayment, { time, data }: PaymentEventOf<'payment.disputed'>): StoredPayment => {
-  const { disputeId: id, amount, reason, refundable = false, dueBy = null, withdrawn, answered, returned } = data;
+  const { disputeId: id, amount, reason, refundable = false, dueBy = null, withdrawn, answered, returned, gatewayId } = data;
   const known = findDispute(payment, id);
   const dispute: StoredDispute = {
     ...(known && withoutProgress(known)),
@@ -19,6 +19,7 @@ export const openDispute = (payment: StoredPayment, { time, data }: PaymentEvent
     refundable,
     dueBy,
     ...(withdrawn !== undefined && { withdrawn }),
+    ...(gatewayId !== undefined && { gatewayId }),
     ...onlyProvider(data),
     // A dispute that opens again after a win counts as new.
     createdAt: known && known.status !== 'won' ? known.createdAt : time,

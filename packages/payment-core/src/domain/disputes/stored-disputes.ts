@@ -60,7 +60,8 @@ export const chargedBackBy = ({ refunds, currency }: Payment, dispute: StoredDis
   const wasEverLost = status === 'lost' || refundedBefore !== undefined || refunds.some((refund) => refund.id === id);
   const wasTakenWhileOpen = withdrawn === true || returnedWhileOpen !== undefined;
   if (!wasEverLost && !wasTakenWhileOpen) return 0;
-  const returnedSoFar = status === 'open' ? (returnedWhileOpen ?? returned) : returned;
+  // An appeal that says nothing about money leaves what was returned of the loss.
+  const returnedSoFar = status === 'open' && wasTakenWhileOpen ? returnedWhileOpen : returned;
   // A dispute over a surplus may be in another currency, whose decimals `parseMoney` would refuse.
   return Math.round((Number(amount) - Number(returnedSoFar ?? 0)) * 10 ** decimalsOf(currency));
 };

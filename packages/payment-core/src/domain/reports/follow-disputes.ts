@@ -148,6 +148,6 @@ const describeDispute = (run: Reconciliation, { id, amount }: ReportedDispute): 
   amount,
   currency: run.capture.currency,
   disputeId: id,
-  ...(run.isOfSurplus() && { surplus: true }),
+  ...(run.isOfSurplus() && { surplus: true, gatewayId: run.capture.reference }),
   ...onlyProvider(run.capture),
 });

@@ -65,13 +65,16 @@ export const withUniqueIds = (payment: StoredPayment, capture: StoredCapture, re
   return { refunds: report.refunds.map(rename), disputes: report.disputes.map(rename) };
 };
 
-/** A dispute says only whether it is over a surplus, and not over which one. */
 const knownIdsOf = (payment: StoredPayment, capture: StoredCapture) => {
   const { disputes = [], surplusDisputes = [] } = payment;
   const isSurplus = !isSameCharge(capture, payment);
   return [
     ...refundsOf(payment).map(({ id, charge }) => ({ id, provider: charge.provider, isOfCharge: isSameCharge(charge, capture) })),
-    ...disputes.map(({ id, provider }) => ({ id, provider, isOfCharge: surplusDisputes.includes(id) === isSurplus })),
+    ...disputes.map(({ id, provider, gatewayId }) => ({
+      id,
+      provider,
+      isOfCharge: gatewayId === undefined ? surplusDisputes.includes(id) === isSurplus : gatewayId === capture.reference,
+    })),
   ];
 };
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { acceptImbalance, imbalanceOf } from '../../../src/domain/balance/unbalanced-case.js';
 import { recordCapture } from '../../../src/domain/collecting/attempts.js';
-import { closeCase } from '../../../src/domain/disputes/cases.js';
+import { closeCase, endUnreportedDispute } from '../../../src/domain/disputes/cases.js';
 import type { StoredPayment } from '../../../src/domain/payment.js';
 import { confirmRefund, discardRefund, retryRefund } from '../../../src/domain/refunds/stopped-refunds.js';
 import { reconcile } from '../../../src/domain/reports/reconcile.js';
@@ -188,6 +188,21 @@ describe('The balance of a payment', () => {
     ]);
     expect(reports.flatMap((step) => step(payment))).to.deep.equal([]);
     expect(caseOf(payment)).to.equal(0);
+  });
+
+  it('keeps equal ids of disputes over two surpluses apart', () => {
+    const thirdCharge = { ...yen, reference: 'ch_3' };
+    const listed: GatewayReport = { refunds: [], disputes: [{ id: 'du_1', amount: '100', status: 'open', reason: 'general' }] };
+    const reports: readonly Step[] = [reportSecond(listed), (payment) => reconcile(payment, thirdCharge, listed, stated)];
+    const payment = play(chargeAgain, (paid) => recordCapture(paid, 'r2', thirdCharge, stated), ...reports);
+    expect(payment.disputes?.map(({ id }) => id)).to.deep.equal(['du_1', 'ch_3:du_1']);
+    expect(reports.flatMap((step) => step(payment))).to.deep.equal([]);
+
+    const unlisted = [{ capture: thirdCharge, report: { refunds: [], disputes: [] } }];
+    const lost = take(payment, (open) =>
+      endUnreportedDispute(open, { disputeId: 'ch_3:du_1', outcome: 'lost' }, unlisted, byAdmin),
+    );
+    expect(lost.refunds.find(({ reason }) => reason === 'dispute_lost')?.surplus?.reference).to.equal('ch_3');
   });
 
   it('leaves a free payment confirmed when a surplus goes back', () => {

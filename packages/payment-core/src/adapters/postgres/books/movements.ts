@@ -56,11 +56,12 @@ export const movement = `lateral (
 ) as movement (kind, amount, currency)`;
 
 /**
- * SQL: the gateway's id of the charge on which the event moved money. Null if the money came or went in another way. The event of a dispute over a
- * surplus payment does not name its charge, so the surplus with the same provider and amount is taken.
+ * SQL: the gateway's id of the charge on which the event moved money. Null if the money came or went in another way. If a dispute over a
+ * surplus payment does not name its charge, the surplus with the same provider and amount is taken.
  */
 export const chargeOfMovement = `case
   when event.data ? 'manual' or ${isWithdrawal} then null
+  when event.data ? 'gatewayId' then event.data ->> 'gatewayId'
   when event.type in ('payment.confirmed', 'payment.surplus-received')
     then case when event.data ->> 'attemptId' is not null then event.data ->> 'reference' end
   else (
