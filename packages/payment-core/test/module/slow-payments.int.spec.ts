@@ -4,6 +4,7 @@ import { extendService } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import sinon from 'sinon';
 import { paymentData } from '../../src/adapters/postgres/personal-data.js';
+import { ProviderDirectory } from '../../src/application/ports/providers.js';
 import {
   gatewayUnavailable,
   type PageState,
@@ -70,6 +71,10 @@ describe('A payment that takes days', () => {
     const { body } = await service.call('GET', '/cases', undefined, { authorization: 'admin' });
     const own = paymentCaseList.parse(body).data.filter((each) => each.orderId === orderId);
     return own.map(({ id, amount }) => `${id} ${amount}`);
+  };
+  const blocksErasure = async (orderId: string): Promise<boolean | undefined> => {
+    const rows = await service.database.query<{ id: string; open: boolean }>({ text: paymentData.orders, values: ['demo'] });
+    return rows.find(({ id }) => id === orderId)?.open;
   };
 
   it('outlasts the deadline, takes no second payment, and then pays the order', async () => {
@@ -150,16 +155,39 @@ describe('A payment that takes days', () => {
     const { orderId, page } = await startDebit();
     const isOpenOn = async (number: number): Promise<boolean | undefined> => {
       await onDay(number, orderId);
-      const rows = await service.database.query<{ id: string; open: boolean }>({
-        text: paymentData.orders,
-        values: ['demo'],
-      });
-      return rows.find(({ id }) => id === orderId)?.open;
+      return blocksErasure(orderId);
     };
     await service.cancel(orderId);
     expect([await isOpenOn(3), await isOpenOn(11)]).to.deep.equal([true, true]);
     page.state = { status: 'expired' };
     expect(await isOpenOn(12)).to.equal(false);
+  });
+
+  for (const fault of ['unreachable', 'removed'])
+    it(`is a case after the wait if its provider is ${fault}`, async () => {
+      const { orderId } = await startDebit();
+      if (fault === 'removed') sinon.stub(service.get(ProviderDirectory), 'findGateway').returns(undefined);
+      else sinon.stub(bank, 'read').rejects(gatewayUnavailable());
+      expect(await onDay(11, orderId)).to.include({ status: 'voided', reason: 'payment_expired' });
+      expect(await casesOf(orderId)).to.deep.equal(['undecided 20.00']);
+    });
+
+  it('no longer shows as processing once an instance of 0.5.0 has written its row', async () => {
+    const { orderId } = await startDebit();
+    const text = 'update payments set version = version + 1, status = $2 where order_id = $1';
+    await service.database.query({ text, values: [orderId, 'pending'] });
+    expect(await service.paymentOf(orderId)).to.not.have.property('processingSince');
+    await service.database.query({ text, values: [orderId, 'voided'] });
+    expect(await blocksErasure(orderId)).to.equal(false);
+  });
+
+  it('is found if the customer chooses another provider after the answer to `open` was lost', async () => {
+    sinon.stub(bank, 'open').resolves({ status: 'processing', pageId: 'debit' }).onFirstCall().rejects(gatewayUnavailable());
+    sinon.stub(bank, 'read').resolves({ status: 'processing' });
+    const orderId = await service.place();
+    await service.checkout(orderId);
+    expect((await service.checkout(orderId, { provider: 'other' })).body.code).to.equal('payment_in_progress');
+    expect(await onDay(3, orderId)).to.have.property('processingSince');
   });
 
   it('is not assumed for a page that merely cannot be closed', async () => {

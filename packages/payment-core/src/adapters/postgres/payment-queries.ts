@@ -7,6 +7,8 @@ import { onlyProvider, type Payment } from '../../domain/payment.js';
 
 export type PaymentRow = ViewRow<Omit<Payment, 'processingSince'>> & {
   readonly processingSince: Date | null;
+  /** `processingSince` counts only while this equals `version`, because an instance of 0.5.0 ends a wait without clearing it. */
+  readonly processingVersion: number | null;
   readonly undecidedSince: Date | null;
   readonly imbalance: Imbalance | null;
 };
@@ -28,6 +30,7 @@ export const paymentView = new EntitySchema<PaymentRow>({
     waived: { type: 'numeric', nullable: true },
     withdrawal: { type: 'jsonb', nullable: true },
     processingSince: { type: 'timestamptz', name: 'processing_since', nullable: true },
+    processingVersion: { type: 'integer', name: 'processing_version', nullable: true },
     undecidedSince: { type: 'timestamptz', name: 'undecided_since', nullable: true },
     imbalance: { type: 'jsonb', nullable: true },
     createdAt: { type: 'timestamptz', name: 'created_at' },
@@ -68,9 +71,15 @@ const hasOpen = {
 } as const;
 
 /** The view has no column for the provider, because the attempt that paid the order names it. */
-const parseRow = ({ processingSince, undecidedSince: _undecidedSince, imbalance: _imbalance, ...row }: PaymentRow): Payment => ({
+const parseRow = ({
+  processingSince,
+  processingVersion,
+  undecidedSince: _undecidedSince,
+  imbalance: _imbalance,
+  ...row
+}: PaymentRow): Payment => ({
   ...row,
   ...viewTimes(row),
-  ...(processingSince && { processingSince: processingSince.toISOString() }),
+  ...(processingSince && processingVersion === row.version && { processingSince: processingSince.toISOString() }),
   ...onlyProvider(row.attempts.find(({ provider }) => provider !== undefined) ?? {}),
 });

@@ -16,7 +16,7 @@ export const paymentData: PersonalData = {
              or (status = 'confirmed' and policy = 'credit-limit')
              or to_jsonb(payments) @> '{"imbalance":{}}'
              or to_jsonb(payments) ->> 'undecided_since' is not null
-             or to_jsonb(payments) ->> 'processing_since' is not null
+             or to_jsonb(payments) @> jsonb_build_object('processing_version', version)
              or jsonb_path_exists(refunds, '$[*] ? (@.status == "pending" || @.status == "failed")')
              or jsonb_path_exists(to_jsonb(payments), '$.disputes[*] ? (@.status == "open" || exists(@.owed))') as open
            from payments where user_id = $1`,

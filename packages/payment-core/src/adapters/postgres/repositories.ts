@@ -18,6 +18,7 @@ export const paymentStreams: Projected<PaymentState, PaymentEvent, PaymentRow> =
     payment && {
       ...toViewRow(payment),
       processingSince: toDate(payment.processingSince),
+      processingVersion: payment.processingSince ? payment.version : null,
       undecidedSince: toDate(undecidedSinceOf(payment)),
       imbalance: imbalanceOf(payment) ?? null,
     },

@@ -1,6 +1,13 @@
 import type { Clock, Warnings } from '@ordermill/kernel';
 import { type PageChange, type PageState, payableForMs } from '../../domain/collecting/checkout.js';
-import { type AtProvider, type Checkout, conflict, type LeftPage, type StoredPayment } from '../../domain/payment.js';
+import {
+  type AtProvider,
+  type Checkout,
+  conflict,
+  type LeftPage,
+  type StoredPage,
+  type StoredPayment,
+} from '../../domain/payment.js';
 import type { PaymentPages } from '../ports/payment-gateway.js';
 import type { ProviderDirectory } from '../ports/providers.js';
 
@@ -15,13 +22,10 @@ export class CheckPage {
   ) {}
 
   /** Opens the order's current page if that was not done, and closes it if the order no longer waits for money. */
-  async current(payment: StoredPayment, { page, ...checkout }: Checkout): Promise<PageChange> {
+  async current(payment: StoredPayment, checkout: Checkout): Promise<PageChange> {
+    const { page } = checkout;
     if (this.isProviderGone(checkout)) return assumeWithoutAnswer(page);
-    const { orderId, amount, currency } = payment;
-    const { provider: _provider, ...request } = checkout;
-    const pages = this.pagesOf(checkout);
-    const state = page ? await pages.read(page.pageId) : await pages.open({ ...request, orderId, amount, currency });
-    if (!page && state.status === 'processing' && state.pageId === undefined) this.warnOfMissingPageId(checkout);
+    const state = page ? await this.readCurrent(page, checkout) : await this.open(payment, checkout);
     const mustClose = state.status === 'open' && payableForMs(payment, this.clock.now().getTime()) === 0;
     return mustClose ? this.close(page?.pageId ?? state.pageId, checkout) : state;
   }
@@ -32,12 +36,13 @@ export class CheckPage {
   }
 
   /** Ends a page because the customer has chosen another provider, unless they have paid on it. */
-  async beforeLeaving({ page, ...checkout }: Checkout): Promise<PageChange> {
-    if (!page) return { status: 'left' };
+  async beforeLeaving(payment: StoredPayment, checkout: Checkout): Promise<PageChange> {
+    const { page } = checkout;
     try {
-      const state = await this.pagesOf(checkout).read(page.pageId);
+      // An unanswered `open` may have started a debit, and repeating it is the only way to find out.
+      const state = page ? await this.pagesOf(checkout).read(page.pageId) : await this.open(payment, checkout);
       if (state.status !== 'open') return state;
-      const closed = await this.close(page.pageId, checkout);
+      const closed = await this.close(page?.pageId ?? state.pageId, checkout);
       return closed.status === 'unclosed' ? { status: 'left' } : closed;
     } catch {
       // An outage is the best reason to choose another provider. The timer of the page asks again, and reports the error.
@@ -51,6 +56,23 @@ export class CheckPage {
     if (hasExpired && this.isProviderGone(checkout)) return undecidedSince ? { status: 'processing' } : { status: 'expired' };
     const state = await this.pagesOf(checkout).read(page.pageId);
     return state.status === 'open' ? this.close(page.pageId, checkout) : state;
+  }
+
+  private async open({ orderId, amount, currency }: StoredPayment, checkout: Checkout): Promise<PageState> {
+    const { provider: _provider, page: _page, ...request } = checkout;
+    const state = await this.pagesOf(checkout).open({ ...request, orderId, amount, currency });
+    if (state.status === 'processing' && state.pageId === undefined) this.warnOfMissingPageId(checkout);
+    return state;
+  }
+
+  /** A wait ends even during an outage, so that an admin gets its case. The next poll of the page reports the error. */
+  private async readCurrent({ pageId, processingUntil }: StoredPage, at: AtProvider): Promise<PageState> {
+    try {
+      return await this.pagesOf(at).read(pageId);
+    } catch (error) {
+      if (processingUntil && Date.parse(processingUntil) <= this.clock.now().getTime()) return { status: 'processing' };
+      throw error;
+    }
   }
 
   private async close(pageId: string, at: AtProvider): Promise<PageChange> {

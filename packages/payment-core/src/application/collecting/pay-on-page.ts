@@ -69,7 +69,9 @@ export class PayOnPage {
     if (!checkout) throw new TypeError('A payment has no checkout after it was requested');
 
     const switchesProvider = !this.belongsTo(checkout, request.provider);
-    const state = await (switchesProvider ? this.checkPage.beforeLeaving(checkout) : this.checkPage.current(before, checkout));
+    const state = await (switchesProvider
+      ? this.checkPage.beforeLeaving(before, checkout)
+      : this.checkPage.current(before, checkout));
     const payment = await this.commitState(request.orderId, checkout, state);
 
     const expiresAt = pageClosesAt(before, checkout);
