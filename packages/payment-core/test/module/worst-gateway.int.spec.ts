@@ -12,6 +12,17 @@ const maxCallsPerOrder = 400;
 
 type Step = keyof Story['steps'];
 
+/** Steps that need each other, and that chance would rarely put in this order. */
+const openings: readonly (readonly Step[])[] = [
+  [],
+  ['dashboardRefund', 'deleteRefunds', 'poll', 'recordAsPaid', 'payDeletedRefunds'],
+  ['dashboardRefund', 'deleteRefunds', 'poll', 'repeat', 'payDeletedRefunds'],
+  ['recordTransfer', 'recordSurplus', 'withdrawSurplus'],
+  ['dispute', 'recordOutcome'],
+  ['dispute', 'endDisputes', 'closeCases'],
+  ['dispute', 'refund', 'refund', 'cancelItem', 'endDisputes', 'winLate'],
+];
+
 /** One order, and all that its customer, an admin and the providers can do to it. */
 class Story {
   readonly history: string[] = [];
@@ -26,9 +37,13 @@ class Story {
   private wasPaidByTransfer = false;
   private cancellations = 0;
   private removedUnpaid = 0;
+  private wonLate = 0;
   private readonly dashboardRefunds: { readonly id: string; readonly page: Page; isMeant?: boolean }[] = [];
   private readonly deleted = new Map<ReportedRefund, Page>();
   private readonly revived = new Set<ReportedRefund>();
+  private readonly closedCases: PaymentCase[] = [];
+  /** The disputes whose outcome an admin has entered. */
+  private readonly enteredOutcomes: string[] = [];
 
   constructor(
     public service: PaymentService,
@@ -86,6 +101,18 @@ class Story {
     recordSurplus: async () => {
       if (await this.succeeds('surplus', { reference: `transfer ${this.history.length}`, amount: 5 })) this.cash += 5;
     },
+    withdrawSurplus: async () => {
+      const { refunds } = await this.service.paymentOf(this.orderId);
+      const refund = refunds.findLast(({ reason }) => reason === 'not_due');
+      if (refund && (await this.succeeds(`surplus/${refund.id}/withdraw`))) this.cash -= 5;
+    },
+    recordOutcome: () => this.recordOutcome(),
+    closeCases: async () => {
+      for (const each of await this.readCases()) {
+        const path = `disputes/${encodeURIComponent(each.id)}/close-case`;
+        if (each.kind !== 'refund' && (await this.succeeds(path, { amount: each.amount }))) this.closedCases.push(each);
+      }
+    },
     poll: () => this.fireTimers(),
     forgetKeys: () => this.accounts.forEach(({ keys }) => keys.clear()),
     dashboardRefund: () =>
@@ -118,6 +145,12 @@ class Story {
           page.disputes.push({ id: account.nextId(), amount: '40', status: 'open', reason: 'fraudulent' });
       }),
     endDisputes: () => this.onPage('paid', (page) => endDisputes(page, this.dice.pick(['won', 'lost'] as const))),
+    winLate: () =>
+      this.onPage('paid', (page, { unlisted }) => {
+        unlisted.clear();
+        this.wonLate += sum(page.disputes.filter(({ status }) => status === 'lost'));
+        page.disputes = page.disputes.map((dispute) => (dispute.status === 'lost' ? { ...dispute, status: 'won' } : dispute));
+      }),
   };
 
   async begin(): Promise<void> {
@@ -134,6 +167,7 @@ class Story {
       'cancel',
     ]);
     await this.take(['checkout', ...checkouts, ...detour, ...this.draw(1, ['pay', 'startDebit']), 'endDebit', 'pay']);
+    await this.take(this.dice.pick(openings));
     await this.play(6, ['refund', 'dashboardRefund']);
   }
 
@@ -180,7 +214,7 @@ class Story {
     }
   }
 
-  /** Pays the stopped refunds by hand, so that they explain nothing. Then the case must be exactly what the merchant's money is off by. */
+  /** Pays the stopped refunds by hand, so that they explain nothing. Then the case must be what the merchant's money is off by, less what other cases have told. */
   async expectCaseForWrongMoney(): Promise<number> {
     await this.steps.recordAsPaid();
     const { refunds } = await this.service.paymentOf(this.orderId);
@@ -189,25 +223,48 @@ class Story {
     const difference = held - (await this.computeRightfulMoney());
 
     const cases = await this.readCases();
-    const found = cases.find(({ reason }) => reason === 'unbalanced');
-    const reported = Number(found?.amount ?? 0) * (found?.direction === 'holds_too_little' ? -1 : 1);
-    const paidTwice = sum(cases.filter(({ reason }) => reason === 'paid_twice'));
-    expect(reported, 'the case').to.be.within(difference, difference < 0 ? Math.min(0, difference + paidTwice) : difference);
-    const losses = this.pagesWith('paid').flatMap(({ page }) => page.disputes.filter(({ status }) => status === 'lost'));
-    expect(
-      cases.filter(({ kind }) => kind === 'dispute'),
-      'cases of chargebacks',
-    ).to.have.length(losses.length);
+    const reported = sumUnbalanced(cases);
+    const told = (reason: string, direction: string): number =>
+      sum([...cases, ...this.closedCases].filter((each) => each.reason === reason)) +
+      sum(this.closedCases.filter((each) => each.direction === direction));
+    const [lowest, highest] = this.readingsOf(difference);
+    expect(reported, 'the case').to.be.within(
+      lowest > 0 ? Math.max(0, lowest - told('won_after_loss', 'holds_too_much')) : lowest,
+      highest < 0 ? Math.min(0, highest + told('paid_twice', 'holds_too_little')) : highest,
+    );
 
-    for (const { id, amount } of cases) await this.succeeds(`disputes/${encodeURIComponent(id)}/close-case`, { amount });
+    const losses = (await this.readDisputes()).filter(({ status }) => status === 'lost').map(({ stored }) => stored?.id);
+    const shown = cases.filter(({ kind, reason }) => kind === 'dispute' && reason !== 'won_after_loss').map(({ id }) => id);
+    expect(losses, 'chargebacks').to.include.members(shown);
+    expect([...shown, ...this.closedCases.map(({ id }) => id), ...this.enteredOutcomes], 'known chargebacks').to.include.members(
+      losses,
+    );
+
+    await this.steps.closeCases();
     expect(await this.readCases(), 'cases after closing').to.deep.equal([]);
     return reported;
+  }
+
+  /**
+   * A payout first settles what the customer was due already, and the books do not say what was due at that moment. So a refund
+   * may have replaced one that a loss had displaced, and a repeated payout may have paid for items that were removed while unpaid.
+   */
+  private readingsOf(difference: number): readonly [lowest: number, highest: number] {
+    if (this.isCancelled) return [difference, difference];
+    const inDashboard = 10 * this.dashboardRefunds.length;
+    const withoutItems = inDashboard + 30 * [...this.meant.keys()].filter((key) => typeof key === 'string').length;
+    const lost = sum(this.pagesWith('paid').flatMap(({ page }) => page.disputes.filter(({ status }) => status === 'lost')));
+    const displaced = Math.max(0, this.requested + inDashboard + lost + this.wonLate - price);
+    return [
+      difference - Math.min(displaced, this.wonLate, withoutItems),
+      difference + Math.min(this.removedUnpaid, sum([...this.revived])),
+    ];
   }
 
   /** What the merchant should hold. The shop is asked only which money paid the order. */
   private async computeRightfulMoney(): Promise<number> {
     const { body } = await this.service.call('GET', `/${this.orderId}`, undefined, { authorization: 'admin' });
-    if (this.isCancelled || body.policy === null) return 0;
+    if (this.isCancelled || body.policy === null || body.policy === 'credit-limit') return 0;
     const page = this.accounts.get(body.provider ?? '')?.pages.find(({ pageId }) => pageId === body.gatewayId);
     const isPaid = (id: string) => page?.refunds.some((refund) => refund.id === id && refund.status === 'succeeded');
     const inDashboard =
@@ -236,15 +293,16 @@ class Story {
     expect(ids, 'the refunds that are paid').to.deep.equal([...new Set(ids)]);
   }
 
-  /** As the order service does, it asks for no refund while the payment is withdrawn. */
+  /** As the order service does, it asks for no refund while the order is unpaid. */
   private async cancelItem(): Promise<void> {
     const { policy, withdrawal } = await this.service.paymentOf(this.orderId);
     if (this.isCancelled || this.cancellations === 4 || (policy === null && !withdrawal)) return;
     this.cancellations += 1;
     const number = this.cancellations;
-    const refund = withdrawal ? 0 : itemPrice;
+    const isUnpaid = Boolean(withdrawal) || policy === 'credit-limit';
+    const refund = isUnpaid ? 0 : itemPrice;
     this.requested += refund;
-    if (withdrawal) this.removedUnpaid += itemPrice;
+    if (isUnpaid) this.removedUnpaid += itemPrice;
     else this.meant.set(number, refund);
     const money = { amount: `${price}.00`, currency: 'EUR', refund: `${refund}.00`, kept: `${price - number * itemPrice}.00` };
     const data = {
@@ -257,6 +315,30 @@ class Story {
       noGoodsLeft: false,
     };
     await this.service.publish('order.items-cancelled', this.orderId, data, 1);
+  }
+
+  /** A dispute ends and vanishes from the reports, and the admin looks up its outcome at the provider. */
+  private async recordOutcome(): Promise<void> {
+    const open = (await this.readDisputes()).find(({ stored }) => stored?.status === 'open');
+    if (!open?.stored) return;
+    const { account, page, id, stored } = open;
+    endDisputes(page, this.dice.pick(['won', 'lost'] as const));
+    const outcome = page.disputes.find((each) => each.id === id)?.status;
+    account.unlisted.add(id);
+    if (await this.succeeds(`disputes/${encodeURIComponent(stored.id)}/close-case`, { outcome }))
+      this.enteredOutcomes.push(stored.id);
+    else account.unlisted.delete(id);
+  }
+
+  /** The disputes at the providers, each with what the shop has stored about it. */
+  private async readDisputes() {
+    const { disputes = [] } = await this.service.paymentOf(this.orderId);
+    return this.pagesWith('paid').flatMap(({ provider, account, page }) =>
+      page.disputes.map(({ id, status }) => {
+        const stored = disputes.find((each) => each.provider === provider && each.id.endsWith(id));
+        return { account, page, id, status, stored };
+      }),
+    );
   }
 
   private async resolveStoppedRefunds(action: 'retry' | 'confirm' | 'discard'): Promise<void> {
@@ -320,6 +402,11 @@ class Story {
   }
 }
 
+/** Negative if the shop holds too little. */
+const sumUnbalanced = (cases: readonly PaymentCase[]): number =>
+  sum(cases.filter(({ direction }) => direction === 'holds_too_much')) -
+  sum(cases.filter(({ direction }) => direction === 'holds_too_little'));
+
 const endRefunds = (page: Page, status: 'succeeded' | 'failed'): void => {
   page.refunds = page.refunds.map((refund) => (refund.status === 'pending' ? { ...refund, status, code: 'refused' } : refund));
 };
@@ -352,7 +439,14 @@ const startWith = (gateways: Gateways, databaseName: string): Promise<PaymentSer
       if (list.length > 0) value(PaymentProviders, { list });
     },
   });
-  const settings = { PAYMENT_GATEWAY: 'custom', CARD_ENTRY: 'hosted', PAYMENT_GATEWAY_TIMEOUT_MS: '50' };
+  const settings = {
+    PAYMENT_GATEWAY: 'custom',
+    CARD_ENTRY: 'hosted',
+    PAYMENT_GATEWAY_TIMEOUT_MS: '50',
+    PAYMENT_POLICY: 'credit-limit',
+    CREDIT_LIMIT: '10000',
+    CREDIT_CURRENCY: 'EUR',
+  };
   return startPaymentService(settings, module, databaseName);
 };
 
@@ -376,8 +470,11 @@ const expectSafeMoney = async (gateways: Gateways, firstSeed: number, orders: nu
     expect(failures.join('\n')).to.equal('');
   };
   try {
-    for (let seed = firstSeed; seed < firstSeed + orders; seed += 1)
-      stories.push(new Story(service, gateways, await service.place({ amount: `${price}.00` }), new Dice(seed)));
+    for (let seed = firstSeed; seed < firstSeed + orders; seed += 1) {
+      const isInvoice = seed % 10 === 0;
+      const orderId = await service.place({ amount: `${price}.00`, paymentMode: isInvoice ? 'auto' : 'manual' });
+      stories.push(new Story(service, gateways, orderId, new Dice(seed)));
+    }
     const { second, ...remaining } = gateways;
     await inAllStories((story) => story.begin());
     if (second) await restartWith(remaining);

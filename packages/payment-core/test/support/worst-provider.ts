@@ -57,6 +57,8 @@ const chances = [...faults, ...Array.from({ length: 30 }, () => 'none' as const)
 export class Account {
   readonly pages: Page[] = [];
   readonly keys = new Map<string, RefundOutcome>();
+  /** The ids of the disputes that its reports leave out. */
+  readonly unlisted = new Set<string>();
   readonly canClose: boolean;
   readonly looksUpRefunds: boolean;
   /** Its reports give a deadline that is computed from the current time. */
@@ -130,7 +132,9 @@ export class WorstGateway extends PaymentGateway {
 
   override refund({ reference, amount, refundId, refusals }: GatewayRefund): Promise<RefundOutcome> {
     return this.withPage(reference, (page, account) => {
-      if (page.status !== 'paid' || refundId.includes('/')) this.strayCalls.push(`refund ${refundId} of ${reference}`);
+      // The shop names its refund of a regained surplus after the dispute.
+      const isProvidersId = refundId.includes('/') && !refundId.endsWith('-won');
+      if (page.status !== 'paid' || isProvidersId) this.strayCalls.push(`refund ${refundId} of ${reference}`);
       const known = page.refunds.find(({ request }) => request?.refundId === refundId && request.refusals === refusals);
       if (known && account.looksUpRefunds) return outcomeOf(known);
       const key = `${refundId}-${refusals}`;
@@ -159,9 +163,9 @@ export class WorstGateway extends PaymentGateway {
 
 export class WorstReportingGateway extends WorstGateway {
   override report({ reference }: Capture): Promise<GatewayReport> {
-    return this.withPage(reference, ({ refunds, disputes }, { isRestless, calls }) => {
+    return this.withPage(reference, ({ refunds, disputes }, { isRestless, calls, unlisted }) => {
       const dueBy = new Date(Date.UTC(2040, 0, 1, 0, isRestless ? calls : 0)).toISOString().replace('Z', '+01:00');
-      return { refunds, disputes: disputes.map((dispute) => ({ ...dispute, dueBy })) };
+      return { refunds, disputes: disputes.filter(({ id }) => !unlisted.has(id)).map((dispute) => ({ ...dispute, dueBy })) };
     });
   }
 }
