@@ -91,10 +91,10 @@ const untilStarted = async (starting: Promise<void>, stopping: AbortSignal): Pro
   try {
     await unlessStopping(starting, stopping);
   } catch (error) {
-    const ended = new AbortController();
-    const outcome = await Promise.race([starting, sleep(startGraceMs, 'late', { signal: ended.signal })]).finally(() =>
-      ended.abort(),
-    );
+    const timer = new AbortController();
+    const grace = sleep(startGraceMs, 'late', { signal: timer.signal });
+    // If the start itself has failed, this throws its error at once.
+    const outcome = await Promise.race([starting, grace]).finally(() => timer.abort());
     if (outcome === 'late') throw error;
   }
 };

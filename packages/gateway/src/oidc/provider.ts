@@ -76,8 +76,8 @@ export class Provider {
       if (configuration.serverMetadata().revocation_endpoint === undefined) return;
       await client.tokenRevocation(configuration, refreshToken, { token_type_hint: 'refresh_token' });
     };
-    // This endpoint may accept other methods than the one for tokens.
-    await this.request([refreshToken], send, { keepsMethod: false });
+    // A method of sending the secret that works here may not work at the token endpoint.
+    await this.request([refreshToken], send, { remembersMethod: false });
   }
 
   /** Returns the URL where the browser signs out of the provider, if there is one. */
@@ -92,12 +92,12 @@ export class Provider {
 
   /**
    * Sends a request with the client's secret. Discovery lists the methods that the provider supports, but not the one for which this client
-   * is registered. So if the provider refuses the client, this tries the other method, and keeps it if it works.
+   * is registered. So if the provider refuses the client, this tries the other method, and remembers it if it works. Errors never quote `secrets`.
    */
   private async request<T>(
     secrets: readonly string[],
     send: (configuration: client.Configuration) => Promise<T>,
-    { keepsMethod = true } = {},
+    { remembersMethod = true } = {},
   ): Promise<T> {
     const { preferred, other } = await this.configurations();
     const attempt = (configuration: client.Configuration): Promise<{ result: T } | Failure> =>
@@ -109,12 +109,18 @@ export class Provider {
     if (!other || !refusesClient(first)) throw toError(first, hidden);
 
     const second = await attempt(other);
-    // With invalid_grant, the first attempt may have used up the code. Some providers check the code first, so the secret may still be wrong.
-    const isAccepted = 'result' in second || second.code === 'invalid_grant';
-    if (isAccepted && keepsMethod) this.discovered = Promise.resolve({ preferred: other, other: preferred });
-    if ('result' in second) return second.result;
+    const preferOther = (): void => {
+      if (remembersMethod) this.discovered = Promise.resolve({ preferred: other, other: preferred });
+    };
+    if ('result' in second) {
+      preferOther();
+      return second.result;
+    }
+    // The first attempt may have used up the grant. Some providers check the grant before the secret, so the secret may still be wrong.
+    const isGrantRefused = second.code === 'invalid_grant';
+    if (isGrantRefused) preferOther();
     if (!isRefusal(second)) throw toError(second, hidden);
-    throw isAccepted ? toGrantUsedUp(first, second, hidden) : toError(first, hidden);
+    throw isGrantRefused ? toGrantUsedUp(first, second, hidden) : toError(first, hidden);
   }
 
   private configurations(): Promise<Configurations> {

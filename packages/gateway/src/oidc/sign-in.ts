@@ -58,7 +58,8 @@ export const openIdSignIn = (options: OpenIdSignInOptions): SignInMethod => {
     maxAgeMs: maxSignInMs,
   });
 
-  // A process learns how to send its secret only once. With a wrong secret, more restarts would send the browser in circles.
+  // Learning how to send the secret can use up the code of a sign-in, which then begins again. Each process allows that only once,
+  // because a wrong secret would otherwise send the browser in circles.
   let mayRestart = true;
 
   /** If the provider or the database fails, redirects to a page of the portal that shows the problem. */

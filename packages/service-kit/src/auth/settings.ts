@@ -41,7 +41,7 @@ type Refuse = (name: keyof Variables, message: string) => void;
 
 export const authSettings = variables.transform((values, context): AuthSettings => {
   const refuse: Refuse = (name, message) => context.addIssue({ code: 'custom', path: [name], message });
-  // Production allows only one mode, so the error can name the settings of that mode too.
+  // Production allows only oidc, so a wrong AUTH_MODE is reported together with any missing OIDC settings.
   const mode = values.NODE_ENV === 'production' ? 'oidc' : values.AUTH_MODE;
   if (mode !== values.AUTH_MODE)
     refuse('AUTH_MODE', 'must not be static, which is for development, while NODE_ENV is production: set it to oidc');
