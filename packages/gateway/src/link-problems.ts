@@ -1,7 +1,14 @@
-import { readyResponse, serviceNames, servicePaths, type SystemProblem, systemProblemList } from '@ordermill/contracts';
+import {
+  type LinksResponse,
+  linksResponse,
+  readyResponse,
+  serviceNames,
+  servicePaths,
+  type SystemProblem,
+  systemProblemList,
+} from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
 import { type AppMiddleware, explainFailure, runChecks } from '@ordermill/service-kit';
-import { z } from 'zod';
 import type { AccessControl } from './access-control.js';
 import { type Answer, askForClient, get, parseBody, sendAnswer } from './own-requests.js';
 import { describeReadiness } from './readiness.js';
@@ -18,7 +25,10 @@ const timeoutsMs = { operations: 60_000, service: 15_000, database: 10_000 };
 export const linkProblems =
   (operations: Upstream, services: Readonly<Record<string, Upstream>>, accessControl: AccessControl): AppMiddleware =>
   async (ctx, next) => {
-    if (ctx.method !== 'GET' || !/^\/api\/ops\/problems\/?$/.test(ctx.path)) return void (await next());
+    if (ctx.method !== 'GET' || !/^\/api\/ops\/problems\/?$/.test(ctx.path)) {
+      await next();
+      return;
+    }
     const answer = await askForClient(ctx, operations, ctx.url, timeoutsMs.operations);
     if (!answer) throw new DomainError('unavailable', 'service_unavailable', 'The operations service did not answer.');
     sendAnswer(ctx, answer);
@@ -50,11 +60,9 @@ const checkOwnDatabase = async ({ checkDatabase }: AccessControl): Promise<reado
   return [{ service: 'gateway', code: 'database_unavailable', severity: 'error', message }];
 };
 
-const linksResponse = z.object({ service: z.string(), problems: z.array(z.object({ code: z.string(), message: z.string() })) });
-
 /** `absent`: the replica is down, starting or stopping, so the others take its work. */
 type Finding =
-  | { readonly type: 'running'; readonly problems: z.infer<typeof linksResponse>['problems'] }
+  | { readonly type: 'running'; readonly problems: LinksResponse['problems'] }
   | { readonly type: 'absent'; readonly message: string };
 
 const working: Finding = { type: 'running', problems: [] };

@@ -12,6 +12,14 @@ export const readyResponse = z.object({
 
 export type ReadyResponse = z.infer<typeof readyResponse>;
 
+/** What one replica has just found wrong with its database and its broker. */
+export const linksResponse = z.object({
+  service: textLike('order'),
+  problems: z.array(z.object({ code: textLike('consumer_detached'), message: textLike('It is not attached to its queues.') })),
+});
+
+export type LinksResponse = z.infer<typeof linksResponse>;
+
 const common = { method: 'get', tag: 'Health', access: 'anyone' } as const;
 
 export const healthOperations = {
@@ -32,6 +40,20 @@ export const healthOperations = {
       503: { description: 'The service is not ready; `checks` has the reasons.', body: readyResponse },
     },
     examples: { now: { summary: 'Now', leadsTo: 200 } },
+  }),
+
+  getLinks: defineOperation({
+    ...common,
+    path: '/health/links',
+    summary: 'Check that a replica can use its database and its broker',
+    description:
+      'Only at the port of a service, because the answer quotes its servers. The gateway shows the results to admins in `/api/ops/problems`.',
+    responses: {
+      200: { description: 'The links work if `problems` is empty.', body: linksResponse },
+      503: { description: 'The replica is stopping.', body: linksResponse },
+    },
+    problems: ['not_found'],
+    examples: { atGateway: { summary: 'At the gateway', leadsTo: 'not_found' } },
   }),
 
   getMetrics: defineOperation({

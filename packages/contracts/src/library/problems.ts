@@ -60,6 +60,7 @@ export const problems = {
   forbidden: { status: 403, means: 'The caller lacks the required role.' },
   read_only: { status: 403, means: 'The operations console is in read-only mode.' },
   source_reserved: { status: 403, means: 'Only Ordermill’s own services publish events of this type or source.' },
+  not_found: { status: 404, means: 'There is nothing at this path.' },
   order_not_found: { status: 404, means: 'The order does not exist, or belongs to another user.' },
   parcel_not_found: { status: 404, means: 'The order has no parcel with this number.' },
   return_not_found: { status: 404, means: 'The order has no return with this number.' },
