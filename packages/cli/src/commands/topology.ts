@@ -47,7 +47,7 @@ export const addTopologyCommands = (program: Command, terminal: Terminal): void 
     .command('apply')
     .description('Create what is missing, and set the bindings. For a queue that differs, prints the steps and exits with 1.')
     .option('--yes', 'do not ask for confirmation')
-    .option('--claim', 'mark a virtual host that already has queues as that of the shop with this DATABASE_PREFIX')
+    .option('--claim', 'mark the virtual host for this DATABASE_PREFIX, even if it already has queues')
     .option('--watch-seconds <n>', 'has no effect')
     .action(async ({ yes, claim }: { readonly yes?: true; readonly claim?: true }) => {
       // Also with --yes, because this fails at once if the broker is down, while the check of the virtual host would wait.

@@ -190,7 +190,7 @@ const hasStopped = ({ service, leading }: RelayResponse, readings: Readings): bo
 };
 
 // As in the portal. An event is usually published within 50 ms.
-const longestLagSeconds = 10;
+const maxLagSeconds = 10;
 
 const findSymptoms = (status: ServiceStatus, readings: Readings, programName: string): readonly string[] => {
   const { service, consumers, lagSeconds, deadLetters, failingTimers } = status;
@@ -200,7 +200,7 @@ const findSymptoms = (status: ServiceStatus, readings: Readings, programName: st
     found.push('its database cannot be reached.');
   if (consumers === 0 && !status.paused && !isCutOff(readings, service))
     found.push('no instance is receiving events. Start the service.');
-  if (lagSeconds !== null && lagSeconds >= longestLagSeconds && !isMoving)
+  if (lagSeconds !== null && lagSeconds >= maxLagSeconds && !isMoving)
     found.push(`an event has waited ${Math.round(lagSeconds)} s to be published. Check the service and RabbitMQ.`);
   if (deadLetters)
     found.push(`${count(deadLetters, 'dead letter')}. See: ${programName} dead-letters groups --service ${service}`);

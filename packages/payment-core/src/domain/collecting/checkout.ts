@@ -152,7 +152,7 @@ const recordOpenPage = (
   return [{ type: 'payment.checkout-opened', ...metadata, data: { ...page, processingUntil: null } }];
 };
 
-/** This id becomes that of the charge's refund, so no two charges may share it. A stored surplus does not say which id it took. */
+/** The charge's refund gets this id, so no two charges may share it. A stored surplus does not say which id it took. */
 const chooseChargeId = (
   { attempts, surpluses = [] }: StoredPayment,
   { checkoutId, chargeId = checkoutId }: PageReading,
