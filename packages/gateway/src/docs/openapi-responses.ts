@@ -88,8 +88,8 @@ const problemOf = (code: ProblemCode): Problem => {
 /** Whether the operation accepts an Idempotency-Key. */
 export const isRepeatable = ({ method, access }: Operation): boolean => method === 'post' && access !== 'anyone';
 
-/** Whether the operation counts towards the rate limits. */
-const isLimited = ({ path }: Operation): boolean => /^\/(?:api|auth)\//.test(path);
+/** Whether the operation counts towards the rate limits. Only the gateway's probes and metrics do not. */
+const isLimited = ({ path }: Operation): boolean => !['/health/live', '/health/ready', '/metrics'].includes(path);
 
 /** Whether a browser can call the operation only from a page of this site. */
 const isSameOriginOnly = ({ method, access, path }: Operation): boolean =>
