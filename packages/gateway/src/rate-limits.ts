@@ -119,7 +119,9 @@ export const addressOf = ({ socket, headers }: IncomingMessage, hops: number): s
 };
 
 /** One IPv6 client usually has a whole /64 network, so it could otherwise change its address for every request. */
-const networkOf = (text = ''): string | undefined => {
+const networkOf = (text: string | undefined): string | undefined => {
+  // ipaddr.js recognizes an invalid address by catching an error, which is too slow for every request without a proxy.
+  if (!text) return undefined;
   // Some proxies add the client's port, as in 192.0.2.1:50123 and [2001:db8::1]:50123.
   const host = text.replace(/^(?:\[(.*)\]|([\d.]+))(?::\d+)?$/, '$1$2').replace(/%.*/, '');
   if (!ipaddr.isValid(host)) return undefined;
