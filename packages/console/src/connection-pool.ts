@@ -1,3 +1,4 @@
+import { isError } from '@ordermill/kernel';
 import pg from 'pg';
 
 const milliseconds = { connect: 10_000, busy: 30_000, afterSilence: 5_000, idle: 30_000, query: 30_000 };
@@ -49,4 +50,4 @@ export class ConnectionPool {
 }
 
 const isTimeout = (error: unknown): boolean =>
-  error instanceof Error && !(error instanceof pg.DatabaseError) && error.message.includes('timeout');
+  isError(error) && !(error instanceof pg.DatabaseError) && error.message.includes('timeout');

@@ -7,7 +7,7 @@ import {
   type RedriveManyBody,
   type RedriveManyResponse,
 } from '@ordermill/contracts/library';
-import { DomainError } from '@ordermill/kernel';
+import { DomainError, isError } from '@ordermill/kernel';
 import type { DeadLetterActions } from './dead-letter-actions.js';
 import type { DeadLetter } from './dead-letters.js';
 
@@ -125,7 +125,7 @@ class Job {
         const batch = await this.sendBatch();
         step = chooseNextStep(batch, this.state, sentAtLastRecheck);
       } catch (error) {
-        this.state = { ...this.state, error: error instanceof Error ? error.message : String(error) };
+        this.state = { ...this.state, error: isError(error) ? error.message : String(error) };
         step = isTemporary(error) ? 'retry' : 'failed';
       }
       if (step === 'done' || step === 'failed') return this.end(step);

@@ -2,6 +2,7 @@ import { userInfo } from 'node:os';
 import { parseArgs } from 'node:util';
 import { parseBrokerUrls } from '@ordermill/eventing/internal';
 import { type AppMiddleware, createApp, createLogger, ExplainedError, HttpProblem, isLoopback, serve } from '@ordermill/http-kit';
+import { isError } from '@ordermill/kernel';
 import { type ConsoleOptions, defaultNamespace, type OperationsConsole } from './operations-console.js';
 import { RabbitMqBroker } from './rabbitmq/broker.js';
 
@@ -36,7 +37,7 @@ export const readFlags = (args: readonly string[], usage: string) => {
       },
     }).values;
   } catch (error) {
-    throw new ExplainedError(`${error instanceof Error ? error.message : String(error)}\n\n${usage}`);
+    throw new ExplainedError(`${isError(error) ? error.message : String(error)}\n\n${usage}`);
   }
 };
 
@@ -46,7 +47,7 @@ const brokersOf = (option: string | undefined): readonly string[] => {
   try {
     return parseBrokerUrls(option);
   } catch (error) {
-    throw new ExplainedError(`${expected}\n${error instanceof Error ? error.message : String(error)}`);
+    throw new ExplainedError(`${expected}\n${isError(error) ? error.message : String(error)}`);
   }
 };
 

@@ -9,7 +9,7 @@ import {
   translateError,
   unreachable,
 } from '@ordermill/eventing/internal';
-import { DomainError } from '@ordermill/kernel';
+import { DomainError, isError } from '@ordermill/kernel';
 import pg from 'pg';
 import { v7 as uuid } from 'uuid';
 import { ConnectionPool } from './connection-pool.js';
@@ -309,13 +309,13 @@ const throwExplained = (error: unknown): never => {
 
 /** For `catch`: returns no rows when a table does not exist. */
 export const withoutTable = (error: unknown): never[] => {
-  if (error instanceof Error && codeOf(error.cause) === missingTable) return [];
+  if (isError(error) && codeOf(error.cause) === missingTable) return [];
   throw error;
 };
 
 /** As `withoutTable`, but also when the role has no right to use the table. */
 export const withoutAccess = (error: unknown): never[] =>
-  error instanceof Error && codeOf(error.cause) === missingRight ? [] : withoutTable(error);
+  isError(error) && codeOf(error.cause) === missingRight ? [] : withoutTable(error);
 
 /** SQL: whether a row of the inbox belongs to a consumer of the service. */
 export const isOfService = (service: string): string => `split_part(service, '.', 1) = ${service}`;

@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 import { parseArgs } from 'node:util';
 import { type DatabaseClient, messageOf } from './core/database-client.js';
+import { isError } from './core/realms.js';
 import { removeConsumer } from './features.js';
 import { eraseEvents } from './jobs/erase.js';
 import { discardRefusedEvent, listRefusedEvents } from './outbox/refused-events.js';
@@ -342,6 +343,6 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 try {
   process.exitCode = await run();
 } catch (error) {
-  process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
+  process.stderr.write(`${isError(error) ? error.message : String(error)}\n`);
   process.exitCode = 1;
 }

@@ -7,7 +7,7 @@ import {
   type SystemProblem,
   systemProblemList,
 } from '@ordermill/contracts';
-import { DomainError } from '@ordermill/kernel';
+import { DomainError, isError } from '@ordermill/kernel';
 import { type AppMiddleware, explainFailure, runChecks } from '@ordermill/service-kit';
 import type { AccessControl } from './access-control.js';
 import { type Answer, askForClient, get, parseBody, sendAnswer } from './own-requests.js';
@@ -100,7 +100,7 @@ const checkReplica = async (service: string, replica: Replica): Promise<Finding>
     return links.problems.length > 0 ? { type: 'running', problems: links.problems } : await checkSignIn(service, replica);
   } catch (error) {
     // A connection that cannot be made fails earlier, so this replica takes requests and leaves them without an answer.
-    if (error instanceof Error && error.name === 'TimeoutError')
+    if (isError(error) && error.name === 'TimeoutError')
       return faulty('service_unready', `It accepts connections ${place}, but does not answer. Check its log, and restart it.`);
     const message = `The gateway cannot reach it ${place}: ${explainFailure(error)}. Check that it runs, and check ${setting}.`;
     return { type: 'absent', message };

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { RequestListener } from 'node:http';
 import Router, { type RouterContext } from '@koa/router';
 import { inTrace, startSpan } from '@ordermill/eventing/internal';
+import { isError } from '@ordermill/kernel';
 import Koa, { type Middleware, type ParameterizedContext } from 'koa';
 import type { Logger } from 'pino';
 import { type Authenticate, authenticated, type PrincipalState } from './authentication.js';
@@ -193,6 +194,4 @@ const unrouted = (ctx: ParameterizedContext<RequestState, Partial<Pick<RouterCon
 };
 
 const isDisconnect = (error: unknown): boolean =>
-  error instanceof Error &&
-  'code' in error &&
-  /^(ECONNRESET|ECONNABORTED|EPIPE|ERR_STREAM_PREMATURE_CLOSE)$/.test(String(error.code));
+  isError(error) && 'code' in error && /^(ECONNRESET|ECONNABORTED|EPIPE|ERR_STREAM_PREMATURE_CLOSE)$/.test(String(error.code));

@@ -1,3 +1,4 @@
+import { isError } from '@ordermill/kernel';
 import { type Logger, pino, stdTimeFunctions } from 'pino';
 
 export type { Logger };
@@ -21,10 +22,10 @@ export const createLogger = (level: LogLevel, bindings: object = {}): Logger => 
 
 /** Logs only these fields, because libraries attach connections and tokens to errors. */
 const describeError = (error: unknown): unknown => {
-  if (!(error instanceof Error)) return error;
+  if (!isError(error)) return error;
   const { name, message, stack, cause } = error;
   const code = 'code' in error ? error.code : undefined;
-  return { name, message, code, stack, ...(cause instanceof Error ? { cause: describeError(cause) } : {}) };
+  return { name, message, code, stack, ...(isError(cause) ? { cause: describeError(cause) } : {}) };
 };
 
 /** Says why a server could not be used, in the words of the server or the driver, because outer errors say only "fetch failed". */
@@ -35,8 +36,8 @@ export const explainFailure = (error: unknown): string => {
 };
 
 const innermostMessage = (error: unknown): string => {
-  if (!(error instanceof Error)) return String(error);
+  if (!isError(error)) return String(error);
   // A host with several addresses fails with an AggregateError that has no message.
-  if (error instanceof AggregateError) return error.errors.map(innermostMessage).join(', ');
-  return error.cause instanceof Error ? innermostMessage(error.cause) : error.message;
+  if (error.name === 'AggregateError') return (error as AggregateError).errors.map(innermostMessage).join(', ');
+  return isError(error.cause) ? innermostMessage(error.cause) : error.message;
 };

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { RequestListener } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { DomainError } from '@ordermill/kernel';
+import { DomainError, isError } from '@ordermill/kernel';
 import type { Logger } from 'pino';
 import { createApp } from './app.js';
 import { HttpServer } from './server.js';
@@ -28,14 +28,14 @@ export const runProcess = async (program: (stopping: AbortSignal) => Promise<voi
   try {
     await program(stop.signal);
   } catch (error) {
-    if (!(stop.signal.aborted && error instanceof Error && error.name === 'AbortError')) fail(error);
+    if (!(stop.signal.aborted && isError(error) && error.name === 'AbortError')) fail(error);
   }
   process.exit(code);
 };
 
 const describe = (error: unknown): string => {
   if (error instanceof ExplainedError) return error.message;
-  return error instanceof Error ? (error.stack ?? error.message) : String(error);
+  return isError(error) ? (error.stack ?? error.message) : String(error);
 };
 
 /** A part of a process that has to end: its name in the log, and how to end it. */

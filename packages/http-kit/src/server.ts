@@ -3,6 +3,7 @@ import { createServer, type IncomingMessage, type RequestListener, type Server, 
 import { type AddressInfo, Server as NetServer, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setImmediate as afterPendingInput, setTimeout as sleep } from 'node:timers/promises';
+import { isError } from '@ordermill/kernel';
 import { ConfigurationError } from './environment.js';
 import { HttpProblem, problemOf, sendProblem } from './errors.js';
 
@@ -117,7 +118,7 @@ export class HttpServer {
 }
 
 const addressError = (error: unknown, host: string, port: number): unknown => {
-  const code = error instanceof Error && 'code' in error ? error.code : undefined;
+  const code = isError(error) && 'code' in error ? error.code : undefined;
   if (code === 'EADDRINUSE')
     return new ConfigurationError([`PORT: must be a free port; ${port} is in use on ${host} by another program`]);
   if (code === 'EACCES') return new ConfigurationError([`PORT: must be a port that this user may open; ${port} is not`]);

@@ -39,3 +39,10 @@ export class DomainError extends Error {
 
 export const invalidField = (path: string, message: string): DomainError =>
   new DomainError('invalid', 'invalid_request', `${path}: ${message}`, { errors: [{ path, message }] });
+
+/** Use it instead of `instanceof Error`, which is false for Node's own errors under Jest, because they come from another realm. */
+export const isError = (value: unknown): value is Error => {
+  if (value instanceof Error) return true;
+  const tag = Object.prototype.toString.call(value);
+  return tag === '[object Error]' || tag === '[object DOMException]';
+};

@@ -1,5 +1,5 @@
 export { causalOrder, type CausalEvent } from './causal-order.js';
-export { DomainError, type ErrorKind, type FieldError, invalidField } from './domain-error.js';
+export { DomainError, type ErrorKind, type FieldError, invalidField, isError } from './domain-error.js';
 export { parseInput } from './input.js';
 export {
   addMoney,

@@ -7,6 +7,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { CrashTest, OrderResponse, PaymentResponse, VoucherResponse } from '@ordermill/contracts';
+import { isError } from '@ordermill/kernel';
 import { clusterIn } from './embedded-postgres/data-directory.js';
 import { removeLeftovers } from './embedded-postgres/server.js';
 
@@ -62,7 +63,7 @@ export class CrashTestRunner {
       }
       this.state = { ...this.state, status: 'done', step: 'Done', lost: orders - this.state.delivered };
     } catch (error) {
-      this.state = { ...this.state, status: 'failed', error: error instanceof Error ? error.message : String(error) };
+      this.state = { ...this.state, status: 'failed', error: isError(error) ? error.message : String(error) };
     } finally {
       await copy?.kill('SIGTERM');
       // A killed copy leaves its PostgreSQL behind.

@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import { delimiter, isAbsolute, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
+import { isError } from '@ordermill/kernel';
 import { z } from 'zod';
 import { clusterIn, lockDirectory, prepareCluster, removePartials } from './embedded-postgres/data-directory.js';
 import { findServerUser } from './embedded-postgres/server-user.js';
@@ -52,7 +53,7 @@ export const startEmbeddedPostgres = async ({
       throw error;
     }
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = isError(cause) ? cause.message : String(cause);
     const advice = 'Set DATA_DIR to another directory, or DATABASE_URL to your own PostgreSQL server.';
     throw new Error(`PostgreSQL did not start in DATA_DIR ${dataDir}: ${reason}\n${advice}`, { cause });
   }

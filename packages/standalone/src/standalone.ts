@@ -3,6 +3,7 @@ import { basename } from 'node:path';
 import { catalog } from '@ordermill/contracts';
 import { type Database, InProcessEventBus } from '@ordermill/eventing/event-sourcing';
 import { accessSettings, createAccessControl, createGateway, gatewaySchema, type RunningAccessControl } from '@ordermill/gateway';
+import { isError } from '@ordermill/kernel';
 import { databasesOn, InProcessBroker, Operations, RabbitMqBroker, operationsOptions } from '@ordermill/operations';
 import {
   approvalSettings,
@@ -265,7 +266,7 @@ const provideServer = async (
   print(`starting PostgreSQL in ${dataDir}`);
   const server = await startEmbeddedPostgres({ dataDir, log: print }).catch((error: unknown) => {
     stopping.throwIfAborted();
-    throw error instanceof Error ? new ExplainedError(error.message, { cause: error }) : error;
+    throw isError(error) ? new ExplainedError(error.message, { cause: error }) : error;
   });
   let isExpected = false;
   void server.exited.then(() => {

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { CloudEvent } from '@ordermill/eventing';
+import { isError } from '@ordermill/kernel';
 import { Webhook } from 'standardwebhooks';
 
 /** The server at WEBHOOK_URL. Errors leave out the URL, because it may contain a secret. */
@@ -49,7 +50,7 @@ const messageIdOf = ({ id, source }: CloudEvent): string =>
 
 /** `fetch` says only "fetch failed". The reason is its cause, or one for each address of the host. */
 const reasonOf = (error: unknown): string => {
-  if (error instanceof AggregateError) return error.errors.map(reasonOf).join(', ');
-  if (!(error instanceof Error)) return String(error);
+  if (!isError(error)) return String(error);
+  if (error.name === 'AggregateError') return (error as AggregateError).errors.map(reasonOf).join(', ');
   return error.cause === undefined ? error.message : reasonOf(error.cause);
 };

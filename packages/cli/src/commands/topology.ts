@@ -1,3 +1,4 @@
+import { types } from 'node:util';
 import {
   CommandFailure,
   confirm,
@@ -27,7 +28,7 @@ export const addTopologyCommands = (program: Command, terminal: Terminal): void 
         await operations.checkVirtualHost(terminal.env, claim, terminal.interrupted);
       return await operations[action](...operations.shopTopology(terminal.env, namespace));
     } catch (error) {
-      throw error instanceof Error ? new CommandFailure(error.message, { cause: error }) : error;
+      throw types.isNativeError(error) ? new CommandFailure(error.message, { cause: error }) : error;
     }
   };
   const print = (items: readonly TopologyItem[], lines: readonly string[]): void =>

@@ -1,4 +1,5 @@
 import { consoleResponse, type Operation, systemOperations } from '@ordermill/contracts/library';
+import { isError } from '@ordermill/kernel';
 import type { Command } from 'commander';
 import { z } from 'zod';
 import { CommandFailure, type Progress, ProgressBar, type Terminal, warn } from './terminal.js';
@@ -176,8 +177,8 @@ const parseJson = (text: string): unknown => {
 };
 
 const reasonOf = (error: unknown): string => {
-  const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-  return cause instanceof Error ? cause.message || cause.name : String(cause);
+  const cause = isError(error) && isError(error.cause) ? error.cause : error;
+  return isError(cause) ? cause.message || cause.name : String(cause);
 };
 
 /**

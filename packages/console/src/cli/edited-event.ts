@@ -5,6 +5,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { deadLetterOperations, type DeadLetterResponse, deadLetterResponse } from '@ordermill/contracts/library';
+import { isError } from '@ordermill/kernel';
 import type { Session } from './client.js';
 import { CommandFailure } from './terminal.js';
 
@@ -72,4 +73,4 @@ const withLine = (message: string, text: string): string =>
     return `${position} (line ${before.split(/\r\n?|\n/).length})`;
   });
 
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+const messageOf = (error: unknown): string => (isError(error) ? error.message : String(error));

@@ -1,6 +1,7 @@
 // What the programs `ordermill` and `@ordermill/console` do alike, whichever commands they have.
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isError } from '@ordermill/kernel';
 import { type Command, CommanderError } from 'commander';
 import { z } from 'zod';
 import { cleanArguments, code, relaxChoices } from './input.js';
@@ -15,7 +16,7 @@ export const runProgram = async (program: Command, args: readonly string[], term
     await program.parseAsync(cleanArguments(program, args), { from: 'user' });
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode;
-    const isInterrupt = terminal.interrupted.aborted && error instanceof Error && error.name === 'AbortError';
+    const isInterrupt = terminal.interrupted.aborted && isError(error) && error.name === 'AbortError';
     if (!isInterrupt) {
       terminal.stderr.write(`ordermill: ${describe(error)}\n`);
       return 1;
@@ -26,7 +27,7 @@ export const runProgram = async (program: Command, args: readonly string[], term
 
 const describe = (error: unknown): string => {
   if (error instanceof CommandFailure) return error.message;
-  return error instanceof Error ? (error.stack ?? error.message) : String(error);
+  return isError(error) ? (error.stack ?? error.message) : String(error);
 };
 
 /** Adds the common options and the help. Call it before you add commands, because they copy these settings. */

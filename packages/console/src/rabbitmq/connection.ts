@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectToBroker, hasReplyCode } from '@ordermill/eventing/internal';
-import { DomainError } from '@ordermill/kernel';
+import { DomainError, isError } from '@ordermill/kernel';
 import type { ChannelModel } from 'amqplib';
 
 const milliseconds = { connect: 5_000, close: 3_000, busy: 15_000, poll: 50 };
@@ -41,7 +41,7 @@ const open = async (urls: readonly string[]): Promise<ChannelModel> => {
   throw unavailable(new Error(failures.join('; ')));
 };
 
-const describe = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+const describe = (error: unknown): string => (isError(error) ? error.message : String(error));
 
 export const replyCodes = { accessRefused: 403, notFound: 404, resourceLocked: 405, preconditionFailed: 406 };
 

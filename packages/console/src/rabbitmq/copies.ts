@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { isError } from '@ordermill/kernel';
 import type { Options } from 'amqplib';
 import { withConnection } from './connection.js';
 
@@ -29,8 +30,7 @@ export const sendCopies = <Item extends Copy>(
       new Promise((resolve, reject) => {
         const { body, options } = one;
         channel.publish('', queue, body, { ...options, mandatory: true }, (error: unknown) => {
-          if (error)
-            return reject(refusal instanceof Error ? refusal : new Error('RabbitMQ did not confirm the copy', { cause: error }));
+          if (error) return reject(isError(refusal) ? refusal : new Error('RabbitMQ did not confirm the copy', { cause: error }));
           if (isReturned) return reject(new Error(`RabbitMQ has no queue "${queue}"`));
           onConfirmed(one);
           resolve();

@@ -1,5 +1,5 @@
 import { hasReplyCode, namesOf } from '@ordermill/eventing/internal';
-import { DomainError } from '@ordermill/kernel';
+import { DomainError, isError } from '@ordermill/kernel';
 import type { ConsumeMessage } from 'amqplib';
 import { ChosenLetters, type DeadLetter, DeadLetters, type LetterOutcome, type LetterSelection } from '../dead-letters.js';
 import { unavailable } from './connection.js';
@@ -94,7 +94,7 @@ export class RabbitMqDeadLetters extends DeadLetters {
 const withoutQueue =
   <Result>(result: Result) =>
   (error: unknown): Result => {
-    if (error instanceof Error && hasReplyCode(error, 404)) return result;
+    if (isError(error) && hasReplyCode(error, 404)) return result;
     throw error;
   };
 

@@ -1,4 +1,5 @@
 import { hasReplyCode, type RenewableChannel } from '@ordermill/eventing/internal';
+import { isError } from '@ordermill/kernel';
 import { replyCodes } from './connection.js';
 
 type Value = string | number | boolean | undefined;
@@ -47,7 +48,7 @@ const findDifferences = async (
 
 /** RabbitMQ cuts its reply at 255 bytes. The value then seems not to be set, and the next reply is shorter. */
 const refusalOf = (error: unknown): Omit<Difference, 'wanted'> => {
-  const reply = error instanceof Error && hasReplyCode(error, replyCodes.preconditionFailed) ? error.message : '';
+  const reply = isError(error) && hasReplyCode(error, replyCodes.preconditionFailed) ? error.message : '';
   const argument = /inequivalent arg '([^']+)'/.exec(reply)?.[1];
   if (argument === undefined) throw error;
   const text = /but current is (?:the value )?'([^']*)'/.exec(reply)?.[1];

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { withDeadline } from '@ordermill/eventing/internal';
 import type { Problem } from '@ordermill/eventing';
+import { isError } from '@ordermill/kernel';
 import type { ChannelModel } from 'amqplib';
 import { withConnection } from './connection.js';
 
@@ -61,5 +62,5 @@ const blocked = (reason: string): Problem => ({
 
 const failed = (error: unknown): Problem => ({
   code: 'broker_unavailable',
-  message: error instanceof Error ? error.message : String(error),
+  message: isError(error) ? error.message : String(error),
 });

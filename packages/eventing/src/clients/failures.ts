@@ -1,4 +1,5 @@
 import { CommitRefused, noteConnectionState, sqlStateOf, TransactionRequiredError } from '../core/database-client.js';
+import { isError } from '../core/realms.js';
 
 export const ignore = (): void => undefined;
 
@@ -19,7 +20,7 @@ export const throwUnconnected = (error: unknown): never => {
 };
 
 export const endedByHandler = (cause?: unknown): Error =>
-  cause instanceof Error
+  isError(cause)
     ? new CommitRefused(`The handler has rolled back its transaction: ${cause.message}`, { cause })
     : new CommitRefused('The handler has ended its transaction. Return to commit it, and throw to roll it back.');
 

@@ -1,5 +1,6 @@
 import type { Knex } from 'knex';
 import { type DatabaseClient, type Loan, type Statement, TransactionRequiredError } from '../core/database-client.js';
+import { isError } from '../core/realms.js';
 import { ended, endedByHandler, ignore, refuse, throwUnconnected } from './failures.js';
 import { PgLoan } from './pg-loan.js';
 import { PgSession } from './pg-session.js';
@@ -35,7 +36,7 @@ export const fromKnex = (knex: Knex): DatabaseClient<Knex.Transaction> => ({
     try {
       return await run(tx as Knex.Transaction, statement, session);
     } catch (error) {
-      const hasEnded = error instanceof Error && error.message.startsWith('Transaction query already complete');
+      const hasEnded = isError(error) && error.message.startsWith('Transaction query already complete');
       if (hasEnded) throw new TransactionRequiredError(expected, { cause: error });
       if (session) session.throwFailure(error);
       throw error;

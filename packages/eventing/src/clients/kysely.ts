@@ -7,6 +7,7 @@ import {
   type Statement,
   TransactionRequiredError,
 } from '../core/database-client.js';
+import { isError } from '../core/realms.js';
 import { ended, ignore, lastStatement, mayBeginTransaction, refuse, spoilsConnection, throwUncommitted } from './failures.js';
 
 interface Executor {
@@ -42,7 +43,7 @@ export const fromKysely = <Tx extends Executor>(db: Database<Tx>): DatabaseClien
       return await run(tx, statement);
     } catch (error) {
       // Kysely offers no other way to see that a transaction has ended.
-      const hasEnded = error instanceof Error && /^Transaction is already (committed|rolled back)/.test(error.message);
+      const hasEnded = isError(error) && /^Transaction is already (committed|rolled back)/.test(error.message);
       if (hasEnded) throw new TransactionRequiredError(expected, { cause: error });
       if (spoilsConnection(error)) spoiled.add(tx);
       throw error;

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Client, Connection, QueryConfig, QueryResult } from 'pg';
 import { settingsForKeptPlans, type Statement } from '../core/database-client.js';
+import { isObject } from '../core/realms.js';
 
 // PostgreSQL takes longer to plan the library's frequent statements than to run them, so a direct connection keeps their plans.
 
@@ -144,7 +145,7 @@ export class PgPlans {
       // A wrapper that drops the callback returns the result instead.
       if (returned !== query)
         Promise.resolve(returned).then((result) => {
-          if (result instanceof Object && 'command' in result) resolve(result as Result);
+          if (isObject(result) && 'command' in result) resolve(result as Result);
         }, reject);
     });
   }

@@ -3,6 +3,7 @@ import { decodeEnvelope, UnreadableMessage } from '../core/codec.js';
 import type { CloudEvent } from '../core/event.js';
 import { addExtensions } from '../core/extensions.js';
 import type { Message } from '../core/ports.js';
+import { isDate, isError, isPromise } from '../core/realms.js';
 import type { DecodedEvent, ReceivedMessage } from '../engine/consumer-types.js';
 import { senderHeaders } from '../transports/rabbitmq/messages.js';
 
@@ -17,8 +18,8 @@ export const decodeWith = (
   try {
     // A copy, because a retry needs the original.
     const decoded: unknown = decode({ body: Buffer.from(body), routingKey, properties: { ...properties, headers } });
-    if (decoded instanceof Promise) decoded.catch(() => undefined); // reported in the next line
-    if (typeof decoded !== 'object' || decoded === null || decoded instanceof Promise)
+    if (isPromise(decoded)) decoded.catch(() => undefined); // reported in the next line
+    if (typeof decoded !== 'object' || decoded === null || isPromise(decoded))
       throw new TypeError('it must return { id, type, data }, and must not be async');
     const { id, type, data, subject, source = `/${encodeURIComponent(exchange)}`, time, extensions } = decoded as DecodedEvent;
     const { traceparent } = headers;
@@ -31,7 +32,7 @@ export const decodeWith = (
       type,
       subject,
       source,
-      time: time instanceof Date && !Number.isNaN(time.getTime()) ? time.toISOString() : time,
+      time: isDate(time) && !Number.isNaN(time.getTime()) ? time.toISOString() : time,
     };
     const attributes = {
       specversion: '1.0',
@@ -45,6 +46,6 @@ export const decodeWith = (
       data,
     };
   } catch (error) {
-    throw new UnreadableMessage('invalid', `decode: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+    throw new UnreadableMessage('invalid', `decode: ${isError(error) ? error.message : String(error)}`, { cause: error });
   }
 };

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pauseBefore, withDeadline } from './background.js';
+import { isError, isObject } from './realms.js';
 
 /**
  * The adapter through which the library uses your database client. `fromPg` and the other `from…` functions return one; implement
@@ -264,8 +265,7 @@ export const isOutage = (error: unknown): boolean => codeOf(error) === 'store_un
 export const lockTimeout = '55P03';
 
 /** Whether an outage is only a lock that another transaction holds for too long. */
-export const isLocked = (error: unknown): boolean =>
-  isOutage(error) && error instanceof Error && sqlStateOf(error.cause) === lockTimeout;
+export const isLocked = (error: unknown): boolean => isOutage(error) && isError(error) && sqlStateOf(error.cause) === lockTimeout;
 
 // Classes of https://www.postgresql.org/docs/current/errcodes-appendix.html: connection, resources, operator intervention (query_canceled is
 // 57014); then errors of Node.js and Prisma.
@@ -276,7 +276,7 @@ const connectionMessages =
 
 /** Whether an error comes from a connection that failed. Database clients wrap each other's errors. */
 export const isConnectionError = (error: unknown): boolean => {
-  if (!(error instanceof Error)) return false;
+  if (!isError(error)) return false;
   if ([codeOf(error), sqlStateOf(error)].some((code) => connectionCodes.test(code)) || connectionMessages.test(error.message))
     return true;
   const inner = 'driverError' in error ? error.driverError : error.cause;
@@ -290,7 +290,7 @@ const connectionStates = new WeakMap<object, 'failed' | 'working'>();
  * can throw the ECONNRESET of another system, and a login can fail with any error. The error is not wrapped, because callers expect their own.
  */
 export const noteConnectionState = (error: unknown, state: 'failed' | 'working'): void => {
-  if (error instanceof Object) connectionStates.set(error, state);
+  if (isObject(error)) connectionStates.set(error, state);
 };
 
 /** Undefined if the adapter does not know. */
@@ -298,4 +298,4 @@ export const connectionStateAfter = (error: unknown): 'failed' | 'working' | und
 
 /** The `code` of an error, such as a SQLSTATE or ECONNRESET. Empty when it has none. */
 export const codeOf = (error: unknown): string =>
-  error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : '';
+  isError(error) && 'code' in error && typeof error.code === 'string' ? error.code : '';

@@ -1,4 +1,5 @@
 import { type CloudEvent, type Extensions, timerSource } from './event.js';
+import { isPromise } from './realms.js';
 import { InvalidValue } from './validation.js';
 
 /** The value of an extension: a string of up to 1,024 bytes, a boolean, or a 32-bit integer. */
@@ -38,7 +39,7 @@ export const checkExtensionName = (field: string, name: unknown): void => {
 /** Returns a copy of `others` with the given extensions added, or undefined for none. Throws InvalidValue for a bad name or value. */
 export const addExtensions = (field: string, given: unknown, others?: ExtensionValues): ExtensionValues | undefined => {
   if (given === undefined) return others;
-  if (given instanceof Promise) given.catch(() => undefined); // reported in the next line
+  if (isPromise(given)) given.catch(() => undefined); // reported in the next line
   if (Object.prototype.toString.call(given) !== '[object Object]')
     throw new InvalidValue(`${field}: must be a plain object such as { tenant: 'acme' }, not a promise`);
   const all = { ...others };

@@ -4,6 +4,7 @@ import type * as OpenTelemetry from '@opentelemetry/api';
 import { type CloudEvent, randomBytes, timerSource } from './event.js';
 // oxlint-disable-next-line import/default -- the rule does not know `export =`
 import loadOpenTelemetry from './opentelemetry.cjs';
+import { isError } from './realms.js';
 
 /** The API of OpenTelemetry, if the service has installed it. It does nothing until the service starts an SDK. */
 const api = loadOpenTelemetry() as typeof OpenTelemetry | undefined;
@@ -80,8 +81,8 @@ export const startSpan = (name: string, { kind, parent = '', attributes }: SpanO
     end: ({ attributes: more = {}, error } = {}) => {
       span.setAttributes(more);
       if (error !== undefined) {
-        span.setAttribute('error.type', error instanceof Error ? error.name : inspect(error));
-        span.setStatus({ code: SpanStatusCode.ERROR, message: error instanceof Error ? error.message : inspect(error) });
+        span.setAttribute('error.type', isError(error) ? error.name : inspect(error));
+        span.setStatus({ code: SpanStatusCode.ERROR, message: isError(error) ? error.message : inspect(error) });
       }
       span.end();
     },

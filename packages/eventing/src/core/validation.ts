@@ -1,3 +1,5 @@
+import { isPromise } from './realms.js';
+
 /** A schema of any library that follows https://standardschema.dev, such as zod, valibot or arktype. */
 export interface Schema<Input = unknown, Output = Input> {
   readonly '~standard': {
@@ -37,7 +39,7 @@ export const validate = async <Output>(schema: Schema<unknown, Output>, value: u
 /** Like `validate`, for synchronous schemas. */
 export const validateNow = <Output>(schema: Schema<unknown, Output>, value: unknown): Output => {
   const result = schema['~standard'].validate(value);
-  if (result instanceof Promise) throw new TypeError('the schema of a catalog must not be asynchronous');
+  if (isPromise(result)) throw new TypeError('the schema of a catalog must not be asynchronous');
   return outputOf(result);
 };
 

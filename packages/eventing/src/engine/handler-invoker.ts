@@ -2,6 +2,7 @@ import { UnreadableMessage } from '../core/codec.js';
 import type { CloudEvent } from '../core/event.js';
 import type { EventTypes } from '../core/event-types.js';
 import { type WithExtensions, withGivenId } from '../core/extensions.js';
+import { isPromise } from '../core/realms.js';
 import { matchesTopic } from '../core/topics.js';
 import { validate } from '../core/validation.js';
 import type { Attempt } from './attempt.js';
@@ -142,7 +143,7 @@ export class HandlerInvoker<Tx> {
     const prepared = [...(admitted ?? ('prepared' in resources ? resources.prepared : []))];
     for (const event of events.slice(prepared.length)) {
       const one = this.prepare(event);
-      prepared.push(one instanceof Promise ? await one : one);
+      prepared.push(isPromise(one) ? await one : one);
     }
     if (!admitted) admit(attempt, prepared);
     try {

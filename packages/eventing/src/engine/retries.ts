@@ -2,6 +2,7 @@ import { inspect } from 'node:util';
 import { UnreadableMessage } from '../core/codec.js';
 import { codeOf } from '../core/database-client.js';
 import type { Delay, Failure, Message, Outcome } from '../core/ports.js';
+import { isError } from '../core/realms.js';
 import type { RetryAfter } from './retry-after.js';
 
 /**
@@ -155,8 +156,8 @@ export const permanentReason = (error: unknown): Failure['reason'] | undefined =
 };
 
 const describeError = (error: unknown): Pick<Failure, 'error' | 'stack'> => {
-  if (!(error instanceof Error)) return { error: typeof error === 'string' ? error : inspect(error), stack: '' };
-  const cause = error.cause instanceof Error ? `\ncaused by ${error.cause.stack ?? error.cause.message}` : '';
+  if (!isError(error)) return { error: typeof error === 'string' ? error : inspect(error), stack: '' };
+  const cause = isError(error.cause) ? `\ncaused by ${error.cause.stack ?? error.cause.message}` : '';
   return { error: `${error.name}: ${error.message}`, stack: `${error.stack ?? ''}${cause}` };
 };
 
@@ -172,4 +173,4 @@ const varied = (tier: number, jitter: number, random: number): Delay => ({
 });
 
 /** Whether an error is a PermanentError, or one of another class with `permanent: true`. */
-const isPermanent = (error: unknown): boolean => error instanceof Error && 'permanent' in error && error.permanent === true;
+const isPermanent = (error: unknown): boolean => isError(error) && 'permanent' in error && error.permanent === true;

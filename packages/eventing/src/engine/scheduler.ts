@@ -3,6 +3,7 @@ import { ConnectionLost, isLocked, isOutage } from '../core/database-client.js';
 import { type CloudEvent, timerSource } from '../core/event.js';
 import { withGivenId } from '../core/extensions.js';
 import type { Inbox, Message, Outcome, Problem } from '../core/ports.js';
+import { isError } from '../core/realms.js';
 import { Attempt, type AttemptOptions, HandlerTimeout, stoppingError } from './attempt.js';
 import { Crashes } from './crashes.js';
 import { countRunning, heldBackMs, isolate, untilNotHeldBack } from './isolation.js';
@@ -417,7 +418,7 @@ export class Scheduler {
     if (!this.attempts.delete(attempt)) return;
     countRunning(-1);
     // Its handler may still wait for a connection that was lost.
-    if (attempt.isRunning && error instanceof Error) attempt.abandon(error);
+    if (attempt.isRunning && isError(error)) attempt.abandon(error);
     attempt.permit?.close();
     attempt.end(error);
     this.onEnd?.();

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { isError } from '../core/realms.js';
 import { endSilentStatements } from '../postgres/silent-statements.js';
 import { type Parameter, statementOf, unflushed } from '../postgres/sql.js';
 import type { ServiceLog } from './log.js';
@@ -157,6 +158,6 @@ const hasEnded = (name: string): boolean => {
     process.kill(pid, 0);
     return false;
   } catch (error) {
-    return error instanceof Error && 'code' in error && error.code === 'ESRCH';
+    return isError(error) && 'code' in error && error.code === 'ESRCH';
   }
 };

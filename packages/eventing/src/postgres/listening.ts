@@ -1,5 +1,6 @@
 import { withDeadline } from '../core/background.js';
 import type { ConnectionEvents, OwnConnection, Queryable, Statement } from '../core/database-client.js';
+import { isError } from '../core/realms.js';
 
 export type Connect = (events: ConnectionEvents) => OwnConnection;
 
@@ -59,7 +60,7 @@ export class Listening implements Queryable {
 
   close(reason: unknown = new Error('the connection is closed')): void {
     if (this.failure !== undefined) return;
-    this.failure = reason instanceof Error ? reason : new Error(String(reason));
+    this.failure = isError(reason) ? reason : new Error(String(reason));
     this.connection.close();
     this.other?.close();
     for (const reject of this.waiting) reject(reason);

@@ -1,4 +1,5 @@
 import { type DatabaseClient, readCommitted, type Statement } from '../core/database-client.js';
+import { isError } from '../core/realms.js';
 import { jobsSchema } from './jobs-schema.js';
 import { functionStatements, readStatements } from './sql-functions.js';
 import { version7 } from './version-7.js';
@@ -620,7 +621,7 @@ export const checkSchema = async (run: Execute, version: number): Promise<void> 
 };
 
 // Some clients hide the message of PostgreSQL in the cause.
-const messagesOf = (error: unknown): string => (error instanceof Error ? `${error.message}\n${String(error.cause)}` : '');
+const messagesOf = (error: unknown): string => (isError(error) ? `${error.message}\n${String(error.cause)}` : '');
 
 const explainFailedMigration = (cause: unknown): never => {
   const [notOwned] = /must be owner of \w+ [\w.]+/.exec(messagesOf(cause)) ?? [];

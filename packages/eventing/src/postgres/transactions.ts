@@ -19,6 +19,7 @@ import {
   throwOutage,
   TransactionRequiredError,
 } from '../core/database-client.js';
+import { isError } from '../core/realms.js';
 import type { Attempt } from '../engine/attempt.js';
 
 /** The steps of a transaction in which a handler runs. */
@@ -222,7 +223,7 @@ const limits: Readonly<Record<string, string>> = {
 const isRefusedCommit = (error: unknown): boolean => {
   if (error instanceof CommitRefused || error instanceof TransactionRequiredError) return true;
   if (codesOf(error).includes(expiredInPrisma)) return true;
-  if (error instanceof Error && error.message.includes('rolled back')) return true;
+  if (isError(error) && error.message.includes('rolled back')) return true;
   if (sqlStateOf(error) in limits) return false;
   return !isConnectionError(error) && codesOf(error).some((code) => /^[\dA-Z]{5}$/.test(code));
 };

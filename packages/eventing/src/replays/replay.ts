@@ -3,6 +3,7 @@ import { defaults } from '../consumers/options.js';
 import { pauseBefore } from '../core/background.js';
 import { serviceOf } from '../core/consumer-names.js';
 import type { Queryable } from '../core/database-client.js';
+import { isDate } from '../core/realms.js';
 import { checkText, InvalidValue } from '../core/validation.js';
 import { readInstances } from '../postgres/instances.js';
 import { checkHandlers, listRecipients, type Recipient, unknownConsumer } from './recipients.js';
@@ -83,7 +84,7 @@ const checked = (options: ReplayOptions, now: number): Required<ReplayOptions> =
     throw new InvalidValue(`${unknown}: is not an option of a replay. It takes to, since, types and force`);
   if (typeof to !== 'string' || !/^[a-z\d][\w-]{0,62}(\.[\w-]{1,63})?$/i.test(to))
     throw new InvalidValue('to: must be the name of one consumer: SERVICE or SERVICE.NAME');
-  if (!(since instanceof Date && since.getTime() >= 0)) throw new InvalidValue('since: must be a Date from the year 1970 on');
+  if (!(isDate(since) && since.getTime() >= 0)) throw new InvalidValue('since: must be a Date from the year 1970 on');
   if (since.getTime() > now + clockDifferenceMs)
     throw new InvalidValue(`since: is in the future: ${since.toISOString()}. Check its date and its time zone`);
   if (!Array.isArray(types) || types.length === 0 || types.length > mostTypes)

@@ -23,6 +23,7 @@ import type { DatabaseClient } from '../core/database-client.js';
 import type { ErrorContext } from '../core/errors.js';
 import type { CloudEvent } from '../core/event.js';
 import type { NewExtensions } from '../core/extensions.js';
+import { isDate } from '../core/realms.js';
 import { checkService, checkText, InvalidValue } from '../core/validation.js';
 import type { ConsumerOptions, EventSchemas, HandlingOptions } from '../engine/consumer-types.js';
 import type { EncodedMessage } from '../transports/rabbitmq/encode.js';
@@ -142,7 +143,7 @@ export const checkTimer = ({ key, at, inMs, consumer, ifExists }: Partial<Record
   if (consumer !== undefined) consumerName('consumer', consumer);
   if (at !== undefined && inMs !== undefined) throw new InvalidValue('inMs: give either at or inMs, not both');
   if (inMs === undefined) {
-    if (at instanceof Date && at.getTime() >= 0 && at.getTime() <= lastTime) return new Date(at);
+    if (isDate(at) && at.getTime() >= 0 && at.getTime() <= lastTime) return new Date(at);
     throw new InvalidValue('at: must be a Date from the year 1970 to 9999');
   }
   const due = typeof inMs === 'number' ? Math.ceil(Date.now() + inMs) : NaN;

@@ -1,5 +1,6 @@
 import { withDeadline } from '../core/background.js';
 import type { Problem } from '../core/ports.js';
+import { isError } from '../core/realms.js';
 import type { RetryPolicy } from '../engine/retries.js';
 import type { ServiceLog } from '../outbox/log.js';
 import { readRelayProblems, readRelayStatus } from '../outbox/relay-status.js';
@@ -77,13 +78,13 @@ const unavailable = (reason: string): readonly Problem[] => [
   { code: 'database_unavailable', message: `The database cannot be read: ${reason}` },
 ];
 
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+const messageOf = (error: unknown): string => (isError(error) ? error.message : String(error));
 
 const explain = (error: unknown): readonly Problem[] => {
   try {
     return explainMissingSchema(error);
   } catch (explained) {
     if (explained !== error) return [{ code: 'schema_incomplete', message: messageOf(explained) }];
-    return unavailable(messageOf(error instanceof Error ? (error.cause ?? error) : error));
+    return unavailable(messageOf(isError(error) ? (error.cause ?? error) : error));
   }
 };

@@ -1,4 +1,5 @@
 import { inspect, isDeepStrictEqual, types } from 'node:util';
+import { isPromise } from '../core/realms.js';
 import { InvalidValue, jsonObjectOf, type Schema, validate } from '../core/validation.js';
 import type { HandlerContext } from '../engine/consumer-types.js';
 import { isEnd } from './names.js';
@@ -191,7 +192,7 @@ const mergeState = (state: object, change: object): object => {
 const transformOr = (schema: Schema, state: object, fallback: object): object => {
   try {
     const result = schema['~standard'].validate(structuredClone(state));
-    if (result instanceof Promise) {
+    if (isPromise(result)) {
       result.catch(() => undefined);
       return fallback;
     }

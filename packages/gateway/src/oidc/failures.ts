@@ -1,4 +1,4 @@
-import { DomainError } from '@ordermill/kernel';
+import { DomainError, isError } from '@ordermill/kernel';
 import * as client from 'openid-client';
 import { z } from 'zod';
 
@@ -30,7 +30,7 @@ export const readFailure = async (cause: unknown): Promise<Failure> => {
     const answer = errorBody.safeParse(body).data ?? cause.cause[0]?.parameters;
     return { cause, status: cause.status, code: answer?.error, description: answer?.error_description };
   }
-  return cause instanceof Error && cause.cause instanceof Response ? { cause, status: cause.cause.status } : { cause };
+  return isError(cause) && cause.cause instanceof Response ? { cause, status: cause.cause.status } : { cause };
 };
 
 /** RFC 6749 prescribes `invalid_client`, but some providers send `unauthorized_client` or only a status. */

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { ServiceDatabase, Sources } from '@ordermill/console/internal';
 import { archiveService, paymentResponse, type ServiceName, type userErasure, voucherResponse } from '@ordermill/contracts';
 import { eraseEvents, exportEvents } from '@ordermill/event-store-core/operations';
-import { DomainError } from '@ordermill/kernel';
+import { DomainError, isError } from '@ordermill/kernel';
 import { exportOrders, orderData } from '@ordermill/order-core/operations';
 import { paymentData, withRefundNotes } from '@ordermill/payment-core/operations';
 import type { PersonalData } from '@ordermill/service-kit';
@@ -110,7 +110,7 @@ const withoutMissing = async (databases: readonly ServiceDatabase[]): Promise<re
       return [database];
     } catch (error) {
       if (!(error instanceof DomainError)) throw error;
-      if (error.cause instanceof Error && 'code' in error.cause && error.cause.code === missingDatabase) return [];
+      if (isError(error.cause) && 'code' in error.cause && error.cause.code === missingDatabase) return [];
       const message = `The database of ${service} may hold events about the user, and cannot be read: ${error.message}`;
       throw new DomainError('unavailable', 'service_unavailable', message, { cause: error });
     }

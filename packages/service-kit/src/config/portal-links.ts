@@ -1,3 +1,4 @@
+import { isError } from '@ordermill/kernel';
 import { z } from 'zod';
 
 const maxLinks = 20;
@@ -63,7 +64,7 @@ export const portalLinksSetting = z.string().transform((json, ctx) => {
   try {
     value = JSON.parse(json);
   } catch (error) {
-    ctx.addIssue(`must be JSON, such as [${example}] (${error instanceof Error ? error.message : String(error)})`);
+    ctx.addIssue(`must be JSON, such as [${example}] (${isError(error) ? error.message : String(error)})`);
     return z.NEVER;
   }
   const parsed = links.safeParse(value);

@@ -1,11 +1,11 @@
 // Checks of what a team passes to `extendService` and `defineTypeOrmService`.
-import { inspect } from 'node:util';
+import { inspect, types } from 'node:util';
 import type { Migration } from '@ordermill/eventing/event-sourcing';
 import { ExplainedError } from '@ordermill/http-kit';
 
 /** Throws for a promise, because whatever the function does after its first `await` would silently come too late. */
 export const checkNotAsync = (place: string, result: unknown): void => {
-  if (result instanceof Promise)
+  if (types.isPromise(result))
     throw new ExplainedError(`${place} is a promise. Remove "async" from the function, and load what it needs beforehand`);
 };
 

@@ -9,7 +9,7 @@ import {
   readEnvironment,
   unlessStopping,
 } from '@ordermill/http-kit';
-import { DomainError } from '@ordermill/kernel';
+import { DomainError, isError } from '@ordermill/kernel';
 import pg from 'pg';
 import type { Logger } from 'pino';
 import { type EntitySchema, QueryFailedError, TypeORMError } from 'typeorm';
@@ -177,7 +177,7 @@ const openPool = async (
 
 /** Other errors keep their stack, which leads to the migration that failed. */
 const explainMissingRights = (error: unknown, { name }: DatabaseSchema): unknown => {
-  if (!(error instanceof Error && 'code' in error && error.code === missingRight)) return error;
+  if (!(isError(error) && 'code' in error && error.code === missingRight)) return error;
   const advice = 'Make that user the owner of the database and of what it contains';
   return new ExplainedError(`DATABASE_URL: the user cannot migrate the database of ${name}: ${error.message}. ${advice}`, {
     cause: error,

@@ -1,6 +1,6 @@
 import type { Catalog, Database, Projection } from '@ordermill/eventing/event-sourcing';
 import { ConcurrencyConflict, keepRunning, Signal, translateError } from '@ordermill/eventing/internal';
-import { DomainError } from '@ordermill/kernel';
+import { DomainError, isError } from '@ordermill/kernel';
 import pg from 'pg';
 import { Rebuild } from './rebuild.js';
 import { RebuildConnection, RebuildLockTaken } from './rebuild-connection.js';
@@ -86,6 +86,6 @@ const isTemporary = (error: unknown): boolean => {
 };
 
 const explain = (error: unknown): string => {
-  const { message } = error instanceof Error ? error : { message: String(error) };
+  const { message } = isError(error) ? error : { message: String(error) };
   return error instanceof pg.DatabaseError && error.detail !== undefined ? `${message} (${error.detail})` : message;
 };

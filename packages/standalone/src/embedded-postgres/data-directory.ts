@@ -17,6 +17,7 @@ import {
 } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { isError } from '@ordermill/kernel';
 import { startTimeOf } from './processes.js';
 import { runAs, type ServerUser } from './server-user.js';
 
@@ -24,7 +25,7 @@ import { runAs, type ServerUser } from './server-user.js';
 export const ignoring =
   (code: string) =>
   (error: unknown): undefined => {
-    if (!(error instanceof Error && 'code' in error && error.code === code)) throw error;
+    if (!(isError(error) && 'code' in error && error.code === code)) throw error;
   };
 
 const milliseconds = { renewal: 5_000, expiry: 15_000 };

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
+import { isError } from '@ordermill/kernel';
 
 interface Ids {
   readonly uid: number;
@@ -30,7 +31,7 @@ export const findServerUser = async (dataDir: string, home: string, program: str
       await check(user, dataDir, program);
       return user;
     } catch (error) {
-      failures.push(`as ${user.name}: ${error instanceof Error ? error.message : String(error)}`);
+      failures.push(`as ${user.name}: ${isError(error) ? error.message : String(error)}`);
     }
   }
   const advice =

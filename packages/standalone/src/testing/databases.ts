@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isError } from '@ordermill/kernel';
 import pg from 'pg';
 import { startEmbeddedPostgres } from '../embedded-postgres.js';
 import { clusterIn } from '../embedded-postgres/data-directory.js';
@@ -103,7 +104,7 @@ const checkServer = async (url: string): Promise<void> => {
   try {
     await withClient(url, (client) => client.query('select 1'));
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = isError(cause) ? cause.message : String(cause);
     throw new Error(`startTestShop cannot connect to PostgreSQL: ${reason}. Correct TEST_DATABASE_URL, or unset it`, { cause });
   }
 };

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isError } from '@ordermill/kernel';
 import type { Background } from '@ordermill/service-kit';
 import type { ClaimedReplay, Replays } from '../../application/ports/replays.js';
 import type { RunReplay } from '../../application/run-replay.js';
@@ -44,7 +45,7 @@ export class ReplayRunner implements Background {
       .execute(claimed, this.stopping.signal)
       .catch(async (error: unknown) => {
         onError(error);
-        await this.replays.release(claimed, error instanceof Error ? error.message : String(error));
+        await this.replays.release(claimed, isError(error) ? error.message : String(error));
       })
       .catch(onError)
       .finally(() => this.replaying.delete(id));

@@ -3,6 +3,7 @@ import { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Channel, ChannelModel } from 'amqplib';
 import { keepRunning, withDeadline } from '../../core/background.js';
+import { isError } from '../../core/realms.js';
 import { type ConnectOptions, connectToBroker } from './connect.js';
 import { addressOf } from './urls.js';
 
@@ -51,7 +52,7 @@ export class Connection {
   /** Why there is no connection. Undefined while there is one. */
   get failure(): string | undefined {
     if (this.session) return undefined;
-    return this.lastError instanceof Error ? this.lastError.message : 'the connection to RabbitMQ is not open yet';
+    return isError(this.lastError) ? this.lastError.message : 'the connection to RabbitMQ is not open yet';
   }
 
   get current(): Session | undefined {

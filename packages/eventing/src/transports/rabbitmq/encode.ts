@@ -1,6 +1,7 @@
 import type { Options } from 'amqplib';
 import { messageOf } from '../../core/database-client.js';
 import type { CloudEvent } from '../../core/event.js';
+import { isPromise } from '../../core/realms.js';
 import { checkProperties } from './fields.js';
 
 /** What the option `encode` returns: an event as a message in your own format. */
@@ -23,7 +24,7 @@ export const encodeWith = (
   const encoded: unknown = encode?.(event);
   if (encoded === undefined) return undefined;
   // The rejection of an async function must not end the process.
-  if (encoded instanceof Promise) encoded.catch(() => undefined);
+  if (isPromise(encoded)) encoded.catch(() => undefined);
   const message = (encoded ?? {}) as EncodedMessage;
   const { body, exchange, routingKey } = message;
   if (typeof body !== 'string' && !ArrayBuffer.isView(body))

@@ -2,6 +2,7 @@ import { EventEmitter, once } from 'node:events';
 import { type ConfirmChannel, IllegalOperationError, type Message, type Options } from 'amqplib';
 import { keepRunning, withDeadline } from '../../core/background.js';
 import { RefusedEvent } from '../../core/ports.js';
+import { isError } from '../../core/realms.js';
 import { closeChannel, type Connection, type Session } from './connection.js';
 import { Suspects } from './suspects.js';
 
@@ -293,7 +294,7 @@ export class Publisher {
 }
 
 /** amqplib has no other sign for a negative confirm. */
-const isNack = (failure: unknown): boolean => failure instanceof Error && failure.message === 'message nacked';
+const isNack = (failure: unknown): boolean => isError(failure) && failure.message === 'message nacked';
 
 const closedError = (): Error => new Error('the bus is closed');
 const withdrawnError = (): Error => new Error('the publication was withdrawn');

@@ -1,4 +1,5 @@
 import type { Catalog, EventDefinition } from '../../core/event.js';
+import { isError } from '../../core/realms.js';
 
 /** The queues and bindings of a namespace. Every process declares all of them, so that events are kept for consumers that have never run. */
 export interface Topology {
@@ -109,5 +110,4 @@ export class UnorderedQueue extends Error {
 export const replyCodes = { accessRefused: 403, notFound: 404, preconditionFailed: 406 };
 
 /** Whether the broker answered with this AMQP reply code. */
-export const hasReplyCode = (error: unknown, code: number): boolean =>
-  error instanceof Error && 'code' in error && error.code === code;
+export const hasReplyCode = (error: unknown, code: number): boolean => isError(error) && 'code' in error && error.code === code;

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import type { ShippingAddress } from '@ordermill/contracts';
-import { DomainError, type Warnings } from '@ordermill/kernel';
+import { DomainError, isError, type Warnings } from '@ordermill/kernel';
 import { withDeadline } from '@ordermill/service-kit';
 import type { OrderPolicy, OrderToCheck } from '../../application/ports/order-policy.js';
 
@@ -31,7 +31,7 @@ export class GuardedOrderPolicy implements OrderPolicy {
         throw new Error(`it did not answer within ${timeoutMs / 1_000} seconds`);
       });
       // These look like a refusal, so they must not count as an acceptance.
-      if (answer === false || answer instanceof Error)
+      if (answer === false || isError(answer))
         throw new Error(`it returned ${String(answer)}. To refuse, throw a DomainError instead`);
     } catch (error) {
       if (error instanceof DomainError) throw error;

@@ -1,4 +1,4 @@
-import { DomainError } from '@ordermill/kernel';
+import { DomainError, isError } from '@ordermill/kernel';
 import type { ChargeOutcome } from '../../domain/collecting/attempts.js';
 import type { Card } from '../../domain/collecting/card.js';
 import type { PageState } from '../../domain/collecting/checkout.js';
@@ -143,7 +143,7 @@ export const gatewayUnavailable = (cause?: unknown): DomainError =>
 
 /** The log shows only causes that are errors, and some SDKs throw strings or plain objects. */
 const asLoggedCause = (cause: unknown): unknown => {
-  if (cause instanceof Error) return cause;
+  if (isError(cause)) return cause;
   const message = typeof cause === 'object' && cause !== null && 'message' in cause ? cause.message : cause;
   return typeof message === 'string' ? new Error(message) : cause;
 };

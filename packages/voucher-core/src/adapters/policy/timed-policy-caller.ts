@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import { DomainError } from '@ordermill/kernel';
+import { DomainError, isError } from '@ordermill/kernel';
 import { checkTimeout, HandlerTimeout, withDeadline } from '@ordermill/service-kit';
 import type { PolicyCaller, SentOrder, VoucherPolicy, VoucherPolicyTimeout } from '../../application/ports/voucher-policy.js';
 import { parseRule, type VoucherRule } from '../../domain/rule.js';
@@ -27,9 +27,9 @@ const callPolicy = async (policy: VoucherPolicy, order: SentOrder): Promise<unkn
   try {
     return await policy.ruleFor(order);
   } catch (cause) {
-    const isPermanent = cause instanceof Error && 'permanent' in cause && cause.permanent === true;
+    const isPermanent = isError(cause) && 'permanent' in cause && cause.permanent === true;
     if (isPermanent) throw cause;
-    throw new Error(`VoucherPolicy.ruleFor failed: ${cause instanceof Error ? cause.message : inspect(cause)}`, { cause });
+    throw new Error(`VoucherPolicy.ruleFor failed: ${isError(cause) ? cause.message : inspect(cause)}`, { cause });
   }
 };
 
