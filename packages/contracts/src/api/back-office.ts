@@ -67,9 +67,9 @@ export const backOfficeOperations = {
   changeOrderCustomer: defineOperation({
     ...onOrder,
     path: '/api/orders/{id}/customer',
-    summary: 'Correct the email or the name of the customer',
+    summary: 'Correct the email, the name or the billing address of the customer',
     description:
-      'Possible in any status. A field that you leave out stays, and null removes it. The id of the customer, the addresses and other orders do not change. The same values again change nothing.',
+      'Possible in any status. A field that you leave out stays, and null removes it. `billingAddress` is replaced as a whole. The id of the customer, the shipping address and other orders do not change. The same values again change nothing.',
     alsoFor: ['storefront'],
     headers: ifMatch('Correct the customer'),
     body: customerCorrection,

@@ -50,10 +50,6 @@ export const customerInput = z.strictObject({
   name: optional(text(200).trim()),
 });
 
-export const customerCorrection = z
-  .strictObject({ email: correctable(email), name: correctable(text(200).trim()) })
-  .refine((given) => given.email !== undefined || given.name !== undefined, 'must have email or name');
-
 /** ISO 3166-1 alpha-2, and XK, which carriers use for Kosovo. */
 const countries: ReadonlySet<string> = new Set(
   `AD AE AF AG AI AL AM AO AQ AR AS AT AU AW AX AZ BA BB BD BE BF BG BH BI BJ BL BM BN BO BQ BR BS BT BV BW BY BZ CA CC CD
@@ -84,6 +80,13 @@ export const addressInput = z.strictObject({
   company: optional(text(200).trim()).optional(),
   phone: optional(text(50).trim()).optional(),
 });
+
+export const customerCorrection = z
+  .strictObject({ email: correctable(email), name: correctable(text(200).trim()), billingAddress: addressInput.nullish() })
+  .refine(
+    (given) => given.email !== undefined || given.name !== undefined || given.billingAddress !== undefined,
+    'must have email, name or billingAddress',
+  );
 
 export const metadataInput = withAtMost(
   20,

@@ -166,6 +166,11 @@ const sent = order.extend({
     .meta({ description: 'True if `order.parcel-sent` follows and names the pieces. Otherwise all goods have left.' }),
 });
 
+const customerChanged = order.extend({
+  customer: customer.nullish(),
+  billingAddress: shippingAddress.nullish().meta({ description: 'Absent if it did not change, and null if it was removed.' }),
+});
+
 export const orderEvents = {
   'order.created': defineEvent('order.created', placed.extend({ items: z.array(orderItem), voucherCode, ...details.shape }), {
     description: 'A customer placed an order.',
@@ -196,8 +201,8 @@ export const orderEvents = {
   'order.address-changed': defineEvent('order.address-changed', order.extend({ shippingAddress: shippingAddress.nullish() }), {
     description: 'The shipping address was replaced before the last piece was sent.',
   }),
-  'order.customer-changed': defineEvent('order.customer-changed', order.extend({ customer: customer.nullish() }), {
-    description: 'The email address or the name of the customer was corrected for this order.',
+  'order.customer-changed': defineEvent('order.customer-changed', customerChanged, {
+    description: 'The email address, the name or the billing address of the customer was corrected for this order.',
     consumers: ['payment'],
   }),
   'order.sent': defineEvent('order.sent', sent, {

@@ -1,9 +1,9 @@
 import { backOfficeOperations, type OrderNote, parcelOperations } from '@ordermill/contracts';
 import type { Clock } from '@ordermill/kernel';
+import { givenAddress } from '../domain/address.js';
 import type { CustomerCorrection } from '../domain/customer.js';
 import { decide, type OrderChange } from '../domain/decide.js';
 import { expectNotErased, expectVersion, type Lines, type Order } from '../domain/order.js';
-import { givenAddress } from '../domain/placement.js';
 import { type MoneyState, moneyStateOf } from '../domain/refunds.js';
 import { readOrder } from './legacy/released-ports.js';
 import type { Notes, PaymentSummaries } from './ports/history.js';
@@ -30,7 +30,9 @@ interface WithRefund {
 
 export interface ChangeAddressInput extends OrderRequest, AddressInput {}
 
-export interface ChangeCustomerInput extends OrderRequest, CustomerCorrection {}
+export interface ChangeCustomerInput extends OrderRequest, Omit<CustomerCorrection, 'billingAddress'> {
+  readonly billingAddress?: AddressInput | null | undefined;
+}
 
 export interface HoldOrderInput extends OrderRequest, WithNote {}
 
@@ -83,7 +85,7 @@ export class ManageOrder {
     return this.change(request, { type: 'change-address', shippingAddress });
   }
 
-  /** Corrects the email or the name in this order. The id of the customer stays. */
+  /** Corrects the email, the name or the billing address in this order. The id of the customer stays. */
   async changeCustomer(input: ChangeCustomerInput): Promise<Order> {
     const { request, body } = parseRequest(backOfficeOperations.changeOrderCustomer, input);
     return this.change(request, { type: 'change-customer', ...body });

@@ -31,7 +31,10 @@ const changeBy = (event: Exclude<OrderEvent, { type: 'order.created' }>, order: 
     case 'order.address-changed':
       return data.shippingAddress ? { shippingAddress: data.shippingAddress } : {};
     case 'order.customer-changed':
-      return data.customer ? { customer: data.customer } : {};
+      return {
+        ...(data.customer && { customer: data.customer }),
+        ...(data.billingAddress !== undefined && { billingAddress: data.billingAddress }),
+      };
     case 'order.sent':
       return { status: orderStatusAfter[type], ...(data.shipment && { shipment: data.shipment }) };
     case 'order.shipment-changed':

@@ -1,5 +1,6 @@
-import type { EventOf, OrderDetails, ShippingAddress } from '@ordermill/contracts';
+import type { EventOf, OrderDetails } from '@ordermill/contracts';
 import { DomainError, formatMoney, parseMoney, subtractMoney } from '@ordermill/kernel';
+import { givenAddress } from './address.js';
 import { withApprovals } from './approvals.js';
 import { isOnHold } from './holds.js';
 import { basicsOf, type Order, type OrderEvent, type OrderState, type Origin } from './order.js';
@@ -92,10 +93,3 @@ export const givenDetails = ({ customer, shippingAddress, billingAddress, refere
   ...(reference && { reference }),
   ...(metadata && { metadata }),
 });
-
-/** Leaves out `company` and `phone` without a value, because they are optional in events. */
-export const givenAddress = (address: ShippingAddress): ShippingAddress => {
-  if (address.company !== null && address.phone !== null) return address;
-  const { company, phone, ...rest } = address;
-  return { ...rest, ...(company && { company }), ...(phone && { phone }) };
-};

@@ -1,5 +1,6 @@
 import { compactCode, type EventOf, type HoldReason, type Shipment, type ShippingAddress } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
+import { isSameAddress } from './address.js';
 import { holdReasonOf, isHeldUntilPaid, isOnHold, pendingApprovalsOf } from './holds.js';
 import { basicsOf, type Lines, type Order, type OrderEvent, type Origin, type Parcel } from './order.js';
 import {
@@ -16,15 +17,13 @@ import {
 
 // Goods leave and arrive, as a whole or in parcels.
 
-const addressFields = ['name', 'company', 'line1', 'line2', 'city', 'region', 'postalCode', 'country', 'phone'] as const;
-
 export const changeAddress = (
   { at: time, actor, shippingAddress }: Origin & { readonly shippingAddress: ShippingAddress },
   order: Order,
 ): readonly OrderEvent[] => {
   expectChangeable(order);
-  const isSame = addressFields.every((field) => (shippingAddress[field] ?? null) === (order.shippingAddress?.[field] ?? null));
-  return isSame ? [] : [{ type: 'order.address-changed', time, actor, data: { ...basicsOf(order), shippingAddress } }];
+  if (isSameAddress(shippingAddress, order.shippingAddress)) return [];
+  return [{ type: 'order.address-changed', time, actor, data: { ...basicsOf(order), shippingAddress } }];
 };
 
 interface WithShipment {
