@@ -1,7 +1,7 @@
 import { type ServerResponse, STATUS_CODES } from 'node:http';
 import type { Problem } from '@ordermill/contracts/library';
 import { DomainError, type ErrorKind, type FieldError } from '@ordermill/kernel';
-import type { Middleware } from 'koa';
+import type { Middleware, Next, ParameterizedContext } from 'koa';
 import type { RequestState } from './log.js';
 
 /** An error in terms of HTTP, such as a wrong method. Domains throw DomainError. */
@@ -28,14 +28,39 @@ export const problems: Middleware<RequestState> = async (ctx, next) => {
   try {
     await next();
   } catch (error) {
-    const { status, headers, body } = problemOf(error);
-    if (status >= 500) ctx.state.log[status === 503 ? 'warn' : 'error']({ err: error, code: body.code }, 'request failed');
-    if (ctx.res.writableEnded) return; // the connection may already have the next request
-    if (ctx.headerSent) return void ctx.res.destroy();
-    ctx.status = status;
-    ctx.body = body;
-    ctx.set(headers);
+    const { status, code } = asHttpProblem(error);
+    if (status >= 500) ctx.state.log[status === 503 ? 'warn' : 'error']({ err: error, code }, 'request failed');
+    respondWithProblem(ctx, error);
   }
+};
+
+/**
+ * Middleware for your own Koa application. Answers a `DomainError` or `HttpProblem` of later middleware as Ordermill's routes do, and
+ * rethrows every other error. If the status is 500 or above, or the response has already begun, the application also emits `error`.
+ * Add it after your own error handler, and before your routes.
+ */
+export const domainErrors = async (ctx: ParameterizedContext<unknown, unknown>, next: Next): Promise<void> => {
+  try {
+    await next();
+  } catch (error) {
+    if (!(error instanceof DomainError || error instanceof HttpProblem)) throw error;
+    respondWithProblem(ctx, error);
+    if (ctx.status >= 500 || ctx.headerSent) ctx.app.emit('error', error, ctx);
+  }
+};
+
+/** These describe the body that the route meant to send. Other headers stay, such as those for CORS. */
+const bodyHeaders = ['Content-Disposition', 'Content-Encoding', 'ETag', 'Last-Modified'];
+
+const respondWithProblem = (ctx: ParameterizedContext<unknown, unknown>, error: unknown): void => {
+  if (ctx.res.writableEnded) return; // the connection may already have the next request
+  if (ctx.headerSent) return void ctx.res.destroy();
+  const { status, headers, body } = problemOf(error);
+  for (const name of bodyHeaders) ctx.remove(name);
+  ctx.respond = true; // the route may have meant to write the response itself
+  ctx.status = status;
+  ctx.body = body;
+  ctx.set(headers);
 };
 
 /** Answers with problem details outside Koa. */

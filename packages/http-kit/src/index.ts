@@ -21,7 +21,7 @@ export {
   ExplainedError,
   readEnvironment,
 } from './environment.js';
-export { HttpProblem, methodNotAllowed, sendProblem } from './errors.js';
+export { domainErrors, HttpProblem, methodNotAllowed, sendProblem } from './errors.js';
 export { healthRoutes, type Readiness, runChecks } from './health.js';
 export { idempotentId } from './idempotency.js';
 export { parseInput, parseRequestBody } from './input.js';

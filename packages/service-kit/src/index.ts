@@ -14,6 +14,7 @@ export {
   createLogger,
   credentialOf,
   discardRest,
+  domainErrors,
   drainInOrder,
   type Environment,
   ExplainedError,
