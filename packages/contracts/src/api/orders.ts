@@ -296,7 +296,7 @@ export const orderOperations = {
     tag: 'Orders',
     summary: 'Receive live updates of your orders',
     description:
-      'Server-sent events: `event` is the type, and `data` is an `OrderUpdate` as JSON. If the connection is lost, connect again with the last `id` as `Last-Event-ID`: you miss no update and get none twice. An EventSource does this by itself. Every ten seconds the stream sends an `id` without data. It ends with the session or token. A user can have 20 streams.',
+      'Server-sent events: `event` is the type, and `data` is an `OrderUpdate` as JSON. If the connection is lost, connect again with the last `id` as `Last-Event-ID`: you miss no update. An EventSource does this by itself. After a database move or failover, an update can arrive twice. Every ten seconds the stream sends an `id` without data. It ends with the session or token. A user can have 20 streams.',
     access: 'user',
     headers: z.object({
       'Last-Event-ID': z
