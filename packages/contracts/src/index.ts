@@ -12,6 +12,7 @@ export * from './api/orders.js';
 export * from './api/parcels.js';
 export * from './api/payment-reports.js';
 export * from './api/payments.js';
+export * from './api/policies.js';
 export * from './api/session.js';
 export * from './api/shop.js';
 export * from './api/users.js';

@@ -19,6 +19,7 @@ import * as orders from './orders.js';
 import { parcelOperations } from './parcels.js';
 import * as reports from './payment-reports.js';
 import * as payments from './payments.js';
+import { orderPolicyOperations, paymentPolicyOperations } from './policies.js';
 import * as session from './session.js';
 import * as users from './users.js';
 import * as vouchers from './vouchers.js';
@@ -29,9 +30,11 @@ export const operations: Readonly<Record<string, Operation>> = {
   ...reports.paymentReportOperations,
   ...backOffice.backOfficeOperations,
   ...parcelOperations,
+  ...orderPolicyOperations,
   ...payments.paymentOperations,
   ...payments.stoppedRefundOperations,
   ...payments.surplusOperations,
+  ...paymentPolicyOperations,
   ...checkout.checkoutOperations,
   ...checkout.simulatedPageOperations,
   ...payments.stripeOperations,

@@ -44,10 +44,12 @@ const scopes: Readonly<Record<string, Scope>> = {
   listPayments: list,
   getPayment: oneOrAdmin('payment_not_found'),
   payOrder: one('payment_not_found'),
+  getOrderPolicy: { of: 'the shop' },
+  getPaymentPolicy: { of: 'the shop' },
   listPaymentProviders: { of: 'the shop' },
   startCheckout: oneOrAdmin('payment_not_found'),
   listVouchers: list,
-  getVoucher: one('voucher_not_found'),
+  getVoucher: oneOrAdmin('voucher_not_found'),
 };
 
 const everyOperation: readonly (readonly [string, Operation])[] = Object.entries(operations);

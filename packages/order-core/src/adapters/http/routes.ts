@@ -1,9 +1,19 @@
-import { backOfficeOperations, keyRoles, orderOperations, parcelOperations } from '@ordermill/contracts';
+import { backOfficeOperations, keyRoles, orderOperations, orderPolicyOperations, parcelOperations } from '@ordermill/contracts';
 import { invalidField } from '@ordermill/kernel';
-import { hasRole, isAdmin, mount, type OperationRequest, requireAnyRole, type Resolve, sendTable } from '@ordermill/service-kit';
+import {
+  hasRole,
+  isAdmin,
+  mount,
+  type OperationRequest,
+  ReplacedBindings,
+  requireAnyRole,
+  type Resolve,
+  sendTable,
+} from '@ordermill/service-kit';
 import { FulfilOrder } from '../../application/fulfil-order.js';
 import { CancelOrder, ManageOrder, PlaceOrder } from '../../application/legacy/use-cases.js';
 import { Notes, PaymentSummaries } from '../../application/ports/history.js';
+import { OrderPolicy } from '../../application/ports/order-policy.js';
 import { OrderQueries } from '../../application/ports/repositories.js';
 import { type ReadOrderInput, ReadOrders } from '../../application/read-orders.js';
 import type { OrderRequest } from '../../application/requests.js';
@@ -13,7 +23,7 @@ import { LargeOrderPace } from './large-orders.js';
 import { LiveUpdates } from './live/live-updates.js';
 import { orderResponses, versionsIn } from './responses.js';
 
-const operations = { ...orderOperations, ...backOfficeOperations, ...parcelOperations };
+const operations = { ...orderOperations, ...backOfficeOperations, ...parcelOperations, ...orderPolicyOperations };
 
 export const orderRoutes = (get: Resolve) => {
   const shopRules = get(ShopRules);
@@ -25,6 +35,8 @@ export const orderRoutes = (get: Resolve) => {
   const orderQueries = get(OrderQueries);
   const manageOrder = get(ManageOrder);
   const payments = get(PaymentSummaries);
+  const policy = get(OrderPolicy);
+  const replaced = get(ReplacedBindings);
   const pace = new LargeOrderPace();
   const { answer, answerNew, answerList } = orderResponses(payments, get(Notes));
   return mount(operations, {
@@ -39,6 +51,12 @@ export const orderRoutes = (get: Resolve) => {
       ctx.set('Location', `/api/orders/${order.id}`);
       return answerNew(ctx, order);
     },
+
+    getOrderPolicy: () =>
+      Promise.resolve({
+        isCustom: replaced.has(OrderPolicy) || replaced.has(PlaceOrder),
+        description: policy.describeForCustomers?.() ?? null,
+      }),
 
     listOrders: async ({ query: { userId, ...query }, user, ctx }) => {
       const asksForOthers = query.all === true || (userId ?? query.number ?? query.search) !== undefined;

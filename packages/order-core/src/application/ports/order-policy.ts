@@ -15,7 +15,13 @@ export interface OrderToCheck extends Omit<Placement, 'discount'> {
 }
 
 /**
- * A shop's own rules for new orders and for shipping addresses. Both methods accept everything, so override only the one that you need. To
+ * The order as it would be with the address that is checked. `items` has only the pieces that would go there, so it lacks those that were
+ * cancelled or have left. `amount` is always the total of the order as it was placed.
+ */
+export type OrderToShip = Omit<OrderToCheck, 'placedBy' | 'isTrusted'>;
+
+/**
+ * A shop's own rules for new orders and for shipping addresses. Both checks accept everything, so override only the one that you need. To
  * refuse, throw a DomainError. Any other error, or ten seconds without an answer, is reported as `service_unavailable`.
  *
  * Returning `false` or changing the order is a mistake that is reported in the same way: nothing is stored, and the cause is
@@ -39,8 +45,14 @@ export class OrderPolicy {
     return undefined;
   }
 
-  /** Gets the shipping address of a new order, and each address that replaces it. It does not get the billing address. */
-  checkAddress(_address: ShippingAddress): void | Promise<void> {
+  /**
+   * Gets the shipping address of a new order, and each address that replaces it. It is not called for the billing address. The shop always
+   * passes the order, which is optional only for your own calls.
+   */
+  checkAddress(_address: ShippingAddress, _order?: OrderToShip): void | Promise<void> {
     return undefined;
   }
+
+  /** Plain text that tells customers what they can order, such as a price list. The portal shows it in the form for a new order. */
+  describeForCustomers?(): string;
 }

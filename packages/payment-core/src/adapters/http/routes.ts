@@ -1,6 +1,7 @@
 import {
   checkoutOperations,
   paymentOperations,
+  paymentPolicyOperations,
   paymentReportOperations,
   type PaymentResponse,
   type Refund,
@@ -18,17 +19,19 @@ import { RecordSurplus } from '../../application/collecting/record-surplus.js';
 import { WithdrawPayment } from '../../application/collecting/withdraw-payment.js';
 import { BackOffice } from '../../application/ports/back-office.js';
 import { ProviderDirectory } from '../../application/ports/providers.js';
-import { PaymentHttpSettings } from '../../application/ports/settings.js';
+import { PaymentHttpSettings, PaymentSettings } from '../../application/ports/settings.js';
 import { ReadPayments } from '../../application/read-payments.js';
 import { RefundPayment, type RefundPaymentResult } from '../../application/refunds/refund-payment.js';
 import { ResolveStoppedRefund } from '../../application/refunds/resolve-stopped-refund.js';
 import { Card } from '../../domain/collecting/card.js';
+import { policies } from '../../domain/collecting/policy.js';
 import type { Payment } from '../../domain/payment.js';
 import { ledgerTable } from './exports.js';
 import { PaymentResponses } from './responses.js';
 
 const operations = {
   ...paymentOperations,
+  ...paymentPolicyOperations,
   ...paymentReportOperations,
   ...checkoutOperations,
   ...stoppedRefundOperations,
@@ -38,6 +41,7 @@ const operations = {
 export const paymentRoutes = (get: Resolve) => {
   const readPayments = get(ReadPayments);
   const settings = get(PaymentHttpSettings);
+  const paymentSettings = get(PaymentSettings);
   const payOnPage = get(PayOnPage);
   const payByCard = get(PayByCard);
   const confirmPayment = get(ConfirmPayment);
@@ -80,6 +84,8 @@ export const paymentRoutes = (get: Resolve) => {
       const payment = await readPayments.find({ orderId, userId, readsAll: hasRole(ctx, 'storefront', 'admin') });
       return hasRole(ctx, 'admin') ? paymentForAdmin(payment) : responses.payment(payment);
     },
+
+    getPaymentPolicy: () => Promise.resolve({ name: namePolicy(paymentSettings) }),
 
     listPaymentProviders: () => Promise.resolve({ data: providers.offered }),
 
@@ -131,6 +137,12 @@ export const paymentRoutes = (get: Resolve) => {
     confirmRefund: async ({ params, body, user }) =>
       refundForAdmin(await resolveStoppedRefund.confirm({ ...params, ...body, admin: user.userId })),
   });
+};
+
+const namePolicy = ({ policy }: PaymentSettings): string => {
+  if (policy === 'card') return 'card';
+  if (typeof policy !== 'function') return 'credit-limit';
+  return Object.entries(policies).find(([, builtIn]) => builtIn === policy)?.[0] ?? 'custom';
 };
 
 /** The order's event may still be on its way. Another user's order gets the same answer, so that it does not reveal the order. */
