@@ -1,6 +1,6 @@
 // @ts-check
 import { createProgram } from '../../packages/cli/dist/src/program.js';
-import { code, codeBlock, table, withBlocks } from './markdown.mjs';
+import { code, codeBlock, withBlocks } from './markdown.mjs';
 import { readConstant } from './source.mjs';
 
 /** @typedef {ReturnType<typeof createProgram>} Command */
@@ -40,13 +40,13 @@ const parametersOf = (command) => {
   const described = new Set(first === command ? [] : rowsOf(first).map(String));
   const rows = rowsOf(command);
   const shared = rows.filter((row) => described.has(String(row)));
-  if (shared.length < manyShared) return tableOf(rows);
+  if (shared.length < manyShared) return listOf(rows);
   const names = shared.map(([flags = '']) => flags.replace(/ <.*>/, '')).join(', ');
-  return `As ${code(first.name())}, it takes ${names}.\n\n${tableOf(rows.filter((row) => !shared.includes(row)))}`;
+  return `As ${code(first.name())}, it takes ${names}.\n\n${listOf(rows.filter((row) => !shared.includes(row)))}`;
 };
 
 /** @type {(rows: string[][]) => string} */
-const tableOf = (rows) => (rows.length === 0 ? '' : table(['parameter', 'meaning'], rows));
+const listOf = (rows) => rows.map(([parameter, meaning]) => `- ${parameter}: ${meaning}`).join('\n');
 
 /** @type {(command: Command) => string[][]} */
 const rowsOf = (command) => {
@@ -55,6 +55,6 @@ const rowsOf = (command) => {
     ...help.visibleArguments(command).map((argument) => [code(argument.name()), help.argumentDescription(argument)]),
     ...command.options
       .filter(({ hidden }) => !hidden)
-      .map((option) => [code(option.flags), (option.mandatory ? 'required: ' : '') + help.optionDescription(option)]),
+      .map((option) => [code(option.flags), help.optionDescription(option) + (option.mandatory ? ' (required)' : '')]),
   ];
 };

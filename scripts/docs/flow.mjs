@@ -16,14 +16,9 @@ export const updateFlow = (page) => {
   // With shorter arrows, Mermaid draws the labels between two services on top of each other.
   const diagram = [...arrows].map(([ends, names]) => `  ${ends.replace(' ', ` --->|"${names.join('<br>')}"| `)}`);
 
-  const rows = events.map(({ type, description, publisher, consumers }) => [
-    code(type),
-    description,
-    publisher,
-    consumers.join(', ') || 'no service',
-  ]);
+  const rows = events.map(({ type, description, consumers }) => [code(type), description, consumers.join(', ') || 'none']);
   return withBlocks(page, {
     diagram: codeBlock('mermaid', ['flowchart TB', ...diagram].join('\n')),
-    events: table(['event', 'what happened', 'published by', 'handled by'], rows),
+    events: table(['event', 'what happened', 'handled by'], rows),
   });
 };
