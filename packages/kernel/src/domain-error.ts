@@ -31,7 +31,7 @@ export class DomainError extends Error {
     this.errors = options.errors ?? [];
   }
 
-  /** Whether a retry would fail too. Only `unavailable` is temporary. */
+  /** Whether a retry would fail too. By default, only `unavailable` is temporary. */
   get permanent(): boolean {
     return this.kind !== 'unavailable';
   }

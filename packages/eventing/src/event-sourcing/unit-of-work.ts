@@ -103,6 +103,11 @@ export class PostgresUnitOfWork extends Inbox {
     return this.ambient.exit(work);
   }
 
+  /** Whether the caller is handling an event or a timer. */
+  isInHandler(): boolean {
+    return this.ambient.getStore()?.cause !== undefined;
+  }
+
   /**
    * Handles events, and stores their ids in the same transaction. The inbox is not read first, because nearly all events are new. If an id is
    * there already, the transaction fails, runs again, and leaves out the events in the inbox. A failed handler may leave changes in the

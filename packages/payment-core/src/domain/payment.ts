@@ -220,8 +220,15 @@ export interface LeftPage extends Checkout {
   readonly undecidedSince?: string;
 }
 
+/** A payment exists a moment after its order, so a handler that fails with this error is retried. */
+class PaymentNotFound extends DomainError {
+  override get permanent(): boolean {
+    return false;
+  }
+}
+
 export const paymentNotFound = (): DomainError =>
-  new DomainError('not-found', 'payment_not_found', 'There is no payment for this order.');
+  new PaymentNotFound('not-found', 'payment_not_found', 'There is no payment for this order.');
 
 export const conflict = (code: string, message: string): DomainError => new DomainError('conflict', code, message);
 

@@ -42,6 +42,10 @@ export class PostgresPaymentRepository
       return super.change(orderId, decide);
     });
   }
+
+  isInHandler(): boolean {
+    return this.transactions.isInHandler();
+  }
 }
 
 const decisions: ReadonlySet<string> = new Set(['payment.confirmed', 'payment.declined', 'payment.voided']);

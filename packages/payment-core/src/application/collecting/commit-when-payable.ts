@@ -24,6 +24,8 @@ export const commitWhenPayable = async (
   { also, untilKnownMs = 1_000 }: CommitOptions = {},
 ): Promise<StoredPayment> => {
   const since = clock.now().getTime();
+  // The event that creates the payment may be queued behind a handler, so a handler fails at once and is retried.
+  const maxUnknownMs = payments.isInHandler?.() ? 0 : untilKnownMs;
   for (;;) {
     const now = clock.now();
     let seen: PaymentState;
@@ -37,7 +39,7 @@ export const commitWhenPayable = async (
       if (committed) return committed;
       throw paymentNotFound();
     } catch (error) {
-      if (now.getTime() - since >= maxWaitMs(error, seen, untilKnownMs)) throw error;
+      if (now.getTime() - since >= maxWaitMs(error, seen, maxUnknownMs)) throw error;
       await new Promise((resolve) => setTimeout(resolve, retryPauseMs));
     }
   }

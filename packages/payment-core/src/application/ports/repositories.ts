@@ -19,6 +19,8 @@ export abstract class PaymentRepository {
     decide: (payment: PaymentState) => readonly PaymentEvent[],
     also?: (payment: PaymentState) => Promise<unknown>,
   ): Promise<PaymentState>;
+  /** Whether the caller is a handler of the payment service, which holds up the service's other events. */
+  isInHandler?(): boolean;
 }
 
 /** Stores what each user owes. */
