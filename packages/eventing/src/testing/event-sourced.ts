@@ -1,5 +1,6 @@
 import { deepStrictEqual } from 'node:assert/strict';
 import type { DomainEvent } from '../core/event.js';
+import { isDate, isObject } from '../core/realms.js';
 
 export interface Decider<State, Command, Event> {
   readonly decide: (command: Command, state: State) => readonly Event[];
@@ -15,7 +16,7 @@ export const given = <State, Command, Event>(
   when: (command: Command) => {
     const decided = (): readonly Event[] => decide(command, history.reduce(evolve, initial));
     return {
-      then: (...expected: readonly Event[]): void => deepStrictEqual([...decided()], expected),
+      then: (...expected: readonly Event[]): void => deepStrictEqual(copyToThisRealm(decided()), copyToThisRealm(expected)),
       thenThrows: (check: (error: unknown) => void): void => {
         let thrown: unknown;
         try {
@@ -28,6 +29,14 @@ export const given = <State, Command, Event>(
     };
   },
 });
+
+/** Under Jest, `structuredClone` returns values with the prototypes of another realm, which never equal a literal. */
+const copyToThisRealm = (value: unknown): unknown => {
+  if (Array.isArray(value)) return Array.from(value, copyToThisRealm);
+  if (isDate(value)) return new Date(value);
+  if (!isObject(value) || Reflect.getPrototypeOf(value)?.constructor.name !== 'Object') return value;
+  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, copyToThisRealm(inner)]));
+};
 
 /** Streams in memory, for tests of use cases. `onEvents` is called with the events of each change. */
 export class InMemoryStreams<State, Event extends DomainEvent> {

@@ -176,8 +176,13 @@ export interface PaidOrder extends Capture {
   readonly orderId: string;
 }
 
+/** Compares copies, because under Jest the arrays and objects from `fetch` have the prototypes of another realm. */
 export const expectEqual = (actual: unknown, expected: unknown, what: string): void =>
-  assert.deepEqual(actual, expected, `${what} must be ${inspect(expected)}, not ${inspect(actual)}.`);
+  assert.deepEqual(
+    structuredClone(actual),
+    structuredClone(expected),
+    `${what} must be ${inspect(expected)}, not ${inspect(actual)}.`,
+  );
 
 export const expectStatus = <Answer extends { readonly status: string }, Status extends Answer['status']>(
   answer: Answer,

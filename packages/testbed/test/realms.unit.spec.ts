@@ -1,0 +1,26 @@
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect } from 'chai';
+
+const packages = fileURLToPath(new URL('../../../', import.meta.url));
+const neverUnderJest = new Set(['bench', 'chaos', 'portal', 'testbed']);
+const sharedRules = new Set(['kernel/src/domain-error.ts', 'eventing/src/core/realms.ts']);
+const boundToOneRealm =
+  /instanceof (Error|AggregateError|Promise|Date|Object|Array|Uint8Array|ArrayBuffer|Map|Set|RegExp|Function)\b/g;
+
+describe('The published packages', () => {
+  it("do not use instanceof for built-in classes, which fails for Node's own values under Jest", async () => {
+    const found: string[] = [];
+    for (const name of await readdir(packages)) {
+      if (neverUnderJest.has(name) || name.startsWith('.')) continue;
+      for (const file of await readdir(join(packages, name, 'src'), { recursive: true })) {
+        const path = join(name, 'src', file);
+        if (!/\.c?ts$/.test(path) || sharedRules.has(path)) continue;
+        const source = await readFile(join(packages, path), 'utf8');
+        for (const [check] of source.matchAll(boundToOneRealm)) found.push(`${path}: ${check}`);
+      }
+    }
+    expect(found, "Use kernel's isError, eventing's core/realms.ts, or types from node:util").to.deep.equal([]);
+  });
+});
