@@ -2,6 +2,8 @@ import { newId } from '@ordermill/eventing/event-sourcing';
 import { ExplainedError } from '@ordermill/http-kit';
 import { Clock, IdGenerator, Warnings } from '@ordermill/kernel';
 import { Container, type ServiceIdentifier } from 'inversify';
+import { readDecorators, unwrapId } from './decorators.js';
+import { checkInjected, classOf, construct, type Injector } from './injection.js';
 
 /** Stands for an instance: its class, or the abstract class of a port. */
 export type Token<Instance> = abstract new (...parameters: never[]) => Instance;
@@ -10,7 +12,10 @@ type TokensOf<Parameters extends readonly unknown[]> = { [Index in keyof Paramet
 
 /** Binds the classes of a service, one line each. The compiler checks the tokens against the constructor. A later binding replaces an earlier one. */
 export interface Wiring {
-  /** Creates `type` once, with the instances of `tokens` as its arguments. */
+  /**
+   * Creates `type` once, with the instances of `tokens` as its arguments. Properties and further parameters with Inversify's `@inject(Class)`
+   * get the service's instance of that class, unless they have a default. `@postConstruct` and `@preDestroy` methods are not called.
+   */
   readonly use: <Parameters extends unknown[]>(
     type: new (...parameters: Parameters) => object,
     ...tokens: TokensOf<Parameters>
@@ -37,7 +42,11 @@ interface Binding {
   /** The class that is created, for messages. */
   readonly name: string;
   readonly needs: readonly Token<unknown>[];
-  readonly create: (...parameters: unknown[]) => unknown;
+  /** What the class's decorators ask for beyond `needs`. */
+  readonly injects: readonly unknown[];
+  /** Whether `create` may find a mistake, and must therefore run at the start. */
+  readonly isEager: boolean;
+  readonly create: (injector: Injector, parameters: readonly unknown[]) => unknown;
 }
 
 type Bindings = ReadonlyMap<Token<unknown>, Binding>;
@@ -52,12 +61,13 @@ export const createContainer = (
   clock: Clock,
   guard?: Guard,
 ): Resolve => {
-  const bindings = collectBindings(wire, clock, guard);
+  const { bindings, replaced } = collectBindings(wire, clock);
   if (service !== undefined) checkOwners(service, bindings);
   checkComplete(bindings);
   checkNoCycle(bindings);
-  const container = new Container({ defaultScope: 'Singleton' });
-  for (const [token, { create, needs }] of bindings) container.bind(idOf(token)).toResolvedValue(create, needs.map(idOf));
+  const container = buildContainer(bindings, (token, instance) =>
+    guard && replaced.has(token) ? guard(token, instance) : instance,
+  );
   return <Instance>(token: Token<Instance>): Instance => {
     checkTokens('get()', [token]);
     if (!bindings.has(token))
@@ -70,30 +80,63 @@ export const createContainer = (
 
 const idOf = <Instance>(token: Token<Instance>): ServiceIdentifier<Instance> => token as ServiceIdentifier<Instance>;
 
-const collectBindings = (wire: (wiring: Wiring) => void, clock: Clock, guard: Guard | undefined): Bindings => {
+const buildContainer = (bindings: Bindings, guard: Guard): Container => {
+  const container = new Container({ defaultScope: 'Singleton' });
+  const warnings: string[] = [];
+  for (const [token, { create, needs }] of bindings) {
+    const injector: Injector = {
+      port: token.name,
+      has: (id: Token<unknown>) => bindings.has(id) && !collectDependencies(bindings, id).has(token),
+      get: (id: Token<unknown>) => guard(id, container.get(idOf(id))),
+      warn: (message) => warnings.push(message),
+    };
+    const createGuarded = (...instances: unknown[]): unknown => {
+      const parameters = needs.map((needed, index) => guard(needed, instances[index]));
+      return create(injector, parameters);
+    };
+    container.bind(idOf(token)).toResolvedValue(createGuarded, needs.map(idOf));
+  }
+  for (const [token, { isEager }] of bindings) if (isEager) container.get(idOf(token));
+  for (const message of warnings) container.get(idOf(Warnings)).warn(message);
+  return container;
+};
+
+/** Returns `token` and everything that it needs or injects, directly or indirectly. */
+const collectDependencies = (bindings: ReadonlyMap<unknown, Binding>, token: unknown): ReadonlySet<unknown> => {
+  const found = new Set([token]);
+  for (const each of found) {
+    const { needs = [], injects = [] } = bindings.get(each) ?? {};
+    for (const dependency of [...needs, ...injects]) found.add(dependency);
+  }
+  return found;
+};
+
+const collectBindings = (wire: (wiring: Wiring) => void, clock: Clock) => {
   const bindings = new Map<Token<unknown>, Binding>();
   const replaced = new Set<Token<unknown>>();
   const bind = (token: Token<unknown>, binding: Binding): void => {
     if (bindings.has(token)) replaced.add(token);
     bindings.set(token, binding);
   };
-  const guarded = (token: Token<unknown>, instance: unknown): unknown =>
-    guard && replaced.has(token) ? guard(token, instance) : instance;
   const bindClass = (token: Token<unknown>, type: Token<unknown>, needs: readonly Token<unknown>[]): void => {
     checkTokens('use() or provide()', [token, type, ...needs]);
-    const create = (...instances: unknown[]): unknown =>
-      Reflect.construct(
-        type,
-        needs.map((needed, index) => guarded(needed, instances[index])),
-      );
-    bind(token, { name: type.name, needs, create });
+    const all = readDecorators(type);
+    const unlisted = { ...all, parameters: all.parameters.filter(({ member }) => Number(member) >= needs.length) };
+    const injects = [...unlisted.parameters, ...unlisted.properties].map(unwrapId);
+    const create: Binding['create'] = (injector, parameters) => construct(type, parameters, unlisted, injector);
+    bind(token, { name: type.name, needs, injects, isEager: injects.length > 0 || all.hasPostConstruct, create });
   };
   const wiring: Wiring = {
     use: (type, ...tokens) => bindClass(type, type, tokens),
     provide: (port, adapter, ...tokens) => bindClass(port, adapter, tokens),
     value: (token, instance) => {
       checkTokens('value()', [token]);
-      bind(token, { name: token.name, needs: [], create: () => instance });
+      const isEager = readDecorators(classOf(instance)).properties.length > 0;
+      const create: Binding['create'] = (injector) => {
+        checkInjected(instance, injector);
+        return instance;
+      };
+      bind(token, { name: token.name, needs: [], injects: [], isEager, create });
     },
   };
   wiring.value(Clock, clock);
@@ -101,7 +144,7 @@ const collectBindings = (wire: (wiring: Wiring) => void, clock: Clock, guard: Gu
   wiring.value(Warnings, console);
   wiring.value(ReplacedBindings, replaced);
   wire(wiring);
-  return bindings;
+  return { bindings, replaced };
 };
 
 const checkTokens = (method: string, tokens: readonly unknown[]): void => {

@@ -1,7 +1,8 @@
 import { bodyParser } from '@koa/bodyparser';
-import { orderModule } from '@ordermill/order-core';
+import { orderModule, OrderPolicy, ReadOrders } from '@ordermill/order-core';
 import { paymentModule } from '@ordermill/payment-core';
-import { startServices } from '@ordermill/service-kit';
+import { domainErrors, extendService, startServices } from '@ordermill/service-kit';
+import { Container } from 'inversify';
 import Koa from 'koa';
 
 const {
@@ -10,7 +11,9 @@ const {
   PAYMENT_DATABASE = 'postgres://localhost/payments',
 } = process.env;
 
-// Your application, with its own body parser and its own authentication.
+// Your application.
+const container = new Container();
+container.bind(OrderPolicy).toSelf(); // or .to(YourPolicy)
 const app = new Koa<{ user?: string }>();
 app.use(bodyParser());
 app.use((ctx, next) => {
@@ -18,15 +21,27 @@ app.use((ctx, next) => {
   return next();
 });
 
-// Ordermill's services in your application.
+// Ordermill, with a port from your container.
+const orders = extendService(orderModule, { wire: ({ value }) => value(OrderPolicy, container.get(OrderPolicy)) });
 const ordermill = await startServices({
   services: [
-    { module: orderModule, database: SHOP_DATABASE },
+    { module: orders, database: SHOP_DATABASE },
     { module: paymentModule, database: PAYMENT_DATABASE },
   ],
   authenticate: ({ state }) => (state.user ? { userId: String(state.user), roles: [] } : undefined),
 });
 app.use(ordermill.middleware);
+
+// A use case in your container and route.
+container.bind(ReadOrders).toConstantValue(ordermill.get(orders, ReadOrders));
+app.use(domainErrors);
+app.use(async (ctx, next): Promise<unknown> => {
+  if (ctx.path !== '/my-order') return next();
+  const userId = ctx.state.user;
+  if (!userId) return ctx.throw(401);
+  const readOrders = container.get(ReadOrders);
+  ctx.body = await readOrders.describe(await readOrders.find({ orderId: String(ctx.query.id), userId }));
+});
 
 const server = app.listen(Number(PORT));
 process.once('SIGTERM', () => {

@@ -1,0 +1,162 @@
+import type { EventBus, PostgresUnitOfWork } from '@ordermill/eventing/event-sourcing';
+import { Clock } from '@ordermill/kernel';
+import { expect } from 'chai';
+import {
+  Container,
+  decorate,
+  inject,
+  LazyServiceIdentifier,
+  multiInject,
+  named,
+  optional,
+  postConstruct,
+  tagged,
+  unmanaged,
+} from 'inversify';
+import { wireService, type Wiring } from '../../src/index.js';
+
+abstract class Port {
+  abstract readonly dependency?: unknown;
+}
+
+class Stock {
+  readonly count = 1;
+}
+
+class Unbound extends Stock {}
+
+const stock = new Stock();
+const advice = 'value(Port, container.get(Adapter))';
+
+const start = (wire: (wiring: Wiring) => void) => {
+  const warnings: string[] = [];
+  const withStock = (wiring: Wiring): void => {
+    wire(wiring);
+    wiring.value(Stock, stock);
+  };
+  const warn = (message: string) => warnings.push(message);
+  return { warnings, get: wireService({ wire: withStock }, {}, {} as PostgresUnitOfWork, {} as EventBus, { warn }) };
+};
+
+const dependencyOf = (adapter: new () => Port) => start(({ provide }) => provide(Port, adapter)).get(Port).dependency;
+
+const newAdapter = () =>
+  class Adapter {
+    constructor(readonly dependency?: unknown) {}
+  };
+
+type Decorator = ParameterDecorator & PropertyDecorator;
+
+const withProperty = (...decorators: Decorator[]) => {
+  const adapter = newAdapter();
+  for (const decorator of decorators) decorator(adapter.prototype, 'dependency');
+  return adapter;
+};
+
+const withParameter = (...decorators: Decorator[]) => {
+  const adapter = newAdapter();
+  decorate(decorators, adapter, 0);
+  return adapter;
+};
+
+describe("Inversify's decorators", () => {
+  for (const [place, decorated] of Object.entries({ property: withProperty, parameter: withParameter })) {
+    describe(`on a ${place}`, () => {
+      it("get the service's instance, also in a subclass", () => {
+        expect(dependencyOf(decorated(inject(Stock)))).to.equal(stock);
+        expect(dependencyOf(class extends decorated(inject(Stock)) {})).to.equal(stock);
+        expect(dependencyOf(decorated(inject(new LazyServiceIdentifier(() => Stock))))).to.equal(stock);
+        expect(dependencyOf(decorated(multiInject(Stock)))).to.deep.equal([stock]);
+      });
+
+      it('may be optional', () => {
+        expect(dependencyOf(decorated(inject(Stock), optional()))).to.equal(stock);
+        expect(dependencyOf(decorated(inject(Unbound), optional()))).to.equal(undefined);
+        expect(dependencyOf(decorated(multiInject(Unbound), optional()))).to.deep.equal([]);
+      });
+
+      const refused = {
+        'an unbound class': [inject(Unbound)],
+        'a symbol': [inject(Symbol('Stock'))],
+        'a name': [inject(Stock), named('main')],
+        'a tag': [inject(Stock), tagged('site', 'main')],
+        'their own port': [inject(Port)],
+      };
+      for (const [what, decorators] of Object.entries(refused)) {
+        it(`stop the start if they ask for ${what}`, () => {
+          expect(() => start(({ provide }) => provide(Port, decorated(...decorators)))).to.throw(advice);
+        });
+      }
+
+      it('yield to a listed token', () => {
+        const adapter = decorated(inject('of the host'));
+        const { get, warnings } = start(({ use }) => use(adapter, Stock));
+        expect([get(adapter).dependency, warnings]).to.deep.equal([stock, []]);
+      });
+
+      it('yield to a subclass that supplies the dependency', () => {
+        class Complete extends decorated(inject(Unbound)) {
+          constructor() {
+            super('own');
+          }
+        }
+        expect(dependencyOf(Complete)).to.equal('own');
+      });
+    });
+  }
+
+  it('keep a default, with a warning', () => {
+    class Adapter {
+      constructor(readonly dependency: unknown = 'default') {}
+    }
+    decorate(inject(Stock), Adapter, 0);
+    const { get, warnings } = start(({ provide }) => provide(Port, Adapter));
+    expect(get(Port).dependency).to.equal('default');
+    expect(warnings.join()).to.contain('keeps its default instead of @inject(Stock) for constructor parameter 1');
+  });
+
+  it('stop the start if they form a cycle', () => {
+    const other = withProperty(inject(Port));
+    const wire = ({ use, provide }: Wiring): void => {
+      provide(Port, withProperty(inject(other)));
+      use(other);
+    };
+    expect(() => start(wire)).to.throw('does not depend on Port');
+  });
+
+  it('get a replaced Clock with its guard', () => {
+    const { get } = start(({ provide, value }) => {
+      provide(Port, withProperty(inject(Clock)));
+      value(Clock, { now: () => new Date(Number.NaN) });
+    });
+    expect(() => (get(Port).dependency as Clock).now()).to.throw('must return a valid Date');
+  });
+
+  it('stop the start for @postConstruct, but only warn if the class needs no injection', () => {
+    const adapter = withProperty(inject(Stock));
+    postConstruct()(adapter.prototype, 'init', {});
+    expect(() => start(({ provide }) => provide(Port, adapter))).to.throw('@postConstruct');
+    expect(start(({ provide }) => provide(Port, adapter, Stock)).warnings.join()).to.contain('@postConstruct');
+  });
+
+  it("stop the start for an instance without its dependency, but not for the host's instance or a stub", () => {
+    const Adapter = withProperty(inject('stock'));
+    decorate(unmanaged(), Adapter, 0);
+    const host = new Container({ autobind: true });
+    host.bind('stock').toConstantValue(stock);
+    expect(() => start(({ value }) => value(Port, new Adapter()))).to.throw(advice);
+    expect(start(({ value }) => value(Port, host.get(Adapter))).warnings).to.deep.equal([]);
+    expect(start(({ value }) => value(Port, Object.create(Adapter.prototype) as Port)).warnings).to.have.length(1);
+  });
+
+  for (const [key, member] of Object.entries({ 'inversify:tagged_props': 'dependency', 'inversify:tagged': '0' })) {
+    it(`are read from ${key} of Inversify 6`, () => {
+      const adapter = newAdapter();
+      const tags: object[] = [{ key: 'inject', value: Stock }];
+      Reflect.defineMetadata(key, { [member]: tags }, adapter);
+      expect(dependencyOf(adapter)).to.equal(stock);
+      tags.push({ key: 'named', value: 'main' });
+      expect(() => dependencyOf(adapter)).to.throw(advice);
+    });
+  }
+});
