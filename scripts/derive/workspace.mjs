@@ -16,6 +16,7 @@ export const workspaceFiles = (services) => {
       sorted({ ...present, ...versions }),
     ),
     'packages/standalone/src/modules.ts': () => modulesOf(services),
+    'packages/standalone/src/project/load-core.ts': () => loaderOf(services),
     // Last, because it reads the manifest of the standalone.
     'package.json': withJson(['dependencies'], productDependencies),
   };
@@ -41,6 +42,19 @@ ${services.map((name) => `import { ${moduleOf(name)} } from '${scope}${name}-cor
 
 export const modules: Readonly<Record<ServiceName, ServiceModule>> = {
 ${services.map((name) => `'${name}': ${moduleOf(name)},`).join('\n')}
+};
+`;
+
+/** @type {(services: readonly string[]) => string} */
+const loaderOf = (services) => `// ${notice}
+import type { ServiceName } from '@ordermill/contracts';
+import type { ServiceModule } from '@ordermill/service-kit';
+
+/** Imports one core without the others. */
+export const loadCore = async (name: ServiceName): Promise<ServiceModule> => {
+switch (name) {
+${services.map((name) => `case '${name}': return (await import('${scope}${name}-core')).${moduleOf(name)};`).join('\n')}
+}
 };
 `;
 

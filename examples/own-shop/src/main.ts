@@ -1,7 +1,8 @@
 // Runs the whole shop in one process. With --migrate, it only migrates the databases.
 import { runStandalone } from '@ordermill/standalone';
+import { useDefaults } from '@ordermill/standalone/project';
 import { useFakePaywell } from './development.js';
-import { services, shopSettings, useDefaults } from './services.js';
+import { services, shopSettings } from './services.js';
 
 useDefaults(shopSettings);
 await useFakePaywell();

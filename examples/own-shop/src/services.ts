@@ -11,19 +11,10 @@ export const services = [orders, payments, withRewards(vouchers), inventory, inv
 
 /** What all processes of this shop must agree on, in development and in production. */
 export const shopSettings = {
-  EXTRA_SERVICES: 'inventory,invoices,mail,rewards',
   ORDER_APPROVALS: 'inventory',
   PAYMENT_GATEWAY: process.env.STRIPE_SECRET_KEY?.trim() ? 'stripe' : 'custom',
   PAYMENT_POLICY: 'card',
   CARD_ENTRY: 'hosted',
   SHOP_NAME: 'Tea Shop',
   PORTAL_LINKS: JSON.stringify([{ on: 'order', label: 'Invoice', href: '/api/invoices/{orderId}' }]),
-};
-
-/** Sets the environment variables that are unset or empty. */
-export const useDefaults = (defaults: Readonly<Record<string, string>>): void => {
-  for (const [name, value] of Object.entries(defaults)) {
-    const given = process.env[name] ?? '';
-    if (given.trim() === '') process.env[name] = value;
-  }
 };

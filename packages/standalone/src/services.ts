@@ -1,4 +1,4 @@
-import { type ServiceName, serviceNames } from '@ordermill/contracts';
+import type { ServiceName } from '@ordermill/contracts';
 import {
   approvalSettings,
   createService,
@@ -6,43 +6,22 @@ import {
   ExplainedError,
   readEnvironment,
   type Service,
-  type ServiceModule,
   type ServiceOptions,
-  type TypeOrmService,
 } from '@ordermill/service-kit';
 import { webhookService } from '@ordermill/webhook';
 import { modules } from './modules.js';
-
-export type Module = ServiceModule | TypeOrmService;
+import { checkOwnServices, type Module } from './own-services.js';
 
 /** By name. The shop's own services are always among them. */
 export type Services = Readonly<Record<ServiceName, Service> & Record<string, Service>>;
 
 /** The built-in services that the settings enable, with those of a team in their place or beside them. */
 export const chooseModules = (env: Environment, own: readonly Module[] = [], caller = 'runStandalone'): readonly Module[] => {
+  checkOwnServices(own, caller);
   const builtIn = [...Object.values(modules), ...(env['WEBHOOK_URL'] ? [webhookService] : [])];
-  const byName = new Map<string, Module>(builtIn.map((module) => [module.name, module]));
-  for (const [index, module] of own.entries()) {
-    checkModule(module, index, caller);
-    if (own.slice(0, index).some(({ name }) => name === module.name))
-      throw new ExplainedError(
-        `${caller}: services has "${module.name}" twice. To combine two extensions, pass the result of one extendService to the other`,
-      );
-    byName.set(module.name, module);
-  }
+  const byName = new Map([...builtIn, ...own].map((module) => [module.name, module]));
   return [...byName.values()];
 };
-
-const checkModule = (module: unknown, index: number, caller: string): void => {
-  const { name, kind, projections } = Object(module) as Partial<TypeOrmService>;
-  const isDefined = kind === 'typeorm' || (serviceNames.some((known) => known === name) && projections !== undefined);
-  if (!isDefined)
-    throw new ExplainedError(`${caller}: services[${index}] must be the result of extendService or defineTypeOrmService`);
-};
-
-/** The names of a team's added services. */
-export const extraNamesOf = (chosen: readonly Module[]): readonly string[] =>
-  chosen.map(({ name }) => name).filter((name) => !Object.hasOwn(modules, name) && name !== webhookService.name);
 
 /** Without a broker, only the services of this process can answer, so an order would wait forever for any other. */
 export const checkApproversAreHere = (env: Environment, chosen: readonly Module[]): void => {

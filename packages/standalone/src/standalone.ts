@@ -40,7 +40,9 @@ import {
 import { z } from 'zod';
 import { CrashTestRunner } from './crash-test.js';
 import { type EmbeddedPostgres, startEmbeddedPostgres } from './embedded-postgres.js';
-import { checkApproversAreHere, chooseModules, createServices, extraNamesOf, type Module, type Services } from './services.js';
+import { extraNamesOf, type Module } from './own-services.js';
+import { developmentTokens } from './project/settings.js';
+import { checkApproversAreHere, chooseModules, createServices, type Services } from './services.js';
 
 export interface StandaloneOptions {
   /** Results of `extendService` and `defineTypeOrmService`. Each replaces the built-in service of its name, or is added. */
@@ -81,8 +83,6 @@ AMQP_URL it needs no broker. The page "Settings" of the manual lists all variabl
 `;
 
 export const isAskedForHelp = (): boolean => process.argv.includes('--help') || process.argv.includes('-h');
-
-const developmentTokens = 'thisisajwttoken=demo,thisisanadmintoken=admin:admin';
 
 /** Adds tokens for development if the environment has none. */
 export const withDevelopmentTokens = (env: Environment): Environment =>

@@ -15,7 +15,8 @@ import {
   type Service,
   testShopPrefix,
 } from '@ordermill/service-kit';
-import { checkApproversAreHere, chooseModules, createServices, type Module } from '../services.js';
+import type { Module } from '../own-services.js';
+import { checkApproversAreHere, chooseModules, createServices } from '../services.js';
 import { acquireServer } from './databases.js';
 import { buildEvent, type GivenData, recordEvents } from './events.js';
 import { Failures } from './failures.js';

@@ -1,0 +1,16 @@
+import type { Module } from '../own-services.js';
+
+export interface ProjectOptions {
+  /** Results of `extendService` and `defineTypeOrmService`. Each replaces the built-in service of its name, or is added. */
+  readonly services: readonly Module[];
+}
+
+export const developmentTokens = 'thisisajwttoken=demo,thisisanadmintoken=admin:admin';
+
+/** Sets the environment variables that are unset or empty. */
+export const useDefaults = (defaults: Readonly<Record<string, string>>): void => {
+  for (const [name, value] of Object.entries(defaults)) {
+    const given = process.env[name] ?? '';
+    if (given.trim() === '') process.env[name] = value;
+  }
+};
