@@ -3,12 +3,23 @@ import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { sep } from 'node:path';
 import { fail } from '../shared/checkout.mjs';
 import { onInterrupt } from '../shared/processes.mjs';
-import { createProject, example, packFor, readFolderArgument } from './project.mjs';
+import { createProject, fullExample, minimalExample, packFor, readFolderArgument } from './project.mjs';
 
-const project =
-  readFolderArgument(`Creates a shop of your own: a copy of examples/own-shop, with Ordermill's packages in its folder vendor.
+const usage = `Creates a shop of your own: a copy of examples/own-shop, with Ordermill's packages in its folder vendor.
 
-Usage: npm run new -- FOLDER     a new or empty folder, such as ../my-shop`);
+Usage: npm run new -- FOLDER [--minimal]
+
+  FOLDER      a new or empty folder, such as ../my-shop
+  --minimal   only the built-in shop, with one replaced port and one test`;
+
+const args = process.argv.slice(2);
+// Without the `--`, npm takes the option for itself, and passes it on in the environment.
+const isMinimal = args.includes('--minimal') || process.env.npm_config_minimal === 'true';
+const example = isMinimal ? minimalExample : fullExample;
+const project = readFolderArgument(
+  usage,
+  args.filter((arg) => arg !== '--minimal'),
+);
 
 const requireEmptyFolder = () => {
   if (!existsSync(project)) return;
@@ -29,7 +40,7 @@ onInterrupt(130);
 const tarballs = await packFor(example);
 // The first build takes minutes, in which somebody may have put files there.
 requireEmptyFolder();
-createProject(project, tarballs);
+createProject(project, tarballs, example);
 
 const quoted = /^[\w./-]+$/.test(project) ? project : `'${project.replaceAll("'", "'\\''")}'`;
 console.log(`ordermill: created your shop. To start it:

@@ -1,5 +1,5 @@
 // @ts-check
-// A team's own project: a copy of examples/own-shop, which gets our packages from its folder `vendor` instead of from npm.
+// A team's own project: a copy of an example, which gets our packages from its folder `vendor` instead of from npm.
 import { createHash } from 'node:crypto';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,17 +11,29 @@ import { publishedPackages, scope, withDependencies } from '../shared/workspaces
 /** @typedef {Readonly<Record<string, string>>} Tarballs The path of each tarball by package name. */
 /** @typedef {{ name: string, dependencies?: Record<string, string>, devDependencies?: Record<string, string> }} Manifest */
 
-export const example = join(root, 'examples/own-shop');
+export const fullExample = join(root, 'examples/own-shop');
+/** It holds only what differs from the full example. */
+export const minimalExample = join(root, 'examples/minimal-shop');
+
+/** What a minimal project gets from the full example, besides the scripts and settings in package.json. */
+const sharedFiles = [
+  '.dockerignore',
+  '.gitignore',
+  '.mocharc.cjs',
+  'Dockerfile',
+  'tsconfig.json',
+  'src/generate-migration.ts',
+  'src/run.ts',
+];
 
 /** What working in the example may have left there. */
 const leftOut = new Set(['node_modules', 'dist', '.data', '.env', 'vendor', 'package-lock.json']);
 
 /**
  * The folder that the only argument names. npm runs scripts in the root of the clone, and keeps the user's directory in INIT_CWD.
- * @type {(usage: string) => string}
+ * @type {(usage: string, args?: readonly string[]) => string}
  */
-export const readFolderArgument = (usage) => {
-  const args = process.argv.slice(2);
+export const readFolderArgument = (usage, args = process.argv.slice(2)) => {
   const [folder = ''] = args;
   if (args.length === 1 && folder !== '' && !folder.startsWith('-')) return resolve(process.env.INIT_CWD ?? '', folder);
   if (args.includes('--help')) {
@@ -44,10 +56,11 @@ export const packFor = (project) => {
   return packLibraries(names, directory);
 };
 
-/** @type {(project: string, tarballs: Tarballs) => void} */
-export const createProject = (project, tarballs) => {
+/** @type {(project: string, tarballs: Tarballs, example?: string) => void} */
+export const createProject = (project, tarballs, example = fullExample) => {
   cpSync(example, project, { recursive: true, filter: (path) => !leftOut.has(relative(example, path)) });
-  const manifest = readManifest(project);
+  for (const file of sharedFiles) cpSync(join(fullExample, file), join(project, file));
+  const manifest = { ...readManifest(fullExample), ...readManifest(example) };
   const words = basename(project)
     .toLowerCase()
     .match(/[a-z\d]+/g);

@@ -1,5 +1,5 @@
 // The specs in this folder run in one process, and share one project that `npm run new` has created.
-import { cp, rm } from 'node:fs/promises';
+import { cp, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { repository, ShellCommand, temporaryDirectory } from '../../src/index.js';
 import { env, shell } from '../support/newcomer.js';
@@ -21,6 +21,15 @@ export const createdOwnShop = (): Promise<string> => {
 export const installedOwnShop = (): Promise<string> => {
   installed ??= install();
   return installed;
+};
+
+/** Resolves with the folder of a new minimal project, which uses the installed packages of the full one. */
+export const createMinimalShop = async (): Promise<string> => {
+  const full = await installedOwnShop();
+  const cwd = join(full, '../minimal');
+  await shell(inClone('new -- ../minimal --minimal'), full);
+  await symlink(join(full, 'node_modules'), join(cwd, 'node_modules'));
+  return cwd;
 };
 
 const create = async (): Promise<string> => {
