@@ -187,7 +187,7 @@ const advice = (refund: Refund): string => {
   if (refund.failureReason === 'outcome_unknown')
     return 'The payment gateway may still pay this refund. Check there before you act.';
   if (refund.failureReason === 'not_reported')
-    return 'This refund was made at the payment gateway, which no longer lists it. Check there whether it was cancelled.';
+    return 'The payment gateway does not list this refund. Check there whether it was paid or cancelled before you act.';
   if (refund.failureReason === 'provider_gone')
     return 'The shop is no longer connected to the provider that took this money. Look in that provider’s dashboard, make the refund there unless it exists already, and then record it as paid.';
   return `The customer does not have this money. ${sentence(refund.failureReason ?? 'refund_failed')}.`;
