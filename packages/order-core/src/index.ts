@@ -18,7 +18,7 @@ export type {
 } from './application/manage-order.js';
 export type { PlaceOrderInput } from './application/place-order.js';
 export { PaymentSummaries, Timeline } from './application/ports/history.js';
-export { OrderPolicy, type OrderToCheck } from './application/ports/order-policy.js';
+export { OrderPolicy, type OrderToCheck, type OrderToShip } from './application/ports/order-policy.js';
 export { OrderQueries, OrderRepository } from './application/ports/repositories.js';
 export { type ListOrdersInput, type ReadOrderInput, ReadOrders } from './application/read-orders.js';
 export type { NumberedRequest, OrderRequest } from './application/requests.js';

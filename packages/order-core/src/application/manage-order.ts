@@ -4,10 +4,12 @@ import { givenAddress } from '../domain/address.js';
 import type { CustomerCorrection } from '../domain/customer.js';
 import { decide, type OrderChange } from '../domain/decide.js';
 import { expectNotErased, expectVersion, type Lines, type Order } from '../domain/order.js';
+import { awaitsSending, unsentItemsOf } from '../domain/pieces.js';
+import { givenDetails } from '../domain/placement.js';
 import { type MoneyState, moneyStateOf } from '../domain/refunds.js';
 import { readOrder } from './legacy/released-ports.js';
 import type { Notes, PaymentSummaries } from './ports/history.js';
-import type { OrderPolicy } from './ports/order-policy.js';
+import type { OrderPolicy, OrderToShip } from './ports/order-policy.js';
 import type { OrderRepository } from './ports/repositories.js';
 import {
   type AddressInput,
@@ -81,7 +83,9 @@ export class ManageOrder {
   async changeAddress(input: ChangeAddressInput): Promise<Order> {
     const { request, body } = parseRequest(backOfficeOperations.changeOrderAddress, input);
     const shippingAddress = givenAddress(body);
-    await this.boundPolicy.checkAddress(shippingAddress);
+    const order = await readOrder(this.orders, request.orderId);
+    // An order that can no longer be changed has nothing to ship, and the domain refuses it with a better reason.
+    if (awaitsSending(order)) await this.boundPolicy.checkAddress(shippingAddress, toOrderToShip({ ...order, shippingAddress }));
     return this.change(request, { type: 'change-address', shippingAddress });
   }
 
@@ -158,3 +162,9 @@ export class ManageOrder {
     return text ? this.notes.add({ orderId, text, author: actor, createdAt: at }, work) : work();
   }
 }
+
+const toOrderToShip = (order: Order): OrderToShip => {
+  const { id, userId, amount, currency, description, paymentMode, voucherCode } = order;
+  const items = unsentItemsOf(order);
+  return { id, userId, amount, currency, description, paymentMode, voucherCode, items, ...givenDetails(order) };
+};

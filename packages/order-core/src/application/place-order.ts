@@ -101,7 +101,7 @@ const asCustomer = (id: string, { name, email }: UserProfile = {}): OrderDetails
 /** The policy does not get the discount, which is zero until the voucher service has accepted the voucher. */
 const askPolicy = async (policy: OrderPolicy, { discount: _discount, ...order }: Placement & OrderToCheck): Promise<void> => {
   await policy.checkOrder({ ...order });
-  if (order.shippingAddress) await policy.checkAddress(order.shippingAddress);
+  if (order.shippingAddress) await policy.checkAddress(order.shippingAddress, order);
 };
 
 const expectSameOrder = (order: Order, { userId, amount, currency }: Placement): void => {

@@ -47,6 +47,10 @@ export const unsentPieces = ({ quantity, sent, cancelled }: Line): number => qua
 /** The goods that are still to be sent. */
 export const unsentGoodsOf = (order: Counted): LineQuantity[] => goodsOf(order, unsentPieces);
 
+/** The items of every kind, less the pieces that were cancelled or have left. */
+export const unsentItemsOf = (order: Counted): OrderItem[] =>
+  linesOf(order).flatMap((line) => (unsentPieces(line) > 0 ? [{ ...line.item, quantity: unsentPieces(line) }] : []));
+
 /** An order without items is sent as a whole. */
 export const hasUnsentGoods = (order: Counted): boolean =>
   order.items.length === 0 ? !wasSent(order) : unsentGoodsOf(order).length > 0;

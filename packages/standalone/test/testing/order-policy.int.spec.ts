@@ -1,6 +1,14 @@
 import { randomUUID } from 'node:crypto';
 import { Clock, DomainError, IdGenerator } from '@ordermill/kernel';
-import { Approvers, orderModule, OrderPolicy, OrderRepository, type OrderToCheck, PlaceOrder } from '@ordermill/order-core';
+import {
+  Approvers,
+  orderModule,
+  OrderPolicy,
+  OrderRepository,
+  type OrderToCheck,
+  type OrderToShip,
+  PlaceOrder,
+} from '@ordermill/order-core';
 import { extendService } from '@ordermill/service-kit';
 import { expect } from 'chai';
 import { startTestShop, type TestShop } from '../../src/testing/index.js';
@@ -16,6 +24,7 @@ class OwnPlaceOrder extends PlaceOrder {}
 describe('An OrderPolicy', () => {
   let shop: TestShop;
   let checked: OrderToCheck[];
+  let shipped: (OrderToShip | undefined)[];
   let check: (order: OrderToCheck) => unknown;
 
   before(async () => {
@@ -24,7 +33,8 @@ describe('An OrderPolicy', () => {
         checked.push(order);
         return check(order) as void;
       },
-      checkAddress: ({ country }) => {
+      checkAddress: ({ country }, order) => {
+        shipped.push(order);
         if (country !== 'DE') throw new DomainError('unprocessable', 'country_not_served', 'Only Germany.');
       },
     };
@@ -41,6 +51,7 @@ describe('An OrderPolicy', () => {
   });
   beforeEach(() => {
     checked = [];
+    shipped = [];
     check = () => undefined;
   });
   after(() => shop.stop());
@@ -72,6 +83,26 @@ describe('An OrderPolicy', () => {
       id: string;
     };
     expect((await shop.fetch(`/api/orders/${id}/address`, { ...admin, json: abroad })).status).to.equal(422);
+  });
+
+  it('gets with each address the pieces that would go there', async () => {
+    const mug = { name: 'mug', price: '30.00', quantity: 3, metadata: { engraving: 'A' } };
+    const battery = { name: 'battery', price: '40.00', quantity: 1 };
+    const input = { userId: 'mover', items: [battery, mug], shippingAddress: address };
+    const { id } = await shop.get(orderModule, PlaceOrder).execute(input);
+    await shop.idle();
+    const step = async (path: string, json: object) => (await shop.fetch(`/api/orders/${id}/${path}`, { ...admin, json })).status;
+    await step('address', { ...address, city: 'Kiel' });
+    await step('cancellations', { lines: [{ line: 0, quantity: 1 }] });
+    await step('parcels', { lines: [{ line: 1, quantity: 1 }] });
+    await step('address', { ...address, city: 'Ulm' });
+    await step('parcels', { lines: [{ line: 1, quantity: 2 }] });
+    expect(await step('address', abroad)).to.equal(409);
+    expect(shipped.map((order) => [order?.id, order?.shippingAddress?.city, order?.items])).to.deep.equal([
+      [id, 'Bonn', [battery, mug]],
+      [id, 'Kiel', [battery, mug]],
+      [id, 'Ulm', [{ ...mug, quantity: 2 }]],
+    ]);
   });
 
   const mistakes: Record<string, (order: OrderToCheck) => unknown> = {

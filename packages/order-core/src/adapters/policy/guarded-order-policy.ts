@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import type { ShippingAddress } from '@ordermill/contracts';
 import { DomainError, isError, type Warnings } from '@ordermill/kernel';
 import { withDeadline } from '@ordermill/service-kit';
-import type { OrderPolicy, OrderToCheck } from '../../application/ports/order-policy.js';
+import type { OrderPolicy, OrderToCheck, OrderToShip } from '../../application/ports/order-policy.js';
 
 const timeoutMs = 10_000;
 
@@ -21,8 +21,8 @@ export class GuardedOrderPolicy implements OrderPolicy {
     return this.ask('checkOrder', () => this.policy.checkOrder?.(frozenCopyOf(order)));
   }
 
-  checkAddress(address: ShippingAddress): Promise<void> {
-    return this.ask('checkAddress', () => this.policy.checkAddress?.(frozenCopyOf(address)));
+  checkAddress(address: ShippingAddress, order?: OrderToShip): Promise<void> {
+    return this.ask('checkAddress', () => this.policy.checkAddress?.(frozenCopyOf(address), frozenCopyOf(order)));
   }
 
   private async ask(method: keyof OrderPolicy, call: () => unknown): Promise<void> {

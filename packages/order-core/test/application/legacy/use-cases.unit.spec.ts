@@ -13,8 +13,9 @@ describe('A policy that is set after the constructor of a use case has run', () 
   for (const holder of ['subclass', 'repository'])
     it(`is asked if it is a field of the ${holder}`, async () => {
       const orders = new InMemoryOrders();
-      const place = new PlaceOrder(orders, { next: () => 'o2' }, clock);
+      const place = new PlaceOrder(orders, { next: () => orderId }, clock);
       const manage = new ManageOrder(orders, {} as Notes, clock, {} as PaymentSummaries);
+      await place.execute({ userId: 'ada', amount: '20.00' });
       if (holder === 'repository') Object.assign(orders, { safeguards: { policy } });
       else for (const useCase of [place, manage]) Object.assign(useCase, { policy });
 
