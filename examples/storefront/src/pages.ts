@@ -5,7 +5,8 @@ export const products = [
 
 export type Voucher = Record<'code' | 'amount', string> & { locked: boolean; usedBy: string | null };
 type Lines = { line: number; quantity: number }[];
-type Item = Record<'name' | 'kind', string> & Record<'quantity' | 'sent' | 'cancelled' | 'returned', number>;
+type Counts = Record<'quantity' | 'sent' | 'cancelled' | 'returned', number>;
+type Item = Counts & { name: string; kind: string; metadata: Record<string, string> | null };
 type Parcel = { number: number; status: string; lines: Lines } & Record<
   'carrier' | 'trackingNumber' | 'trackingUrl',
   string | null
@@ -52,12 +53,18 @@ export const homePage = (vouchers: readonly Voucher[], unpaid: readonly Order[],
   return page('Choose a product', reminders.join('') + form);
 };
 
+/** Metadata, such as an engraving, tells items of one name apart. Keys that begin with an underscore are for programs. */
+const labelOf = ({ name = '', metadata }: Partial<Item> = {}): string => {
+  const details = Object.entries(metadata ?? {}).flatMap(([key, value]) => (key.startsWith('_') ? [] : `(${key}: ${value})`));
+  return text([name, ...details].join(' '));
+};
+
 const piecesOf = (lines: Lines, { items }: Order): string =>
-  lines.map(({ line, quantity }) => `${quantity} × ${text(items[line]?.name ?? '')}`).join(', ');
+  lines.map(({ line, quantity }) => `${quantity} × ${labelOf(items[line])}`).join(', ');
 
 /** `quantity` never changes, so the page says how much of it was cancelled. */
-const itemRow = ({ name, quantity, cancelled }: Item): string =>
-  `<li>${quantity} × ${text(name)}${cancelled > 0 ? `, ${cancelled} cancelled` : ''}`;
+const itemRow = ({ quantity, cancelled, ...item }: Item): string =>
+  `<li>${quantity} × ${labelOf(item)}${cancelled > 0 ? `, ${cancelled} cancelled` : ''}`;
 
 const parcelRow = ({ number, status, lines, carrier, trackingNumber, trackingUrl }: Parcel, order: Order): string =>
   `<p>Parcel ${number} is ${status}: ${piecesOf(lines, order)}. ${text(carrier ?? '')} ${text(trackingNumber ?? '')}
@@ -69,10 +76,10 @@ const returnRow = ({ number, status, lines, received, refund }: Return, order: O
 /** Offers the sent pieces that are in no other return. The version makes each new form differ from the one before. */
 const returnForm = ({ id, status, version, items, returns }: Order): string => {
   const announced = returns.flatMap((each) => (each.status === 'open' ? each.lines : []));
-  const inputs = items.flatMap(({ name, sent, returned }, index) => {
+  const inputs = items.flatMap(({ sent, returned, ...item }, index) => {
     const free = announced.reduce((rest, { line, quantity }) => rest - (line === index ? quantity : 0), sent - returned);
     const input = `<input name="line-${index}" type="number" value="0" min="0" max="${free}">`;
-    return free > 0 ? `<label>Pieces of ${text(name)} to return${input}</label>` : [];
+    return free > 0 ? `<label>Pieces of ${labelOf(item)} to return${input}</label>` : [];
   });
   if (status === 'cancelled' || inputs.length === 0) return '';
   return `<form method="post" action="/orders/${id}/returns"><input type="hidden" name="version" value="${version}">

@@ -26,7 +26,10 @@ export const addOrderCommands = (program: Command, connect: () => Session): void
     .command('orders')
     .description('List the orders of all customers, newest first.')
     .option('--user <id>', 'only orders of this customer', trimmed)
-    .option('--search <text>', 'find by number, reference, email, name, postal code, phone, SKU, tracking number or payment id')
+    .option(
+      '--search <text>',
+      'find by number, reference, email, name, postal code, phone, SKU, voucher, tracking number or payment id',
+    )
     .addOption(new Option('--status <status>', 'only orders with this status').choices(orderStatus.options))
     .addOption(
       new Option('--payment-status <status>', 'only orders whose payment has this status').choices(paymentStatus.options),
@@ -67,7 +70,7 @@ const listOrders = async (
 };
 
 /** `Ada Lovelace <ada@example.org>`, on one line. */
-const nameOf = ({ customer, shippingAddress }: OrderResponse): string =>
-  `${customer?.name ?? shippingAddress?.name ?? ''} ${customer?.email ? `<${customer.email}>` : ''}`
+const nameOf = ({ customer, shippingAddress, billingAddress }: OrderResponse): string =>
+  `${customer?.name ?? shippingAddress?.name ?? billingAddress?.name ?? ''} ${customer?.email ? `<${customer.email}>` : ''}`
     .replaceAll(/\s+/g, ' ')
     .trim();

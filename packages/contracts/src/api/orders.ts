@@ -147,7 +147,7 @@ export const orderListQuery = listQuery.extend({
     .meta({ description: 'With a role: orders with this short number, such as `#CBF837C7`.' }),
   search: text(255).trim().optional().meta({
     description:
-      'With a role: finds by number (also as `Order #CBF837C7`), reference, email (also in angle brackets), the tracking number of any parcel, postal code, phone number, SKU, the id of order, customer or payment, or the start of any word in the name of customer or recipient, in any letter case.',
+      'With a role: finds by number (also as `Order #CBF837C7`), reference, email (also in angle brackets), the tracking number of any parcel, postal code, phone number, SKU, voucher code, the id of order, customer or payment, or the start of any word in the name of the customer or in a name or company of either address, in any letter case.',
   }),
   paymentStatus: inAnyCase(paymentStatus).optional(),
   onHold: flag,

@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import type { OrderListQuery } from '@ordermill/contracts';
+import type { OrderDetails, OrderItem, OrderListQuery, ShippingAddress } from '@ordermill/contracts';
 import { type CloudEvent, dataSchemaOf, InProcessEventBus, newId } from '@ordermill/eventing/event-sourcing';
 import { InMemoryDeadLetterStore, openTestDatabase } from '@ordermill/eventing/testing';
 import { type Resolve, wireService } from '@ordermill/service-kit';
@@ -180,8 +180,51 @@ describe('The back office of orders', () => {
     expect(rows.map((row) => columns['unpaidInvoice']?.(row))).to.deep.equal(
       ['100.00', '95.00', '0.00', '0.00', '0.00'].map((amount) => ({ amount })),
     );
-    expect(Object.keys(columns).slice(-3)).to.deep.equal(['items', 'day', 'trackingNumbers']);
+    expect(Object.keys(columns).slice(31, 34)).to.deep.equal(['items', 'day', 'trackingNumbers']);
     expect(columns['day']?.([{ ...open, createdAt: '2026-11-21T10:00:00.000Z' }, undefined])).to.equal('2026-11-22');
+  });
+
+  // `Required` makes the compiler ask for every new field, and the test then follows its <text>.
+  it('returns and exports every field of the details, the addresses and the items', async () => {
+    const addressOf = (kind: string): Required<ShippingAddress> => ({
+      name: `<${kind} name>`,
+      company: `<${kind} company>`,
+      line1: `<${kind} line1>`,
+      line2: `<${kind} line2>`,
+      postalCode: `<${kind} postalCode>`,
+      city: `<${kind} city>`,
+      region: `<${kind} region>`,
+      phone: `<${kind} phone>`,
+      country: 'DE',
+    });
+    const details: Required<OrderDetails> = {
+      customer: { id: '<id>', name: '<name>', email: '<all@example.org>' },
+      shippingAddress: addressOf('shipping'),
+      billingAddress: addressOf('billing'),
+      reference: '<reference>',
+      metadata: { channel: '<order metadata>' },
+    };
+    const item: Required<Omit<OrderItem, 'isDiscount'>> = {
+      name: '<item>',
+      price: '100.00',
+      quantity: 1,
+      sku: '<sku>',
+      kind: 'fee',
+      metadata: { ink: '<ink>', engraving: '<engraving>' },
+    };
+    const order = await stored(await place([], { ...details, items: [item, { name: 'Box', price: 0 }] }));
+    const response = toResponse(order, undefined);
+    expect(response).to.deep.include(details);
+    expect(response.items[0]).to.deep.include(item);
+
+    const { columns } = orderTable(Readable.from([]), get(PaymentSummaries), undefined);
+    const row = JSON.stringify(Object.values(columns).map((column) => column([order, undefined])));
+    const texts = JSON.stringify([details, item]).match(/<.+?>/g) ?? [];
+    expect(
+      texts.filter((text) => !row.includes(text)),
+      'not exported',
+    ).to.deep.equal(['<order metadata>', '<sku>']);
+    expect(columns['itemMetadata']?.([order, undefined])).to.equal('1 × <item> (ink: <ink>; engraving: <engraving>)');
   });
 
   it('knows that a paid invoice changes an order without changing its version', async () => {
@@ -249,13 +292,23 @@ describe('The back office of orders', () => {
     for (const search of ['wrong', 'aria', '1z', '%']) expect(await found({ search }), search).to.deep.equal([]);
   });
 
-  it('finds an order by postal code, phone number and SKU, however they are spaced', async () => {
+  it('finds an order by postal code, phone number, SKU and voucher code, however they are spaced', async () => {
     const id = await place([], {
       items: [{ name: 'Mug', price: '100.00', sku: 'MUG-77 b' }],
       shippingAddress: { ...address, postalCode: 'LS7 4AP', phone: '+44 113 496 0077' },
       billingAddress: { ...address, postalCode: '101 77' },
+      voucherCode: '7GKQ-M2XW-94TB',
     });
-    for (const search of ['ls74ap', 'LS7  4AP', '10177', '0113 4960077', '+441134960077', 'mug77b', 'MUG 77-B'])
+    for (const search of [
+      'ls74ap',
+      'LS7  4AP',
+      '10177',
+      '0113 4960077',
+      '+441134960077',
+      'mug77b',
+      'MUG 77-B',
+      '“7gkq m2xw94tb”',
+    ])
       expect(await found({ search }), search).to.deep.equal([id]);
     for (const search of ['LS7', 'MUG-77']) expect(await found({ search }), search).to.deep.equal([]);
   });
@@ -272,18 +325,23 @@ describe('The back office of orders', () => {
        from generate_series(1, 600) n`,
     );
     await query(`delete from order_keys where id = $1 and key = '#LS81AA'`, id);
-    const operated = { query: server.database.query.bind(server.database), columnsOf: () => Promise.resolve(['complete_turn']) };
+    const operated = {
+      query: server.database.query.bind(server.database),
+      columnsOf: () => Promise.resolve(['turn', 'complete_turn', 'complete_turn_v2']),
+    };
     for (const statement of (await orderData.beforeErase?.(operated)) ?? []) await query(statement);
     expect(await found({ search: 'LS8 1AA' })).to.deep.equal([]);
 
-    await query('update order_keys_turn set turn = turn + 1');
+    await query('update order_keys_turn set turn = turn + 1, complete_turn = turn + 1');
     expect(await found({ search: 'LS8 1AA' })).to.deep.equal([id]);
     expect(await found({ search: 'OLD-1' })).to.deep.equal([]);
+    const seenByEarlierRelease = 'select turn = complete_turn and rewrite_from is null as done from order_keys_turn';
+    expect(await query(seenByEarlierRelease)).to.deep.equal([{ done: true }]);
     const replica = new OrderKeys(server.database, get(PaymentSummaries));
     replica.start((error) => expect.fail(String(error)));
     await replica.drain();
     expect(await query(`select count(*)::integer from order_keys where key like '#OLD%'`)).to.deep.equal([{ count: 600 }]);
-    expect(await query('select rewrite_from from order_keys_turn')).to.deep.equal([{ rewrite_from: null }]);
+    expect(await query('select rewrite_from_v2 from order_keys_turn')).to.deep.equal([{ rewrite_from_v2: null }]);
     await query(
       `with gone as (delete from orders where user_id = 'stored' returning id) delete from order_keys where id in (select id from gone)`,
     );
@@ -303,6 +361,26 @@ describe('The back office of orders', () => {
     for (const values of [{}, { email: 'nobody' }, { id: 'c8', name: 'Other' }])
       expect(await failure(correct(values))).to.include({ code: 'invalid_request' });
     expect((await correct({ email: '' })).customer).to.deep.equal({ id: 'c7', name: 'Xavier Wright', email: null });
+  });
+
+  it('adds, corrects and removes a billing address after the goods have left, and finds the order by its names', async () => {
+    const customer = { id: 'c9', name: 'Buyer', email: 'buyer@example.org' };
+    const id = await place([paid], { customer, shippingAddress: address });
+    await get(AdvanceOrder).send(id, 'depot');
+    const correct = (values: object) => get(ManageOrder).changeCustomer({ ...byAdmin(id), ...values });
+    await correct({ billingAddress: { ...address, company: 'Misspelt' } });
+    expect(await found({ search: 'misspelt' })).to.deep.equal([id]);
+    const billingAddress = { ...address, name: 'Bookkeeper', company: 'Quill Ltd' };
+    const { version } = await correct({ billingAddress });
+    expect(await correct({ billingAddress: { ...billingAddress, phone: '' } })).to.include({ version });
+    expect(await stored(id))
+      .to.deep.include({ customer, billingAddress, shippingAddress: address })
+      .and.not.have.property('addressVersion');
+    await correct({ name: 'Other Buyer' });
+    for (const search of ['bookk', 'quill']) expect(await found({ search }), search).to.deep.equal([id]);
+    await correct({ billingAddress: null });
+    expect(await stored(id)).not.to.have.property('billingAddress');
+    for (const search of ['misspelt', 'quill']) expect(await found({ search }), search).to.deep.equal([]);
   });
 
   it('names the original order when a free replacement is to be refunded', async () => {
@@ -355,7 +433,7 @@ describe('The back office of orders', () => {
 
   it('discards the keys that a replica read before an erasure', async () => {
     const id = await place([], { shippingAddress: { ...address, name: 'Zoe' } });
-    const operated = { query: server.database.query.bind(server.database), columnsOf: () => Promise.resolve(['id']) };
+    const operated = { query: server.database.query.bind(server.database), columnsOf: () => Promise.resolve(['turn']) };
     const erase = async () => {
       for (const statement of (await orderData.beforeErase?.(operated)) ?? []) await query(statement);
       await query('update orders set shipping_address = null where id = $1', id);

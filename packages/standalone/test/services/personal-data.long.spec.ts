@@ -111,7 +111,11 @@ describe('Personal data', () => {
     };
     await post(`/orders/${manual.id}/address`, address);
     for (const email of ['zoe@old.example', 'zoe@new.example'])
-      await post(`/orders/${manual.id}/customer`, { email, name: 'Zoe' });
+      await post(`/orders/${manual.id}/customer`, {
+        email,
+        name: 'Zoe',
+        billingAddress: { name: 'Zoe', line1: email, city: 'Bonn', country: 'DE' },
+      });
     await post(`/orders/${manual.id}/notes`, { text: 'Call "Zoe"\\' });
     expect(await (await admin.call('/api/orders?search=zoe')).text()).to.include(manual.id);
 

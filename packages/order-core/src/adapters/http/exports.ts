@@ -1,4 +1,4 @@
-import { dayIn, type OrderExportQuery, orderNumberOf, type Page } from '@ordermill/contracts';
+import { dayIn, type OrderExportQuery, type OrderItem, orderNumberOf, type Page } from '@ordermill/contracts';
 import { formatMoney, parseMoney } from '@ordermill/kernel';
 import type { Cell, Table } from '@ordermill/service-kit';
 import type { PaymentSummaries } from '../../application/ports/history.js';
@@ -60,6 +60,22 @@ const laterColumns: Readonly<Record<string, Column>> = {
     parcelsOf(order)
       .flatMap(({ shipment }) => shipment?.trackingNumber ?? [])
       .join(' | '),
+  billingName: ({ billingAddress }) => billingAddress?.name,
+  billingCompany: ({ billingAddress }) => billingAddress?.company,
+  billingLine1: ({ billingAddress }) => billingAddress?.line1,
+  billingLine2: ({ billingAddress }) => billingAddress?.line2,
+  billingPostalCode: ({ billingAddress }) => billingAddress?.postalCode,
+  billingCity: ({ billingAddress }) => billingAddress?.city,
+  billingRegion: ({ billingAddress }) => billingAddress?.region,
+  billingCountry: ({ billingAddress }) => billingAddress?.country,
+  billingPhone: ({ billingAddress }) => billingAddress?.phone,
+  itemMetadata: ({ items }) => items.flatMap(describeMetadata).join(' | '),
+};
+
+/** `1 × Pen (engraving: Ada; ink: blue)`, or nothing for an item without metadata. */
+const describeMetadata = ({ quantity, name, metadata }: OrderItem): string[] => {
+  const entries = Object.entries(metadata ?? {}).map(([key, value]) => `${key}: ${value}`);
+  return entries.length === 0 ? [] : [`${quantity} × ${name} (${entries.join('; ')})`];
 };
 
 type Row = Readonly<Parameters<Column>>;

@@ -13,6 +13,7 @@ export const formerPersonalColumns: readonly string[] = ['search_reference', 'se
 /** The statements that take the turn to write search keys. */
 export const takeTurnOfKeys = async (database: OperatedDatabase): Promise<string[]> => {
   const columns = await database.columnsOf('order_keys_turn');
-  if (columns.includes('complete_turn')) return ['update order_keys_turn set turn = turn + 1, complete_turn = complete_turn + 1'];
-  return columns.length > 0 ? ['update order_keys_turn set turn = turn + 1'] : [];
+  const counters = ['turn', 'complete_turn', 'complete_turn_v2'].filter((name) => columns.includes(name));
+  if (counters.length === 0) return [];
+  return [`update order_keys_turn set ${counters.map((name) => `${name} = ${name} + 1`).join(', ')}`];
 };

@@ -8,6 +8,7 @@ import { OpenReturns1764000100007 } from './1764000100007-open-returns.js';
 import { NoSearchIndexes1764000100008 } from './1764000100008-no-search-indexes.js';
 import { BillingAddress1764000100009 } from './1764000100009-billing-address.js';
 import { RewrittenKeys1764000100010 } from './1764000100010-rewritten-keys.js';
+import { BillingAndVoucherKeys1764000100011 } from './1764000100011-billing-and-voucher-keys.js';
 
 export const migrations = [
   Orders1764000100000,
@@ -21,4 +22,5 @@ export const migrations = [
   NoSearchIndexes1764000100008,
   BillingAddress1764000100009,
   RewrittenKeys1764000100010,
+  BillingAndVoucherKeys1764000100011,
 ];

@@ -28,8 +28,8 @@ const isId = new RegExp(`^${uuidPattern}$`);
  * follow erasures. Any replica works off the changes: in the background, and before a list reads the keys.
  *
  * `turn` is an optimistic lock: a replica writes its keys only if `turn` has not changed since it read the orders.
- * A write of all kinds of keys advances both `turn` and `complete_turn`. If the two differ, any order may lack keys, so the keys of all
- * orders are rewritten in the background. Lists do not wait for that rewrite.
+ * A write of all kinds of keys advances both `turn` and `complete_turn_v2`. If the two differ, any order may lack keys, so the keys of all
+ * orders are rewritten in the background. Lists do not wait for that rewrite. `complete_turn` advances too, or 0.5.0 would start its own.
  */
 export class OrderKeys implements Background {
   private readonly stopping = new AbortController();
@@ -71,7 +71,7 @@ export class OrderKeys implements Background {
   private async waiting(): Promise<Waiting> {
     const [row] = await this.database.query<Waiting>({
       name: 'waiting-order-keys',
-      text: `select min(position) as first, max(position) as last, (select turn <> complete_turn from order_keys_turn) as "isOutdated"
+      text: `select min(position) as first, max(position) as last, (select turn <> complete_turn_v2 from order_keys_turn) as "isOutdated"
              from order_changes`,
     });
     return row ?? { first: null, last: null, isOutdated: false };
@@ -144,7 +144,7 @@ interface Work {
 type KeyedOrder = Counted & Searchable & Pick<Order, 'id' | 'currency' | 'disputes'> & { readonly at: Date };
 
 const readWork = `
-  select turn, case when turn = complete_turn then rewrite_from else '${lastId}' end as "rewriteFrom",
+  select turn, case when turn = complete_turn_v2 then rewrite_from_v2 else '${lastId}' end as "rewriteFrom",
     (select coalesce(json_agg(json_build_object('position', position::text, 'id', id)), '[]')
      from (select position, id from order_changes order by position limit ${changesPerStep}) oldest) as changes
   from order_keys_turn`;
@@ -154,12 +154,14 @@ const readWork = `
 const readOrders = `
   select stored.* from unnest($1::uuid[]) wanted (id) cross join lateral (
     select id, currency, status, disputes, reference, customer, shipping_address as "shippingAddress", shipment, created_at as at,
-      billing_address as "billingAddress", jsonb_path_query_array(items, '$[*].sku') as skus,
+      billing_address as "billingAddress", voucher_code as "voucherCode", jsonb_path_query_array(items, '$[*].sku') as skus,
       parcels, cancellations, case when parcels is null then '[]' else items end as items
     from orders where id = wanted.id offset 0) stored`;
 
 const writeKeys = `
-  with taken as (update order_keys_turn set turn = turn + 1, complete_turn = turn + 1, rewrite_from = $4 where turn = $1 returning 1),
+  with taken as (
+      update order_keys_turn set turn = turn + 1, complete_turn = turn + 1, complete_turn_v2 = turn + 1, rewrite_from_v2 = $4
+      where turn = $1 returning 1),
     done as (delete from order_changes where position = any($2::bigint[]) and exists (select from taken)),
     entry as (
       select * from jsonb_to_recordset($3::jsonb) entry (id uuid, at timestamptz, state text, keys text[]) where exists (select from taken)),

@@ -6,25 +6,27 @@ export interface Searchable extends Pick<
   'reference' | 'customer' | 'shippingAddress' | 'billingAddress' | 'shipment' | 'parcels'
 > {
   readonly skus?: readonly (string | null)[];
+  readonly voucherCode?: string | null;
 }
 
 /** The keys by which a search finds an order. The first character of a key says what it is. */
 export const searchKeysOf = (order: Searchable, paymentReference: string | null | undefined): readonly string[] => {
-  const { reference, customer, shippingAddress, billingAddress, shipment, parcels, skus = [] } = order;
+  const { reference, customer, shippingAddress, billingAddress, shipment, parcels, voucherCode, skus = [] } = order;
+  const addresses = [shippingAddress, billingAddress].flatMap((address) => address ?? []);
   // `shipment` describes the first parcel.
   const shipments = [shipment, ...(parcels ?? []).slice(1).map((parcel) => parcel.shipment)];
   const codes = [
     ...shipments.map((each) => each?.trackingNumber),
-    shippingAddress?.postalCode,
-    billingAddress?.postalCode,
+    ...addresses.map(({ postalCode }) => postalCode),
+    voucherCode,
     ...[...new Set(given(skus))].slice(0, maxSkus),
   ];
   return [
     ...new Set([
       ...given([reference, customer?.email, paymentReference]).map(textKey),
       ...given(codes).map(codeKey),
-      ...given([shippingAddress?.phone, billingAddress?.phone]).flatMap(storedPhoneKeys),
-      ...given([customer?.name, shippingAddress?.name, shippingAddress?.company]).flatMap(nameKeys),
+      ...given(addresses.map(({ phone }) => phone)).flatMap(storedPhoneKeys),
+      ...given([customer?.name, ...addresses.flatMap(({ name, company }) => [name, company])]).flatMap(nameKeys),
     ]),
   ];
 };
