@@ -1,4 +1,4 @@
-// What a form for new orders needs to know. Only the services can tell, because a team binds its own policies in code.
+// What a form for new orders needs to know. Only the services can tell, because the gateway has neither their bindings nor their settings.
 import { z } from 'zod';
 import { textLike } from '../events/fields.js';
 import { defineOperation } from '../library/operation.js';
@@ -9,7 +9,7 @@ const orderPolicyResponse = z.object({
 });
 
 const paymentPolicyResponse = z.object({
-  name: textLike('card').meta({ description: 'A value of `PAYMENT_POLICY`, or `custom` for a policy of the shop’s own.' }),
+  name: textLike('card').meta({ description: 'A value of `PAYMENT_POLICY`, or else `custom`.' }),
 });
 
 export type OrderPolicyResponse = z.infer<typeof orderPolicyResponse>;

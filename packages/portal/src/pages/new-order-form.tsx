@@ -21,6 +21,7 @@ import type { OrderResponse } from '@ordermill/contracts';
 import { useQuery } from '@tanstack/react-query';
 import type { RefObject } from 'react';
 import { type OrderDraft, redeemableQuery, type usePlaceOrder } from '../api/orders.js';
+import { useOrderPolicy, usePaymentPolicy } from '../api/policies.js';
 import { ApiProblem, isTransient } from '../api/request.js';
 import { useSession } from '../api/session.js';
 import { DialogFooter, useFirstFocus } from '../components/dialog.js';
@@ -32,10 +33,18 @@ import { dateOnly } from '../format/dates.js';
 import { lessVoucher, showMoney } from '../format/money.js';
 import { priceProblem, readAmount, readQuantity, totalOf } from '../format/typed-numbers.js';
 
+interface ItemValues {
+  readonly key: string;
+  readonly name: string;
+  readonly sku: string;
+  readonly price: string;
+  readonly quantity: string;
+}
+
 export interface OrderFormValues {
   readonly kind: 'amount' | 'items';
   readonly amount: string;
-  readonly items: { readonly key: string; readonly name: string; readonly price: string; readonly quantity: string }[];
+  readonly items: ItemValues[];
   readonly typedCurrency: string;
   /** The last currency that `typedCurrency` has named. */
   readonly currency: string;
@@ -53,11 +62,25 @@ interface NewOrderFormProps {
   readonly onCancel: () => void;
 }
 
-export const NewOrderForm = ({ placing, input, onPlaced, onCancel }: NewOrderFormProps) => {
+/** Waits for the order policy, which decides the first field. Orders can be placed without the payment service, so its policy may come later. */
+export const NewOrderForm = (props: NewOrderFormProps) => {
+  const orderPolicy = useOrderPolicy();
+  const paymentPolicy = usePaymentPolicy();
+  if (orderPolicy.isFirstLoad) return <p role="status">Loading…</p>;
+  return <OrderForm {...props} orderPolicy={orderPolicy} paymentPolicy={paymentPolicy} />;
+};
+
+interface OrderFormProps extends NewOrderFormProps {
+  readonly orderPolicy: ReturnType<typeof useOrderPolicy>;
+  readonly paymentPolicy: string | undefined;
+}
+
+const OrderForm = ({ placing, input, onPlaced, onCancel, orderPolicy, paymentPolicy }: OrderFormProps) => {
   const { mutate: place, isPending, error } = placing;
   const { mode } = useSession();
+  const first = useFirstFocus();
   const form = useForm<OrderFormValues>({
-    initialValues: input.current ?? emptyOrder(mode === 'static' ? 'auto' : 'manual'),
+    initialValues: input.current ?? emptyOrder(orderPolicy.isCustom ? 'items' : 'amount', mode === 'static' ? 'auto' : 'manual'),
     onValuesChange: (values) => {
       input.current = values;
     },
@@ -76,6 +99,11 @@ export const NewOrderForm = ({ placing, input, onPlaced, onCancel }: NewOrderFor
   return (
     <form noValidate onSubmit={form.onSubmit(submit, showFirstError)}>
       <Stack>
+        {orderPolicy.description && (
+          <Alert role="note" color="gray" style={{ whiteSpace: 'pre-line' }}>
+            {orderPolicy.description}
+          </Alert>
+        )}
         <SegmentedControl
           aria-label="How to price the order"
           fullWidth
@@ -86,24 +114,23 @@ export const NewOrderForm = ({ placing, input, onPlaced, onCancel }: NewOrderFor
           value={form.values.kind}
           onChange={(value) => form.setFieldValue('kind', value)}
         />
-        <AmountFields form={form} />
-        {form.values.kind === 'items' && <ItemFields form={form} />}
+        <AmountFields form={form} first={first} />
+        {form.values.kind === 'items' && <ItemFields form={form} first={first} />}
         <Textarea
           label="Description"
           placeholder="What is it for?"
-          description={mode === 'static' && developmentHint}
           autosize
           minRows={2}
           maxRows={5}
           {...form.getInputProps('description')}
         />
         <VoucherField form={form} />
-        <Radio.Group label="Payment" {...form.getInputProps('paymentMode')}>
-          <Group mt={6}>
-            <Radio flex="1 1 220px" value="auto" label="Pay automatically" description="At once, if the shop allows it" />
-            <Radio flex="1 1 220px" value="manual" label="Pay in the next step" description="The order waits for your payment" />
-          </Group>
-        </Radio.Group>
+        {/* With the policy `card`, orders of both payment modes wait for the customer. */}
+        {paymentPolicy === 'card' ? (
+          <Text size="sm">You pay in the next step.</Text>
+        ) : (
+          <PaymentField form={form} policy={paymentPolicy} />
+        )}
         <DialogFooter>
           {error && (
             <Alert w="100%" color="red" title={isTransient(error) ? unknownOutcome : 'The order was not placed'} role="alert">
@@ -127,15 +154,12 @@ export const NewOrderForm = ({ placing, input, onPlaced, onCancel }: NewOrderFor
 
 const unknownOutcome = 'No answer. Try again: the order will not be placed twice';
 
-const developmentHint =
-  'In development, “test…” is paid, “xxx…” is declined, and others are decided at random. PAYMENT_POLICY changes this.';
-
 let lastItem = 0;
 
-const emptyItem = () => ({ key: `item-${++lastItem}`, name: '', price: '', quantity: '1' });
+const emptyItem = (): ItemValues => ({ key: `item-${++lastItem}`, name: '', sku: '', price: '', quantity: '1' });
 
-const emptyOrder = (paymentMode: OrderFormValues['paymentMode']): OrderFormValues => ({
-  kind: 'amount',
+const emptyOrder = (kind: OrderFormValues['kind'], paymentMode: OrderFormValues['paymentMode']): OrderFormValues => ({
+  kind,
   amount: '',
   items: [emptyItem()],
   typedCurrency: currencyLabel('EUR'),
@@ -153,8 +177,9 @@ const problemsIn = ({ kind, amount, items, typedCurrency, currency, description 
   const prices: [path: string, problem: string | null][] =
     kind === 'amount'
       ? [['amount', priceProblem(amount, currency)]]
-      : items.flatMap(({ name, price, quantity }, index) => [
+      : items.flatMap(({ name, sku, price, quantity }, index) => [
           [`items.${index}.name`, name.trim() === '' ? 'Enter a name' : lengthProblem(name, 200)],
+          [`items.${index}.sku`, lengthProblem(sku, 200)],
           [`items.${index}.price`, readAmount(price, currency).problem ?? null],
           [`items.${index}.quantity`, readQuantity(quantity).problem ?? null],
         ]);
@@ -170,8 +195,9 @@ const draftOf = ({ kind, amount, items, description, currency, voucherCode, paym
   ...(kind === 'amount'
     ? { amount: readAmount(amount, currency).value }
     : {
-        items: items.map(({ name, price, quantity }) => ({
+        items: items.map(({ name, sku, price, quantity }) => ({
           name: name.trim(),
+          ...(sku.trim() !== '' && { sku: sku.trim() }),
           price: readAmount(price, currency).value ?? price,
           quantity: readQuantity(quantity).value ?? 0,
         })),
@@ -186,26 +212,28 @@ interface FieldProps {
   readonly form: UseFormReturnType<OrderFormValues>;
 }
 
-const AmountFields = ({ form }: FieldProps) => {
-  const first = useFirstFocus();
-  return (
-    <Group align="flex-start" grow wrap="nowrap">
-      {form.values.kind === 'amount' && (
-        <TextInput
-          label="Amount"
-          placeholder="0.00"
-          inputMode="decimal"
-          autoComplete="off"
-          required
-          data-autofocus
-          ref={first}
-          {...form.getInputProps('amount')}
-        />
-      )}
-      <CurrencyField form={form} />
-    </Group>
-  );
-};
+interface PriceFieldProps extends FieldProps {
+  /** For the field that gets the focus when the form opens. */
+  readonly first: RefObject<HTMLInputElement | null>;
+}
+
+const AmountFields = ({ form, first }: PriceFieldProps) => (
+  <Group align="flex-start" grow wrap="nowrap">
+    {form.values.kind === 'amount' && (
+      <TextInput
+        label="Amount"
+        placeholder="0.00"
+        inputMode="decimal"
+        autoComplete="off"
+        required
+        data-autofocus
+        ref={first}
+        {...form.getInputProps('amount')}
+      />
+    )}
+    <CurrencyField form={form} />
+  </Group>
+);
 
 /** Text that names no currency stays, and is an error. A Select would put the old currency back without a word. */
 const CurrencyField = ({ form }: FieldProps) => {
@@ -233,13 +261,21 @@ const CurrencyField = ({ form }: FieldProps) => {
   );
 };
 
-const ItemFields = ({ form }: FieldProps) => {
+const ItemFields = ({ form, first }: PriceFieldProps) => {
   const { items } = form.values;
   return (
     <Fieldset legend="Items" variant="unstyled" styles={{ legend: { fontWeight: 600 } }}>
       {items.map(({ key }, index) => (
         <Group key={key} role="group" aria-label={`Item ${index + 1}`} align="flex-start" gap="xs" mb="sm">
-          <TextInput label="Name" flex="1 1 300px" required {...form.getInputProps(`items.${index}.name`)} />
+          <TextInput
+            label="Name"
+            flex="3 1 180px"
+            required
+            data-autofocus={index === 0 || undefined}
+            ref={index === 0 ? first : undefined}
+            {...form.getInputProps(`items.${index}.name`)}
+          />
+          <TextInput label="SKU" flex="1 1 100px" autoComplete="off" {...form.getInputProps(`items.${index}.sku`)} />
           <TextInput
             label="Price"
             flex="1 1 90px"
@@ -312,6 +348,29 @@ const VoucherField = ({ form }: FieldProps) => {
     />
   );
 };
+
+/** What "Pay automatically" does, by the name of the payment policy. */
+const policyHints: ReadonlyMap<string, string> = new Map([
+  ['description', 'In development, “test…” as the description is paid, “xxx…” is declined, and others are decided at random'],
+  ['parity', 'In development, an even total without cents is paid, and others are declined'],
+  ['random', 'In development, orders are paid or declined at random'],
+  ['always', 'The order is confirmed at once'],
+  ['credit-limit', 'On credit, if the order is within your credit limit'],
+]);
+
+const PaymentField = ({ form, policy = '' }: FieldProps & { readonly policy: string | undefined }) => (
+  <Radio.Group label="Payment" {...form.getInputProps('paymentMode')}>
+    <Group mt={6} align="flex-start">
+      <Radio
+        flex="1 1 220px"
+        value="auto"
+        label="Pay automatically"
+        description={policyHints.get(policy) ?? 'At once, if the shop allows it'}
+      />
+      <Radio flex="1 1 220px" value="manual" label="Pay in the next step" description="The order waits for your payment" />
+    </Group>
+  </Radio.Group>
+);
 
 /** The exact total of the current input, less the voucher. */
 const Total = ({ values }: { readonly values: OrderFormValues }) => {

@@ -5,6 +5,7 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useRef } from 'react';
 import { Link, useNavigate } from 'react-router';
 import { ordersQuery, usePlaceOrder } from '../api/orders.js';
+import { useOrderPolicy } from '../api/policies.js';
 import { useMayPlaceOrders, useSession } from '../api/session.js';
 import { Dialog } from '../components/dialog.js';
 import { Icon } from '../components/icons.js';
@@ -198,6 +199,9 @@ interface NoOrdersProps {
 
 const NoOrders = ({ onNew, onSamples, isPlacing }: NoOrdersProps) => {
   const { mode } = useSession();
+  const { isCustom } = useOrderPolicy();
+  // The samples have invented goods and prices, which a shop's own rules may refuse.
+  const offersSamples = mode === 'static' && isCustom === false;
   const mayPlace = useMayPlaceOrders();
   return (
     <Message
@@ -209,7 +213,7 @@ const NoOrders = ({ onNew, onSamples, isPlacing }: NoOrdersProps) => {
             <Button leftSection={<Icon name="plus" />} onClick={onNew}>
               Place your first order
             </Button>
-            {mode === 'static' && (
+            {offersSamples && (
               <Button variant="default" leftSection={<Icon name="spark" />} loading={isPlacing} onClick={onSamples}>
                 Add sample orders
               </Button>

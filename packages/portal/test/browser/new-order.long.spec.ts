@@ -22,6 +22,22 @@ describe('A new order in the portal', () => {
     await page.getByRole('region', { name: 'Items' }).getByText('Saucer').waitFor();
   });
 
+  it('describes the payment policy in use, and can be placed while the policies are unknown', async () => {
+    const { page } = seen;
+    await signIn(page);
+    await page.getByRole('button', { name: 'New order' }).click();
+    await page.getByText('“xxx…” is declined').waitFor();
+
+    await page.route('**/api/*/policy', (route) => route.fulfill({ status: 400 }));
+    await page.reload();
+    await page.getByRole('button', { name: 'New order' }).click();
+    await page.getByText('At once, if the shop allows it').waitFor();
+    await page.getByRole('textbox', { name: 'Amount' }).fill('5.00');
+    await page.getByRole('textbox', { name: 'Description' }).fill('test spoon');
+    await page.getByRole('button', { name: 'Place order' }).click();
+    await page.getByRole('heading', { name: 'test spoon' }).waitFor();
+  });
+
   it('has the numbers and the currency that were typed, or is not placed', async () => {
     const { page } = seen;
     await signIn(page);
