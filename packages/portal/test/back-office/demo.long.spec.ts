@@ -98,6 +98,7 @@ describe('The demo', () => {
     await takeNextStep();
     await page.getByText(afterFirstFailure).waitFor();
     await page.getByText('The event is a dead letter after 9 attempts').waitFor();
+    await page.getByText('When all 9 have failed').waitFor();
     await page.evaluate(() => window.scrollTo(0, 0));
     await judgeBothLooks(page, 'demo-failure');
     const orderId = page.url().slice(-36);

@@ -32,7 +32,7 @@ export const FailurePage = (): ReactNode => {
     <>
       <PageHeader
         title="Try a failure"
-        below="A broken handler throws a real error. Its event is retried after 1 and 10 seconds, and then becomes a dead letter."
+        below="A broken handler throws a real error. Its event gets 3 attempts at once, 3 after 1 second, and 3 after another 10 seconds. When all 9 have failed, it becomes a dead letter."
       />
       <Stack>
         <Panel title="1. Break a handler">
@@ -146,7 +146,8 @@ const Step = ({ step, orderId, handlers }: TrialProps & { readonly step: TrialSt
     case 'retrying':
       return (
         <Notice color="yellow" role="note" title={`${counted(step.attempts, 'attempt')} failed, and the event waits for a retry`}>
-          The {step.service} service makes three attempts each time. Meanwhile it handles the events of other orders.
+          The {step.service} service makes 3 attempts each time it receives the event. Meanwhile it handles the events of other
+          orders.
         </Notice>
       );
     case 'dead':
