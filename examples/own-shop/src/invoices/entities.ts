@@ -1,6 +1,11 @@
 import type { OrderItem, ShippingAddress } from '@ordermill/contracts';
 import { Column, Entity, type MigrationInterface, PrimaryColumn, type QueryRunner, Unique } from 'typeorm';
 
+interface InvoiceItem extends OrderItem {
+  /** In percent. It is stored, so that a change to the price list leaves earlier invoices as they are. */
+  readonly taxRate: string;
+}
+
 /** An invoice is a draft until it has a number. */
 @Entity('invoices')
 @Unique('invoices_number_key', ['number'])
@@ -24,7 +29,7 @@ export class Invoice {
   currency!: string;
 
   @Column('jsonb')
-  items!: readonly OrderItem[];
+  items!: readonly InvoiceItem[];
 }
 
 export class CreateInvoices1770000000000 implements MigrationInterface {

@@ -1,4 +1,5 @@
 import Router from '@koa/router';
+import type { OrderItem } from '@ordermill/contracts';
 import { Clock } from '@ordermill/kernel';
 import {
   defineTypeOrmService,
@@ -10,6 +11,7 @@ import {
 } from '@ordermill/service-kit';
 import { type EntityManager, IsNull, Not } from 'typeorm';
 import { z } from 'zod';
+import { findTaxRate } from '../price-list.js';
 import { CreateInvoices1770000000000, Invoice } from './entities.js';
 import { formatInvoice } from './text.js';
 
@@ -26,7 +28,9 @@ export const invoices = defineTypeOrmService({
       .consumer('orders', { ordered: true })
       .on('order.created', async ({ subject: orderId, data }, tx) => {
         const { userId, currency, amount, description, billingAddress, shippingAddress } = data;
-        const items = data.items.length > 0 ? data.items : [{ name: description || 'Order', price: amount, quantity: 1 }];
+        const ordered: readonly OrderItem[] =
+          data.items.length > 0 ? data.items : [{ name: description || 'Order', price: amount, quantity: 1 }];
+        const items = ordered.map((item) => ({ ...item, taxRate: findTaxRate(item.sku) }));
         await tx.insert(Invoice, { orderId, userId, currency, items, address: billingAddress ?? shippingAddress ?? null });
       })
       .on('order.confirmed', async ({ subject, data }, tx) => {

@@ -1,9 +1,6 @@
 import { formatMoney, parseMoney } from '@ordermill/kernel';
 import type { Invoice } from './entities.js';
 
-/** In percent, for an item whose metadata has no `taxRate`. */
-const standardTaxRate = '19';
-
 /** Writes an invoice as plain text. Prices include tax, which is rounded once for each rate. */
 export const formatInvoice = ({ number, issuedAt, address, currency, items }: Invoice): string => {
   const format = (minor: number): string =>
@@ -17,13 +14,12 @@ export const formatInvoice = ({ number, issuedAt, address, currency, items }: In
   const amountsByRate = new Map<string, number>();
   let beforeDiscounts = 0;
   let total = 0;
-  for (const { name, price, quantity, isDiscount, metadata } of items) {
+  for (const { name, price, quantity, isDiscount, taxRate } of items) {
     const amount = parseMoney(price, currency).minor * (isDiscount ? -quantity : quantity);
     lines.push(`${quantity} x ${name}: ${format(amount)}`);
     total += amount;
     if (amount <= 0) continue;
-    const rate = metadata?.taxRate ?? standardTaxRate;
-    amountsByRate.set(rate, (amountsByRate.get(rate) ?? 0) + amount);
+    amountsByRate.set(taxRate, (amountsByRate.get(taxRate) ?? 0) + amount);
     beforeDiscounts += amount;
   }
 

@@ -1,28 +1,28 @@
 import type { ShippingAddress } from '@ordermill/contracts';
 import { DomainError } from '@ordermill/kernel';
 import { OrderPolicy, type OrderToCheck } from '@ordermill/order-core';
-import { priceList, standardTaxRate } from './price-list.js';
+import { priceList } from '../price-list.js';
 
 const servedCountries = new Set(['AT', 'DE', 'NL']);
-const taxRates = new Set(['0', '7', '19']);
+const offer = [...priceList].map(([sku, { price }]) => `${sku} for ${price} EUR`).join(', ');
 
 const refuse = (code: string, message: string): DomainError => new DomainError('unprocessable', code, message);
 
 export class ShopOrderPolicy extends OrderPolicy {
+  override describeForCustomers(): string {
+    return `We sell ${offer}. Enter each item with one of these SKUs and its price.`;
+  }
+
   /** Customers buy at the prices of the list. Staff and the storefront may also give discounts, and add postage. */
   override async checkOrder({ isTrusted, currency, items }: OrderToCheck): Promise<void> {
-    if (items.some(({ metadata }) => !taxRates.has(metadata?.taxRate ?? standardTaxRate)))
-      throw refuse('unknown_tax_rate', `The metadata taxRate must be one of ${[...taxRates].join(', ')}.`);
     if (isTrusted) return;
-    if (currency !== 'EUR') throw refuse('wrong_currency', 'We sell in EUR only.');
-    if (items.length === 0) throw refuse('no_items', 'An order needs items.');
-    for (const { name, sku, kind, price, metadata } of items) {
+    if (currency !== 'EUR') throw refuse('wrong_currency', 'Choose EUR as the currency. We sell in no other.');
+    if (items.length === 0) throw refuse('no_items', `Enter items instead of one amount. We sell ${offer}.`);
+    for (const { name, sku, kind, price } of items) {
       const product = priceList.get(sku ?? '');
-      if (!product || kind !== undefined) throw refuse('unknown_product', `We do not sell "${name}". Check its SKU.`);
-      if (price !== product.price) throw refuse('wrong_price', `${sku} costs ${product.price}.`);
-      // The invoice takes the rate from here, so a customer must not choose it either.
-      const taxRate = metadata?.taxRate ?? standardTaxRate;
-      if (taxRate !== product.taxRate) throw refuse('wrong_tax_rate', `${sku} needs the metadata taxRate: "${product.taxRate}".`);
+      if (!product) throw refuse('unknown_product', `Enter one of our SKUs for "${name}". We sell ${offer}.`);
+      if (kind !== undefined) throw refuse('wrong_kind', `Leave out the kind of "${name}". Only staff add postage and fees.`);
+      if (price !== product.price) throw refuse('wrong_price', `Enter ${product.price} as the price of ${sku}.`);
     }
   }
 

@@ -16,13 +16,13 @@ describe('The invoice service', () => {
     return response.text();
   };
 
-  it('shows the billing address, and the tax of each rate', async () => {
+  it('shows the billing address, and the tax rates of the price list, whatever the order claims', async () => {
     const order = await shop.get(orderModule, PlaceOrder).execute({
       userId: 'ada',
       billingAddress: { name: 'Ada', company: 'Tea Ltd', line1: '1 Mill Lane', city: 'Bonn', country: 'DE' },
       items: [
-        { name: 'Mug', price: '30.00' },
-        { name: 'Tea', price: '10.70', quantity: 2, metadata: { taxRate: '7' } },
+        { name: 'Mug', sku: 'MUG', price: '30.00', metadata: { taxRate: '0' } },
+        { name: 'Tea', sku: 'TEA', price: '10.70', quantity: 2 },
       ],
     });
     await shop.idle();
@@ -33,12 +33,12 @@ describe('The invoice service', () => {
 
   it('takes a discount off the tax, and issues an invoice for an order of only fees', async () => {
     const items = [
-      { name: 'Tea tasting', price: '107.00', kind: 'fee', metadata: { taxRate: '7' } },
+      { name: 'Tea tasting', price: '107.00', kind: 'fee' },
       { name: 'Discount', price: '-50.00', kind: 'fee' },
     ] as const;
     const { id } = await shop.get(orderModule, PlaceOrder).execute({ userId: 'ada', items, mayDiscount: true });
     await shop.advance(60_000);
-    expect(await readInvoice(id)).to.match(/Total: 57.00 EUR\nIncludes 7 % tax: 3.73 EUR\n$/);
+    expect(await readInvoice(id)).to.match(/Total: 57.00 EUR\nIncludes 19 % tax: 9.10 EUR\n$/);
   });
 
   it('numbers the invoices of simultaneous orders without a gap', async () => {

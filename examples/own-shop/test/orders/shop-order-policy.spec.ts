@@ -20,8 +20,7 @@ describe('The order policy', () => {
   const refusals = {
     wrong_price: { items: [{ ...mug, price: '0.30' }] },
     wrong_currency: { items: [mug], currency: 'SEK' },
-    wrong_tax_rate: { items: [{ ...mug, metadata: { taxRate: '0' } }] },
-    unknown_tax_rate: { items: [{ ...mug, metadata: { taxRate: '5,5' } }] },
+    wrong_kind: { items: [{ ...mug, kind: 'fee' }] },
     unknown_product: { items: [{ name: 'Mug', price: '1.00' }] },
     no_items: { amount: '1.00' },
     country_not_served: { items: [mug], shippingAddress: { ...address, country: 'US' } },
@@ -31,6 +30,13 @@ describe('The order policy', () => {
       const response = await shop.fetch('/api/orders', { user: 'ada', json });
       expect(await response.json()).to.include({ status: 422, code });
     });
+
+  it('tells customers what it sells, before they order and when they order something else', async () => {
+    const policy = await shop.fetch('/api/orders/policy', { user: 'ada' });
+    expect(await policy.text()).to.contain('TEA for 10.70 EUR');
+    const refusal = await shop.fetch('/api/orders', { user: 'ada', json: refusals.unknown_product });
+    expect(await refusal.text()).to.contain('TEA for 10.70 EUR');
+  });
 
   it('lets staff choose the price', async () => {
     const response = await shop.fetch('/api/orders', { user: 'staff', roles: ['admin'], json: refusals.wrong_price });

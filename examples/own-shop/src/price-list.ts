@@ -13,4 +13,7 @@ export const priceList: ReadonlyMap<string, Product> = new Map([
   ['VASE', { price: '130.00', taxRate: '19' }],
 ]);
 
-export const standardTaxRate = '19';
+const standardTaxRate = '19';
+
+/** Lines that are not in the list, such as postage, have the standard rate. */
+export const findTaxRate = (sku?: string | null): string => priceList.get(sku ?? '')?.taxRate ?? standardTaxRate;
