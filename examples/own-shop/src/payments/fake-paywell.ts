@@ -1,27 +1,23 @@
-// Stands in for Paywell in development and tests. It keeps its payments in memory, so after a restart their refunds stop with unknown_payment.
+// Stands in for Paywell in development and tests.
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
+import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import Router from '@koa/router';
 import { parseMoney } from '@ordermill/kernel';
 import Koa from 'koa';
 import { z } from 'zod';
-import {
-  type PaywellActivity,
-  paywellPayment,
-  type PaywellPayment,
-  paywellRefund,
-  type PaywellRefund,
-  signWebhook,
-  webhookPath,
-} from './paywell-api.js';
+import { type FakePayment, FakePaywellStore } from './fake-paywell-store.js';
+import { paywellPayment, paywellRefund, type PaywellRefund, signWebhook, webhookPath } from './paywell-api.js';
 
 export interface FakePaywellOptions {
   /** The shop's address, such as http://localhost:8000. Without it, no webhook is sent, and the shop finds payments by polling. */
   readonly shopUrl?: string;
-  /** By default any free port. */
+  /** By default the port of the last run, so that open pages still work, or else any free port. */
   readonly port?: number;
+  /** Keeps the payments across restarts. Without it, they are only in memory, as a test needs them. */
+  readonly file?: string;
 }
 
 export interface FakePaywell {
@@ -33,25 +29,17 @@ export interface FakePaywell {
   close(): Promise<void>;
 }
 
-export interface FakePayment extends PaywellPayment {
-  readonly returnUrl: string;
-  readonly expiresAt: string;
-  /** The amounts that have gone back. */
-  readonly refunds: string[];
-  /** A test opens a chargeback by adding it here. */
-  readonly activity: PaywellActivity;
-}
-
 const apiKey = 'fake-paywell-key';
 const webhookSecret = 'fake-paywell-secret';
 
 /** A person pays by opening a payment's `url` and pressing the button. A test sends `POST url`. */
-export const startFakePaywell = async ({ shopUrl, port = 0 }: FakePaywellOptions = {}): Promise<FakePaywell> => {
-  const payments = new Map<string, FakePayment>();
-  const app = new Koa().use(answerRefusals).use(apiRoutes(payments).routes()).use(pageRoutes(payments, shopUrl).routes());
-  const server = app.listen(port, '127.0.0.1');
-  await once(server, 'listening');
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+export const startFakePaywell = async ({ shopUrl, port, file }: FakePaywellOptions = {}): Promise<FakePaywell> => {
+  const store = new FakePaywellStore(file);
+  const app = new Koa().use(answerRefusals).use(apiRoutes(store).routes()).use(pageRoutes(store, shopUrl).routes());
+  const server = port === undefined ? await listen(app, store.port).catch(() => listen(app, 0)) : await listen(app, port);
+  store.port = (server.address() as AddressInfo).port;
+  const url = `http://127.0.0.1:${store.port}`;
+  for (const payment of store.payments.values()) payment.url = `${url}/pay/${payment.id}`;
   return {
     url,
     settings: {
@@ -61,12 +49,18 @@ export const startFakePaywell = async ({ shopUrl, port = 0 }: FakePaywellOptions
       PAYWELL_KEY: apiKey,
       PAYWELL_WEBHOOK_SECRET: webhookSecret,
     },
-    payments,
+    payments: store.payments,
     close: async () => {
       server.close().closeAllConnections();
       await once(server, 'close');
     },
   };
+};
+
+const listen = async (app: Pick<Koa, 'listen'>, port: number): Promise<Server> => {
+  const server = app.listen(port, '127.0.0.1');
+  await once(server, 'listening');
+  return server;
 };
 
 class Refusal extends Error {
@@ -94,12 +88,15 @@ const newPayment = paywellPayment
 
 const newRefund = paywellRefund.pick({ amount: true, metadata: true });
 
-const apiRoutes = (payments: Map<string, FakePayment>): Router => {
-  const answers = new Map<string, object>();
-  const answerOnce = (ctx: Koa.Context, create: () => object): void => {
+const apiRoutes = (store: FakePaywellStore): Router => {
+  const { payments, answers } = store;
+  const answerOnce = (ctx: Koa.Context, create: () => FakePayment | PaywellRefund): void => {
     const key = ctx.get('Idempotency-Key') || randomUUID();
-    if (!answers.has(key)) answers.set(key, create());
-    ctx.body = answers.get(key);
+    const answer = answers.get(key) ?? create();
+    answers.set(key, answer);
+    store.save();
+    // A payment may have been paid since the first answer.
+    ctx.body = payments.get(answer.id) ?? answer;
   };
 
   return new Router({ prefix: '/payments' })
@@ -131,6 +128,7 @@ const apiRoutes = (payments: Map<string, FakePayment>): Router => {
     .post('/:id/expire', (ctx) => {
       const payment = findPayment(payments, ctx);
       if (payment.status === 'open') payment.status = 'expired';
+      store.save();
       ctx.body = payment;
     })
     .post('/:id/refunds', async (ctx) => {
@@ -139,15 +137,16 @@ const apiRoutes = (payments: Map<string, FakePayment>): Router => {
     });
 };
 
-const pageRoutes = (payments: Map<string, FakePayment>, shopUrl: string | undefined): Router =>
+const pageRoutes = (store: FakePaywellStore, shopUrl: string | undefined): Router =>
   new Router({ prefix: '/pay' })
     .get('/:id', (ctx) => {
-      ctx.body = renderPage(findPayment(payments, ctx));
+      ctx.body = renderPage(findPayment(store.payments, ctx));
     })
     .post('/:id', async (ctx) => {
-      const payment = findPayment(payments, ctx);
+      const payment = findPayment(store.payments, ctx);
       if (payment.status === 'expired') return ctx.throw(410, 'This payment has expired.');
       payment.status = 'paid';
+      store.save();
       if (shopUrl)
         await sendWebhook(payment, shopUrl).catch((error: unknown) => console.warn('The webhook of Paywell failed:', error));
       ctx.status = 303;
