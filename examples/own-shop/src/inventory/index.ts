@@ -1,6 +1,7 @@
 import { defineTypeOrmService, TypeOrmUnitOfWork } from '@ordermill/service-kit';
 import { Reservation, Stock, StoredAdjustment } from './adapters/entities.js';
 import { CreateStock1770000000000 } from './adapters/migrations/1770000000000-create-stock.js';
+import { AddSampleStock1770000000001 } from './adapters/migrations/1770000000001-add-sample-stock.js';
 import { PublishedOrderVerdicts } from './adapters/published-order-verdicts.js';
 import { stockRoutes } from './adapters/routes.js';
 import { TypeOrmStockRepository } from './adapters/typeorm-stock-repository.js';
@@ -11,7 +12,7 @@ import { Reservations } from './application/reservations.js';
 export const inventory = defineTypeOrmService({
   name: 'inventory',
   entities: [Stock, Reservation, StoredAdjustment],
-  migrations: [CreateStock1770000000000],
+  migrations: [CreateStock1770000000000, AddSampleStock1770000000001],
 
   wire: ({ use, provide }) => {
     provide(StockRepository, TypeOrmStockRepository, TypeOrmUnitOfWork);

@@ -88,7 +88,6 @@ describe('A shop of your own that began with Paywell, and then got a Stripe key 
       return running;
     };
     const alone = await start();
-    await shop.stock('MUG', 2);
     earlierOrder = await shop.place('MUG');
     await shop.pay(earlierOrder);
     await alone.end('SIGTERM');

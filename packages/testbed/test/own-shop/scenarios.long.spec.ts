@@ -34,6 +34,8 @@ const readSection = async (name: string, heading: string): Promise<string> => {
 };
 const blocksOf = (guide: string, language: string) =>
   [...guide.matchAll(/^```(\w+)\n([^]*?)^```$/gm)].filter((block) => block[1] === language).map(([, , code = '']) => code);
+const launchBrowser = () =>
+  chromium.launch({ executablePath: requireProgram('chromium'), args: ['--disable-gpu', '--disable-background-networking'] });
 
 describe('A shop of your own', function () {
   this.timeout(900_000);
@@ -69,7 +71,7 @@ describe('A shop of your own', function () {
     await shop.pay(id);
     await shop.untilOrderHas(id, { status: 'delivered' });
     expect(await eventually(() => shop.invoice(id))).to.match(/^Invoice 1 of [^]*Total: 30.00 EUR/);
-    await shop.untilOrderHas(await shop.place('MUG', 2), { status: 'cancelled', cancelReason: 'rejected' });
+    await shop.untilOrderHas(await shop.place('MUG', 12), { status: 'cancelled', cancelReason: 'rejected' });
     return id;
   };
 
@@ -133,8 +135,41 @@ describe('A shop of your own', function () {
       const shop = clientOf(port);
       await shop.asAdmin(`/api/orders/${id}/returns`, { lines: [{ line: 0, quantity: 1 }] });
       await shop.asAdmin(`/api/orders/${id}/returns/1/receive`, {});
-      await eventually(async () => expect(await shop.available('MUG')).to.equal(2));
+      await eventually(async () => expect(await shop.available('MUG')).to.equal(12));
     } finally {
+      await running.end('SIGTERM');
+    }
+  });
+
+  it('lets a customer order and pay in the portal, although the shop restarts while the payment page is open', async function () {
+    programOrSkip(this, 'chromium');
+    const env = { ...newcomer, PORT: String(await freePort()), DATA_DIR: join(directory, 'portal') };
+    const start = () => new ShellCommand('exec node dist/src/main.js', { cwd, env });
+    const browser = await launchBrowser();
+    let running = start();
+    try {
+      await running.printed('ready on');
+      const page = await browser.newPage();
+      page.setDefaultTimeout(60_000);
+      await page.goto(`http://localhost:${env.PORT}`);
+      await page.getByRole('button', { name: 'Continue as demo' }).click();
+      await page.getByRole('button', { name: 'Place your first order' }).click();
+      await page.getByText('TEA for 10.70 EUR').waitFor();
+      await page.getByText('You pay in the next step.').waitFor();
+      await page.getByText('Add sample orders').waitFor({ state: 'detached' });
+      for (const [name, text] of Object.entries({ Name: 'Tea', SKU: 'TEA', Price: '10.70' }))
+        await page.getByRole('textbox', { name }).fill(text);
+      await page.getByRole('button', { name: 'Place order' }).click();
+      await page.getByRole('button', { name: 'Paywell' }).click();
+      await page.getByRole('heading', { name: 'Paywell' }).waitFor();
+
+      await running.end('SIGTERM');
+      running = start();
+      await running.printed('ready on');
+      await page.getByRole('button', { name: 'Pay 10.70 EUR' }).click();
+      await page.getByRole('status', { name: 'Status' }).getByText('Delivered').waitFor();
+    } finally {
+      await browser.close();
       await running.end('SIGTERM');
     }
   });
@@ -162,7 +197,7 @@ describe('A shop of your own', function () {
       const ports = await freePorts(others.length + 1);
       port = ports[0] ?? 0;
       const shared = { DATABASE_URL: servers.database.url, AMQP_URL: servers.broker.url };
-      const env: NodeJS.ProcessEnv = { ...newcomer, ...shared, PORT: String(port) };
+      const env: NodeJS.ProcessEnv = { ...newcomer, ...shared, PORT: String(port), DATA_DIR: join(directory, 'separate') };
       for (const [index, name] of [...others, 'inventory'].entries())
         env[`${name.toUpperCase().replace('-', '_')}_URL`] = `http://127.0.0.1:${ports[index]}`;
       running = new ShellCommand(`npm run start:services -- ${others.join(' ')}`, { cwd, env });
@@ -200,7 +235,6 @@ describe('A shop of your own', function () {
     it('sends 10 of 50 paid orders for 10 pieces, and refunds the others, while the inventory service is killed', async () => {
       const earlier = await shop.asCustomer<{ data: OrderResponse[] }>('/api/orders');
       const firstInvoice = earlier.data.filter(({ status }) => status === 'delivered').length + 1;
-      await shop.stock('TEAPOT', 10);
       await inventory?.end('SIGKILL');
       const ids = await Promise.all(Array.from({ length: 50 }, () => shop.place('TEAPOT')));
       const pages = await Promise.all(ids.map(shop.pay));
@@ -256,7 +290,6 @@ describe('A shop of your own', function () {
 
     it('reports a dead letter of the inventory service, whose redrive in the browser lets the order continue', async () => {
       await database?.query(`alter table reservations add constraint no_vases check (pieces::text not like '%VASE%')`);
-      await shop.stock('VASE', 1);
       const blockedOrder = await shop.place('VASE');
       await shop.pay(blockedOrder);
       const status = () => outputOf('npx ordermill status', port);
@@ -265,8 +298,7 @@ describe('A shop of your own', function () {
       expect(await shop.order(blockedOrder)).to.deep.include({ status: 'confirmed', pendingApprovals: ['inventory'] });
       await database?.query('alter table reservations drop constraint no_vases');
 
-      const args = ['--disable-gpu', '--disable-background-networking'];
-      const browser = await chromium.launch({ executablePath: requireProgram('chromium'), args });
+      const browser = await launchBrowser();
       try {
         const page = await browser.newPage();
         page.setDefaultTimeout(60_000);
@@ -279,7 +311,7 @@ describe('A shop of your own', function () {
       } finally {
         await browser.close();
       }
-      expect(await shop.available('VASE')).to.equal(0);
+      expect(await shop.available('VASE')).to.equal(9);
       await eventually(async () => expect(await status()).to.contain('No problems.'));
     });
   });

@@ -30,7 +30,6 @@ export const clientOf = (port: number) => {
     order,
     payment: (id: string) => asAdmin<PaymentResponse>(`/api/payments/${id}`),
     untilOrderHas: (id: string, fields: object) => eventually(async () => expect(await order(id)).to.deep.include(fields)),
-    stock: (sku: string, quantity: number) => asAdmin(`/api/inventory/stock/${sku}/adjustments`, { quantity }),
     available: async (sku: string) => (await asAdmin<{ available: number }>(`/api/inventory/stock/${sku}`)).available,
     place: async (sku: string, quantity = 1) =>
       (
